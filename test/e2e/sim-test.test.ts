@@ -47,7 +47,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () =>
     expect(text).toMatch(/^ +seed +\d+$/m)
     expect(text).toMatch(/^ +plan +at \d+ ms crash n1/m)
     expect(text).toMatch(/^ +at \d+ ms c\d: write/m)
-    expect(text).toContain('(without any one of these, it passes)')
+    expect(text).toContain('(without any one of these, this failure is gone)')
     expect(replayOf(found)).toBe(`npx seedbed replay ${fileOf(found)}`)
     expect(text).toMatch(/register\.test\.ts:4:/)
   })

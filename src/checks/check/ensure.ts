@@ -2,6 +2,7 @@ import { unknownWord } from '../../engine/input/index.js'
 import { containsAsync, HAS_ASYNC } from './function-source.js'
 import { type Check, type NodeView, PASS } from './check.js'
 import { conditionOf, UnusableCheck } from './answers.js'
+import { NO_REASON } from './no-reason.js'
 import { Origin } from './origin.js'
 
 /** Ends a call of a condition that reads a server which is not running. */
@@ -56,7 +57,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>>(
           hasJudged = true
           const found = conditionOf(answer)
           if (found === true) return undefined
-          return found || `it is false after ${up ? `an event of ${id}` : `${id} went down`}`
+          return found || `${NO_REASON.isFalse} ${up ? `an event of ${id}` : `${id} went down`}`
         },
         doubts: () => (containsAsync(condition) ? [HAS_ASYNC] : []),
         end: () =>

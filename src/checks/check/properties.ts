@@ -12,6 +12,7 @@ import {
 import { orFalse } from './judged.js'
 import { AskedPredicate } from './predicate.js'
 import { showValue } from './values.js'
+import { NO_REASON } from './no-reason.js'
 import { Origin } from './origin.js'
 
 /**
@@ -39,7 +40,7 @@ import { Origin } from './origin.js'
 export function always<P = any>(name: string, predicate: Predicate<P>): Check {
   return afterEvents<P>(name, predicate, (asked, moment, node) => {
     const found = asked.requires(moment)
-    return found === true ? undefined : found || `it is no longer true after ${eventOf(node, moment)}`
+    return found === true ? undefined : found || `${NO_REASON.isNoLongerTrue} ${eventOf(node, moment)}`
   })
 }
 
@@ -94,7 +95,7 @@ function eventOf({ id, up }: NodeView, { notes }: Moment): string {
  */
 export function never<P = any>(name: string, predicate: Predicate<P>): Check {
   return afterEvents<P>(name, predicate, (asked, moment, node) =>
-    asked.holds(moment) ? `it is true after ${eventOf(node, moment)}` : undefined,
+    asked.holds(moment) ? `${NO_REASON.isTrue} ${eventOf(node, moment)}` : undefined,
   )
 }
 
@@ -126,7 +127,7 @@ export function eventually<P = any>(
     name,
     [predicate],
     options,
-    () => 'it had not come true',
+    () => NO_REASON.neverTrue,
     (obligation, [asked]) => {
       let happened = false
       obligation.arise()
@@ -173,7 +174,7 @@ export function leadsTo<P = any>(
     name,
     [when, then],
     options,
-    (since) => `the condition held at ${since} ms, but the expected result had not followed`,
+    (since) => `${NO_REASON.notFollowed} ${since} ms, but the expected result had not followed`,
     (obligation, [cause, effect]) =>
       (moment) => {
         if (!obligation.open && cause.holds(moment)) obligation.arise()

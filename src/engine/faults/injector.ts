@@ -1,5 +1,7 @@
 import { EventKind, NONE, seal, type SimNode, toMicros } from '../kernel/index.js'
 import { Queued } from '../kernel/scheduler.js'
+import type { Turn } from '../kernel/turn.js'
+import type { Condition } from '../network/index.js'
 import { causedBy } from './custom/causes.js'
 import { definitionOf, type FaultDefinition, lasts } from './custom/definition.js'
 import { injectCustom } from './custom/inject.js'
@@ -26,6 +28,8 @@ interface ActiveFault {
   readonly touch: Touch
   /** Whether a custom fault has caused it. Its effects count for that fault. */
   readonly isCaused?: boolean
+  /** The hash of the fault, once it has struck. */
+  hash?: number
   end: (() => void) | null
 }
 
@@ -40,6 +44,8 @@ const MOST_ADDED = 2 ** 20
 /** Injects the faults of a plan into a world, and counts their effects. @public */
 export class Injector {
   private readonly begun: ActiveFault[] = []
+  /** The counters of the planned faults, in their order. */
+  private readonly planned: Touch[] = []
   private over = false
   /** The faults of a story, by their counters. */
   private readonly byHand = new Map<Touch, 'lasts' | 'ended'>()
@@ -53,7 +59,8 @@ export class Injector {
     private readonly site: Site,
     private readonly model: Pick<FaultModel, 'mostDown' | 'isRecovering'> = {},
   ) {
-    site.world.lifecycle.mayStart = (node) => isFree(site, node)
+    const mayStart = (node: SimNode): boolean => isFree(site, node)
+    site.world.lifecycle.mayStart = mayStart
   }
 
   /**
@@ -63,10 +70,13 @@ export class Injector {
    */
   plan(faults: readonly Fault[], kinds: CustomKinds = { servers: [], clients: [], customFaults: [] }): void {
     const { world } = this.site
-    for (const fault of faults)
+    for (const fault of faults) {
+      const touch = { touched: 0 }
+      this.planned.push(touch)
       if (fault.fault === 'custom')
-        world.schedule(toMicros(fault.at), this.prepareCustom(fault, kinds, { touched: 0 }))
-      else if (fault.fault !== 'setting') world.schedule(toMicros(fault.at), () => this.begin(fault))
+        world.schedule(toMicros(fault.at), this.prepareCustom(fault, kinds, touch))
+      else if (fault.fault !== 'setting') world.schedule(toMicros(fault.at), () => this.begin(fault, touch))
+    }
     this.sequence = world.scheduler.reserve(MOST_ADDED)
   }
 
@@ -91,9 +101,7 @@ export class Injector {
     this.byHand.set(touch, 'lasts')
     return {
       begin:
-        fault.fault === 'custom'
-          ? this.prepareCustom(fault, kinds, touch)
-          : () => this.begin(fault, { touch }),
+        fault.fault === 'custom' ? this.prepareCustom(fault, kinds, touch) : () => this.begin(fault, touch),
       end: () => {
         this.byHand.set(touch, 'ended')
         for (const active of this.begun) if (active.touch === touch) this.finish(active)
@@ -117,14 +125,13 @@ export class Injector {
     const { site } = this
     this.over = true
     const { world, network } = site
-    const outside = world.nodeIds.filter((id) => !core.includes(id))
-    for (const id of outside) {
-      site.killed.add(id)
-      const cut = { trouble: { kind: 'cut' }, touched: 0 } as const
-      for (const member of core) {
-        network.impose(id, member, { ...cut })
-        network.impose(member, id, { ...cut })
-      }
+    const inside = new Set(core)
+    const outside = world.nodeIds.filter((id) => !inside.has(id))
+    for (const id of outside) site.killed.add(id)
+    if (outside.length > 0 && core.length > 0) {
+      const cut: Condition = { trouble: { kind: 'cut' }, touched: 0 }
+      network.imposeBetween(outside, core, cut)
+      network.imposeBetween(core, outside, cut)
     }
     for (const active of this.begun) this.finish(active)
     for (const id of core) restartIfFree(site, world.nodeNamed(id))
@@ -138,6 +145,11 @@ export class Injector {
   /** The lost nodes without which the others must recover. @internal */
   get removed(): readonly string[] {
     return [...(this.site.removed ?? [])]
+  }
+
+  /** Returns for each planned fault whether no effect of it has been counted. @internal */
+  untouched(): boolean[] {
+    return this.planned.map(({ touched }) => touched === 0)
   }
 
   /** Returns how often each fault was injected, and how often it had an effect. */
@@ -166,19 +178,15 @@ export class Injector {
     const inject = (): (() => void) | undefined => {
       // The process comes first: a caused fault may pause or crash it.
       const end = injectCustom(world, fault, definition, touch, () => this.over)
-      for (const one of caused)
-        world.schedule(toMicros(one.at), () => this.begin(one, { touch, isCaused: true }))
+      for (const one of caused) world.schedule(toMicros(one.at), () => this.begin(one, touch, true))
       return lasts(definition) ? end : undefined
     }
     return () => this.activate({ fault, touch, end: null }, inject)
   }
 
-  private begin(
-    fault: Fault,
-    counter: Pick<ActiveFault, 'touch' | 'isCaused'> = { touch: { touched: 0 } },
-  ): void {
-    const inject = (): (() => void) | void => recordOf(fault.fault).inject(this.site, fault, counter.touch)
-    this.activate({ fault, ...counter, end: null }, inject)
+  private begin(fault: Fault, touch: Touch = { touched: 0 }, isCaused = false): void {
+    const inject = (): (() => void) | void => recordOf(fault.fault).inject(this.site, fault, touch)
+    this.activate({ fault, touch, isCaused, hash: 0, end: null }, inject)
   }
 
   private activate(active: ActiveFault, inject: () => (() => void) | void): void {
@@ -188,7 +196,8 @@ export class Injector {
     this.begun.push(active)
     if (state === undefined && !this.mayStrike(fault)) return
     const { world } = this.site
-    world.record(EventKind.fault, NONE, NONE, hashOf(fault), fault)
+    active.hash = hashOf(fault, world.turn)
+    world.record(EventKind.fault, NONE, NONE, active.hash, fault)
     active.end = inject() ?? null
     const until = endOf(fault)
     if (until !== undefined) world.schedule(toMicros(until), () => this.finish(active))
@@ -214,13 +223,13 @@ export class Injector {
     const { end } = active
     if (end === null) return
     active.end = null
-    this.site.world.record(EventKind.fault, NONE, NONE, hashOf(active.fault), { ended: active.fault })
+    this.site.world.record(EventKind.fault, NONE, NONE, active.hash!, { ended: active.fault })
     end()
   }
 }
 
 /** Freezes a fault and returns its hash. The text of a custom fault is left out, so that new wording does not change a digest. */
-function hashOf(fault: Fault): number {
-  const hash = seal(fault)
-  return fault.fault === 'custom' ? seal({ ...fault, text: '' }) : hash
+function hashOf(fault: Fault, turn: Turn): number {
+  const hash = turn.seal(fault)
+  return fault.fault === 'custom' ? turn.seal({ ...fault, text: '' }) : hash
 }

@@ -65,3 +65,9 @@ function wordsOf(fault: Fault): readonly string[] {
   if (fault.fault === 'rule') return [fault.rule.from, fault.rule.to].filter((name) => name !== undefined)
   return [...(fault.from ?? []), ...(fault.to ?? [])]
 }
+
+/** Returns the nodes of a list that are not in another one. Its time grows with the sum of their lengths, and not with their product. */
+export function without(all: readonly string[], others: readonly string[]): string[] {
+  const left = new Set(others)
+  return all.filter((id) => !left.has(id))
+}

@@ -96,6 +96,11 @@ const known: Record<keyof NemesisOptions, true> = {
 /** The default of `most` for faults that are drawn before a run. */
 const DEFAULT_MOST = 24
 
+const builtIn = new WeakSet<object>()
+
+/** Returns whether `nemesis` has made these faults of a scenario. A function of the user may draw invalid faults. */
+export const isBuiltInNemesis = (faults: unknown): boolean => builtIn.has(faults as object)
+
 /** The names that stand for any node of a role. */
 const roles: readonly string[] = ['server', 'client']
 
@@ -161,6 +166,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
   }
   const draw: Nemesis = (site) =>
     [...drawBuiltIn(site), ...drawCustom(options, site)].sort((a, b) => a.at - b.at)
+  builtIn.add(draw)
   return Object.assign(draw, {
     mixes: true,
     isPlain: Object.keys(options).length === 0,

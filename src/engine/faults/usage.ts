@@ -1,6 +1,7 @@
 /** Aims faults at the links that carry messages. */
 import type { NodeId, RandomStream } from '../kernel/index.js'
 import type { PartitionFault } from './kinds/partitions.js'
+import { without } from './named-nodes.js'
 
 type Nodes = readonly NodeId[]
 
@@ -45,19 +46,20 @@ export function drawUsedCut(
   { targets, reach }: { readonly targets: Nodes; readonly reach: Nodes },
   span: { readonly at: number; readonly until: number },
 ): PartitionFault[] {
+  const [targetSet, reachSet] = [new Set(targets), new Set(reach)]
   const choices = pairs
     .flatMap(([a, b]) => [
       [a, b],
       [b, a],
     ])
-    .map(([a, b]) => [a.filter((id) => targets.includes(id)), b.filter((id) => reach.includes(id))])
+    .map(([a, b]) => [a.filter((id) => targetSet.has(id)), b.filter((id) => reachSet.has(id))])
     .filter(([near]) => near.length > 0)
   if (choices.length === 0) return []
   const some = (nodes: Nodes): NodeId[] =>
     random.shuffle(nodes).slice(0, random.int(1, Math.max(1, nodes.length)))
   const [all, others] = random.pick(choices)
   const near = some(all)
-  const far = some(others.filter((id) => !near.includes(id)))
+  const far = some(without(others, near))
   if (far.length === 0) return []
   const oneWay = random.chance(0.3) && { oneWay: true }
   return [{ ...span, fault: 'partition', shape: 'custom', groups: random.shuffle([near, far]), ...oneWay }]

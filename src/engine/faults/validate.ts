@@ -37,6 +37,32 @@ export function validateFaults(data: unknown, bounds: PlanBounds, field = 'fault
   return data.map((item, index) => validateFault(item, bounds, `${field}[${index}]`))
 }
 
+/**
+ * Returns a function that does the same as `validateFaults`, and checks the fields of each object only once. Use it for many plans that share
+ * faults which nobody changes.
+ */
+export function rememberingValidation(): (faults: readonly Fault[], bounds: PlanBounds) => readonly Fault[] {
+  const known = new WeakMap<Fault, Fault>()
+  return (faults, bounds) => {
+    refuseTooMany(faults, 'faults')
+    return faults.map((given, index) => {
+      let fault = known.get(given)
+      if (fault !== undefined && fits(fault, bounds)) return fault
+      fault = validateFault(given, bounds, `faults[${index}]`)
+      if (fault.fault !== 'custom') known.set(given, fault)
+      return fault
+    })
+  }
+}
+
+/** Does the same as `validateFaults` for faults that a nemesis of this package has drawn. Only custom faults have values from the user's code. */
+export const asDrawn = (faults: readonly Fault[], bounds: PlanBounds): readonly Fault[] =>
+  faults.map((fault, index) =>
+    fault.fault === 'custom' || fault.fault === 'setting' || !fits(fault, bounds)
+      ? validateFault(fault, bounds, `faults[${index}]`)
+      : normalized(fault, bounds),
+  )
+
 /** Reads one fault. @throws InputError as `validateFaults` does */
 export function validateFault(given: unknown, bounds: PlanBounds, field: string): Fault {
   // Faults that were written with `at` have methods. The copy contains only their data.
@@ -69,10 +95,9 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
       `${fault.until} ms is not after the fault's beginning, at ${fault.at} ms`,
     )
   }
-  for (const [path, id] of nodesIn(fault)) {
-    if (!bounds.nodes.includes(id))
-      throw unknownWord(`${field}.${path}`, id, bounds.nodes, 'a node of this run')
-  }
+  const unknown = unknownNodeIn(fault, bounds)
+  if (unknown !== undefined)
+    throw unknownWord(`${field}.${unknown[0]}`, unknown[1], bounds.nodes, 'a node of this run')
   if (fault.fault === 'custom') return validateCustomFault(fault, bounds.customFaults, field)
   // In a file, a field with the value undefined does not exist, so the result omits such fields.
   if (!Object.values(fault).includes(undefined)) return fault
@@ -101,17 +126,30 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null
 }
 
-function* nodesIn(fault: Fault): Iterable<[path: string, id: string]> {
-  if ('node' in fault) yield ['node', fault.node]
-  if ('client' in fault && fault.client !== undefined) yield ['client', fault.client]
-  if ('groups' in fault) {
-    for (const [i, group] of fault.groups.entries())
-      for (const [j, id] of group.entries()) yield [`groups[${i}][${j}]`, id]
-  } else if (fault.fault === 'rule') {
-    if (fault.rule.from !== undefined) yield ['rule.from', fault.rule.from]
-    if (fault.rule.to !== undefined) yield ['rule.to', fault.rule.to]
-  } else if (!('node' in fault)) {
-    for (const [i, id] of (fault.from ?? []).entries()) yield [`from[${i}]`, id]
-    for (const [i, id] of (fault.to ?? []).entries()) yield [`to[${i}]`, id]
+/** Returns whether the times and the nodes of a fault are within the bounds. */
+const fits = (fault: Fault, bounds: PlanBounds): boolean =>
+  fault.at <= bounds.duration &&
+  (fault.until === undefined || fault.until > fault.at) &&
+  unknownNodeIn(fault, bounds) === undefined
+
+/** The nodes of bounds as sets. A plan of a large cluster may name a million nodes. */
+const nodeSets = new WeakMap<PlanBounds, ReadonlySet<string>>()
+
+type Found = [path: string, id: string] | undefined
+
+/** Returns the first node of a fault that the run does not have, and its field. */
+function unknownNodeIn(fault: Fault, bounds: PlanBounds): Found {
+  let nodes = nodeSets.get(bounds)
+  if (nodes?.size !== bounds.nodes.length) nodeSets.set(bounds, (nodes = new Set(bounds.nodes)))
+  const at = (path: string, id: string | undefined): Found =>
+    id === undefined || nodes.has(id) ? undefined : [path, id]
+  const among = (path: string, ids: readonly string[] = []): Found => {
+    const i = ids.findIndex((id) => !nodes.has(id))
+    return i === -1 ? undefined : [`${path}[${i}]`, ids[i]]
   }
+  if ('node' in fault)
+    return at('node', fault.node) ?? ('client' in fault ? at('client', fault.client) : undefined)
+  if ('groups' in fault) return fault.groups.map((group, i) => among(`groups[${i}]`, group)).find(Boolean)
+  if (fault.fault === 'rule') return at('rule.from', fault.rule.from) ?? at('rule.to', fault.rule.to)
+  return among('from', fault.from) ?? among('to', fault.to)
 }

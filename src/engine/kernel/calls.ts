@@ -14,14 +14,19 @@ const errors = Error as unknown as { stackTraceLimit?: number }
  * would show only the loop of the kernel. Errors of processes keep their stacks.
  */
 export function withoutStack<E extends Error>(make: () => E): E {
-  const before = errors.stackTraceLimit
-  if (before === undefined) return make()
-  errors.stackTraceLimit = 0
+  const before = limitStacks(0)
   try {
     return make()
   } finally {
-    errors.stackTraceLimit = before
+    limitStacks(before)
   }
+}
+
+/** Sets the number of frames in the stack traces of new errors, and returns the number before. */
+export function limitStacks(frames: number | undefined): number | undefined {
+  const before = errors.stackTraceLimit
+  if (before !== undefined && before !== frames) errors.stackTraceLimit = frames
+  return before
 }
 
 /** The messages that carry `env.call` and its reply. The network treats them like all others. */

@@ -106,10 +106,15 @@ export class RandomStreams {
   get(name: string): RandomStream {
     let stream = this.streams.get(name)
     if (stream === undefined) {
-      stream = this.derive(name, () => generatorOf(this.seed, name))
+      stream = this.once(name)
       this.streams.set(name, stream)
     }
     return stream
+  }
+
+  /** Returns a stream from its beginning, and does not keep it. Use it for one of very many streams that are read only once. */
+  once(name: string): RandomStream {
+    return this.derive(name, () => generatorOf(this.seed, name))
   }
 
   /** Returns a stream that always yields 0.5, except where a number is overridden. */
@@ -148,12 +153,14 @@ function overridden(source: () => number, overrides: Map<number, number>): () =>
 
 /** The latest seed, and the first states of its generators. Shrinking runs one seed thousands of times, and hashing the names takes 4 % of that. */
 let latest = { seed: -1, states: new Map<string, State>() }
+/** The largest number of states that are kept. A large cluster has a stream for nearly every message. */
+const MOST_STATES = 1_000
 
 function generatorOf(seed: number, name: string): () => number {
   if (latest.seed !== seed) latest = { seed, states: new Map() }
   const state = latest.states.get(name)
   if (state !== undefined) return alea('', { state })
   const generator = alea(`${seed}/${name}`, { state: true })
-  latest.states.set(name, generator.state())
+  if (latest.states.size < MOST_STATES) latest.states.set(name, generator.state())
   return generator
 }

@@ -9,17 +9,16 @@ export class Roster {
   readonly nodes: SimNode[] = []
   private readonly byId = new Map<NodeId, SimNode>()
   private readonly roles = new Map<string, NodeId[]>()
-
-  get ids(): readonly NodeId[] {
-    return this.nodes.map((node) => node.id)
-  }
+  /** The names of all nodes and twins, by number. */
+  readonly ids: NodeId[] = []
 
   add(id: NodeId, role: string, factory: ProcessFactory, disk: DiskDevice): SimNode {
     if (this.byId.has(id)) throw new RangeError(`there is a node "${id}" already`)
     const node = new SimNode(this.nodes.length, id, role, factory, disk)
     this.nodes.push(node)
+    this.ids.push(id)
     this.byId.set(id, node)
-    this.roles.set(role, [...(this.roles.get(role) ?? []), id])
+    if (!this.roles.get(role)?.push(id)) this.roles.set(role, [id])
     return node
   }
 
@@ -30,6 +29,7 @@ export class Roster {
     // Both instances receive the replies to both, and recognise their own by the number.
     twin.nextCall = 2 ** 30
     this.nodes.push(twin)
+    this.ids.push(twin.id)
     this.named(id).twin = twin
   }
 

@@ -1,7 +1,7 @@
 import { checkLength, checkRecords, type HostDisk } from './disk.js'
 import { hashString, mix } from './hash.js'
 import { EventKind, NONE } from './observer.js'
-import { handedOver, seal } from './seal.js'
+import { handedOver } from './seal.js'
 import type { SimNode } from './sim-node.js'
 import { toMicros, type Micros } from './time.js'
 import type { Turn } from './turn.js'
@@ -29,12 +29,12 @@ export class SimDisk implements HostDisk {
 
   read<R>(file: string): readonly R[] {
     if (!this.env.mayAct()) return [...this.scratch(file)] as R[]
-    return this.node.disk.read<R>(file).map(handedOver)
+    return this.attempt('reads', file, () => this.node.disk.read<R>(file)).map(handedOver)
   }
 
   recover<R>(file: string): readonly R[] {
     if (!this.env.mayAct()) return [...this.scratch(file)] as R[]
-    return this.node.disk.recover<R>(file).map(handedOver)
+    return this.attempt('reads', file, () => this.node.disk.recover<R>(file)).map(handedOver)
   }
 
   readUnchecked<R>(file: string): readonly R[] {
@@ -44,25 +44,25 @@ export class SimDisk implements HostDisk {
 
   append(file: string, record: unknown, needsSpace?: boolean): void {
     if (!this.env.mayAct()) return void this.scratch(file).push(record)
-    const hash = seal(record)
+    const hash = this.world.turn.sealFor('writes', file, record)
     const kept = this.env.released(record)
-    this.node.disk.append(file, kept, this.safeFrom, needsSpace)
+    this.attempt('writes', file, () => this.node.disk.append(file, kept, this.safeFrom, needsSpace))
     this.wrote('append', file, hash, kept)
   }
 
   truncate(file: string, length: number): void {
     if (!this.env.mayAct()) return void this.scratch(file).splice(length)
-    checkLength(length)
+    this.attempt('truncates', file, () => checkLength(length))
     this.node.disk.truncate(file, length, this.safeFrom)
     this.wrote('truncate', file, length, length)
   }
 
   replace(file: string, records: readonly unknown[]): void {
     if (!this.env.mayAct()) return void this.scratchFiles.set(file, [...records])
-    checkRecords(records)
-    const hash = seal(records)
+    this.attempt('writes', file, () => checkRecords(records))
+    const hash = this.world.turn.sealFor('writes', file, records)
     const kept = this.env.released(records)
-    this.node.disk.replace(file, kept, this.safeFrom)
+    this.attempt('writes', file, () => this.node.disk.replace(file, kept, this.safeFrom))
     this.wrote('replace', file, hash, kept)
   }
 
@@ -76,6 +76,14 @@ export class SimDisk implements HostDisk {
 
   flushOnly(files: readonly string[]): void {
     this.flushThese(files)
+  }
+
+  private attempt<T>(verb: string, file: string, operation: () => T): T {
+    try {
+      return operation()
+    } catch (error) {
+      throw this.world.turn.refused(`${verb} ${file}`, error)
+    }
   }
 
   private scratch(file: string): unknown[] {

@@ -23,7 +23,7 @@ import { EventKind, NONE } from './observer.js'
 import type { RandomStream, RandomStreams } from './random.js'
 import { forever, Remains } from './remains.js'
 import type { Roster } from './roster.js'
-import { handedOver, handedOverByHost, seal } from './seal.js'
+import { handedOver, handedOverByHost } from './seal.js'
 import type { SettingsOfRun, VaryingEnv } from './settings.js'
 import { SimDisk } from './sim-disk.js'
 import type { Software } from './software.js'
@@ -89,7 +89,8 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     this.id = node.name
     this.incarnation = node.incarnation
     this.startedAt = node.clock.monotonic(world.now)
-    this.peers = world.roster.ofRole(node.role).filter((id) => id !== node.name)
+    const equals = world.roster.ofRole(node.role)
+    this.peers = equals.toSpliced(equals.indexOf(node.name), 1)
     this.disk = new SimDisk(world, node, this)
   }
 
@@ -107,7 +108,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   send(to: NodeId, message: unknown): void {
     if (!this.mayAct()) return
     const { world, node } = this
-    const hash = seal(message)
+    const hash = world.turn.sealFor('sends to', to, message)
     const receiver = this.nodeNamed(to)
     if (this.host === null) {
       if (world.placesOfCalls && !isCallMessage(message)) receiver.callers.receive = new Error('sent')
@@ -157,7 +158,10 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
 
   log(text: string, data?: unknown): void {
     if (!this.mayAct()) return
-    const hash = data === undefined ? hashString(text) : mix(hashString(text), seal(data))
+    const hash =
+      data === undefined
+        ? hashString(text)
+        : mix(hashString(text), this.world.turn.sealFor('logs', text, data))
     this.world.turn.record(
       EventKind.log,
       this.node.index,
@@ -170,7 +174,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   note(kind: string, given?: unknown): void {
     if (!this.mayAct()) return
     const { turn, listener } = this.world
-    const hash = mix(hashString(kind), seal(given))
+    const hash = mix(hashString(kind), turn.sealFor('notes', kind, given))
     const data = handedOver(given)
     turn.record(EventKind.note, this.node.index, NONE, hash, { kind, data })
     outsideHandlers(() => listener.noted?.(this.node, kind, data))
@@ -406,7 +410,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   private complete(outcome: 'ok' | 'fail' | 'info', given: unknown): void {
     if (!this.mayAct()) return
     const { turn, listener } = this.world
-    const hash = mix(hashString(outcome), seal(given))
+    const hash = mix(hashString(outcome), turn.sealFor('ends its operation with', outcome, given))
     const output = handedOver(given)
     turn.record(EventKind.complete, this.node.index, NONE, hash, { outcome, output })
     listener.completed?.(this.node, outcome, output)

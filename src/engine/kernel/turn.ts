@@ -1,5 +1,7 @@
 import { EventKind, NONE, type Observer } from './observer.js'
 import type { Scheduler } from './scheduler.js'
+import { DiskFullError } from './disk.js'
+import { seal } from './seal.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 
 /** The count of the steps of the current event. */
@@ -20,6 +22,13 @@ export interface Steps {
   stop(frames: readonly string[]): never
 }
 
+/** A call of `env` that has ended with an error. */
+export interface Refusal {
+  /** The attempt, such as `writes log`. */
+  readonly attempt: string
+  readonly reason: string
+}
+
 /** The event in progress: its node, and the record of its beginning, which is the cause of all its effects. */
 export class Turn {
   /** The node of the event. */
@@ -38,6 +47,10 @@ export class Turn {
   reported: Error | null = null
   /** Called from the code that sends or writes. */
   onOutput: (() => void) | undefined
+  /** Called when a process gets an error from its environment, which it may catch. */
+  onRefusal: ((refusal: Refusal) => void) | undefined
+  /** Freezes a value that leaves a process, and returns its hash. A lean run replaces it. */
+  seal = seal
 
   constructor(
     private readonly scheduler: Scheduler,
@@ -90,6 +103,22 @@ export class Turn {
   endLooking(acting: SimNode | null): void {
     this.watched = false
     this.node = acting
+  }
+
+  /** Lets a trace note an error of `env` before it is thrown, because the process may catch it. Returns the error. */
+  refused(attempt: string, error: unknown): unknown {
+    const reason = error instanceof DiskFullError ? 'the disk is full' : (error as Error).message
+    this.onRefusal?.({ attempt, reason })
+    return error
+  }
+
+  /** Does the same as `seal`, for a value that a process sends, writes or reports. */
+  sealFor(verb: string, object: string, value: unknown): number {
+    try {
+      return this.seal(value)
+    } catch (error) {
+      throw this.refused(`${verb} ${object}`, error)
+    }
   }
 
   /**

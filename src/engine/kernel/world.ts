@@ -1,7 +1,7 @@
 import { Splits } from './splits.js'
 import { letAct } from './acting.js'
 import { Budget } from './budget.js'
-import { Calls } from './calls.js'
+import { Calls, limitStacks } from './calls.js'
 import type { DiskDevice } from './disk.js'
 import { Dispatcher } from './dispatcher.js'
 import type { NodeId } from './env.js'
@@ -30,6 +30,8 @@ import { Turn } from './turn.js'
 /** The date at which programs see a run begin by default. Certificates and tokens are plausible on this date. */
 export const START_DATE = '2030-01-01'
 
+const unsealed = (): number => 0
+
 /** The parts and options of a world. @internal */
 export interface WorldOptions {
   readonly streams: RandomStreams
@@ -46,6 +48,10 @@ export interface WorldOptions {
   readonly quiet?: boolean
   /** Whether to record the line of each call, for the errors of calls that fail. This takes time. Default: false. */
   readonly placesOfCalls?: boolean
+  /** Whether the errors of handlers have stack traces. Default: true. */
+  readonly stacks?: boolean
+  /** Whether messages and records are frozen and hashed. If not, the digest says little, and a process may change what it has sent. Default: true. */
+  readonly seals?: boolean
   /** The date at which programs see the run begin. */
   readonly startDate?: string
   /** @internal */
@@ -85,6 +91,9 @@ export class World implements Surroundings, Batch {
   onRest: (() => void) | undefined
   private readonly budget: Budget
   private readonly dispatcher: Dispatcher
+  private readonly stacks: boolean
+  /** The host's limit for stack traces, while this world has the thread. */
+  private hostFrames: number | undefined
   private stopped = false
   private stray: { readonly error: unknown } | undefined
 
@@ -103,6 +112,7 @@ export class World implements Surroundings, Batch {
     this.streams = streams
     this.listener = listener
     this.placesOfCalls = placesOfCalls ?? false
+    this.stacks = options.stacks ?? true
     this.software = new Software(options.software)
     this.startDate = options.startDate ?? START_DATE
     this.splits = options.splits ?? new Splits()
@@ -116,6 +126,7 @@ export class World implements Surroundings, Batch {
     const turn = new Turn(scheduler, observer, listener, steps, (error, promise) =>
       this.escaped(error, promise),
     )
+    if (options.seals === false) turn.seal = unsealed
     const traffic = new Traffic(turn, scheduler, roster, transport, listener)
     const timers = new Timers(turn, scheduler)
     const lifecycle = new Lifecycle(turn, scheduler, traffic, timers, listener, (node) => this.boot(node))
@@ -229,12 +240,14 @@ export class World implements Surroundings, Batch {
     this.turn.steps.occupy(this.streams.seed)
     this.guard.begins()
     this.silence?.begins()
+    if (!this.stacks) this.hostFrames = limitStacks(0)
   }
 
   ends(): void {
     finishInterrupted()
     // All promises have settled: reset the state of this event before other code runs.
     this.handling.settle()
+    if (!this.stacks) limitStacks(this.hostFrames)
     this.silence?.ends()
     this.guard.ends()
     this.turn.steps.occupy(undefined)

@@ -79,20 +79,31 @@ export type Cut = readonly [from: string, to: string]
  * @public
  */
 export function cutsOf(groups: readonly (readonly string[])[], oneWay = false): Cut[] {
-  const groupsOf = new Map<string, Set<readonly string[]>>()
-  for (const group of groups)
-    for (const member of group) groupsOf.set(member, (groupsOf.get(member) ?? new Set()).add(group))
-  const members = [...groupsOf.keys()]
-  const together = (a: string, b: string): boolean => {
-    for (const group of groupsOf.get(a)!) if (groupsOf.get(b)!.has(group)) return true
-    return false
+  const { from, to, spares } = endsOfPartition(groups, oneWay)
+  return from.flatMap((a) => to.filter((b) => !spares(a, b)).map((b): Cut => [a, b]))
+}
+
+/** Returns the senders and the receivers of the links that a partition may cut, and a test for the links that stay whole. */
+export function endsOfPartition(
+  groups: readonly (readonly string[])[],
+  oneWay = false,
+): { from: string[]; to: string[]; spares: (from: string, to: string) => boolean } {
+  /** The positions of the groups of each node, in ascending order. */
+  const groupsOf = new Map<string, number[]>()
+  groups.forEach((group, i) => {
+    for (const member of group) if (!groupsOf.get(member)?.push(i)) groupsOf.set(member, [i])
+  })
+  const to = [...groupsOf.keys()]
+  const from = oneWay ? to.filter((id) => groupsOf.get(id)![0] === 0) : to
+  return { from, to, spares: (a, b) => overlap(groupsOf.get(a)!, groupsOf.get(b)!) }
+}
+
+/** Returns whether two ascending lists have a common number. */
+function overlap(one: readonly number[], other: readonly number[]): boolean {
+  for (let i = 0, j = 0; i < one.length && j < other.length;) {
+    if (one[i] === other[j]) return true
+    if (one[i] < other[j]) i++
+    else j++
   }
-  const cuts: Cut[] = []
-  for (const from of members) {
-    for (const to of members) {
-      if (from === to || together(from, to)) continue
-      if (!oneWay || groups[0]?.includes(from)) cuts.push([from, to])
-    }
-  }
-  return cuts
+  return false
 }

@@ -36,7 +36,7 @@ export class Decided {
   private readonly single = new Map<string, Map<number, Micros>>()
   private readonly lost = new Map<string, Set<number>>()
   readonly period: { from: Micros; readonly length: Micros }
-  private waitings: ReadonlyMap<string, Waiting> = new Map()
+  private waitingOf: ((link: string) => Waiting) | undefined
 
   constructor(
     private readonly streams: RandomStreams,
@@ -60,9 +60,7 @@ export class Decided {
 
   attach(nodeIds: readonly string[]): void {
     const { schedule } = this.decisions
-    if (schedule === undefined) return
-    const links = nodeIds.flatMap((from) => nodeIds.filter((to) => to !== from).map((to) => `${from}>${to}`))
-    this.waitings = waitingsOf(schedule, this.streams, links, this.period.length)
+    this.waitingOf = schedule && waitingsOf(schedule, this.streams, nodeIds, this.period.length)
   }
 
   latenciesOf(link: string): RandomStream {
@@ -72,10 +70,10 @@ export class Decided {
 
   delaysOf(link: string): LinkDelays | null {
     const single = this.single.get(link)
-    const waiting = this.waitings.get(link)
+    const waiting = this.waitingOf?.(link)
     const lost = this.lost.get(link)
     if (single === undefined && waiting === undefined && lost === undefined) return null
-    return new LinkDelays(single ?? new Map<number, Micros>(), lost ?? new Set(), waiting, this.period)
+    return new LinkDelays(single, lost, waiting, this.period)
   }
 
   messageDecisions(links: readonly Link[]): MessageDecisions {

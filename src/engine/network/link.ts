@@ -25,7 +25,7 @@ export class Link {
   lineFree: Micros = 0
   /** Recent messages, for a sender that replays them. */
   readonly recent: unknown[] = []
-  private readonly draws = new Map<string, { stream: RandomStream; n: number; value: number }>()
+  private draws: Map<string, { stream: RandomStream; n: number; value: number }> | undefined
 
   constructor(
     readonly from: string,
@@ -51,6 +51,7 @@ export class Link {
    */
   draw(kind: string): number {
     const n = this.messages - 1
+    this.draws ??= new Map()
     let draw = this.draws.get(kind)
     if (draw === undefined) {
       draw = { stream: this.streams.get(`link/${this.from}>${this.to}/${kind}`), n: -1, value: 0 }
@@ -129,15 +130,15 @@ export class LinkDelays {
    * @param period - the time during which they apply. The network is fair during a story, and once faults have ended
    */
   constructor(
-    private readonly single: Map<number, Micros>,
-    private readonly lost: Set<number>,
+    private readonly single: Map<number, Micros> | undefined,
+    private readonly lost: Set<number> | undefined,
     private readonly waiting: Waiting | undefined,
     private readonly period: { readonly from: Micros; readonly length: Micros },
   ) {}
 
   /** Returns whether the n-th message, which is sent now, is lost. */
   loses(n: number, now: Micros): boolean {
-    return this.last(now) && this.lost.delete(n)
+    return this.last(now) && this.lost?.delete(n) === true
   }
 
   /** Returns whether messages sent now may be delayed. */
@@ -148,8 +149,8 @@ export class LinkDelays {
   /** Returns the delay of the n-th message, which is sent now. Call it once for each message, in order. */
   of(n: number, now: Micros): Micros {
     if (!this.last(now)) return 0
-    const single = this.single.get(n)
-    if (single !== undefined) this.single.delete(n)
+    const single = this.single?.get(n)
+    if (single !== undefined) this.single!.delete(n)
     const wait = single ?? this.waiting?.(n, now - this.period.from) ?? 0
     if (wait > 0) {
       this.waited.numbers.push(n)

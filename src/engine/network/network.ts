@@ -12,7 +12,7 @@ import { Decided, type MessageDecisions, type NetworkDecisions } from './decisio
 import { Journey } from './journey.js'
 import { type Latency, type Sampler, samplerOf, uniform } from './sampler.js'
 import { Link } from './link.js'
-import { type Area, UnusedLinks } from './unused-links.js'
+import { type Area, covers, UnusedLinks } from './unused-links.js'
 
 /** The properties of the network without faults. @public */
 export interface NetworkOptions {
@@ -35,6 +35,9 @@ export interface NetworkOptions {
 
 /** Kinds of trouble that never lose a message. */
 const HARMLESS: ReadonlySet<Trouble['kind']> = new Set(['latency', 'duplicate', 'reorder', 'replay'])
+
+/** The largest number of nodes for which the table of links has a place for each pair. A larger one holds only the links in use. */
+const MOST_IN_FULL_TABLE = 256
 
 /**
  * The simulated network. Its semantics:
@@ -63,6 +66,7 @@ export class Network implements Transport {
   /** The positions in `links` that are in use. */
   private readonly used: number[] = []
   private readonly unused = new UnusedLinks()
+  private ids: readonly string[] = []
   private size = 0
   private readonly fifo: boolean
   /** The sampler for all links without their own latency. */
@@ -86,10 +90,12 @@ export class Network implements Transport {
 
   attach(carrier: Carrier): void {
     this.carrier = carrier
-    this.size = carrier.nodeIds.length
-    this.links = new Array<Link | undefined>(this.size * this.size).fill(undefined)
-    carrier.nodeIds.forEach((id, index) => this.indexes.set(id, index))
-    this.decided.attach(carrier.nodeIds)
+    const ids = (this.ids = carrier.nodeIds)
+    this.size = ids.length
+    const places = this.size > MOST_IN_FULL_TABLE ? 0 : this.size * this.size
+    this.links = new Array<Link | undefined>(places).fill(undefined)
+    ids.forEach((id, index) => this.indexes.set(id, index))
+    this.decided.attach(ids)
   }
 
   route(from: number, to: number, message: unknown, now: Micros, sent: number): Micros {
@@ -140,12 +146,21 @@ export class Network implements Transport {
    * Adds a condition to all links from some nodes to some others. The time that it needs grows with the number of nodes and of used links, not
    * with the number of pairs. Each list must name a node only once.
    *
+   * @param spares - returns whether the link between two of these nodes lacks the condition. Default: none does
    * @returns a function that removes the condition, and releases the messages that it held
    */
-  imposeBetween(from: readonly string[], to: readonly string[], condition: Condition): () => void {
-    const positions = (ids: readonly string[]): Map<number, number> =>
-      new Map(ids.map((id, i) => [this.indexOf(id), i]))
-    const area: Area = { from: positions(from), to: positions(to), condition }
+  imposeBetween(
+    from: readonly string[],
+    to: readonly string[],
+    condition: Condition,
+    spares?: (from: string, to: string) => boolean,
+  ): () => void {
+    const area: Area = {
+      from: this.positionsOf(from),
+      to: this.positionsOf(to),
+      condition,
+      spares: spares && ((a, b) => spares(this.ids[a], this.ids[b])),
+    }
     this.unused.addArea(area)
     this.conditions++
     for (const link of this.usedIn(area)) link.burden(condition)
@@ -156,15 +171,21 @@ export class Network implements Transport {
     }
   }
 
+  private positionsOf(ids: readonly string[]): Map<number, number> {
+    const positions = new Map<number, number>()
+    for (let i = 0; i < ids.length; i++) positions.set(this.indexOf(ids[i]), i)
+    return positions
+  }
+
   /** Returns the used links of an area, in the order of its nodes. */
   private usedIn(area: Area): Link[] {
     if (area.from.size * area.to.size <= this.used.length) return this.usedInSmall(area)
     const found: [rank: number, link: Link][] = []
     for (const place of this.used) {
-      const link = this.links[place]!
-      const [from, to] = [area.from.get(Math.floor(place / this.size)), area.to.get(place % this.size)]
-      if (from !== undefined && to !== undefined && link.from !== link.to)
-        found.push([from * this.size + to, link])
+      const from = Math.floor(place / this.size)
+      const to = place % this.size
+      if (covers(area, from, to))
+        found.push([area.from.get(from)! * this.size + area.to.get(to)!, this.links[place]!])
     }
     return found.sort(([one], [other]) => one - other).map(([, link]) => link)
   }
@@ -175,7 +196,7 @@ export class Network implements Transport {
     for (const from of area.from.keys()) {
       for (const to of area.to.keys()) {
         const link = this.links[from * this.size + to]
-        if (link !== undefined && from !== to) found.push(link)
+        if (link !== undefined && covers(area, from, to)) found.push(link)
       }
     }
     return found
@@ -211,7 +232,7 @@ export class Network implements Transport {
       if (from === to || arrival <= late) return arrival
       return Math.min(arrival, now + this.link(from, to).longest(now))
     })
-    for (const link of this.links) if (link !== undefined) shorten(link, now)
+    for (const place of this.used) shorten(this.links[place]!, now)
   }
 
   /**
@@ -275,7 +296,9 @@ export class Network implements Transport {
 
   /** Returns all decisions about the messages sent so far. */
   decisions(): MessageDecisions {
-    return this.decided.messageDecisions(this.links.filter((link) => link !== undefined))
+    return this.decided.messageDecisions(
+      this.used.toSorted((a, b) => a - b).map((place) => this.links[place]!),
+    )
   }
 
   private routeThrough(
@@ -315,7 +338,7 @@ export class Network implements Transport {
   }
 
   private newLink(from: number, to: number): Link {
-    const ids = this.carrier.nodeIds
+    const { ids } = this
     const name = `${ids[from]}>${ids[to]}`
     const own = this.options.links?.[name]
     const sampler = own === undefined ? this.sampler : samplerOf(own)
@@ -326,7 +349,7 @@ export class Network implements Transport {
       this.streams,
       sampler,
       decided.latenciesOf(name),
-      decided.delaysOf(name),
+      from === to ? null : decided.delaysOf(name),
     )
     const place = from * this.size + to
     for (const condition of this.unused.take(place, from, to)) link.burden(condition)

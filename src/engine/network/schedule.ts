@@ -40,57 +40,84 @@ export type Schedule =
 /** Returns the delay of the n-th message of one link if it is sent at that time. */
 export type Waiting = (n: number, now: Micros) => Micros
 
-/** Returns the delays that a schedule generates for each of these links, up to the end of the schedule. */
+/**
+ * Returns a function that gives the delays of a link under a schedule. A link costs nothing until it is used.
+ *
+ * @param until - the end of the schedule
+ */
 export function waitingsOf(
   schedule: Schedule,
   streams: RandomStreams,
-  links: readonly string[],
+  nodes: readonly string[],
   until: Micros,
-): ReadonlyMap<string, Waiting> {
+): (link: string) => Waiting {
   const window = toMicros(schedule.window)
-  if (schedule.kind === 'pos') return new Map(links.map((link) => [link, byMessage(streams, link, window)]))
-  const falls = fallsOf(
-    streams,
-    links,
-    schedule.depth,
-    schedule.until === undefined ? until : toMicros(schedule.until),
-  )
-  return new Map(
-    links.map((link) => {
-      const waits = Math.floor(window * streams.get(`schedule/pct/${link}`).next())
-      const falling = falls.get(link) ?? Infinity
-      return [link, (_n, now) => (now < falling ? waits : window)]
-    }),
-  )
-}
-
-function byMessage(streams: RandomStreams, link: string, window: Micros): Waiting {
-  const stream = streams.get(`schedule/pos/${link}`)
-  return (n) => Math.floor(window * stream.nth(n))
+  if (schedule.kind === 'pos')
+    return (link) => {
+      const stream = streams.get(`schedule/pos/${link}`)
+      return (n) => Math.floor(window * stream.nth(n))
+    }
+  const end = schedule.until === undefined ? until : toMicros(schedule.until)
+  const falls = new Falls(streams, nodes, schedule.depth - 1, end)
+  return (link) => {
+    const waits = Math.floor(window * streams.get(`schedule/pct/${link}`).next())
+    const falling = falls.timeOf(link)
+    return (_n, now) => (now < falling ? waits : window)
+  }
 }
 
 /**
- * Returns the times at which a link changes to the lowest priority. Each time, every link draws a number and the highest one changes. The
- * result for a link therefore does not depend on how many others exist.
+ * The times at which links change to the lowest priority. For each time, every link draws a lot, and the highest lot wins. The result for a link
+ * therefore does not depend on which others are used.
+ *
+ * Links draw only until one has beaten the link in question. In a large cluster, most of them never draw.
  */
-function fallsOf(
-  streams: RandomStreams,
-  links: readonly string[],
-  depth: number,
-  until: Micros,
-): ReadonlyMap<string, Micros> {
-  const times = streams.get('schedule/pct/times')
-  const lots = new Map(links.map((link) => [link, streams.get(`schedule/pct/${link}/lots`)]))
-  const falls = new Map<string, Micros>()
-  for (let change = 1; change < depth; change++) {
-    const time = Math.floor(until * times.next())
-    let highest = -1
-    let falling = ''
-    for (const [link, stream] of lots) {
-      const lot = stream.next()
-      if (lot > highest) [highest, falling] = [lot, link]
-    }
-    if (!(falls.get(falling)! <= time)) falls.set(falling, time)
+class Falls {
+  private readonly changes: { readonly time: Micros; highest: number; winner: string }[]
+  /** The links that have not drawn, in a fixed order. */
+  private readonly others: Iterator<string, undefined>
+  /** The links that have drawn before their turn. */
+  private readonly early = new Set<string>()
+
+  constructor(
+    private readonly streams: RandomStreams,
+    nodes: readonly string[],
+    count: number,
+    until: Micros,
+  ) {
+    const times = streams.get('schedule/pct/times')
+    const change = () => ({ time: Math.floor(until * times.next()), highest: -1, winner: '' })
+    this.changes = Array.from({ length: count }, change)
+    this.others = linksBetween(nodes)
   }
-  return falls
+
+  /** Returns the first time at which a link changes; Infinity if it never does. Call it once for each link. */
+  timeOf(link: string): Micros {
+    const { changes } = this
+    if (changes.length === 0) return Infinity
+    this.early.add(link)
+    this.draw(link)
+    const leads = ({ winner }: (typeof changes)[number]): boolean => winner === link
+    while (changes.some(leads)) {
+      const { value: other } = this.others.next()
+      if (other === undefined) break
+      if (!this.early.has(other)) this.draw(other)
+    }
+    return Math.min(...changes.filter(leads).map(({ time }) => time))
+  }
+
+  /** Draws the lots of a link. Doing so again changes nothing. */
+  private draw(link: string): void {
+    const lots = this.streams.once(`schedule/pct/${link}/lots`)
+    for (const change of this.changes) {
+      const lot = lots.next()
+      if (lot <= change.highest) continue
+      change.highest = lot
+      change.winner = link
+    }
+  }
+}
+
+function* linksBetween(nodes: readonly string[]): Generator<string, undefined> {
+  for (const from of nodes) for (const to of nodes) if (to !== from) yield `${from}>${to}`
 }

@@ -9,7 +9,12 @@ export interface Area {
   readonly from: ReadonlyMap<number, number>
   readonly to: ReadonlyMap<number, number>
   readonly condition: Condition
+  /** Returns whether the link between two of its nodes, given by index, lacks the condition. */
+  readonly spares?: ((from: number, to: number) => boolean) | undefined
 }
+
+export const covers = (area: Area, from: number, to: number): boolean =>
+  from !== to && area.from.has(from) && area.to.has(to) && area.spares?.(from, to) !== true
 
 /**
  * The conditions of links that no message has used. A fault may affect a million links of which few are used. To save memory, links with
@@ -54,8 +59,8 @@ export class UnusedLinks {
     const list = this.lists[link] ?? NONE
     if (list !== NONE) this.lists[link] = undefined
     if (this.areas.size === 0 || from === to) return list
-    const covering = [...this.areas].filter((area) => area.from.has(from) && area.to.has(to))
-    const all = [...list, ...covering.map(({ condition }) => condition)]
+    const all = [...list]
+    for (const area of this.areas) if (covers(area, from, to)) all.push(area.condition)
     return all.sort((one, other) => this.ranks.get(one)! - this.ranks.get(other)!)
   }
 

@@ -1,4 +1,5 @@
 import { stateOf } from '../kernel/member-state.js'
+import type { Refusal } from '../kernel/turn.js'
 
 /** The fields of a process as plain data that never changes. Sets are lists, and maps are objects. */
 export type Fields = Readonly<Record<string, unknown>>
@@ -43,6 +44,8 @@ export class ProcessLog {
   readonly printed = new Map<number, { readonly node: string; readonly text: string }[]>()
   /** The first lookup of each unknown host by a program, by the number of events that were recorded by then. */
   readonly lookups = new Map<number, { readonly node: string; readonly hosts: readonly string[] }>()
+  /** The calls of `env` that have ended with an error, by the number of events that were recorded by then. */
+  readonly refusals = new Map<number, (Refusal & { readonly node: string })[]>()
   /** The source lines that have sent or written, by the event that was being handled. */
   readonly lines = new Map<number, (() => string | undefined)[]>()
   /** The calls that a story has made, each with the number of events that were recorded by then. */
@@ -93,6 +96,13 @@ export class ProcessLog {
   print(node: string | undefined, position: number, text: string): void {
     if (node === undefined || this.linesLeft-- <= 0) return
     if (!this.printed.get(position)?.push({ node, text })) this.printed.set(position, [{ node, text }])
+  }
+
+  /** Records a call that has ended with an error. It is no event, because it has changed nothing. */
+  refused(node: string, position: number, refusal: Refusal): void {
+    if (this.linesLeft-- <= 0) return
+    const one = { ...refusal, node }
+    if (!this.refusals.get(position)?.push(one)) this.refusals.set(position, [one])
   }
 
   /** Records the unknown hosts that a program has added in its last event. A failed lookup is no event itself. */

@@ -183,8 +183,11 @@ export class Trace {
   reader: object | undefined
   private readonly columns = new Columns()
 
-  /** @param nodeIds - the names of the nodes, by their index */
-  constructor(readonly nodeIds: () => readonly string[]) {}
+  /** @param ids - returns the names of the nodes, by their index */
+  constructor(private readonly ids: () => readonly string[]) {}
+
+  /** Returns the names of the nodes, by their index. */
+  readonly nodeIds = (): readonly string[] => [...this.ids()]
 
   get length(): number {
     return this.columns.length
@@ -239,7 +242,7 @@ export class Trace {
    */
   equals(id: number, other: Trace, otherId: number): boolean {
     const [a, b] = [this.columns, other.columns]
-    const [ids, otherIds] = [this.nodeIds(), other.nodeIds()]
+    const [ids, otherIds] = [this.ids(), other.ids()]
     return (
       a.time(id) === b.time(otherId) &&
       a.kind(id) === b.kind(otherId) &&
@@ -284,7 +287,7 @@ export class Trace {
     payload: unknown,
     ordinal = NONE,
   ): TraceEvent {
-    const ids = this.nodeIds()
+    const ids = this.ids()
     return {
       id,
       kind: eventKindNames[kind],

@@ -2,6 +2,7 @@
 import { laterLine } from '../../engine/kernel/guard/calling-line.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { World } from '../../engine/kernel/index.js'
+import type { Refusal } from '../../engine/kernel/turn.js'
 import type { Recorder, TraceEvent } from '../../engine/trace/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { privateFields } from './private-fields.js'
@@ -22,16 +23,24 @@ export function inspect(world: World, recorder: Recorder, parts: ScenarioOptions
   processes.grader = parts.grader ?? []
   processes.privateFieldsOf = privateFields()
   processes.liveness = parts.checks.flatMap(({ name, fairPhase }) => (fairPhase === undefined ? [] : name))
-  if (silence !== undefined) silence.onLine = (text) => processes.print(turn.node?.id, recorder.events, text)
+  const onLine = (text: string): void => processes.print(turn.node?.id, recorder.events, text)
+  if (silence !== undefined) silence.onLine = onLine
   let linesLeft = MOST_LINES
-  turn.onOutput = () => {
+  const onOutput = (): void => {
     if (turn.node?.lastEnv?.host || linesLeft-- <= 0) return
     const line = laterLine()
     if (!processes.lines.get(turn.cause)?.push(line)) processes.lines.set(turn.cause, [line])
   }
+  const onRefusal = (refusal: Refusal): void => {
+    if (turn.node === null || turn.node.lastEnv?.host) return
+    onOutput()
+    processes.refused(turn.node.id, recorder.events, refusal)
+  }
+  Object.assign(turn, { onOutput, onRefusal })
   if (onStep === undefined) return
-  recorder.onKept = () => {
+  const onKept = (): void => {
     const event = trace.get(trace.length - 1)
     if (STEPS.has(event.kind)) outsideHandlers(() => onStep(event, world.nodeNamed(event.node!).process))
   }
+  recorder.onKept = onKept
 }

@@ -7,7 +7,7 @@ import { Scope } from '../../engine/faults/live/scope.js'
 import type { OpenNemesis } from '../../engine/faults/nemesis.js'
 import { Settings } from '../../engine/faults/settings.js'
 import { normalized, validateFault } from '../../engine/faults/validate.js'
-import { type Micros, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
+import { type Micros, type SimNode, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
 import { samplerOf, uniform } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import type { Live } from './plan.js'
@@ -72,7 +72,8 @@ export class LiveFaults {
     })
     const random = world.streams.get('plan/live')
     const pace = new Pace(usualLatency(parts), duration, random, live.usage)
-    world.timers.onSet = ({ role }, delay) => pace.waits(role === 'server', toMillis(delay))
+    const onSet = ({ role }: SimNode, delay: Micros): void => pace.waits(role === 'server', toMillis(delay))
+    world.timers.onSet = onSet
     const inject = (fault: Fault): void => injector.add(postponed(add(fault), toMillis(this.origin)))
     this.adversary = new Adversary(generators[live.generator], world, random, scope, pace, inject)
   }

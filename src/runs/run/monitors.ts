@@ -77,7 +77,7 @@ export class Monitors {
   /** The receivers of each kind of fact. */
   private readonly receiversByKind = new Map<string, readonly Hook[]>()
   private readonly notedKinds = new Set<string>()
-  private fairPhase: FairPhase | undefined
+  private readonly run: { -readonly [K in keyof RunView]: RunView[K] }
 
   /** @param origin - the line of the scenario */
   constructor(
@@ -89,7 +89,7 @@ export class Monitors {
     this.views = world.nodes.map((node) => new CurrentNodeView(node, () => world.now))
     this.versions = this.views.map(() => -1)
     this.states = sometimes.map(({ name }) => name)
-    const run = this.view()
+    const run = (this.run = { nodes: this.views, now: () => toMillis(world.now), fairPhase: undefined })
     for (const check of checks) {
       const watcher = new Watcher<Monitor>('checks', check, run, origin)
       const { monitor } = watcher
@@ -193,7 +193,7 @@ export class Monitors {
 
   /** Called when faults have ended. */
   beginFairPhase(phase: FairPhase): void {
-    this.fairPhase = phase
+    this.run.fairPhase = phase
   }
 
   /** Is called when an operation of a client begins, and when it ends. */
@@ -303,17 +303,6 @@ export class Monitors {
       this.add(violationOfCheck(watcher.name, error, node), node)
     })
     this.drop((hook) => hook.watcher.name === watcher.name)
-  }
-
-  private view(): RunView {
-    const fairPhase = (): FairPhase | undefined => this.fairPhase
-    return {
-      nodes: this.views,
-      now: () => toMillis(this.world.now),
-      get fairPhase() {
-        return fairPhase()
-      },
-    }
   }
 
   private reach(name: string): void {

@@ -24,7 +24,8 @@ export class CurrentNodeView implements NodeView {
     this.role = node.role
     this.twinOf = node.name === node.id ? undefined : node.name
     this.isBeside = clusterOf(node.factory)?.members.includes(node.name) === false
-    this.readDisk = (file) => node.disk.peek(file)
+    const readDisk: NodeView['readDisk'] = (file) => node.disk.peek(file)
+    this.readDisk = readDisk
     this.#node = node
     this.#isOfCluster = clusterOf(node.factory) !== undefined
   }

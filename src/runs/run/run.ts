@@ -3,10 +3,12 @@ import { allowsLiveFaults } from './live-faults.js'
 import { drawAimedPlan, fieldsOf, type Plan, planOf } from './plan.js'
 import { simulate, type SimulateOptions } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
-import { fitted, portfolio, portfolioOfClients } from './strategies/portfolio.js'
+import { fitted, portfolio, portfolioOfClients, strategies } from './strategies/portfolio.js'
 import { moved } from './story/plan-times.js'
 import { usageOf } from './usage-run.js'
 import { serversTalk, type Usage } from '../../engine/faults/usage.js'
+import { isBuiltInNemesis } from '../../engine/faults/nemesis.js'
+import { asDrawn } from '../../engine/faults/validate.js'
 import { InputError, shown } from '../../engine/input/index.js'
 import { anything, checkedOptions, CODE, flag, record, type Rule, checkSeed } from './check-options.js'
 import { checkScenario } from '../scenario/scenario.js'
@@ -149,15 +151,19 @@ export function seedRunner(
 
 /**
  * Does the same as `seedRunner`, but returns whole results. Runs of programs keep their last events, so that a failure can be described without
- * a second run. For other runs, a trace would cost more than repeating the few that fail. @internal
+ * a second run. For other runs, a trace would cost more than repeating the few that fail.
+ *
+ * @param events - whether each run keeps its events, which are enough for a failure file
+ * @internal
  */
 export function tracingRunner(
   scenario: Scenario,
   options: Pick<RunOptions, 'parameters' | 'mutant' | 'strategy'>,
+  events = false,
 ): (seed: number) => Promise<RunResult> {
   const runner = new Runner(() => subjectOf(scenario, options), chosen(options.strategy), true)
   const trace = hostingOf(subjectOf(scenario, options).parts).isCostly
-  return (seed) => runner.run(seed, { quiet: true, ...(trace && { trace, traceAround: [Infinity] }) })
+  return (seed) => runner.run(seed, { quiet: true, events, ...(trace && { trace, traceAround: [Infinity] }) })
 }
 
 /** Does the same as `seedRunner`, but the returned function only makes the plan of a seed. @internal */
@@ -169,6 +175,12 @@ export function seedPlanner(
   return (seed) => runner.plan(seed)
 }
 
+/**
+ * Returns whether a campaign first runs a seed without stack traces. If that run does not pass, it is repeated with them. The other seeds are
+ * the sample in which the errors of `serve` are counted. Seven is a prime, so that all strategies are in it.
+ */
+export const lacksStacks = (seed: number): boolean => seed >= 100 && seed % 7 !== 0
+
 /** The number of remembered runs: more than any strategy needs at once. */
 const REMEMBERED = 64
 
@@ -179,6 +191,7 @@ const REMEMBERED = 64
 export class Runner {
   private readonly lessons = new Map<number, Lesson>()
   private fitted: Strategy | undefined
+  private isIsolated: boolean | undefined
   private observed: unknown
   private usage: Usage | undefined
 
@@ -192,6 +205,11 @@ export class Runner {
     private readonly drawsFrom?: ScenarioOptions,
   ) {}
 
+  /** Programs and their packages read stack traces. */
+  private get hostsPrograms(): boolean {
+    return (this.isIsolated ??= hostingOf(this.subject().parts).isIsolated)
+  }
+
   private get strategy(): Strategy {
     return (this.fitted ??= fitted(this.given, this.subject().parts))
   }
@@ -201,14 +219,13 @@ export class Runner {
     const teaches = this.remembers && lessons.length === 0 && this.teaches(seed)
     // Recording situations takes time, so two seeds of ten are a sample.
     const situations = seed % 10 === 3 || seed % 10 === 6
-    const result = await this.planned(seed, lessons, {
-      ...options,
-      situations,
-      confirms: true,
-      ...(teaches && { coverage: true }),
-    })
+    const all = Object.assign({}, options, { situations, confirms: true }, teaches && { coverage: true })
+    const quick =
+      this.remembers && lacksStacks(seed) && !options.trace && !options.events && !this.hostsPrograms
+    let result = await this.planned(seed, lessons, quick ? Object.assign({ stacks: false }, all) : all)
+    if (quick && result.verdict !== 'pass') result = await this.planned(seed, lessons, all)
     if (teaches) this.remember(result)
-    return { ...result, strategy: memberOf(this.strategy, seed).name }
+    return Object.assign(result, { strategy: memberOf(this.strategy, seed).name })
   }
 
   async plan(seed: number): Promise<Plan> {
@@ -252,7 +269,11 @@ export class Runner {
 
   private planned(seed: number, lessons: readonly Lesson[], options: SimulateOptions): Promise<RunResult> {
     const subject = this.subject()
-    return simulate(subject, this.planOf(subject, seed, lessons), seed, options)
+    const { faults } = this.drawsFrom ?? subject.parts
+    const isOurs =
+      isBuiltInNemesis(faults) && strategies.includes(this.given) && !hostingOf(subject.parts).isIsolated
+    const plan = this.planOf(subject, seed, lessons)
+    return simulate(subject, plan, seed, isOurs ? Object.assign({ readFaults: asDrawn }, options) : options)
   }
 
   private planOf(subject: Subject, seed: number, lessons: readonly Lesson[]): Plan {

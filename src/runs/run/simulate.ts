@@ -39,7 +39,7 @@ export async function simulate(
   options: SimulateOptions,
 ): Promise<RunResult> {
   const { scenario, parts } = subject
-  const { guard, trace, onStep } = options
+  const { guard, onStep } = options
   const hosting = hostingOf(parts)
   const plan = options.adapt ? given : fromEndOfStory(given, parts)
 
@@ -56,7 +56,13 @@ export async function simulate(
   const placesOfCalls = options.placesOfCalls ?? (onStep !== undefined || hosting.isCostly)
   const simulation = (of: Subject, changes?: SimulationOptions): Simulation => {
     const adapted = withDurationOf(withCrowd(adapt(of.parts), plan.crowd), plan)
-    return new Simulation(adapted, plan, seed, watch, { ...options, beginning, placesOfCalls, ...changes })
+    return new Simulation(
+      adapted,
+      plan,
+      seed,
+      watch,
+      Object.assign({}, options, { beginning, placesOfCalls }, changes),
+    )
   }
   const again = (changes?: SimulationOptions): Simulation =>
     simulation(subjectOf(scenario, subject), { quiet: true, ...changes })
@@ -80,7 +86,11 @@ export async function simulate(
   }
 
   // 6. The line of an error, for a report. Errors of failed calls have no stack, and recording the line of each call would slow all runs.
-  if (trace === true && !placesOfCalls && outcome.violations.some(hasNoPlace))
+  if (
+    (options.trace === true || options.events === true) &&
+    !placesOfCalls &&
+    outcome.violations.some(hasNoPlace)
+  )
     outcome = await again({ placesOfCalls: true }).run()
 
   // 7. The lines at which programs wait or leak, for a report. Finding them takes a stack trace for each promise.

@@ -1,3 +1,4 @@
+import type { Fault, PlanBounds } from '../../engine/faults/index.js'
 import type { Steer } from '../../engine/kernel/index.js'
 import type { StateWindow, Trace, TraceEvent } from '../../engine/trace/index.js'
 import type { Beginning } from '../scenario/set-up.js'
@@ -25,6 +26,12 @@ export interface SimulationOptions {
   readonly quiet?: boolean
   /** Whether to record the line of each call. Default: true with `onStep`, and if a second run would cost more. */
   readonly placesOfCalls?: boolean
+  /** Whether errors of handlers have stack traces, and those of `serve` are counted by their lines. Default: true. */
+  readonly stacks?: boolean
+  /** Whether messages and records are frozen and hashed. Default: true. */
+  readonly seals?: boolean
+  /** Replaces `validateFaults`, for faults that need less than a full validation. */
+  readonly readFaults?: (faults: readonly Fault[], bounds: PlanBounds) => readonly Fault[]
   /** A word of the hosting for what it should observe in its programs. */
   readonly observes?: string
   readonly steering?: Steering

@@ -88,7 +88,7 @@ export class Simulation implements WorldListener {
     const steer = options.steering?.(() => toMillis(this.world?.now ?? 0))
     this.streams = new RandomStreams(plan.chanceOf ?? seed, plan.overrides, steer)
     const bounds = planBounds(parts)
-    const faults = validateFaults(plan.faults, bounds)
+    const faults = (options.readFaults ?? validateFaults)(plan.faults, bounds)
     const operations = operationsByClient(plan, clientIds(parts))
     validateDecisions(plan, bounds.nodes)
     const all: Fault[] = plan.losses?.length ? [...faults, { at: 0, fault: 'loss', rate: 1 }] : [...faults]
@@ -117,15 +117,17 @@ export class Simulation implements WorldListener {
       watch,
       quiet: options.quiet,
       placesOfCalls: options.placesOfCalls,
+      stacks: options.stacks,
+      seals: options.seals,
       limits: { virtualMs: Math.max(defaultLimits.virtualMs, 2 * duration), ...parts.limits },
-      ...(plan.software && { software: plan.software }),
+      software: plan.software || undefined,
       nodeDefaults: plan.nodeDefaults,
       splits: new Splits(parts.network?.splitWrites, plan.splits),
-      ...(startDate !== undefined && { startDate }),
+      startDate,
     })
     if (options.trace) inspect(this.world, this.recorder, parts, options.onStep)
     const disks = addNodes(this.world, this.streams, parts, faults, options.beginning)
-    const site = { ...siteOf(this.world, network, disks), duration: 0 }
+    const site = Object.assign(siteOf(this.world, network, disks), { duration: 0 })
     this.injector = new Injector(site, faultModel)
     this.live = new LiveFaults(plan.live, parts, faults, this.world, this.injector)
     this.states =
@@ -138,7 +140,7 @@ export class Simulation implements WorldListener {
     this.layout = new OtherLayout(parts, () => serverIds(parts).flatMap((id) => [...disks.get(id)!.opened]))
     if (parts.hasOtherServers) for (const disk of disks.values()) disk.onPeek = this.layout.peeked
     const { checks, sometimes = [] }: Pick<ScenarioOptions, 'checks' | 'sometimes'> = this.programs
-      ?.judge ?? { ...parts, checks: this.layout.checks }
+      ?.judge ?? { checks: this.layout.checks, sometimes: parts.sometimes }
     this.monitors = new Monitors(this.world, checks, sometimes, parts.origin)
     this.listenToMessages()
     this.world.start()
@@ -148,7 +150,7 @@ export class Simulation implements WorldListener {
         new ClientDriver(this.world, this.history, this.world.nodeNamed(id), this.monitors.operates),
       )
     this.story = parts.story && new StoryRun(this.site(), options.trace ? this.recorder : undefined)
-    this.beginPlan = (at) => {
+    const beginPlan = (at: number): void => {
       site.duration = at + duration
       network.beginDecisionsAt(toMicros(at))
       this.live.beginAt(toMicros(at))
@@ -159,7 +161,8 @@ export class Simulation implements WorldListener {
       const own = at === 0 ? operations : operationsByClient(moved(plan, at), clientIds(parts))
       for (const [i, driver] of [...this.drivers.values()].entries()) driver.continueWith(own[i])
     }
-    if (this.story === undefined) this.beginPlan(0)
+    this.beginPlan = beginPlan
+    if (this.story === undefined) beginPlan(0)
     else network.beginDecisionsAt(Infinity)
   }
 
@@ -252,11 +255,12 @@ export class Simulation implements WorldListener {
     const { sent, received } = this.monitors.messageListeners()
     Object.assign(this, { sent, received })
     if (programs?.sent === undefined && adversary === undefined) return
-    this.sent = (from, to, message) => {
+    const toAll: typeof sent = (from, to, message) => {
       programs?.sent?.(from, to, message)
       adversary?.sent(from, to, message)
       sent?.(from, to, message)
     }
+    this.sent = toAll
   }
 
   handled(node: SimNode): void {
@@ -292,7 +296,7 @@ export class Simulation implements WorldListener {
   }
 
   refused(_node: SimNode, error: unknown): void {
-    outsideHandlers(() => this.thrown.add(error))
+    if (this.options.stacks !== false) outsideHandlers(() => this.thrown.add(error))
   }
 
   queued(arrival: number): void {

@@ -9,6 +9,7 @@ import {
   type Signal,
 } from 'seedbed/search'
 import { shrunkPath } from '../files/failure-files.js'
+import { explained, explainsEarly } from './explain-kept.js'
 import type { Examination } from './job.js'
 import { type Kept, notYetShrunk } from './kept.js'
 import { type FirstRun, type NotedSummary, again, isSame, recordSeed } from './runs.js'
@@ -83,6 +84,12 @@ export class FoundFailures {
   get timeLeft(): number | undefined {
     const left = this.allRun + (this.job.shrinkFor ?? Infinity) - performance.now()
     return left === Infinity || this.job.executor.remote ? undefined : left
+  }
+
+  /** Whether the failure that is shown in full still lacks its story. */
+  get isUnexplained(): boolean {
+    const shown = this.first === undefined ? undefined : this.kept.get(this.first)
+    return this.first !== undefined && (shown?.shrunk ?? shown)?.story === undefined
   }
 
   /** Returns the stored failure that shows a cause. */
@@ -215,8 +222,11 @@ export class FoundFailures {
 
   private store(summary: RunSummary, isExample: boolean, recorded?: Recorded): void {
     if (isExample) this.examples.add(summary.seed)
-    const kept = this.keep(summary, recorded)
-    const keeping = isExample && this.job.shrink !== 0 ? this.shrinkInTurn(kept, summary.seed) : kept
+    const { code, shrink, shrinkFor, explainsAll = false } = this.job
+    const isShrunk = isExample && shrink !== 0
+    const isShown = !isShrunk && (isExample || explainsAll)
+    const kept = this.keep(summary, recorded, isShown || explainsEarly(code, shrinkFor))
+    const keeping = isShrunk ? this.shrinkInTurn(kept, summary.seed) : kept
     this.writing.push(kept)
     this.await(keeping)
   }
@@ -227,8 +237,12 @@ export class FoundFailures {
     this.working.push(work)
   }
 
-  private async keep({ seed }: Pick<RunSummary, 'seed'>, given?: Recorded): Promise<Kept | undefined> {
-    const recorded = given ?? (await recordSeed(this.job.code, seed))
+  private async keep(
+    { seed }: Pick<RunSummary, 'seed'>,
+    given?: Recorded,
+    explains = true,
+  ): Promise<Kept | undefined> {
+    const recorded = given ?? (await recordSeed(this.job.code, seed, explains))
     if (recorded === undefined) return undefined
     const kept = this.keepFile(recorded)
     this.kept.set(seed, kept)
@@ -296,6 +310,7 @@ export class FoundFailures {
     this.allRun = performance.now()
     this.job.listener.onKept?.()
     await Promise.all(this.working)
+    await this.explain([...this.examples])
     if (this.first === undefined) return found
     const shown = this.kept.get(this.first)
     const { source } = this.job
@@ -310,7 +325,20 @@ export class FoundFailures {
           this.keepWhole(key, kept, alone?.outliving ?? source.outliving())
     }
     this.areDependent = true
-    return this.judgedAlone(found)
+    const judged = await this.judgedAlone(found)
+    // Any of the failures may be the first one that is left.
+    await this.explain([...this.kept.keys()])
+    return judged
+  }
+
+  /** Gives these failures the stories that they still lack. */
+  private async explain(keys: readonly Key[]): Promise<void> {
+    for (const key of keys) {
+      const kept = this.kept.get(key)
+      if (kept === undefined || (kept.shrunk ?? kept).story !== undefined) continue
+      this.kept.set(key, await explained(kept, this.job))
+      this.job.listener.onKept?.(this.kept.get(key))
+    }
   }
 
   /** Judges each failure by its result without earlier runs. */
@@ -321,7 +349,7 @@ export class FoundFailures {
     const runs = await source.runFirst(
       tried.map(({ seed }) => {
         const kept = this.kept.get(seed)
-        return kept === undefined ? { seed, width: traceWidth() } : again(kept.failure)
+        return kept === undefined ? { seed, width: traceWidth() } : again(kept.failure, traceWidth())
       }),
     )
     const outliving = runs.find((run) => run?.outliving.length)?.outliving ?? source.outliving()

@@ -34,6 +34,8 @@ export interface Examination extends Settings {
   readonly stopsAt?: 'failure' | 'any' | undefined
   /** The most runs for shrinking a failure. 0 turns it off. Default: a limit of work. */
   readonly shrink?: number | undefined
+  /** Whether every failure with a file gets a story. Default: only the example of each kind does. */
+  readonly explainsAll?: boolean
   /** Ends the runs, and ends shrinking with the smallest plan so far. */
   readonly signal: Signal
   readonly listener: Listener

@@ -111,5 +111,5 @@ function findingsIn({ findings, result, found, smoke }: Judgement): CampaignFind
 
 function exampleIn(kept: Kept | undefined): Pick<CampaignFinding, 'failure' | 'happened'> {
   const example = kept?.shrunk ?? kept
-  return example === undefined ? {} : { failure: example.failure, happened: example.story.happened }
+  return example === undefined ? {} : { failure: example.failure, happened: example.story?.happened }
 }

@@ -1,10 +1,11 @@
 import type { RunResult } from 'seedbed'
 import { summarize } from 'seedbed/search'
+import { explainsEarly } from './explain-kept.js'
 import { FoundFailures } from './found-failures.js'
 import type { Examination } from './job.js'
 import type { Kept } from './kept.js'
 import { repetitionOf } from './repetition.js'
-import { record } from './runs.js'
+import { record, unexplained } from './runs.js'
 import { failedBySharing } from './shared-state.js'
 import { unlessEmpty } from './smoke-test.js'
 
@@ -31,7 +32,11 @@ export async function judgeRun(job: Examination, run: RunResult): Promise<Judged
   }
   const found = new FoundFailures({ ...job, accepted: undefined }, run.seed)
   const summary = summarize(run)
-  found.look(summary, await record(run))
+  const isShrunk = run.verdict === 'fail' && job.shrink !== 0
+  found.look(
+    summary,
+    isShrunk && !explainsEarly(job.code, job.shrinkFor) ? unexplained(run) : await record(run),
+  )
   const [{ operations: _, ...confirmed }] = await found.confirmed([summary])
   return { result: { ...run, ...confirmed }, kept: found.kept.get(run.seed) }
 }

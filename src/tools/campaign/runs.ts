@@ -2,6 +2,7 @@
 import { type Parameters, type Plan, run, type RunResult } from 'seedbed'
 import {
   type Failure,
+  failureOf,
   type Outliving,
   runAlone,
   type RunSummary,
@@ -12,7 +13,6 @@ import {
 import { macrotask } from '../../engine/kernel/macrotask.js'
 import { cannotRun } from '../files/bad-input.js'
 import type { FileState } from '../load/file-states.js'
-import { traceWidth } from './story-layout.js'
 import type { Recorded } from './story.js'
 import type { RunCause } from './findings.js'
 import { type CostlyPackage, hooksOf } from './hooks.js'
@@ -68,12 +68,21 @@ export async function record(result: RunResult, width?: number): Promise<Recorde
   return result.verdict === 'pass' ? undefined : (await import('./story.js')).recordOf(result, width)
 }
 
-/** Runs one seed again with a trace and returns its record. Returns undefined if it passes. */
+/** Returns the record of a run without its story, which costs far more. The run needs only its events. */
+export function unexplained(result: RunResult): Recorded {
+  return { failure: failureOf(result, result.scenario), silenced: result.silenced === true }
+}
+
+/** Runs one seed again and returns its record. Returns undefined if it passes. @param explains - whether the record has a story */
 export async function recordSeed(
   { scenario, ...options }: Code,
   seed: number,
+  explains: boolean,
 ): Promise<Recorded | undefined> {
-  return record(await run(scenario, { ...options, seed, trace: true, quiet: true }).catch(cannotRun(seed)))
+  if (explains)
+    return record(await run(scenario, { ...options, seed, trace: true, quiet: true }).catch(cannotRun(seed)))
+  const result = await tracingRunner(scenario, options, true)(seed).catch(cannotRun(seed))
+  return result.verdict === 'pass' ? undefined : unexplained(result)
 }
 
 type Known = Pick<Failure, 'digest' | 'violation'>
@@ -86,8 +95,8 @@ export interface FirstTask {
   readonly plan?: Plan
   /** The failure that the caller has recorded. The same run needs no second record. */
   readonly known?: Known
-  /** The width of the terminal, for the list of events. */
-  readonly width?: number
+  /** The width of the terminal, for the list of events. Without it, the run gets neither a trace nor a record. */
+  readonly width?: number | undefined
 }
 
 /** The result of a run that no earlier run has affected. */
@@ -106,16 +115,18 @@ export async function runAsFirst(
   { plan, width, known, ...task }: FirstTask,
 ): Promise<FirstRun | undefined> {
   const planned = plan === undefined ? { strategy } : { plan, outsideModel: true }
-  const all = { ...options, ...planned, ...task, trace: true, quiet: true }
+  const all = { ...options, ...planned, ...task, trace: width !== undefined, quiet: true }
   const { result, outliving, alone } = await runAlone(scenario, all).catch(cannotRun(task.seed))
   if (!alone) return undefined
   const first = { plan: result.plan, summary: summarize(result), outliving }
-  return known && isSame(known, first) ? first : { ...first, recorded: await record(result, width) }
+  if (width === undefined || (known && isSame(known, first))) return first
+  return { ...first, recorded: await record(result, width) }
 }
 
-/** Returns the task that repeats a failure. */
-export function again({ seed, parameters, plan, digest, violation }: Omit<Failure, 'scenario'>): FirstTask {
-  return { seed, parameters, plan, known: { digest, violation }, width: traceWidth() }
+/** Returns the task that repeats a failure. @param width - requests the record of a run that differs */
+export function again(failure: Omit<Failure, 'scenario'>, width?: number): FirstTask {
+  const { seed, parameters, plan, digest, violation } = failure
+  return { seed, parameters, plan, known: { digest, violation }, width }
 }
 
 /** Returns whether a first run is the same failure that was found after other runs. */

@@ -9,6 +9,7 @@ import {
   type TracedShrunk,
 } from 'seedbed/search'
 import { macrotask } from '../../engine/kernel/macrotask.js'
+import { explainsEarly } from './explain-kept.js'
 import type { Story } from './story-layout.js'
 
 /**
@@ -28,7 +29,8 @@ export interface Stopped {
 /** The result of shrinking, and the reason if it was stopped early. */
 export interface LimitedShrunk extends Shrunk {
   readonly stop?: Stopped
-  readonly story: Story
+  /** Absent in most results that come before the last one. */
+  readonly story?: Story | undefined
   /** Whether handlers have written console output, which the run has dropped. */
   readonly silenced?: boolean
 }
@@ -97,15 +99,17 @@ export async function shrinkWithin(
   others?: ShrinkOptions['others'],
 ): Promise<LimitedShrunk | null> {
   const limit = new ShrinkLimit(time, interrupt)
-  const { recordOf, withExperiments } = await import('./story.js')
-  const described = ({ shrunk, result }: TracedShrunk): LimitedShrunk =>
-    limit.withStop({ ...recordOf(result, width), ...shrunk })
+  const { storyIn, withExperiments } = await import('./story.js')
+  const described = ({ shrunk, result }: TracedShrunk, story?: Story): LimitedShrunk =>
+    limit.withStop({ ...shrunk, story, silenced: result.silenced === true })
+  const isEarly = explainsEarly({ scenario, parameters: failure.parameters }, time)
   let reported: Failure['plan'] | undefined
   let due = performance.now() + EVERY_MS
   const traced = await shrinkTraced(failure, scenario, {
     ...limits,
     mutant,
     others,
+    detail: 'trace',
     signal: limit,
     ...(time !== undefined && { share: Infinity }),
     async onRun(partial, record) {
@@ -117,13 +121,14 @@ export async function shrinkWithin(
       if (onSmaller === undefined || plan === reported || performance.now() < due || limit.aborted) return
       reported = plan
       const begun = performance.now()
-      onSmaller(described(await record()))
-      // Describing a run costs far more than making it. It gets 2 % of the time at most.
+      const smaller = await record(isEarly ? 'trace' : 'events')
+      if (smaller) onSmaller(described(smaller, isEarly ? storyIn(smaller.result, width) : undefined))
+      // These results get 2 % of the time at most.
       due = begun + Math.max(EVERY_MS, 50 * (performance.now() - begun))
     },
   })
   if (traced === null) return null
-  const shrunk = described(traced)
-  if (limit.aborted) return shrunk
-  return { ...shrunk, story: await withExperiments(shrunk.story, traced.result, { scenario, mutant }, width) }
+  const story = storyIn(traced.result, width)
+  if (limit.aborted) return described(traced, story)
+  return described(traced, await withExperiments(story, traced.result, { scenario, mutant }, width))
 }

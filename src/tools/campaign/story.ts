@@ -1,20 +1,22 @@
 import { run, type RunResult } from 'seedbed'
-import { decisiveLines, raceLines } from 'seedbed/report'
 import { type Failure, failureOf } from 'seedbed/search'
 import { GO_TEST, type GoTestDetails } from '../../engine/faults/kinds/settings.js'
 import { turningPoints } from '../report/causes/turning-points.js'
+import { decisiveLines } from '../report/text/decisive-lines.js'
+import { raceLines } from '../report/text/race-lines.js'
 import { INDENT, type Story, traceWidth } from './story-layout.js'
 
 /** A run that did not pass, as plain data that can be sent to another thread. */
 export interface Recorded {
   readonly failure: Omit<Failure, 'scenario'>
-  readonly story: Story
+  /** Absent until the failure is explained. */
+  readonly story?: Story | undefined
   /** Whether handlers have written console output, which the run has dropped. */
   readonly silenced?: boolean
 }
 
 /** Returns the failure and the story of a run that has a trace and did not pass. */
-export function recordOf(result: RunResult, width?: number): Recorded {
+export function recordOf(result: RunResult, width?: number): Recorded & { readonly story: Story } {
   const failure = failureOf(result, result.scenario)
   return { failure, story: storyIn(result, width), silenced: result.silenced === true }
 }

@@ -1,8 +1,8 @@
 import type { RunResult } from 'seedbed'
-import { describePlan, type Failure } from 'seedbed/search'
+import { describePlan, type Failure, type Shrunk } from 'seedbed/search'
 import type { TraceEvent } from 'seedbed/trace'
 import { shown } from '../../engine/input/index.js'
-import type { Story } from '../campaign/story-layout.js'
+import { anotherBugLines, keptText, type Story } from '../campaign/story-layout.js'
 import { storyIn } from '../campaign/story.js'
 import { messageContent, messageName } from '../report/messages.js'
 import { brief } from '../report/values.js'
@@ -13,13 +13,13 @@ interface FailureDetails {
   /** Its run with a trace. Absent if this thread cannot repeat it. */
   readonly result?: RunResult | undefined
   /** Default: that of the run. */
-  readonly story?: Story
+  readonly story?: Story | undefined
   /** The failure file. Absent if it could not be written. */
   readonly file?: string
   /** The command that replays it. */
   readonly command: string
-  /** Whether the plan is minimal: without any of its parts, the run passes. */
-  readonly minimal: boolean
+  /** What shrinking has found out about the plan. */
+  readonly shrunk?: Pick<Shrunk, 'minimal' | 'keptOnPurpose' | 'mayBeAnotherBug'> | undefined
   /** The time after which shrinking was stopped, ms. Absent if it was complete. */
   readonly shrunkMs?: number
   /** Further lines at the end, by their headings. */
@@ -30,7 +30,17 @@ export type Notes = Readonly<Record<string, string | readonly string[] | undefin
 
 /** Returns the message of a failing test: the violated check, the first bad event, the seed, the plan, the events before it, and the command that replays it. */
 export function failureMessage(details: FailureDetails): string {
-  const { failure, result, story = storyIn(result!), file, command, minimal, shrunkMs, notes } = details
+  const {
+    failure,
+    result,
+    story = result && storyIn(result),
+    file,
+    command,
+    shrunk,
+    shrunkMs,
+    notes,
+  } = details
+  const { minimal, keptOnPurpose, mayBeAnotherBug } = shrunk ?? {}
   const { violation, plan, seed, verdict, scenario, mutant } = failure
   const what = verdict === 'undecided' ? 'is undecided' : `violates ${violation.check}`
   const lines = describePlan(plan, violation.at === undefined ? {} : { until: violation.at })
@@ -46,10 +56,12 @@ export function failureMessage(details: FailureDetails): string {
       plan: [
         ...(lines.length > 0 ? lines : ['empty: no faults and no operations']),
         ...(minimal && plan.faults.length + plan.operations.length > 0
-          ? ['(without any one of these, it passes)']
+          ? ['(without any one of these, this failure is gone)']
           : []),
+        ...(keptOnPurpose === undefined ? [] : [`(${keptText(keptOnPurpose)})`]),
         ...(shrunkMs === undefined ? [] : [`(${stoppedAfter(shrunkMs, file, command)})`]),
       ],
+      note: mayBeAnotherBug && anotherBugLines(violation.check),
       ...story,
       replay: command,
       file,

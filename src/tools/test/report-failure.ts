@@ -72,7 +72,7 @@ async function describe(
 async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Promise<string> {
   const { job, files, rerun } = place
   const { failure, story } = kept.shrunk ?? kept
-  const { minimal = false, stop } = kept.shrunk ?? {}
+  const { shrunk } = kept
   const home = (await job.source.subject())?.reference
   const isLeftOut = await isTypo(failure, job.code)
   files.withdraw()
@@ -81,7 +81,7 @@ async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Pr
   const command = home && file ? replayCommand(file) : (rerun?.(file) ?? runAgain(failure, isStored))
   const result = await repeated(failure, job)
   return failureMessage({
-    ...{ failure, result, story, file, command, minimal, shrunkMs: stop?.afterMs },
+    ...{ failure, result, story, file, command, shrunk, shrunkMs: shrunk?.stop?.afterMs },
     notes: {
       report: result && writePage(result, file, place),
       ...notes,
@@ -137,6 +137,6 @@ export async function reportReplay(
   const command = rerun?.(file) ?? `run this test again with SEEDBED_REPLAY=${file}`
   return {
     verdict: result.verdict,
-    message: failureMessage({ failure: again, result, file, command, minimal: false }),
+    message: failureMessage({ failure: again, result, file, command }),
   }
 }

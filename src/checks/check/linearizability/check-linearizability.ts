@@ -105,17 +105,20 @@ function summarize(
     partitions.find(({ verdict }) => verdict === 'unknown')
   let explanation: Counterexample | undefined
   const algorithms = [...new Set((bad ? [bad] : partitions).map(({ algorithm }) => algorithm))]
-  return {
+  const found = {
     verdict: bad?.verdict ?? 'ok',
     algorithm: algorithms.join('+') || 'search',
     steps,
     operations: parts.reduce((sum, { operations }) => sum + operations.length, 0),
     ...(bad?.partition !== undefined && { partition: bad.partition }),
+  } as const
+  const conflict = bad?.conflict
+  if (!conflict) return Object.assign(found, { counterexample: undefined, partitions })
+  return {
+    ...found,
     // The counterexample is computed on first access, so that callers who need only the verdict do not pay for it.
     get counterexample() {
-      if (bad?.conflict)
-        explanation ??= explained(bad.conflict, model, new Work(limit(bad.conflict)), {}, bad)
-      return explanation
+      return (explanation ??= explained(conflict, model, new Work(limit(conflict)), {}, bad))
     },
     partitions,
   }

@@ -213,7 +213,7 @@ export const byzantineFaults: FaultRecords<ByzantineFault> = {
 }
 
 /** Adds a trouble to links, and counts the affected messages for the fault. The links of a node are also those of its twin. */
-export function impose(site: Site, named: Iterable<Cut>, trouble: Trouble, touch: Touch): () => void {
+function impose(site: Site, named: Iterable<Cut>, trouble: Trouble, touch: Touch): () => void {
   const condition = Object.assign(touch, { trouble }) as Condition
   const links = site.world.nodes.some(({ twin }) => twin !== null) ? withTwins(site, named) : named
   for (const [from, to] of links) site.network.impose(from, to, condition)
@@ -229,20 +229,21 @@ function withTwins({ world }: Site, links: Iterable<Cut>): Cut[] {
   )
 }
 
-/** Adds a trouble to the links from some nodes to some others. */
+/** Adds a trouble to the links from some nodes to some others. @param spares - returns whether one of these links lacks it */
 export function imposeBetween(
   site: Site,
   ends: Pick<OnLinks, 'from' | 'to'>,
   trouble: Trouble,
   touch: Touch,
+  spares?: (from: string, to: string) => boolean,
 ): () => void {
   const { nodes } = site.world
   const all = nodes.filter(({ id, name }) => id === name).map(({ id }) => id)
   const { from = all, to = all } = ends
   // A link that is named twice has the trouble twice, and twins have links of their own.
   const isPlain = all.length === nodes.length && [from, to].every((ids) => new Set(ids).size === ids.length)
-  if (isPlain) return site.network.imposeBetween(from, to, Object.assign(touch, { trouble }))
-  const links = from.flatMap((a) => to.filter((b) => a !== b).map((b): Cut => [a, b]))
+  if (isPlain) return site.network.imposeBetween(from, to, Object.assign(touch, { trouble }), spares)
+  const links = from.flatMap((a) => to.filter((b) => a !== b && !spares?.(a, b)).map((b): Cut => [a, b]))
   return impose(site, links, trouble, touch)
 }
 
@@ -253,10 +254,10 @@ function holdUnderWay(
   touch: Touch,
 ): void {
   const by = Math.max(0, toMicros(until - at))
-  const includes = (ids: OnLinks['from'], node: number): boolean =>
-    ids?.includes(world.nodes[node].name) ?? true
+  const [senders, receivers] = [from, to].map((ids) => ids && new Set(ids))
+  const includes = (ids: typeof senders, node: number): boolean => ids?.has(world.nodes[node].name) ?? true
   world.traffic.reschedule((sender, receiver, arrival) => {
-    if (sender === receiver || !includes(from, sender) || !includes(to, receiver)) return arrival
+    if (sender === receiver || !includes(senders, sender) || !includes(receivers, receiver)) return arrival
     touch.touched++
     return arrival + by
   })

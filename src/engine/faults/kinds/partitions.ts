@@ -1,8 +1,8 @@
 import * as v from 'valibot'
 import type { RandomStream } from '../../kernel/index.js'
-import { cutsOf } from '../../network/index.js'
+import { endsOfPartition } from '../../network/condition.js'
 import { inMs, nodeIds, positive, span, without, type Drawn, type FaultRecord, type Span } from './kind.js'
-import { impose, imposeBetween } from './links.js'
+import { imposeBetween } from './links.js'
 import { every, type Site, type Touch } from './site.js'
 
 /** The intended shapes of partitions. The groups of a partition determine its effect. @public */
@@ -95,9 +95,12 @@ function* simplerPartitions(fault: PartitionFault): Iterable<PartitionFault> {
   }
 }
 
-/** Cuts the links of a partition, and returns a function that heals them. Two groups need no list of all pairs of their nodes. */
+/** Cuts the links of a partition, and returns a function that heals them. */
 function cutLinks(site: Site, { groups, oneWay }: PartitionFault, touch: Touch): () => void {
-  if (groups.length !== 2) return impose(site, cutsOf(groups, oneWay), { kind: 'cut' }, touch)
+  if (groups.length !== 2) {
+    const ends = endsOfPartition(groups, oneWay)
+    return imposeBetween(site, ends, { kind: 'cut' }, touch, ends.spares)
+  }
   const [first, second] = groups.map((group) => new Set(group))
   const from = [...first].filter((id) => !second.has(id))
   const to = [...second].filter((id) => !first.has(id))

@@ -97,9 +97,7 @@ export class Adversary implements RunContext {
   onMoment(react: (moment: Moment) => void, readsFields = false): void {
     const { world, scope } = this
     if (this.momentListeners.length === 0)
-      this.moments = world.nodes.map(({ id }) =>
-        scope.targets.includes(id) ? new Moments(id, world) : undefined,
-      )
+      this.moments = world.nodes.map(({ id }) => (scope.isTarget(id) ? new Moments(id, world) : undefined))
     this.momentListeners.push(react)
     this.readsFields ||= readsFields
   }
@@ -149,6 +147,7 @@ export class Adversary implements RunContext {
 
   private advance(): void {
     for (const series of this.series) if (series.due <= this.now) series.due = this.now + series.act()
-    this.due = Math.min(...this.series.map(({ due }) => due))
+    this.due = Infinity
+    for (const { due } of this.series) this.due = Math.min(this.due, due)
   }
 }

@@ -36,6 +36,8 @@ export class Scope {
   readonly end: number
   /** Whether only the links of clients carry messages. */
   readonly needsClients: boolean
+  private readonly reach: ReadonlySet<NodeId>
+  private readonly targetSet: ReadonlySet<NodeId>
   private faultsLeft: number
   private restartsLeft: number
   private readonly mostDown: number
@@ -49,8 +51,10 @@ export class Scope {
     const { servers, clients, reach } = choose(options, bounds)
     const only = builtInKindsOf(options)
     this.targets = [...servers, ...clients]
-    this.servers = bounds.servers.filter((id) => reach.includes(id))
-    this.clients = bounds.clients.filter((id) => reach.includes(id))
+    this.targetSet = new Set(this.targets)
+    this.reach = new Set(reach)
+    this.servers = bounds.servers.filter((id) => this.reach.has(id))
+    this.clients = bounds.clients.filter((id) => this.reach.has(id))
     this.kinds = model.survives.filter((kind) => only === undefined || only.has(kind))
     this.end = Math.round(duration * 0.98)
     this.needsClients = bounds.usage !== undefined && !serversTalk(bounds.usage, bounds.servers)
@@ -82,8 +86,11 @@ export class Scope {
 
   /** Returns whether faults may strike the link between two nodes: one of them is a target, and neither is spared. */
   allowsLink(from: NodeId, to: NodeId): boolean {
-    const isOpen = (id: NodeId): boolean => this.servers.includes(id) || this.clients.includes(id)
-    return isOpen(from) && isOpen(to) && (this.targets.includes(from) || this.targets.includes(to))
+    return this.reach.has(from) && this.reach.has(to) && (this.isTarget(from) || this.isTarget(to))
+  }
+
+  isTarget(node: NodeId): boolean {
+    return this.targetSet.has(node)
   }
 
   /** Counts a fault, and returns it as it goes into the plan; undefined if it is not allowed. The caller chooses its nodes and links. */

@@ -1,6 +1,7 @@
 import type { NodeId, RandomStream } from '../../kernel/index.js'
 import { constant } from '../../network/index.js'
 import type { FaultKind } from '../fault.js'
+import { without } from '../named-nodes.js'
 import type { Ends } from '../kinds/kind.js'
 import { type LinkKind, linkKindsThat, type NodeKind, nodeKindsThat } from './roles.js'
 import { type Effect, someOf, type RunContext } from './run-context.js'
@@ -78,8 +79,8 @@ function minority(friends: (context: RunContext, others: number) => number): Str
     const { random, scope } = context
     const others = context.scope.othersOf(node)
     const side = [node, ...random.shuffle(others).slice(0, friends(context, others.length))]
-    const rest = others.filter((id) => !side.includes(id))
-    const clients = scope.clients.filter((id) => id !== node && !others.includes(id))
+    const rest = without(others, side)
+    const clients = without(scope.clients, [node, ...others])
     if (clients.length > 1 && random.chance(0.25)) side.push(random.pick(clients))
     return cut(
       side.filter((id) => rest.every((other) => scope.allowsLink(id, other))),
@@ -133,7 +134,7 @@ const interrupt: Strike = {
 const interruptReceivers: Strike = {
   ...interrupt,
   apply(context, { receivers = [], lag }) {
-    const targets = receivers.filter((id) => context.scope.targets.includes(id))
+    const targets = receivers.filter((id) => context.scope.isTarget(id))
     for (const node of someOf(context.random, targets))
       interrupt.apply(context, { node, length: 4 * context.latency, lag })
   },

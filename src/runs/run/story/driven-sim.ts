@@ -53,9 +53,10 @@ export class DrivenSim implements Sim {
     this.#run = run
     this.servers = nodes.filter(({ role }) => role === 'server')
     this.clients = nodes.filter(({ role }) => role === 'client')
-    world.handling.onTimer = (node, name) => {
+    const onTimer: typeof world.handling.onTimer = (node, name) => {
       for (const listener of this.#onTimer) listener(node, name)
     }
+    world.handling.onTimer = onTimer
   }
 
   get now(): number {

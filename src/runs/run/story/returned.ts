@@ -1,3 +1,4 @@
+import { NO_REASON } from '../../../checks/check/no-reason.js'
 import { dataOf, refusal, WrongAnswer } from '../../../checks/check/answers.js'
 import { type Judge, writesTextForFalse } from '../../../checks/check/function-source.js'
 import { shown } from '../../../engine/input/index.js'
@@ -11,12 +12,12 @@ const EXPECTED = 'nothing. A story fails by throwing, as assert and expect do'
  * @throws Error if the story has returned `false`; InputError for another value that was meant to be judged or to be run
  */
 export function judgeReturned(returned: unknown, results: ReadonlySet<unknown>, script: Judge): void {
-  if (returned === false) throw new Error('the story returned false')
+  if (returned === false) throw new Error(NO_REASON.story)
   if (returned === undefined || results.has(returned)) return
   const given = new Set([...results].flatMap((result) => [result, ...fieldsOf(result)]))
   // `Promise.all` gives a list.
   const own = [returned].flat().filter((value) => !given.has(value))
-  if (own.includes(false)) throw new Error(`the story returned false in the list ${shown(returned)}`)
+  if (own.includes(false)) throw new Error(`${NO_REASON.story} in the list ${shown(returned)}`)
   try {
     for (const value of own.filter((one) => !isAssertion(one)))
       if (isVerdict(dataOf(value, EXPECTED), script)) throw new WrongAnswer(value, EXPECTED)

@@ -107,11 +107,11 @@ export class Waits {
       const found = isLate ? { value: wait.goal.expire() } : wait.goal.look?.()
       if (found !== undefined) {
         this.results.add(found.value)
-        wait.settle = () => wait.resolve(found.value as never)
+        wait.settle = wait.resolve.bind(wait, found.value as never)
       }
     } catch (error) {
       this.results.add(error)
-      wait.settle = () => wait.reject(error)
+      wait.settle = wait.reject.bind(wait, error)
     }
     turn.endLooking(acting)
     this.isDue ||= wait.settle !== undefined

@@ -1,34 +1,14 @@
 import { configure, type Mutant, type Parameters, type Scenario } from '../../scenario/index.js'
 import type { Violation } from '../../../checks/check/index.js'
 import type { RunResult } from '../../run/index.js'
+import type { RunSite } from '../../run/fair-phase.js'
 import { workOf } from '../work.js'
-import { type Attempt, type Candidate, type Findings, Judge } from './judge.js'
+import { keyOf, sizeOf } from './candidate-key.js'
+import { type Attempt, type Candidate, type Detail, type Findings, Judge } from './judge.js'
 import { type KeyedAttempt, type Others, OtherThreads } from './other-threads.js'
-import { sameViolation, stillFails } from './same-violation.js'
+import { isError, sameViolation, stillFails } from './same-violation.js'
 import { lazily } from './upcoming.js'
 import { hostingOf } from '../../run/hosting.js'
-
-/** The factors of two hashes with 32 bits each. */
-const PRIMES = [0x9e3779b1, 0x85ebca6b] as const
-
-/**
- * Returns a short key for a long text. Plans are long, and thousands of them are remembered. A collision of two keys of 64 bits is
- * practically impossible.
- */
-export function textKey(text: string): string {
-  let [low, high] = [text.length, ~text.length]
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i)
-    low = stirred(low ^ code, PRIMES[0])
-    high = stirred(high ^ code, PRIMES[1])
-  }
-  return `${low} ${high}`
-}
-
-function stirred(word: number, prime: number): number {
-  const product = Math.imul(word, prime)
-  return product ^ (product >>> 15)
-}
 
 /** The violation that an attempt must reproduce, and the limits for all attempts. */
 interface AttemptsOptions {
@@ -73,13 +53,15 @@ export class Attempts {
   screening = false
   /** Whether a run may take seconds, as those of programs do. */
   readonly isCostly: boolean
+  private readonly isIsolated: boolean
   /** The latest runs of programs that failed, with their traces, by the key of their candidate. */
   private readonly traces = new Map<string, RunResult>()
   private readonly whole: Judge
   private readonly screen: Judge
   /** The protocol without the mutant's mistake. If it passes the original plan, it must also pass each smaller plan. */
   private correct: Judge | null
-  private readonly threads: OtherThreads | undefined
+  private threads: OtherThreads | undefined
+  private detail: Detail = 'full'
   private isSame: (violation: Violation) => boolean
   /** The sizes of all candidates that were run. */
   private readonly sizes = new Set<string>()
@@ -94,15 +76,34 @@ export class Attempts {
   private isAllGranted = true
 
   constructor(private readonly options: AttemptsOptions) {
-    const { scenario, violation, mutant, parameters, others } = options
+    const { scenario, violation, mutant, parameters } = options
     const parts = scenario.options(configure(scenario, parameters))
     this.isCostly = hostingOf(parts).isCostly
+    this.isIsolated = hostingOf(parts).isIsolated
     this.isSame = stillFails(violation)
     this.whole = new Judge(scenario, mutant)
     this.screen = new Judge(scenario, mutant, violation.check)
     this.correct = mutant === undefined ? null : new Judge(scenario, undefined)
+    this.use('full')
+  }
+
+  private use(detail: Detail): void {
+    const { others } = this.options
+    this.detail = detail
     // Programs get few runs, of which many fail. Most runs of other threads would be wasted.
-    this.threads = others === undefined || this.isCostly ? undefined : new OtherThreads(others)
+    this.threads = others === undefined || this.isCostly ? undefined : new OtherThreads(others, detail)
+  }
+
+  /** Whether candidates get lean runs. A result then has to be confirmed. */
+  get isLean(): boolean {
+    return this.detail === 'lean'
+  }
+
+  /** Gives all further candidates full runs, and forgets the results of lean ones. */
+  endLeanRuns(): void {
+    if (!this.isLean) return
+    this.use('full')
+    for (const judge of [this.whole, this.screen, this.correct]) judge?.known.clear()
   }
 
   /** Limits the next passes to this share of the remaining budget. The rest is for later passes. */
@@ -130,7 +131,7 @@ export class Attempts {
     return Math.max((this.runs - renewal.runs) / most, (this.work - renewal.work) / work) / renewal.factor
   }
 
-  private get aborted(): boolean {
+  get aborted(): boolean {
     return this.options.signal?.aborted === true
   }
 
@@ -160,13 +161,29 @@ export class Attempts {
 
   /** Runs the original failure, to which all candidates are compared. Returns null if the violation does not occur. */
   async begin(candidate: Candidate): Promise<Violation | null> {
-    const key = textKey(JSON.stringify(candidate))
+    const key = keyOf(candidate)
     const found = await this.judged(this.whole, candidate, key)
     if (!found) return null
     if (this.correct !== null && (await this.judged(this.correct, candidate, key)) !== null)
       this.correct = null
     this.isSame = sameViolation(found, candidate.plan.operations)
+    // Only stack traces tell two errors apart, and programs read them.
+    if (this.isIsolated || isError(found) || this.aborted) return found
+    const lean = (await this.whole.run({ candidate }, 'lean')).violations.find(this.isSame)
+    if (lean !== undefined && lean.at === found.at) this.use('lean')
     return found
+  }
+
+  /** Returns whether a candidate has the violation in a full run with all checks. The budget does not limit this. */
+  async failsInFull(candidate: Candidate): Promise<boolean> {
+    const known = this.isLean ? undefined : this.whole.known.get(keyOf(candidate))
+    if (known !== undefined) return known !== null
+    return (await this.whole.runIfValid({ candidate }, 'full'))?.violations.some(this.isSame) === true
+  }
+
+  /** Returns the violation of a run, if it is the same. */
+  sameIn({ violations }: Findings): Violation | undefined {
+    return violations.find(this.isSame)
   }
 
   /**
@@ -174,12 +191,9 @@ export class Attempts {
    *
    * @param upcoming - the candidates that come next if the result is null
    */
-  async violationOf(
-    candidate: Candidate,
-    upcoming: Iterable<Candidate>,
-    text = JSON.stringify(candidate),
-  ): Promise<Violation | null> {
-    const key = textKey(text)
+  async violationOf(candidate: Candidate, upcoming: Iterable<Candidate>): Promise<Violation | null> {
+    const key = keyOf(candidate)
+    if (this.whole.known.get(key) === null) return null
     if (this.screening && !(await this.judged(this.screen, candidate, key, upcoming))) return null
     const violation = await this.judged(this.whole, candidate, key, this.screening ? [] : upcoming)
     if (!violation) return null
@@ -209,13 +223,20 @@ export class Attempts {
   }
 
   /** Returns the run of a failing candidate with its trace. It is repeated only if the attempt kept no trace. */
-  async traced(candidate: Candidate): Promise<RunResult> {
-    return this.traces.get(textKey(JSON.stringify(candidate))) ?? this.whole.run({ candidate }, true)
+  async traced(candidate: Candidate, detail: 'events' | 'trace'): Promise<RunResult> {
+    return this.traces.get(keyOf(candidate)) ?? this.whole.run({ candidate }, detail)
+  }
+
+  /** Repeats the run of a failing candidate with its events. Also returns for each fault whether no effect of it was counted. */
+  async observed(candidate: Candidate): Promise<{ result: RunResult; untouched: readonly boolean[] }> {
+    let site: RunSite | undefined
+    const result = await this.whole.run({ candidate }, 'events', (one) => (site = one))
+    return { result, untouched: site!.injector.untouched() }
   }
 
   /** Repeats the run of a failing candidate, to record its random numbers. */
   recorded(attempt: Attempt): Promise<RunResult> {
-    return this.whole.run(attempt, false)
+    return this.whole.run(attempt, this.detail)
   }
 
   /** Turns on screening if it saves work and the current failure also fails with the single check. */
@@ -224,7 +245,7 @@ export class Attempts {
     const { checks } = scenario.options(configure(scenario, candidate.parameters))
     this.screening = false
     if (this.isCostly || checks.every(({ name }) => name === violation.check)) return
-    this.screening = Boolean(await this.judged(this.screen, candidate, textKey(JSON.stringify(candidate))))
+    this.screening = Boolean(await this.judged(this.screen, candidate, keyOf(candidate)))
   }
 
   /** Returns what is wrong with a run, null if nothing is, and undefined if there is no budget left for it. */
@@ -242,7 +263,7 @@ export class Attempts {
       return undefined
     }
     const unknown = lazily(upcoming, (next) => {
-      const attempt = { candidate: next, key: textKey(JSON.stringify(next)) }
+      const attempt = { candidate: next, key: keyOf(next) }
       return judge.known.has(attempt.key) ? undefined : attempt
     })
     const { violation, result, work = 0 } = await this.outcome(judge, { candidate, key }, unknown)
@@ -272,9 +293,9 @@ export class Attempts {
   }
 
   private async runHere(judge: Judge, attempt: Attempt): Promise<Judged> {
-    const trace = this.isCostly && judge === this.whole
+    const detail = this.isCostly && judge === this.whole ? 'trace' : this.detail
     // The original plan must fit the scenario.
-    const result = await (this.runs === 0 ? judge.run(attempt, trace) : judge.runIfValid(attempt, trace))
+    const result = await (this.runs === 0 ? judge.run(attempt, detail) : judge.runIfValid(attempt, detail))
     if (result === undefined) return { violation: null }
     return { violation: this.violationIn(result, judge), result, work: workOf(result, this.isCostly) }
   }
@@ -286,13 +307,6 @@ export class Attempts {
     if (judge !== this.correct) return violations.find(this.isSame) ?? null
     return violations[0] ?? (undecided.length > 0 ? { check: 'undecided', message: undecided[0] } : null)
   }
-}
-
-/** Returns a short text that is equal for equal candidates. Comparing it is faster than comparing their full texts. */
-function sizeOf({ plan }: Candidate): string {
-  const { faults, operations, delays, losses, overrides, duration, chanceOf } = plan
-  const lengths = [faults, operations, delays, losses, overrides].map((list) => list?.length)
-  return [...lengths, duration, chanceOf].join(' ')
 }
 
 interface Judged {

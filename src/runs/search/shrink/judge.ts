@@ -1,8 +1,10 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { FaultKind } from '../../../engine/faults/index.js'
+import { rememberingValidation } from '../../../engine/faults/validate.js'
 import { InputError } from '../../../engine/input/index.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { simulate } from '../../run/simulate.js'
+import type { SimulationOptions } from '../../run/simulation-options.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import type { Player } from './walk/tape.js'
 import { subjectOf } from '../../run/subject.js'
@@ -18,6 +20,19 @@ export interface Candidate {
 export interface Attempt {
   readonly candidate: Candidate
   readonly player?: Player | undefined
+}
+
+/**
+ * How much a run does besides its verdict. A `lean` run freezes and hashes no message, and its errors have no stack traces. The others are full
+ * runs: `events` keeps what a failure file needs, and `trace` also what a report needs.
+ */
+export type Detail = 'lean' | 'full' | 'events' | 'trace'
+
+const OPTIONS: Readonly<Record<Detail, SimulationOptions>> = {
+  lean: { seals: false, stacks: false },
+  full: {},
+  events: { events: true },
+  trace: { trace: true },
 }
 
 /** The parts of a run that decide whether it counts. */
@@ -44,6 +59,7 @@ export class Judge {
   /** The faults outside of the fault model that the first candidate contained. */
   private outside: readonly FaultKind[] | null = null
   private readonly scenario: Scenario
+  private readonly readFaults = rememberingValidation()
 
   /** @param only - the name of the only check to use. Default: all checks */
   constructor(
@@ -54,22 +70,26 @@ export class Judge {
     this.scenario = only === undefined ? scenario : judgedBy(scenario, only)
   }
 
-  run({ candidate, player }: Attempt, trace: boolean): Promise<RunResult> {
-    const { scenario, mutant } = this
+  run(
+    { candidate, player }: Attempt,
+    detail: Detail,
+    observe?: SimulationOptions['observe'],
+  ): Promise<RunResult> {
+    const { scenario, mutant, readFaults } = this
     const { seed, parameters, plan } = candidate
-    const subject = subjectOf(scenario, { parameters, ...(mutant && { mutant }) })
-    return simulate(subject, plan, seed, {
-      trace,
-      outsideModel: true,
-      quiet: true,
-      ...(player && { steering: player.steering }),
-    })
+    const options = { outsideModel: true, quiet: true, steering: player?.steering, readFaults, observe }
+    return simulate(
+      subjectOf(scenario, { parameters, mutant }),
+      plan,
+      seed,
+      Object.assign(options, OPTIONS[detail]),
+    )
   }
 
   /** Does the same as `run`, but returns undefined if a simplified plan no longer fits the scenario. */
-  async runIfValid(attempt: Attempt, trace: boolean): Promise<RunResult | undefined> {
+  async runIfValid(attempt: Attempt, detail: Detail): Promise<RunResult | undefined> {
     try {
-      return await this.run(attempt, trace)
+      return await this.run(attempt, detail)
     } catch (error) {
       if (error instanceof InputError) return undefined
       throw error

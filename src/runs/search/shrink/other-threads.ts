@@ -1,6 +1,6 @@
 import type { Mutant, Scenario } from '../../scenario/index.js'
 import { workOf } from '../work.js'
-import { type Candidate, type Findings, Judge } from './judge.js'
+import { type Candidate, type Detail, type Findings, Judge } from './judge.js'
 import { comparedParts } from './same-violation.js'
 
 /** Threads that run candidates of shrinking. @internal */
@@ -14,6 +14,7 @@ export interface Others {
 interface Task {
   readonly candidate: Candidate
   readonly only: string | undefined
+  readonly detail: Detail
 }
 
 interface Answer extends Findings {
@@ -26,8 +27,8 @@ export async function runCandidate(
   mutant: Mutant | undefined,
   task: unknown,
 ): Promise<unknown> {
-  const { candidate, only } = task as Task
-  const result = await new Judge(scenario, mutant, only).runIfValid({ candidate }, false)
+  const { candidate, only, detail } = task as Task
+  const result = await new Judge(scenario, mutant, only).runIfValid({ candidate }, detail)
   if (result === undefined) return null
   const { violations, undecided, outsideModel } = result
   return {
@@ -51,7 +52,10 @@ export class OtherThreads {
     { readonly judge: Judge; readonly answer: Promise<Answer | null> }
   >()
 
-  constructor(private readonly others: Others) {}
+  constructor(
+    private readonly others: Others,
+    private readonly detail: Detail,
+  ) {}
 
   /** Returns the answer for an attempt that was sent. Otherwise the caller must run it, and the idle threads get the upcoming ones. */
   answerOrSend(judge: Judge, key: string, upcoming: Iterable<KeyedAttempt>): Promise<Answer | null> | null {
@@ -61,7 +65,11 @@ export class OtherThreads {
     this.sent.clear()
     for (const next of upcoming) {
       if (next.key === key || this.sent.has(next.key)) continue
-      const answer = this.others.run({ candidate: next.candidate, only: judge.only } satisfies Task)
+      const answer = this.others.run({
+        candidate: next.candidate,
+        only: judge.only,
+        detail: this.detail,
+      } satisfies Task)
       // If the run itself has thrown, it throws again in this thread when it has its turn.
       this.sent.set(next.key, { judge, answer: answer.catch(() => null) as Promise<Answer | null> })
       if (!this.others.hasIdle()) break

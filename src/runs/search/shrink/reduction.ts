@@ -124,10 +124,11 @@ export class Reduction {
   async take(given: Candidate, upcoming: Iterable<Candidate> = []): Promise<boolean> {
     const candidate = this.prepared(given)
     if (this.attempts.refuses(candidate ?? given) || candidate === undefined) return false
-    const text = JSON.stringify(candidate)
     const next = lazily(upcoming, (one) => this.prepared(one))
-    const violation = this.taken.has(text) ? null : await this.attempts.violationOf(candidate, next, text)
+    const violation = await this.attempts.violationOf(candidate, next)
     if (violation === null) return false
+    const text = JSON.stringify(candidate)
+    if (this.taken.has(text)) return false
     if (this.isSeenAfter(candidate, violation) && (await this.excludeProbes())) return this.take(given)
     this.taken.add(text)
     this.current = candidate
@@ -233,7 +234,7 @@ export class Reduction {
   }
 
   /** Returns the plan with a change. Optional fields without content are removed. */
-  private changed(change: Change): Plan {
+  changed(change: Change): Plan {
     const plan: { -readonly [K in keyof Change]: Change[K] } = { ...this.plan, ...change }
     const { overrides, delays, losses } = plan
     if (overrides?.length === 0) plan.overrides = undefined

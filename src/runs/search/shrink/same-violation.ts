@@ -52,7 +52,7 @@ export function comparedParts(violation: Violation): Violation {
 const peerOf = ({ stack = '' }: Violation): string | undefined =>
   /^on a connection to ([^\s,]+)/m.exec(stack)?.[1]
 
-function isError(violation: Violation): boolean {
+export function isError(violation: Violation): boolean {
   return violation.check === 'no-uncaught-errors' || thrownBy(violation) !== undefined
 }
 

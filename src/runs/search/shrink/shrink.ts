@@ -8,9 +8,13 @@ import type { Plan, RunResult } from '../../run/index.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import { failureOf, type Failure, storedPlan } from '../failure.js'
 import { MOST_WORK } from '../work.js'
+import { givesNoReason } from '../../../checks/check/no-reason.js'
 import { Attempts } from './attempts.js'
+import { countNeedless } from './needless.js'
+import type { Candidate } from './judge.js'
 import type { Others } from './other-threads.js'
 import { cutAfter, isLong, largePieces, largePiecesOfPrograms, withMoreTime } from './passes/large-pieces.js'
+import { onlyCauses } from './passes/causes.js'
 import { calmer, fewerDecisions, fewerSplits, reseed } from './passes/decisions.js'
 import { fewerLinesWithDelays } from './passes/go-delays.js'
 import { withoutIdleEvents } from './passes/idle-events.js'
@@ -18,7 +22,7 @@ import { bisectCrowd, fewerNodes, plainNames, smallerCrowd } from './passes/node
 import { joinFaults, simplifyFaults, simplifyOperations } from './passes/simplify.js'
 import { moveCloser, roundTimes } from './passes/times.js'
 import { planSize, type PlanSize } from './plan-size.js'
-import { type Known, LISTS, Reduction } from './reduction.js'
+import { LISTS, Reduction } from './reduction.js'
 import { withDefiniteFaults } from './walk/definite.js'
 import { isByChance } from './walk/link-faults.js'
 import { isReadable, Walk } from './walk/walk.js'
@@ -68,6 +72,13 @@ export interface Shrunk {
   readonly after: PlanSize
   /** Whether no single fault, operation, delay or override can be removed without losing the violation. Each removal was tried. */
   readonly minimal: boolean
+  /**
+   * The number of parts that the violation does not need, and that stay on purpose; absent if there are none. An operator's command stays with the rest of
+   * its task, and with a mutant, a part stays if the correct protocol fails without it.
+   */
+  readonly keptOnPurpose?: number
+  /** Set if the check gives no reason, such as a condition that returns only `false`. The small plan may then show another bug than the original one. */
+  readonly mayBeAnotherBug?: true
   /** Whether the budget of runs was used up before everything had been tried. If not, shrinking the small failure again changes nothing. */
   readonly exhausted: boolean
   /** Whether `shrinkFor` or `signal` ended the work before everything had been tried. Shrinking the small failure again continues the work. */
@@ -80,7 +91,7 @@ const MOST_RUNS = 3_000
 /** The share of the remaining runs that a round may use to remove events. The rest is for simplifying the remaining ones. */
 const SHARE = 0.8
 
-type Ending = Pick<Shrunk, 'minimal' | 'exhausted' | 'stopped'>
+type Ending = Pick<Shrunk, 'minimal' | 'exhausted' | 'stopped' | 'keptOnPurpose'>
 
 const STOPPED: Ending = { minimal: false, exhausted: true, stopped: true }
 
@@ -109,7 +120,7 @@ export async function shrink(
   scenario: Scenario,
   options: ShrinkOptions = {},
 ): Promise<Shrunk | null> {
-  return (await shrinkTraced(failing, scenario, options))?.shrunk ?? null
+  return (await shrinkTraced(failing, scenario, { ...options, detail: 'events' }))?.shrunk ?? null
 }
 
 /** A small failure, and its run with a trace. The run has only the violation of the failure. @internal */
@@ -122,8 +133,13 @@ export interface TracedShrunk {
 export interface TracedShrinkOptions extends Omit<ShrinkOptions, 'onRun'> {
   /** The share of the default work that may be done, if `runs` is not given. Default: 1. */
   readonly share?: number
+  /** Whether the trace of the result has only the events, or also what a report needs. */
+  readonly detail: 'events' | 'trace'
   /** @param record - returns the result that shrinking would have if it were stopped now. This may cost a run */
-  readonly onRun?: (progress: ShrinkProgress, record: () => Promise<TracedShrunk>) => void | Promise<void>
+  readonly onRun?: (
+    progress: ShrinkProgress,
+    record: (detail: 'events' | 'trace') => Promise<TracedShrunk | undefined>,
+  ) => void | Promise<void>
 }
 
 /** Does the same as `shrink`, and also returns the run of the small failure. @internal */
@@ -137,20 +153,27 @@ export async function shrinkTraced(
   const { mutant, onRun, runs, shrinkFor, share = shrinkFor === undefined ? 1 : Infinity } = options
   const signal = signalOf(options)
   const first = { seed, parameters, plan }
-  let smallest = (): Known => ({ current: first, violation })
-  const record = async ({ current, violation: last }: Known, ending: Ending): Promise<TracedShrunk> => {
-    const traced = await attempts.traced(current)
+  let reduction: Reduction | undefined
+  /** Returns undefined if only a lean run of the candidate has the violation. */
+  const record = async (
+    current: Candidate,
+    ending: Ending,
+    detail = options.detail,
+  ): Promise<TracedShrunk | undefined> => {
+    const traced = await attempts.traced(current, detail)
     // A run may have several violations at its end. The run with a trace also contains the line of a failed call.
+    const own = attempts.sameIn(traced)
+    if (own === undefined && attempts.isLean) return undefined
+    const last = own ?? traced.violations.find(({ check }) => check === violation.check)
     const result = {
       ...traced,
       ...('strategy' in failing && { strategy: failing.strategy as string }),
-      violations: [traced.violations.find(({ check }) => check === last.check) ?? last],
+      violations: [last ?? reduction?.violation ?? violation],
     }
     const sizes = { before: planSize(plan), after: planSize(current.plan) }
-    return {
-      shrunk: { failure: failureOf(result, scenario.name), ...sizes, ...ending, runs: attempts.runs },
-      result,
-    }
+    const doubt = current !== first && givesNoReason(violation) && { mayBeAnotherBug: true as const }
+    const failure = failureOf(result, scenario.name)
+    return { shrunk: { failure, ...sizes, ...ending, ...doubt, runs: attempts.runs }, result }
   }
   const attempts: Attempts = new Attempts({
     scenario,
@@ -163,22 +186,36 @@ export async function shrinkTraced(
     signal,
     others: options.others,
     onRun: () => {
-      const known = smallest()
-      const progress = { runs: attempts.runs, size: planSize(known.current.plan), smallest: known.current }
-      return onRun?.(progress, () => record(known, STOPPED))
+      const smallest = reduction?.smallest.current ?? first
+      const progress = { runs: attempts.runs, size: planSize(smallest.plan), smallest }
+      return onRun?.(progress, (detail) => record(smallest, STOPPED, detail))
     },
   })
   const found = await attempts.begin(first)
   if (found === null) return null
-  const reduction = new Reduction(scenario, mutant, attempts, first, found)
-  smallest = () => reduction.smallest
-  const reducing = (): Promise<Ending> =>
-    violation.check === GO_TEST.check
-      ? fewerLinesWithDelays(reduction, attempts)
-      : (runs !== undefined && runs < FEWEST_RUNS_OF_WALK ? reduceFully : reduce)(reduction, attempts)
-  // Programs change built-in objects, so each of their runs installs its own traps.
-  const ending = await (attempts.isCostly ? reducing() : keepingTraps(reducing))
-  return record(ending.stopped ? reduction.smallest : reduction, ending)
+  const shrinking = async (): Promise<TracedShrunk | undefined> => {
+    const own = (reduction = new Reduction(scenario, mutant, attempts, first, found))
+    const reducing = (): Promise<Ending> => reduceAndProve(own, attempts, runs)
+    // Programs change built-in objects, so each of their runs installs its own traps.
+    const ending = await (attempts.isCostly ? reducing() : keepingTraps(reducing))
+    return record((ending.stopped ? own.smallest : own).current, ending)
+  }
+  const confirmed = await shrinking()
+  if (confirmed !== undefined) return confirmed
+  // A process has changed what it had sent, which only a full run prevents.
+  attempts.endLeanRuns()
+  attempts.renew(1)
+  return (await shrinking())!
+}
+
+/** Shrinks the plan. It counts as minimal only after a full run without each of its parts. */
+async function reduceAndProve(reduction: Reduction, attempts: Attempts, runs = Infinity): Promise<Ending> {
+  if (reduction.violation.check === GO_TEST.check) return fewerLinesWithDelays(reduction, attempts)
+  const ending = await (runs < FEWEST_RUNS_OF_WALK ? reduceFully : reduce)(reduction, attempts)
+  if (!ending.minimal) return ending
+  const needless = await countNeedless(reduction, attempts)
+  if (needless === undefined) return STOPPED
+  return needless === 0 ? ending : { ...ending, minimal: false, keptOnPurpose: needless }
 }
 
 /** Returns a signal that is also aborted when the time limit has passed. @throws InputError for an invalid limit */
@@ -256,6 +293,7 @@ async function tidy(reduction: Reduction, attempts: Attempts): Promise<Ending> {
 async function quickPass(reduction: Reduction, attempts: Attempts): Promise<void> {
   attempts.grant(QUICK_PASS_SHARE)
   await attempts.screenIfUseful(reduction.current)
+  await onlyCauses(reduction, attempts)
   await largePieces(reduction)
   await fewerEvents(reduction)
 }
@@ -314,7 +352,7 @@ async function round(reduction: Reduction, attempts: Attempts, reseeds: boolean)
     await fewerSplits(reduction)
     await largePiecesOfPrograms(reduction)
     await fewerEvents(reduction)
-  }
+  } else await onlyCauses(reduction, attempts)
   await largePieces(reduction)
   if (reseeds) await reseed(reduction)
   await fewerEvents(reduction)

@@ -1,6 +1,6 @@
 /** Tests that a pass repeats. A pass that depends on more than its seed says nothing about the next run of that seed. */
 import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
-import { run } from '../../run/run.js'
+import { lacksStacks, run, tracingRunner } from '../../run/run.js'
 import { type RunSummary, summarize } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
 import type { CampaignResult } from '../campaign-result.js'
@@ -87,10 +87,16 @@ export class Repetition {
       runs.push(await this.run(seed))
       if (runs.every(({ digest, verdict }) => digest === runs[0].digest && verdict === runs[0].verdict))
         continue
+      // A handler may send or log the stack of an error.
+      if (lacksStacks(seed) && (await this.repeatsWithoutStacks(first))) continue
       const failure = await this.explained(first, origin)
       if (failure !== undefined) return failure
     }
     return undefined
+  }
+
+  private async repeatsWithoutStacks({ seed, digest }: RunSummary): Promise<boolean> {
+    return (await tracingRunner(this.scenario, this.options)(seed)).digest === digest
   }
 
   /** Looks for a handler that calls a saved function. Equal runs do not rule that out: a clock may change the run only once a minute. */

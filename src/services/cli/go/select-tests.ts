@@ -50,7 +50,7 @@ function namesIn({ code, message, log, recorded }: TestedSeed): string[] {
   if (code === 0) return log.filter((line) => /^(Test|Example|Fuzz)[\p{L}\p{N}_]*$/u.test(line))
   if (message.includes('invalid regexp'))
     throw new InputError('-run', message.replace(/^.*?\): /, '').replace(/: `.*/, ''))
-  const output = (recorded?.story.happened ?? log).join('\n')
+  const output = (recorded?.story?.happened ?? log).join('\n')
   throw new InputError(
     '',
     `the program ends before its first test: ${message}\noutput of the test program:\n${output}`,

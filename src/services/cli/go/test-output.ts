@@ -76,7 +76,7 @@ function failureLines(kept: Kept, outcome: Outcome): string[] {
     )
   const smallest = shrunk?.file ?? file
   return [
-    ...(shrunk?.story ?? story).happened
+    ...(shrunk?.story ?? story)!.happened
       .filter((line) => outcome.test.together !== undefined || !line.startsWith('--- FAIL'))
       .map((line) => line.replace(/^ {4}(?=\S+\.go:\d+: |--- )/, '')),
     '',

@@ -47,12 +47,14 @@ export function keptJson(kept: Kept | undefined): object {
     file: file ?? null,
     ...(shrunk && { shrunk: shrunkJson(shrunk) }),
     ...(waiting && { waiting }),
-    happened: (shrunk ?? kept).story.happened,
+    happened: (shrunk ?? kept).story?.happened ?? [],
     ...(file !== undefined && { replay: replayCommand(shrunk?.file ?? file) }),
   }
 }
 
 /** Returns the fields that `--json` prints for a shrunk failure. */
-export function shrunkJson({ file, before, after, minimal, exhausted, runs, stop }: KeptShrunk): object {
-  return { file: file ?? null, before, after, minimal, exhausted, runs, ...(stop && { stopped: stop.by }) }
+export function shrunkJson(shrunk: KeptShrunk): object {
+  const { file, before, after, minimal, keptOnPurpose, mayBeAnotherBug, exhausted, runs, stop } = shrunk
+  const ending = { minimal, keptOnPurpose, mayBeAnotherBug, exhausted, runs, stopped: stop?.by }
+  return { file: file ?? null, before, after, ...ending }
 }

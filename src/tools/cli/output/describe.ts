@@ -2,7 +2,7 @@ import type { Plan, RunResult, RunVerdict, ThrownError, Violation } from 'seedbe
 import type { FaultCounts } from 'seedbed/faults'
 import { describePlan } from 'seedbed/search'
 import type { Kept, KeptShrunk } from '../../campaign/kept.js'
-import type { Story } from '../../campaign/story-layout.js'
+import { anotherBugLines, type Story } from '../../campaign/story-layout.js'
 import { replayCommand } from '../../files/quoted.js'
 import { formatTime } from '../../report/text/times.js'
 import { type Exit, EXIT_OF } from '../exit-code.js'
@@ -80,7 +80,13 @@ interface PrintedFailure {
   readonly violation: Violation
   readonly plan: Plan
   readonly file?: string | undefined
-  readonly story: Story
+  readonly story?: Story | undefined
+  readonly mayBeAnotherBug?: true | undefined
+}
+
+const NOT_YET: Story = {
+  race: [],
+  happened: ['the command was ended before it listed the steps; a replay lists them'],
 }
 
 /**
@@ -96,12 +102,14 @@ export function failureLines(failure: PrintedFailure, shrunk?: KeptShrunk): stri
     ...(shrunk === undefined ? [] : [shrunkLine(shrunk)]),
     ...describePlan(plan, { until }),
   ]
+  const doubt = (shrunk ?? failure).mayBeAnotherBug ? anotherBugLines(violation.check) : []
   return [
     ...violationLines(violation),
     `${label('seed')}${seed}`,
     `${label('plan')}${first}`,
     ...rest.map((line) => `${label('')}${line}`),
-    ...storyLines((shrunk ?? failure).story),
+    ...doubt.map((line, i) => `${label(i === 0 ? 'note' : '')}${line}`),
+    ...storyLines((shrunk ?? failure).story ?? NOT_YET),
     ...(file === undefined ? [] : fileLines(file, shrunk?.file)),
     ...(file === undefined || shrunk?.stop === undefined ? [] : [continueLine(shrunk.file ?? file)]),
   ]

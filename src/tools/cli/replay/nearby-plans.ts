@@ -4,6 +4,7 @@ import type { Failure, Nearby } from 'seedbed/search'
 import { answerOf, judgeFix } from '../../campaign/judge-fix.js'
 import type { Kept } from '../../campaign/kept.js'
 import { jobOf } from '../../campaign/options.js'
+import { unexplained } from '../../campaign/runs.js'
 import { shrinkWithin } from '../../campaign/shrink-within.js'
 import { recordOf } from '../../campaign/story.js'
 import type { Played } from '../../campaign/with-states.js'
@@ -81,8 +82,8 @@ async function keep(
   { file, reference, test, isLine, ...stored }: StoredFailure,
   { scenario, mutant }: Played,
 ): Promise<Kept> {
-  const whole = recordOf(failed)
-  const small = (await shrinkWithin(whole.failure, scenario, mutant, {}, {})) ?? whole
+  const whole = unexplained(failed).failure
+  const small = (await shrinkWithin(whole, scenario, mutant, {}, {})) ?? recordOf(failed)
   const stem = isLine
     ? join(FAILURES, `${scenario.name}-${idOf(stored.failure)}`)
     : file.replace(/(\.min|\.nearby)*(\.json)?$/, '')

@@ -36,6 +36,7 @@ export function examinationOf(
     executor: new ThisMachine(code, source, workers, (work, isHere) => watched(subject, work, isHere)),
     isListed: subject.reference.name !== undefined,
     files: filesIn(job.out, subject.reference),
+    explainsAll: job.json,
     shrink: job.shrink ? undefined : 0,
     listener: { onSmokeTest: watchThisThread(scenario.name), onFound: announceFailure, ...listener },
   }

@@ -62,7 +62,8 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
   const saveProgress = (): void => {
     const [now, sofar] = [judge.elapsed, judge.sofar()]
     if (sofar === undefined) return
-    saveInterimResult(textOf(job, { ...sofar, causes }), exitOf(sofar), judge.found.timeLeft)
+    const { timeLeft: within, isUnexplained } = judge.found
+    saveInterimResult(textOf(job, { ...sofar, causes }), exitOf(sofar), { within, isUnexplained })
     // The text of a large campaign takes longer to make. It gets 2 % of the time at most.
     nextReport = now + Math.max(REPORT_EVERY_MS, 50 * (judge.elapsed - now))
   }

@@ -140,7 +140,11 @@ async function judged(
       if (kept === undefined || found.verdict !== 'fail') return
       if (!isAnnounced) announceFailure(kept.failure, kept.file)
       isAnnounced = true
-      saveInterimResult(textOf(found, kept), Exit.failed, end && end - performance.now())
+      const isUnexplained = (kept.shrunk ?? kept).story === undefined
+      saveInterimResult(textOf(found, kept), Exit.failed, {
+        within: end && end - performance.now(),
+        isUnexplained,
+      })
     },
     onShrinking: (partial) => progress.show(partial),
   })

@@ -49,7 +49,7 @@ export async function shrinkFile(file: string, options: ShrinkArguments): Promis
   const keep = (shrunk: LimitedShrunk): string | undefined => {
     written = true
     const kept = keepFailureAs(out, shrunk.failure, reference)
-    saveInterimResult(textOf(shrunk, kept), Exit.passed)
+    saveInterimResult(textOf(shrunk, kept), Exit.passed, { isUnexplained: shrunk.story === undefined })
     return kept
   }
   const interrupt = new Interrupt()
@@ -147,13 +147,15 @@ function asJson(
   const { mutant, seed, violation } = failure
   const of = { file, ...(mutant !== undefined && { mutant }), seed, wallMs, reproduced: shrunk !== null }
   if (shrunk === null) return { ...of, violation }
-  const { before, after, minimal, exhausted, runs, stop } = shrunk
+  const { before, after, minimal, keptOnPurpose, mayBeAnotherBug, exhausted, runs, stop } = shrunk
   return {
     ...of,
     violation: shrunk.failure.violation,
     before,
     after,
     minimal,
+    keptOnPurpose,
+    mayBeAnotherBug,
     exhausted,
     runs,
     ...(stop && { stopped: stop.by }),
@@ -171,7 +173,12 @@ function shrunkText(failure: Failure, shrunk: LimitedShrunk | null, file: string
   const lines = [
     `${title} · ${shrunkLine(shrunk)}`,
     '',
-    ...failureLines({ ...shrunk.failure, story: usesRecording(failure) ? NO_STORY : shrunk.story, file }),
+    ...failureLines({
+      ...shrunk.failure,
+      story: usesRecording(failure) ? NO_STORY : shrunk.story,
+      mayBeAnotherBug: shrunk.mayBeAnotherBug,
+      file,
+    }),
   ]
   return [...lines, ...(shrunk.stop === undefined || file === undefined ? [] : [continueLine(file)])].join(
     '\n',

@@ -2,6 +2,7 @@ import type { PlanSize, ShrinkProgress } from 'seedbed/search'
 import { quotedPath } from '../../files/quoted.js'
 import { amount, count } from '../output/table.js'
 import type { Stopped } from '../../campaign/shrink-within.js'
+import { keptText } from '../../campaign/story-layout.js'
 import { Progress } from '../output/progress.js'
 
 /** Returns the progress of shrinking as a line that fits a terminal. */
@@ -14,6 +15,7 @@ export function shrunkLine(shrunk: {
   readonly before: PlanSize
   readonly after: PlanSize
   readonly minimal: boolean
+  readonly keptOnPurpose?: number
   readonly exhausted: boolean
   readonly runs: number
   readonly stop?: Stopped
@@ -27,12 +29,13 @@ export function continueCommand(file: string): string {
   return `npx seedbed shrink ${quotedPath(file)}`
 }
 
-function endText({ minimal, exhausted, stop }: Parameters<typeof shrunkLine>[0]): string {
+function endText({ minimal, keptOnPurpose, exhausted, stop }: Parameters<typeof shrunkLine>[0]): string {
   if (stop !== undefined) {
     const seconds = Math.round(stop.afterMs / 100) / 10
     return `${stop.by === 'interrupt' ? 'interrupted' : 'stopped'} after ${count(seconds)} s`
   }
   const more = '`seedbed shrink --runs 10000` may make it smaller'
+  if (keptOnPurpose !== undefined) return keptText(keptOnPurpose)
   if (!minimal) return more
   return exhausted ? `no single part can be removed, but ${more}` : 'nothing more can be removed'
 }

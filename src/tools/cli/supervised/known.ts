@@ -16,13 +16,9 @@ export function forgetKnown(): void {
   known = undefined
 }
 
-/**
- * Stores the text and the exit code for the case that the command is ended before it prints by itself.
- *
- * @param within - ends the command after this time, ms, unless the function is called again before
- */
-export function saveInterimResult(text: string, exit: Exit, within?: number): void {
-  known = { text, exit, ...(within !== undefined && { within }) }
+/** Stores the text and the exit code for the case that the command is ended before it prints by itself. */
+export function saveInterimResult(text: string, exit: Exit, more: Omit<Known, 'text' | 'exit'> = {}): void {
+  known = { text, exit, ...more }
   supervision?.report({ known })
 }
 

@@ -12,6 +12,8 @@ import { writeWhole } from './output-streams.js'
 const CLEAR = isatty(2) ? `\r${String.fromCharCode(27)}[K` : ''
 /** The time that a command has to end by itself after an interrupt or a timeout, ms. */
 const GRACE = 600
+/** The same time for a command that has found a failure, and has not yet listed its steps. */
+const TO_EXPLAIN = 5_000
 /** The time that the command's thread has to end after its last report, ms. */
 const EXIT_GRACE_MS = 200
 /** The delay before a failure is printed on stderr, ms. A command that ends sooner prints it itself. */
@@ -67,7 +69,7 @@ class Supervisor {
     if (this.struck) this.stop()
     this.struck = true
     Atomics.store(this.interrupted, 0, 1)
-    const { grace } = this.activity ?? {}
+    const { grace = this.known?.isUnexplained ? TO_EXPLAIN : undefined } = this.activity ?? {}
     if (grace !== undefined) print(2, `${CLEAR}seedbed: finishing; a second Ctrl-C ends it at once\n`)
     this.stopAfter(grace ?? GRACE)
   }

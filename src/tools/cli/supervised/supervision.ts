@@ -20,6 +20,8 @@ export interface Known {
   readonly exit: Exit
   /** The time after which the command is ended, ms, unless it reports new results before. */
   readonly within?: number
+  /** Whether the text lacks the steps of its failure. The command then gets time to list them after an interrupt. */
+  readonly isUnexplained?: boolean
 }
 
 /** The current work of the command. */

@@ -29,7 +29,7 @@ export async function seedsWithFiles(
 }
 
 export async function record(task: Subject & { readonly seed: number }): Promise<Recorded | undefined> {
-  return recordSeed(await loaded(task), task.seed)
+  return recordSeed(await loaded(task), task.seed, true)
 }
 
 /** Shrinks a failure. Returns null if the same violation does not occur any more. */

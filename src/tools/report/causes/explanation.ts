@@ -51,11 +51,21 @@ export function explain(result: RunResult, limits?: Limits): Explanation | undef
   wholeOf(result)
   const [violation] = result.violations
   if (violation === undefined) return undefined
+  let analysis = analyses.get(result)
+  if (analysis?.violation !== violation) analyses.set(result, (analysis = analysed(result, violation)))
+  const shown = analysis.folding.shown(limits ?? (analysis.isStuck ? LIMITS_IF_STUCK : DEFAULT_LIMITS))
+  return { ...analysis, shown }
+}
+
+type Analysis = Omit<Explanation, 'shown'>
+
+/** The list of steps, the experiments and the pictures of a run all begin with the same analysis, which takes far longer than the run. */
+const analyses = new WeakMap<RunResult, Analysis>()
+
+function analysed(result: RunResult, violation: Violation): Analysis {
   const { trace, wire, run } = stepsOf(result)
   const past = pastOf(run.all, result, violation)
-  const folding = new Folding(run, past, result.plan)
   const { liveness, fairPhase } = trace.processes
   const isStuck = past.ends.length === 0 && fairPhase !== undefined && liveness.includes(violation.check)
-  const shown = folding.shown(limits ?? (isStuck ? LIMITS_IF_STUCK : DEFAULT_LIMITS))
-  return { violation, trace, wire, run, past, folding, shown, isStuck }
+  return { violation, trace, wire, run, past, folding: new Folding(run, past, result.plan), isStuck }
 }

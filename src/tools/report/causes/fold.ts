@@ -287,8 +287,9 @@ export class Folding {
 /** The kinds of steps in which a process ends, begins, or gets a command. */
 const OF_LIFE = new Set(['crash', 'exit', 'start', 'pause', 'resume', 'operate', 'fault'])
 
-/** Returns whether a program gets only a part of a write, or cannot connect. */
-const isMishap = ({ received, unknownHosts }: Step): boolean =>
+/** Returns whether a process gets an error from `env`, or a program gets only a part of a write or cannot connect. */
+const isMishap = ({ received, unknownHosts, refusals }: Step): boolean =>
+  refusals !== undefined ||
   unknownHosts !== undefined ||
   received?.isSplit === true ||
   (received?.isOfProgram === true && received.name.startsWith('connection refused'))

@@ -68,7 +68,7 @@ function groupOf(step: Step): string {
 }
 
 /** Returns all that is known about a step, as values by their paths. */
-function factsOf({ received, changes, writes, results, logs, sent }: Step): Map<string, unknown> {
+function factsOf({ received, changes, writes, refusals, results, logs, sent }: Step): Map<string, unknown> {
   const facts = new Map<string, unknown>()
   const add = (value: unknown, path: string): void => {
     for (const [name, scalar] of scalarsOf(value, path, 40)) facts.set(name, scalar)
@@ -81,6 +81,7 @@ function factsOf({ received, changes, writes, results, logs, sent }: Step): Map<
   if (received !== undefined) addMessage(received, '←')
   for (const { path, kind, from, to } of changes) facts.set(`=${path} ${kind}`, plain(to ?? from, 200))
   for (const { file, changes, payload } of writes) facts.set(`=${file} file`, plain(changes ?? payload, 200))
+  if (refusals !== undefined) facts.set('refused', refusals.join())
   results.forEach(({ payload }, i) => add(payload, `note ${i}`))
   logs.forEach(({ text }, i) => facts.set(`log ${i}`, text))
   sent.forEach((message, i) => {
@@ -159,7 +160,7 @@ export function middleRounds(
 ): Set<Step> {
   let faults = 0
   const alike = grouped(steps, (step) => {
-    const { event, changes, writes, results, logs, sent } = step
+    const { event, changes, writes, refusals, results, logs, sent } = step
     if (event.kind === 'fault' || event.kind === 'crash' || event.kind === 'start') faults++
     const changed = changes.flatMap((one) => (isClock(one) ? [] : [[one.path, one.kind, one.to]]))
     const fates = sent.map((message) => [kindOf(message), message.to, message.arrival?.kind])
@@ -167,7 +168,10 @@ export function middleRounds(
     const reported = [...records, ...results]
       .map(({ payload }) => payload)
       .concat(logs.map(({ text }) => text))
-    const effects = plain([changed, fates, reported], 2_000).replace(/(?<![\w.-])-?\d+(?:\.\d+)?\b/g, '0')
+    const effects = plain([changed, fates, reported, refusals], 2_000).replace(
+      /(?<![\w.-])-?\d+(?:\.\d+)?\b/g,
+      '0',
+    )
     return [faults, event.node, event.peer, triggerOf(step), rootOf(step), effects].join(' ')
   })
   return new Set([...alike.values()].flatMap((rounds) => rounds.slice(1, -1)))

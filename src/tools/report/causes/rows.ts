@@ -43,8 +43,8 @@ export function rowsOf(explanation: Explanation, end: number): Row[] {
 }
 
 function cycleRows(explanation: Explanation, end: number): Row[] {
-  const { folding, trace } = explanation
-  const cycle = cycleOf(folding.listed, trace.processes.fairPhase!.from, end)
+  const { folding, trace, run } = explanation
+  const cycle = cycleOf(folding.listed, trace.processes.fairPhase!.from, end, run.serverIds)
   if (cycle === undefined) return []
   const { steps, omitted, period } = cycle
   const texts = new StepTexts(explanation, steps)
@@ -99,11 +99,11 @@ function stepRows(explanation: Explanation, texts: StepTexts): Row[] {
 
 /** Returns whether one broadcast or command has the same effect on two nodes. */
 function isAlike(a: Step, b: Step): boolean {
-  const textOf = ({ event, received, changes, writes, results, logs, sent }: Step): string =>
+  const textOf = ({ event, received, changes, writes, refusals, results, logs, sent }: Step): string =>
     plain(
       [
         received === undefined ? [event.kind, event.at, event.payload] : [received.name, received.content],
-        [changes, writes, results.map(({ payload }) => payload), logs.map(({ text }) => text)],
+        [changes, writes, refusals, results.map(({ payload }) => payload), logs.map(({ text }) => text)],
         sent.map(({ name, content, to, arrival }) => [name, content, to, arrival?.kind]),
       ],
       COMPARED,

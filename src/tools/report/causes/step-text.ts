@@ -96,7 +96,7 @@ export class StepTexts {
   }
 
   effects(step: Step): string {
-    const { event, ends, writes, results, logs, sent } = step
+    const { event, ends, writes, refusals = [], results, logs, sent } = step
     const { isClock } = this.context.folding
     // A client only stores and forgets its request when an operation begins and ends.
     const changes = event.kind === 'invoke' || ends !== undefined ? [] : step.changes
@@ -105,6 +105,7 @@ export class StepTexts {
     return [
       this.changes([...changes.filter((one) => !isClock(one)), ...changes.filter(isClock)]),
       ...atMost([...new Set(writes.map((write) => this.write(write, step)))], MOST_SENT),
+      ...atMost(refusals, MOST_SENT).map((text) => brief(text, OF_ERROR)),
       ...atMost(
         results.map((event) => this.result(event, step)),
         MOST_SENT,

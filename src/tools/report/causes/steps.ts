@@ -57,6 +57,8 @@ export interface Step {
   /** The fields of its process after it, if it has changed them. */
   fields?: Snapshot['fields']
   readonly writes: Write[]
+  /** Its calls of `env` that have ended with an error, such as `writes log (refused: the disk is full)`. */
+  refusals?: readonly string[]
   /** Notes, and the outcomes of operations. */
   readonly results: TraceEvent[]
   readonly logs: LogEntry[]
@@ -140,6 +142,11 @@ export class Steps {
     const lookup = this.trace.processes.lookups.get(event.id + 1)
     const asking = lookup && this.current.get(lookup.node)
     if (asking) asking.unknownHosts = [...(asking.unknownHosts ?? []), ...lookup.hosts]
+    for (const { node, attempt, reason } of this.trace.processes.refusals.get(event.id + 1) ?? []) {
+      const refused = this.current.get(node)
+      if (refused)
+        refused.refusals = [...new Set([...(refused.refusals ?? []), `${attempt} (refused: ${reason})`])]
+    }
     for (const { node, text } of this.trace.processes.printed.get(event.id + 1) ?? [])
       this.current.get(node)?.logs.push({ event, text, severity: undefined })
   }

@@ -2,6 +2,7 @@ import { describeEffect } from '../../../engine/faults/index.js'
 import { ordinal } from '../../../engine/faults/kinds/links.js'
 import type { Plan, run as runOnce, RunResult } from '../../../runs/run/index.js'
 import type { Mutant, Scenario } from '../../../runs/scenario/index.js'
+import { sameViolation } from '../../../runs/search/shrink/same-violation.js'
 import { wrapped } from '../text/width.js'
 import { brief, plain } from '../values.js'
 import type { Change } from './changes.js'
@@ -50,7 +51,7 @@ export async function turningPoints(
     const other = await run(scenario, { ...options, plan }).catch(() => undefined)
     if (other === undefined) continue
     const outcome =
-      other.verdict === 'pass' ? `the run passes; ${parting(failing, other)}` : otherVerdict(other, failing)
+      other.verdict === 'pass' ? `the run passes; ${parting(failing, other)}` : otherVerdict(other, result)
     lines.push(...wrapped('', `${without}: ${outcome}`, width))
   }
   return lines
@@ -82,11 +83,11 @@ function experimentsOf(plan: Plan): Experiment[] {
   ]
 }
 
-function otherVerdict({ violations: [violation] }: RunResult, failing: Explanation): string {
-  if (violation === undefined) return 'the run is undecided'
-  return violation.check === failing.violation.check
-    ? 'the run still fails'
-    : `the run violates ${violation.check}`
+function otherVerdict({ violations }: RunResult, { violations: [own], plan }: RunResult): string {
+  if (violations.length === 0) return 'the run is undecided'
+  if (violations.some(sameViolation(own, plan.operations))) return 'the run still fails'
+  const [{ check, message }] = violations
+  return `the run violates ${check}${check === own.check ? ` in another way: ${brief(message, OF_EFFECTS)}` : ''}`
 }
 
 /** Describes the first step with an effect in which a passing run differs from the failing one. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { textKey } from '../../../../src/runs/search/shrink/attempts.js'
+import { textKey } from '../../../../src/runs/search/shrink/candidate-key.js'
 
 it('the key of a text is its own, and always the same', () => {
   fc.assert(

@@ -122,7 +122,7 @@ it('shows the lines once in each report, stores them, and leaves the run as it i
   const failure = parseFailure(JSON.stringify(failureOf(result, 'hanging')))
   for (const text of [
     violationLines(failure.violation).join('\n'),
-    failureMessage({ failure, result, command: '', minimal: false }),
+    failureMessage({ failure, result, command: '' }),
     runReport(result),
   ])
     expect(text.split(sentAt('fetch'))).toHaveLength(2)

@@ -19,6 +19,8 @@ export class Bounds {
   /** The longest delay of a message, under the key `late`, and the longest fault of each kind that strikes no links, ms. */
   private readonly longest = new Map<string, number>()
   private readonly mostDown: number
+  /** The faults whose kinds and links are known to be allowed. Most moves keep most faults. */
+  private readonly allowed = new WeakSet<Fault>()
 
   constructor(faults: readonly Fault[], parts: ScenarioOptions, duration: number) {
     this.servers = serverIds(parts)
@@ -38,11 +40,18 @@ export class Bounds {
 
   allows(faults: readonly Fault[], duration: number): boolean {
     const fits = (fault: Fault): boolean =>
-      this.kinds.includes(fault.fault) &&
-      this.harmsOf(fault).every((harm) => this.harms.has(harm)) &&
+      this.hasKnownHarms(fault) &&
       // Times are rounded when a fault moves.
       lengthOf(fault, duration) <= (this.longest.get(harmOf(fault)?.messages ?? kindOf(fault)) ?? 0) + 1
     return faults.every(fits) && tooManyDown(faults, this.mostDown, this.servers) === undefined
+  }
+
+  private hasKnownHarms(fault: Fault): boolean {
+    if (this.allowed.has(fault)) return true
+    const isAllowed =
+      this.kinds.includes(fault.fault) && this.harmsOf(fault).every((harm) => this.harms.has(harm))
+    if (isAllowed) this.allowed.add(fault)
+    return isAllowed
   }
 
   private harmsOf(fault: Fault): string[] {

@@ -23,7 +23,7 @@ export async function withDefiniteFaults(
   attempts: Attempts,
 ): Promise<Plan> {
   if (!plan.faults.some(isByChance)) return plan
-  const { trace } = await attempts.traced(current)
+  const { trace } = await attempts.traced(current, 'events')
   const streams = new RandomStreams(plan.chanceOf ?? current.seed, plan.overrides)
   return { ...plan, faults: definiteFaults(plan.faults, trace!, streams, duration) }
 }

@@ -1,0 +1,45 @@
+import type { Candidate } from './judge.js'
+
+/** The lists of a plan that mean the same whether they are empty or absent. */
+const OPTIONAL_LISTS = new Set(['overrides', 'delays', 'losses'])
+
+/** Returns a short text that is equal for candidates that differ only in the order of their fields, or in fields without an effect. */
+export function keyOf({ seed, parameters, plan }: Candidate): string {
+  const counts = ([name, value]: [string, unknown]): boolean =>
+    value !== undefined &&
+    name !== 'chanceOf' &&
+    !(OPTIONAL_LISTS.has(name) && (value as unknown[]).length === 0)
+  const fields = Object.entries(plan)
+    .filter(counts)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+  return textKey(JSON.stringify([plan.chanceOf ?? seed, parameters, fields]))
+}
+
+/** Returns a short text that is equal for equal candidates. Comparing it is faster than comparing their full texts. */
+export function sizeOf({ seed, plan }: Candidate): string {
+  const { faults, operations, delays, losses, overrides, duration, chanceOf = seed } = plan
+  const lengths = [faults, operations, delays, losses, overrides].map((list) => list?.length ?? 0)
+  return [...lengths, duration, chanceOf].join(' ')
+}
+
+/** The factors of two hashes with 32 bits each. */
+const PRIMES = [0x9e3779b1, 0x85ebca6b] as const
+
+/**
+ * Returns a short key for a long text. Plans are long, and thousands of them are remembered. A collision of two keys of 64 bits is
+ * practically impossible.
+ */
+export function textKey(text: string): string {
+  let [low, high] = [text.length, ~text.length]
+  for (let i = 0; i < text.length; i++) {
+    const code = text.charCodeAt(i)
+    low = stirred(low ^ code, PRIMES[0])
+    high = stirred(high ^ code, PRIMES[1])
+  }
+  return `${low} ${high}`
+}
+
+function stirred(word: number, prime: number): number {
+  const product = Math.imul(word, prime)
+  return product ^ (product >>> 15)
+}
