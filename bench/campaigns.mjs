@@ -2,12 +2,12 @@
 // outside the checkout. `--with DIR` adds the command of another built checkout. `--only NAME` selects a flaw, and `--skip simTest` or `--skip fast-check`
 // leaves out a column; both may be repeated. It needs bash, for the CPU time of all processes.
 import { spawnSync } from 'node:child_process'
-import { readdirSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { createJiti } from 'jiti'
 import { root } from '../scripts/entries.mjs'
-import { projectWith } from './flaws-project.mjs'
+import { flawsIn, projectWith } from './flaws-project.mjs'
 
 const { values } = parseArgs({
   options: {
@@ -63,15 +63,9 @@ console.log(end.failed ? end.numRuns + ' (' + end.errorInstance.message.split(':
 
 const own = projectWith(root)
 const other = values.with && projectWith(values.with)
-const jiti = createJiti(import.meta.url)
-/** @type {typeof import('./search/flaws/index.js')} */
-const { flaws } = await jiti.import(join(own, 'index.ts'))
 /** @type {typeof import('../src/runs/search/work.js')} */
-const { defaultSeeds } = await jiti.import('../src/runs/search/work.ts')
-/** @type {Map<unknown, string>} */
-const files = new Map()
-for (const file of readdirSync(own).filter((name) => name.endsWith('.ts')))
-  files.set(await jiti.import(join(own, file), { default: true }), file)
+const { defaultSeeds } = await createJiti(import.meta.url).import('../src/runs/search/work.ts')
+const flaws = await flawsIn(own)
 
 /** @typedef {{ wall: number, cpu: number, seed?: number | string | undefined }} Measured */
 /** @param {Measured | undefined} one */
@@ -81,8 +75,7 @@ const rows = []
 console.log(
   '| flaw | other command: seed · wall s · CPU s | command | simTest | fast-check: runs, of at most |\n|---|---|---|---|---|',
 )
-for (const { name, scenario } of flaws.filter(({ name }) => values.only?.includes(name) ?? true)) {
-  const file = files.get(scenario) ?? ''
+for (const { name, file } of flaws.filter(({ name }) => values.only?.includes(name) ?? true)) {
   const before = other ? command(other, file, name) : undefined
   const now = command(own, file, name)
   const test = values.skip?.includes('simTest') ? undefined : simTest(own, file, name)

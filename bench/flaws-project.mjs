@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { createJiti } from 'jiti'
 import { root } from '../scripts/entries.mjs'
 
 const folder = mkdtempSync(join(tmpdir(), 'seedbed-flaws-'))
@@ -18,4 +19,16 @@ export function projectWith(checkout) {
   for (const name of ['dist', 'package.json'])
     cpSync(resolve(checkout, name), join(modules, 'seedbed', name), { recursive: true })
   return project
+}
+
+/** Returns the name of each flaw, and the file of a project that exports its scenario. @param {string} project */
+export async function flawsIn(project) {
+  const jiti = createJiti(import.meta.url)
+  /** @type {typeof import('./search/flaws/index.js')} */
+  const { flaws } = await jiti.import(join(project, 'index.ts'))
+  /** @type {Map<unknown, string>} */
+  const files = new Map()
+  for (const file of readdirSync(project).filter((name) => name.endsWith('.ts')))
+    files.set(await jiti.import(join(project, file), { default: true }), file)
+  return flaws.map(({ name, scenario }) => ({ name, file: files.get(scenario) ?? '' }))
 }

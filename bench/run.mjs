@@ -25,6 +25,17 @@ const benchmarks = {
     file: 'bench/campaigns.mjs',
     does: 'compares the command, simTest and fast-check on published flaws',
   },
+  reports: {
+    file: 'bench/reports.mjs',
+    does: 'measures the time from a failing seed to its report, beside another checkout',
+  },
+  bare: {
+    file: 'bench/bare/index.ts',
+    does: 'compares the speed of a campaign with that of a bare simulator',
+    built: true,
+    external: true,
+  },
+  nodes: { file: 'bench/nodes.mjs', does: 'measures time and memory of clusters with up to 1,000 nodes' },
   regressions: {
     file: 'bench/regressions/index.mjs',
     does: 'counts the edits and incomplete fixes that a stored failure still catches',

@@ -1,3 +1,4 @@
+import { keepingTraps } from '../../engine/kernel/guard/guard.js'
 import { InputError } from '../../engine/input/index.js'
 import {
   anything,
@@ -190,7 +191,10 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
     end += count
     for (const one of earlier) if (one.seed >= begin && one.seed < end && !ordered.has(one.seed)) ended(one)
     const stretches = stretchesOf(begin, count, (seed) => ordered.has(seed))
-    await Promise.all(Array.from({ length: concurrency }, () => lane(stretches)))
+    const lanes = (): Promise<unknown> =>
+      Promise.all(Array.from({ length: concurrency }, () => lane(stretches)))
+    // Programs change built-in objects, so each of their runs installs its own traps.
+    await (hostingOf(subject.parts).isIsolated ? lanes() : keepingTraps(lanes))
     count = result.runs < end - from || last < Infinity ? 0 : (options.more?.(result) ?? 0)
   }
   const final = await ordered.result(confirm)

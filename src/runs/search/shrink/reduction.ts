@@ -247,12 +247,16 @@ export class Reduction {
 }
 
 /** Returns when a violation was seen, ms. For checks of histories, that is when the last operation of the violation ended. */
-export function seenAt({ at, details }: Violation): number | undefined {
-  if (at !== undefined) return at
-  const { core } = (details ?? {}) as { readonly core?: unknown }
-  if (!Array.isArray(core)) return undefined
-  const ends = core.map((operation: Partial<Operation> | null) => operation?.completed ?? NaN)
+export function seenAt(violation: Violation): number | undefined {
+  if (violation.at !== undefined) return violation.at
+  const ends = coreOf(violation)?.map((operation) => operation?.completed ?? NaN) ?? []
   return ends.length > 0 && ends.every((end) => end >= 0) ? Math.max(...ends) : undefined
+}
+
+/** Returns the operations of the counterexample, if a check of histories has found the violation. */
+export function coreOf({ details }: Violation): readonly (Partial<Operation> | null)[] | undefined {
+  const { core } = (details ?? {}) as { readonly core?: unknown }
+  return Array.isArray(core) ? (core as Partial<Operation>[]) : undefined
 }
 
 /** Counts faults, operations and single decisions. */

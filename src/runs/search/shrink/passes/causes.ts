@@ -4,7 +4,7 @@ import { harmOf } from '../../../../engine/faults/fault.js'
 import type { Trace, TraceEvent } from '../../../../engine/trace/index.js'
 import type { Plan } from '../../../run/index.js'
 import type { Attempts } from '../attempts.js'
-import { type Reduction, seenAt } from '../reduction.js'
+import { coreOf, type Reduction, seenAt } from '../reduction.js'
 
 /** The number of faults and operations up to which removing them one by one is about as fast. */
 const FEW = 6
@@ -28,17 +28,37 @@ export async function onlyCauses(reduction: Reduction, attempts: Attempts): Prom
     (fault, i) => fault.at <= shownAt && !(untouched[i] && harmOf(fault) !== undefined && !('node' in fault)),
   )
   const near = effective.filter((fault) => !('node' in fault) || reaches(fault.node, fault.at))
-  const smaller = [near, effective]
-    .map((faults) => ({ faults: reduction.whole(faults), operations }))
-    .filter(({ faults }) => faults.length + operations.length <= MOST_KEPT * before)
+  const direct = directOperations(result.trace!, violation)
+  const named = plan.operations.filter(({ client }, i) => direct.has(`${client} ${begins[i]}`))
+  const smaller = [
+    { faults: near, operations: named },
+    { faults: near, operations },
+    { faults: effective, operations },
+  ]
+    .map((kept) => ({ ...kept, faults: reduction.whole(kept.faults) }))
+    .filter((kept) => kept.faults.length + kept.operations.length <= MOST_KEPT * before)
   await reduction.takeFirst(smaller)
+}
+
+/**
+ * Returns the operations that lead to a violation directly, each as its client and its beginning: those of its counterexample, or else the one
+ * from which a chain of messages and timers leads to its event.
+ */
+function directOperations(trace: Trace, violation: Violation): ReadonlySet<string> {
+  const core = coreOf(violation)
+  if (core !== undefined) return new Set(core.map((one) => `${clientOf(one)} ${one?.invoked}`))
+  const { at = -1, node } = violation
+  let event = [...trace].findLast((one) => one.node === node && one.at <= at)
+  while (event !== undefined && event.kind !== 'invoke')
+    event = event.cause === undefined ? undefined : trace.get(event.cause)
+  return new Set(event && [`${event.node} ${event.at}`])
 }
 
 /** Returns the time at which each planned operation began, ms; Infinity if it never did. */
 function beginsOf({ operations, storyEnd = 0 }: Plan, history: readonly Operation[]): number[] {
   const times = new Map<string, number[]>(operations.map(({ client }) => [client, []]))
-  for (const { process, invoked } of history.toReversed())
-    if (invoked >= storyEnd) times.get(String(process).split('.')[0])?.push(invoked)
+  for (const operation of history.toReversed())
+    if (operation.invoked >= storyEnd) times.get(clientOf(operation))?.push(operation.invoked)
   return operations.map(({ client }) => times.get(client)!.pop() ?? Infinity)
 }
 
@@ -61,9 +81,10 @@ function lastCausesOf(trace: Trace, violation: Violation): Map<string, number> {
 }
 
 /** Returns the nodes on which a violation has shown: its own, or the clients of its operations. Undefined stands for all. */
-function nodesOf({ node, details }: Violation): ReadonlySet<string> | undefined {
-  if (node !== undefined) return new Set([node])
-  const { core } = (details ?? {}) as { readonly core?: unknown }
-  if (!Array.isArray(core)) return undefined
-  return new Set(core.map((operation: Partial<Operation> | null) => String(operation?.process).split('.')[0]))
+function nodesOf(violation: Violation): ReadonlySet<string> | undefined {
+  const nodes = violation.node === undefined ? coreOf(violation)?.map(clientOf) : [violation.node]
+  return nodes && new Set(nodes)
 }
+
+/** Returns the name of a client. After an operation with unknown outcome, it continues under that name and a number. */
+const clientOf = (operation: Partial<Operation> | null): string => String(operation?.process).split('.')[0]
