@@ -183,6 +183,8 @@ async function judge(
   }
   const files = new TestFiles(owner)
   const job: GivenJob = await jobOf(scenario, { ...options, ...selected, signal }, testFile, {
+    // Shrinking makes as many runs as a long campaign.
+    onFound: () => void (job.accepted === undefined && saveBackgroundWork()),
     onKept(kept) {
       mayPass &&= kept === undefined
       if (kept?.shrunk !== undefined) files.keepForNow(kept.shrunk.failure, job.source.guess)

@@ -1,0 +1,163 @@
+import {
+  always,
+  at,
+  callers,
+  ensure,
+  type Env,
+  nemesis,
+  never,
+  run,
+  type Scenario,
+  scenario,
+  services,
+} from 'seedbed'
+import { type Shrunk, shrink } from 'seedbed/search'
+import { describe, expect, it } from 'vitest'
+import { keyOf } from '../../../../src/runs/search/shrink/candidate-key.js'
+
+async function shrunk(of: Scenario): Promise<Shrunk> {
+  for (let seed = 0; ; seed++) {
+    const found = await run(of, { seed })
+    if (found.verdict === 'fail') return (await shrink({ ...found, violation: found.violations[0] }, of))!
+  }
+}
+
+describe('a minimal plan', () => {
+  class Gate {
+    isOpen = true
+    operate(command: string) {
+      if (command === 'close') this.isOpen = false
+    }
+    serve() {
+      if (!this.isOpen) throw new Error('closed')
+    }
+  }
+  const gate = (...commands: string[]) =>
+    scenario({
+      name: 'gate',
+      servers: services({ gate: Gate }),
+      clients: callers('gate', { count: 1, requests: 2, pauseAfterError: 1000, request: () => ({}) }),
+      faults: commands.map((command, i) => at(100 * (i + 1)).operate('gate', command)),
+      duration: 500,
+      checks: [],
+    })
+
+  it('is not claimed if a command stays only with its task', async () => {
+    const { failure, minimal, keptOnPurpose } = await shrunk(gate('close', 'count'))
+    expect(failure.plan.faults).toMatchObject([{ command: 'close' }, { command: 'count' }])
+    expect({ minimal, keptOnPurpose }).toEqual({ minimal: false, keptOnPurpose: 1 })
+  })
+
+  it('is claimed if each part is needed', async () => {
+    const small = await shrunk(gate('close'))
+    expect(small.minimal).toBe(true)
+    expect(small).not.toHaveProperty('keptOnPurpose')
+  })
+})
+
+describe('a check with two causes', () => {
+  class Till {
+    problem = ''
+    constructor(private readonly env: Env) {}
+    start() {
+      const [boots, sales] = ['boots', 'sales'].map((file) => this.env.disk.recover(file).length)
+      if (boots > 0) this.problem = sales > 0 ? 'forgot its sales' : 'cannot read an empty log'
+      this.write('boots')
+    }
+    serve() {
+      this.write('sales')
+    }
+    write(file: string) {
+      this.env.disk.append(file, 1)
+      this.env.disk.flush()
+    }
+  }
+  const till = (check: ReturnType<typeof ensure>) =>
+    scenario({
+      name: 'till',
+      servers: services({ till: Till }),
+      clients: callers('till', { request: () => 1 }),
+      faults: nemesis({ only: ['crash'] }),
+      duration: 1000,
+      checks: [check],
+    })
+
+  it.each([
+    ['ensure', ensure('fine', ({ till }) => till.problem === '')],
+    ['always', always('fine', ({ nodes }) => !nodes[0].process?.problem)],
+    ['never', never('fine', ({ nodes }) => Boolean(nodes[0].process?.problem))],
+  ])('may change its bug if %s gives no reason, and the result says so', async (_name, check) => {
+    expect((await shrunk(till(check))).mayBeAnotherBug).toBe(true)
+  })
+
+  it('keeps its bug if it returns a sentence', async () => {
+    const small = await shrunk(till(ensure('fine', ({ till }) => till.problem || true)))
+    expect(small.failure.violation.message).toBe('forgot its sales')
+    expect(small).not.toHaveProperty('mayBeAnotherBug')
+  })
+})
+
+describe('candidates whose messages are not frozen', () => {
+  /** It fails at the third request. If a record could be changed after its write, it would fail at the first one. */
+  class Counter {
+    count = 0
+    constructor(private readonly env: Env) {}
+    serve() {
+      const record = { weight: 1 }
+      this.env.disk.append('log', record)
+      if (this.env.now() < 1000) Reflect.set(record, 'weight', 3)
+      this.count += record.weight
+    }
+  }
+
+  it('do not decide the result', async () => {
+    const counter = scenario({
+      name: 'counter',
+      servers: services({ counter: Counter }),
+      clients: callers('counter', { count: 1, request: () => 1 }),
+      duration: 2000,
+      checks: [ensure('below-three', ({ counter }) => counter.count < 3 || 'it has reached three')],
+    })
+    const operations = [1, 2, 3, 4].map((id) => ({ id, client: 'c1', at: 1000 + 100 * id, input: 1 }))
+    const found = await run(counter, { seed: 1, plan: { faults: [], operations, probes: false } })
+    const { failure, minimal } = (await shrink({ ...found, violation: found.violations[0] }, counter))!
+    expect([failure.plan.operations.length, minimal]).toEqual([3, true])
+    const again = await run(counter, { seed: failure.seed, plan: failure.plan })
+    expect([again.verdict, again.digest]).toEqual(['fail', failure.digest])
+  })
+})
+
+it('removes in its first attempts all operations and faults that have not contributed', async () => {
+  class Shop {
+    isBroken = false
+    serve({ isBad }: { isBad: boolean }) {
+      this.isBroken ||= isBad
+    }
+  }
+  const shops = scenario({
+    name: 'shops',
+    servers: services({ a: Shop, b: Shop }),
+    clients: callers('a', { count: 4, request: () => ({ isBad: false }) }),
+    duration: 2000,
+    checks: [ensure('whole', ({ a }) => !a.isBroken || 'it is broken')],
+  })
+  const operations = Array.from({ length: 40 }, (_, i) => ({
+    ...{ id: i + 1, client: `c${1 + (i % 4)}`, at: 25 * (i + 1) },
+    input: { isBad: i === 39 },
+  }))
+  const faults = [100, 300, 500].map((ms) => ({ fault: 'pause' as const, node: 'b', at: ms, until: ms + 50 }))
+  const found = await run(shops, { seed: 1, plan: { faults, operations } })
+  const sizes: number[] = []
+  await shrink({ ...found, violation: found.violations[0] }, shops, {
+    onRun: ({ size }) => void sizes.push(size.faults + size.operations),
+  })
+  expect([...new Set(sizes)]).toEqual([43, 1])
+  expect(sizes.indexOf(1)).toBeLessThan(6)
+})
+
+it('knows a candidate again whose fields have another order, or no effect', () => {
+  const key = (plan: object, seed = 7) =>
+    keyOf({ seed, parameters: {}, plan: { faults: [], operations: [], ...plan } })
+  expect(key({ calm: true, duration: 5, delays: [], chanceOf: 7 })).toBe(key({ duration: 5, calm: true }))
+  expect(new Set([{}, { chanceOf: 8 }, { splits: [] }, { calm: true }].map((plan) => key(plan))).size).toBe(4)
+})

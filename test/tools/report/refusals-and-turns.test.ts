@@ -1,0 +1,82 @@
+import { at, callers, ensure, type Env, type FaultSource, run, scenario, services } from 'seedbed'
+import { decisiveLines } from 'seedbed/report'
+import { describe, expect, it } from 'vitest'
+
+describe('an error of env that a process catches', () => {
+  const full = [at(50).fault('disk-full', { node: 'note' })]
+  const damaged = [at(50).fault('corrupt-record', { node: 'note' })]
+
+  it.each<[string, FaultSource[], (env: Env) => unknown]>([
+    ['writes notes (refused: the disk is full)', full, ({ disk }) => disk.append('notes', 2)],
+    ['writes state (refused: the disk is full)', full, ({ disk }) => disk.replace('state', [2])],
+    ['reads notes (refused: record 0 of "notes" does not match', damaged, ({ disk }) => disk.read('notes')],
+    ['reads notes (refused: record 0', damaged, ({ disk }) => disk.recover('notes')],
+    ['truncates notes (refused: disk.truncate: found -1', [], ({ disk }) => disk.truncate('notes', -1)],
+    ['writes notes (refused: only plain data', [], ({ disk }) => disk.append('notes', new Map())],
+    ['sends to note (refused: only plain data', [], (env) => env.send('note', { at: new Set() })],
+    ['notes seen (refused: only plain data', [], (env) => env.note('seen', new Set())],
+  ])('is part of its step: %s', async (text, faults, attempt) => {
+    class Note {
+      hasCaught = false
+      constructor(private readonly env: Env) {}
+      start() {
+        this.env.disk.append('notes', 1)
+        this.env.disk.flush()
+        this.env.setTimer('store', 100)
+      }
+      timeout() {
+        try {
+          attempt(this.env)
+        } catch {
+          this.hasCaught = true
+        }
+      }
+    }
+    const checks = [ensure('catches-nothing', ({ note }) => !note.hasCaught)]
+    const note = scenario({ name: 'note', servers: services({ note: Note }), faults, duration: 200, checks })
+    const options = { seed: 1, outsideModel: true }
+    const result = await run(note, { ...options, trace: true })
+    expect(decisiveLines(result, { width: 400 }).find((line) => line.includes('timer store'))).toContain(text)
+    expect(result.digest).toBe((await run(note, options)).digest)
+  })
+})
+
+describe('the recurring turn of a failure of liveness', () => {
+  /** No server ever answers. n1 stands for election at an interval, and is refused. */
+  async function turnOf(interval: number): Promise<string> {
+    class Server {
+      constructor(private readonly env: Env) {}
+      start() {
+        if (this.env.id === 'n1') this.env.setTimer('election', interval)
+      }
+      timeout() {
+        this.env.send('n2', { type: 'vote' })
+        this.start()
+      }
+      receive({ type }: { type: string }, from: string) {
+        if (type === 'vote') this.env.send(from, { type: 'refused' })
+      }
+      serve() {
+        throw new Error('no leader')
+      }
+    }
+    const stuck = scenario({
+      name: 'stuck',
+      servers: { count: 2, quorum: 2, process: Server },
+      clients: callers(['n1', 'n2'], { count: 8, requests: 1, pauseAfterError: 200, request: () => 1 }),
+      duration: 100,
+      checks: [],
+    })
+    const lines = decisiveLines(await run(stuck, { seed: 1, trace: true }), { width: 400 }).join('\n')
+    return /such steps recur[^]*how it came to this/.exec(lines)![0]
+  }
+
+  it.each([90, 210, 2500])(
+    'shows what the servers repeat every %i ms, beside eight clients',
+    async (interval) => {
+      const turn = await turnOf(interval)
+      for (const step of ['n1 timer election', 'n2 ← n1 vote', 'n1 ← n2 refused', 'no leader'])
+        expect(turn).toContain(step)
+    },
+  )
+})
