@@ -86,7 +86,7 @@ class Copy {
   }
 }
 
-const sane = invariant<Partial<Copy & Spreader>>(
+const sane = invariant<{ held?: Held; table?: number[] }>(
   'sane',
   () =>
     ({ process }) =>

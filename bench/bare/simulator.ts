@@ -68,8 +68,16 @@ interface Event {
   readonly kind: Kind
   readonly node: Node
   readonly from: string
-  readonly body: any
+  readonly body: unknown
   readonly call: Call | null
+}
+
+interface Handlers {
+  start?(): void
+  receive(message: unknown, from: string): void
+  timeout(name: string): void
+  serve(request: unknown, from: string): Promise<unknown>
+  invoke(input: unknown, id: number): void
 }
 
 /** The environment of one process. */
@@ -77,7 +85,7 @@ class Node {
   readonly timers = new Map<string, Event>()
   readonly disk = new Disk()
   readonly peers: readonly string[]
-  process: any = null
+  process!: Handlers
   operations: readonly { readonly at: number; readonly input: unknown }[] = []
   done = 0
 
@@ -183,14 +191,14 @@ class World {
       case Kind.message:
         return node.process.receive(body, from)
       case Kind.timer:
-        return node.timers.get(body) === event ? node.process.timeout(body) : undefined
+        return node.timers.get(body as string) === event ? node.process.timeout(body as string) : undefined
       case Kind.request:
         return this.serve(event)
       case Kind.reply:
         call!.isOpen = false
         return (body instanceof RemoteError ? call!.reject : call!.resolve)(body)
       case Kind.expiry:
-        return call!.reject(new CallTimeoutError(from, body))
+        return call!.reject(new CallTimeoutError(from, body as number))
       case Kind.operation:
         return node.process.invoke(body, node.done)
     }
@@ -231,8 +239,11 @@ export function runBare({ servers, clients, duration }: Parts, seed: number): Pr
   })
   for (const [role, ids] of Object.entries(world.roles))
     for (const id of ids) world.byId.set(id, new Node(world, id, role))
-  const start = (node: Node, make: any): void => {
-    node.process = /^class/.test(String(make)) ? new make(node) : make(node)
+  const start = (node: Node, make: unknown): void => {
+    const create = make as (env: Node) => Handlers
+    node.process = /^class/.test(String(make))
+      ? (Reflect.construct(create, [node]) as Handlers)
+      : create(node)
     node.process.start?.()
   }
   // Promises can be settled by hand only outside of a promise's callback.

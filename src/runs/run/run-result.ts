@@ -122,7 +122,7 @@ export interface RunSummary {
   readonly optionalStates?: readonly string[]
   /** As in `RunResult`. */
   readonly skippedRules?: readonly string[]
-  /** As in `RunResult`. */
+  /** As in `RunResult`. From seed 100 on, a protocol's run that passes has it only if the seed is a multiple of seven. */
   readonly thrown?: readonly ThrownError[]
   readonly silenced?: true
   /** The installed programs that nodes used, such as `{ db: 'PostgreSQL 15.18' }`. */

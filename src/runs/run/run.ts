@@ -1,6 +1,7 @@
 import { type RunResult, type RunSummary, summarize } from './run-result.js'
 import { allowsLiveFaults } from './live-faults.js'
 import { drawAimedPlan, fieldsOf, type Plan, planOf } from './plan.js'
+import { lacksStacks } from './sample.js'
 import { simulate, type SimulateOptions } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
 import { fitted, portfolio, portfolioOfClients, strategies } from './strategies/portfolio.js'
@@ -174,12 +175,6 @@ export function seedPlanner(
   const runner = new Runner(() => subjectOf(scenario, options), chosen(options.strategy), true)
   return (seed) => runner.plan(seed)
 }
-
-/**
- * Returns whether a campaign first runs a seed without stack traces. If that run does not pass, it is repeated with them. The other seeds are
- * the sample in which the errors of `serve` are counted. Seven is a prime, so that all strategies are in it.
- */
-export const lacksStacks = (seed: number): boolean => seed >= 100 && seed % 7 !== 0
 
 /** The number of remembered runs: more than any strategy needs at once. */
 const REMEMBERED = 64

@@ -37,7 +37,7 @@ export interface CampaignResult {
   /** The conformance rules that did not judge the runs, because they were written for other processes. */
   skippedRules?: readonly string[]
   readonly operations: { ok: number; fail: number; info: number; open: number }
-  /** Errors of service methods that their callers received as failures, summed over all runs. */
+  /** Errors of service methods that their callers received as failures. For a protocol, the sum is over the seeds below 100 and each seventh seed after them. */
   thrown: readonly ThrownError[]
   /** The number of runs with console output, which campaigns drop. */
   silenced: number

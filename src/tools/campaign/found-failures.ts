@@ -9,11 +9,11 @@ import {
   type Signal,
 } from 'seedbed/search'
 import { shrunkPath } from '../files/failure-files.js'
-import { explained, explainsEarly } from './explain-kept.js'
+import { explained } from './explain-kept.js'
 import type { Examination } from './job.js'
 import { type Kept, notYetShrunk } from './kept.js'
 import { type FirstRun, type NotedSummary, again, isSame, recordSeed } from './runs.js'
-import { type LimitedShrunk, type ShrinkLimits, timeToShrink } from './shrink-within.js'
+import { explainsEarly, type LimitedShrunk, type ShrinkLimits, timeToShrink } from './shrink-within.js'
 import { traceWidth } from './story-layout.js'
 import type { Recorded } from './story.js'
 import { type Finding, type KeptOutage, failedOutages } from './findings.js'
@@ -326,8 +326,8 @@ export class FoundFailures {
     }
     this.areDependent = true
     const judged = await this.judgedAlone(found)
-    // Any of the failures may be the first one that is left.
-    await this.explain([...this.kept.keys()])
+    const left = judged.find(({ seed, verdict }) => verdict === 'fail' && this.kept.has(seed))
+    await this.explain([...this.examples, ...(left ? [left.seed] : [])])
     return judged
   }
 

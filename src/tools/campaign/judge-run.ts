@@ -1,12 +1,12 @@
 import type { RunResult } from 'seedbed'
 import { summarize } from 'seedbed/search'
-import { explainsEarly } from './explain-kept.js'
 import { FoundFailures } from './found-failures.js'
 import type { Examination } from './job.js'
 import type { Kept } from './kept.js'
 import { repetitionOf } from './repetition.js'
 import { record, unexplained } from './runs.js'
 import { failedBySharing } from './shared-state.js'
+import { explainsEarly } from './shrink-within.js'
 import { unlessEmpty } from './smoke-test.js'
 
 export interface JudgedRun {

@@ -1,4 +1,4 @@
-import type { Mutant, Scenario } from 'seedbed'
+import type { Mutant, Parameters, Scenario } from 'seedbed'
 import {
   type Failure,
   type ShrinkOptions,
@@ -9,7 +9,7 @@ import {
   type TracedShrunk,
 } from 'seedbed/search'
 import { macrotask } from '../../engine/kernel/macrotask.js'
-import { explainsEarly } from './explain-kept.js'
+import { hostingOf } from '../../runs/run/hosting.js'
 import type { Story } from './story-layout.js'
 
 /**
@@ -19,6 +19,15 @@ import type { Story } from './story-layout.js'
 export function timeToShrink(all: number, untilFirstRun: number): number {
   return all - Math.min(all / 2, untilFirstRun)
 }
+
+/**
+ * Returns whether each version of a failure gets its story at once, and not only the last one. A time limit may leave no time at the end, and a run of programs takes
+ * longer than its story.
+ */
+export const explainsEarly = (
+  { scenario, parameters }: { readonly scenario: Scenario; readonly parameters: Parameters },
+  timeLimit: number | undefined,
+): boolean => timeLimit !== undefined || hostingOf(scenario.options(parameters)).isCostly
 
 /** Why and when shrinking was stopped before it was complete. */
 export interface Stopped {

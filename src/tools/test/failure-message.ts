@@ -40,7 +40,6 @@ export function failureMessage(details: FailureDetails): string {
     shrunkMs,
     notes,
   } = details
-  const { minimal, keptOnPurpose, mayBeAnotherBug } = shrunk ?? {}
   const { violation, plan, seed, verdict, scenario, mutant } = failure
   const what = verdict === 'undecided' ? 'is undecided' : `violates ${violation.check}`
   const lines = describePlan(plan, violation.at === undefined ? {} : { until: violation.at })
@@ -55,19 +54,23 @@ export function failureMessage(details: FailureDetails): string {
       seed: String(seed),
       plan: [
         ...(lines.length > 0 ? lines : ['empty: no faults and no operations']),
-        ...(minimal && plan.faults.length + plan.operations.length > 0
-          ? ['(without any one of these, this failure is gone)']
-          : []),
-        ...(keptOnPurpose === undefined ? [] : [`(${keptText(keptOnPurpose)})`]),
+        ...necessityOf(plan, shrunk),
         ...(shrunkMs === undefined ? [] : [`(${stoppedAfter(shrunkMs, file, command)})`]),
       ],
-      note: mayBeAnotherBug && anotherBugLines(violation.check),
+      note: shrunk?.mayBeAnotherBug && anotherBugLines(violation.check),
       ...story,
       replay: command,
       file,
       ...notes,
     }),
   ].join('\n')
+}
+
+/** Says whether the failure needs each part of its plan. */
+function necessityOf({ faults, operations }: Failure['plan'], shrunk: FailureDetails['shrunk']): string[] {
+  if (shrunk?.keptOnPurpose !== undefined) return [`(${keptText(shrunk.keptOnPurpose)})`]
+  const isMinimal = shrunk?.minimal === true && faults.length + operations.length > 0
+  return isMinimal ? ['(without any one of these, this failure is gone)'] : []
 }
 
 const withHeadings = (parts: Notes): string[] =>

@@ -1,4 +1,5 @@
-import { at, callers, ensure, type Env, type FaultSource, run, scenario, services } from 'seedbed'
+import { at, callers, ensure, type Env, run, scenario, services } from 'seedbed'
+import type { FaultSource } from 'seedbed/faults'
 import { decisiveLines } from 'seedbed/report'
 import { describe, expect, it } from 'vitest'
 

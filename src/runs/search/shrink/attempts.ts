@@ -168,7 +168,8 @@ export class Attempts {
       this.correct = null
     this.isSame = sameViolation(found, candidate.plan.operations)
     // Only stack traces tell two errors apart, and programs read them.
-    if (this.isIsolated || isError(found) || this.aborted) return found
+    const hasPlace = isError(found) || found.place !== undefined
+    if (hasPlace || this.isIsolated || this.aborted) return found
     const lean = (await this.whole.run({ candidate }, 'lean')).violations.find(this.isSame)
     if (lean !== undefined && lean.at === found.at) this.use('lean')
     return found

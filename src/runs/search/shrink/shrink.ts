@@ -212,10 +212,20 @@ export async function shrinkTraced(
 async function reduceAndProve(reduction: Reduction, attempts: Attempts, runs = Infinity): Promise<Ending> {
   if (reduction.violation.check === GO_TEST.check) return fewerLinesWithDelays(reduction, attempts)
   const ending = await (runs < FEWEST_RUNS_OF_WALK ? reduceFully : reduce)(reduction, attempts)
+  return proved(ending, reduction, attempts)
+}
+
+async function proved(ending: Ending, reduction: Reduction, attempts: Attempts): Promise<Ending> {
   if (!ending.minimal) return ending
   const needless = await countNeedless(reduction, attempts)
   if (needless === undefined) return STOPPED
-  return needless === 0 ? ending : { ...ending, minimal: false, keptOnPurpose: needless }
+  if (needless === 0) return ending
+  if (!attempts.isLean || !(await attempts.failsInFull(reduction.current)))
+    return { ...ending, minimal: false, keptOnPurpose: needless }
+  // Only lean runs may need these parts.
+  attempts.endLeanRuns()
+  attempts.renew(1)
+  return proved(await reduceFully(reduction, attempts, false), reduction, attempts)
 }
 
 /** Returns a signal that is also aborted when the time limit has passed. @throws InputError for an invalid limit */

@@ -1,6 +1,7 @@
 /** Tests that a pass repeats. A pass that depends on more than its seed says nothing about the next run of that seed. */
 import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
-import { lacksStacks, run, tracingRunner } from '../../run/run.js'
+import { run, tracingRunner } from '../../run/run.js'
+import { lacksStacks } from '../../run/sample.js'
 import { type RunSummary, summarize } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
 import type { CampaignResult } from '../campaign-result.js'

@@ -28,12 +28,15 @@ export function faultsTable(faults: FaultCounts): string {
 }
 
 /** Returns a table of the errors that service methods threw and their callers received. */
-export function thrownTable(thrown: readonly ThrownError[]): string {
+export function thrownTable(thrown: readonly ThrownError[], isSample = false): string {
   const rows = thrown
     .slice(0, MOST_THROWN)
     .map(({ error, place = '', times }) => [error.slice(0, 80), place, times])
   const more = thrown.length - rows.length
-  return table(['services threw', 'at', 'times'], more > 0 ? [...rows, [`and ${more} others`, '', '']] : rows)
+  return table(
+    ['services threw', 'at', isSample ? 'times in a sample' : 'times'],
+    more > 0 ? [...rows, [`and ${more} others`, '', '']] : rows,
+  )
 }
 
 /** Returns the outcomes of the clients' operations, and the reason why the table of answers has other numbers. */

@@ -8,6 +8,7 @@ import { SHARED_STATE } from '../../campaign/shared-state.js'
 import { smokeWarnings } from '../../campaign/smoke-test.js'
 import type { Cause } from '../causes/find-causes.js'
 import { EXIT_OF, Exit } from '../exit-code.js'
+import { FIRST_SAMPLED } from '../../../runs/run/sample.js'
 import { keptJson } from '../files/keep-failures.js'
 import {
   verdictWord,
@@ -167,10 +168,11 @@ const outageLines = (outages: readonly KeptOutage[]): string[] => extension()?.o
 
 function statisticLines(job: Job, { result, outages, verdict, addition }: Shown): string[] {
   const states = Object.entries(result.reached)
+  const isSample = !job.hasPrograms && result.from + result.runs > FIRST_SAMPLED
   return [
     ...outageLines(outages),
     faultsTable(result.faults),
-    ...(result.thrown.length > 0 ? ['', thrownTable(result.thrown)] : []),
+    ...(result.thrown.length > 0 ? ['', thrownTable(result.thrown, isSample)] : []),
     ...(states.length > 0 ? ['', table(['state reached', 'in runs'], states)] : []),
     ...strategyLines(result),
     ...(extension()?.answerLines(result.traffic) ?? []),

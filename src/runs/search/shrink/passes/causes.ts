@@ -8,12 +8,16 @@ import { coreOf, type Reduction, seenAt } from '../reduction.js'
 
 /** The number of faults and operations up to which removing them one by one is about as fast. */
 const FEW = 6
-/** The largest share of the plan that an attempt may keep. Other passes remove a smaller part as fast, and other seeds may need it. */
-const MOST_KEPT = 0.25
+/**
+ * The most that an attempt may keep: this many parts, or this share of a long plan. A plan of middle size would miss the passes for long ones, which
+ * do more for a failure that depends on chance.
+ */
+const MOST_KEPT = { parts: 4, share: 0.1 }
 
 /**
- * Removes in one attempt all that has not contributed to the violation: operations and faults of nodes that no chain of messages connects with it,
- * and faults that have met no message. A missing message can be a cause too. So a second attempt keeps the faults of all nodes.
+ * Removes in one attempt all that has not contributed to the violation. The first attempt keeps only the operations that lead to it directly. The second
+ * keeps all operations that happened before it. Both remove the faults that have met no message, and those of nodes without a chain of messages to the
+ * violation. A missing message can be a cause too, so the third attempt keeps the faults of all nodes.
  */
 export async function onlyCauses(reduction: Reduction, attempts: Attempts): Promise<void> {
   const { plan, current, violation, shownAt = Infinity } = reduction
@@ -30,13 +34,14 @@ export async function onlyCauses(reduction: Reduction, attempts: Attempts): Prom
   const near = effective.filter((fault) => !('node' in fault) || reaches(fault.node, fault.at))
   const direct = directOperations(result.trace!, violation)
   const named = plan.operations.filter(({ client }, i) => direct.has(`${client} ${begins[i]}`))
+  const most = Math.max(MOST_KEPT.parts, MOST_KEPT.share * before)
   const smaller = [
     { faults: near, operations: named },
     { faults: near, operations },
     { faults: effective, operations },
   ]
     .map((kept) => ({ ...kept, faults: reduction.whole(kept.faults) }))
-    .filter((kept) => kept.faults.length + kept.operations.length <= MOST_KEPT * before)
+    .filter((kept) => kept.faults.length + kept.operations.length <= most)
   await reduction.takeFirst(smaller)
 }
 

@@ -1,0 +1,8 @@
+/** The first seed from which only a sample of a campaign's runs has stack traces. */
+export const FIRST_SAMPLED = 100
+
+/**
+ * Returns whether a campaign first runs a seed without stack traces. If that run does not pass, it is repeated with them. The other seeds are
+ * the sample in which the errors of `serve` are counted. Seven is a prime, so that all strategies are in it.
+ */
+export const lacksStacks = (seed: number): boolean => seed >= FIRST_SAMPLED && seed % 7 !== 0
