@@ -48,6 +48,9 @@ const LONGEST = 8
 
 const DEEPEST = 6
 
+/** The most nodes among which a link changes its priority. With more, that link would rarely carry a message, and choosing it takes longer than the run. */
+const MOST_NODES_WITH_CHANGES = 64
+
 /** Returns whether strategies may delay messages beyond their latency. The default is no for scenarios with only hand-written faults. */
 export function allowsSchedules(parts: ScenarioOptions): boolean {
   const { faults, faultModel = defaultFaultModel, schedules } = parts
@@ -57,5 +60,7 @@ export function allowsSchedules(parts: ScenarioOptions): boolean {
 /** Draws a schedule whose window has the order of magnitude of the usual latency, so that it can change the order of messages. */
 export function drawSchedule(random: RandomStream, parts: ScenarioOptions, kind: Schedule['kind']): Schedule {
   const window = Math.round(Math.max(1, usualLatency(parts)) * logUniform(random, 1, LONGEST) * 10) / 10
-  return kind === 'pos' ? { kind, window } : { kind, window, depth: random.int(1, DEEPEST) }
+  if (kind === 'pos') return { kind, window }
+  const isLarge = parts.servers.count + (parts.clients?.count ?? 0) > MOST_NODES_WITH_CHANGES
+  return { kind, window, depth: random.int(1, isLarge ? 1 : DEEPEST) }
 }

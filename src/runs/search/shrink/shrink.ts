@@ -171,7 +171,8 @@ export async function shrinkTraced(
       violations: [last ?? reduction?.violation ?? violation],
     }
     const sizes = { before: planSize(plan), after: planSize(current.plan) }
-    const doubt = current !== first && givesNoReason(violation) && { mayBeAnotherBug: true as const }
+    const doubt = eventsText(current.plan) !== eventsText(plan) &&
+      givesNoReason(violation) && { mayBeAnotherBug: true as const }
     const failure = failureOf(result, scenario.name)
     return { shrunk: { failure, ...sizes, ...ending, ...doubt, runs: attempts.runs }, result }
   }
@@ -207,6 +208,8 @@ export async function shrinkTraced(
   attempts.renew(1)
   return (await shrinking())!
 }
+
+const eventsText = ({ faults, operations }: Plan): string => JSON.stringify([faults, operations])
 
 /** Shrinks the plan. It counts as minimal only after a full run without each of its parts. */
 async function reduceAndProve(reduction: Reduction, attempts: Attempts, runs = Infinity): Promise<Ending> {
