@@ -225,7 +225,10 @@ export class Attempts {
 
   /** Returns the run of a failing candidate with its trace. It is repeated only if the attempt kept no trace. */
   async traced(candidate: Candidate, detail: 'events' | 'trace'): Promise<RunResult> {
-    return this.traces.get(keyOf(candidate)) ?? this.whole.run({ candidate }, detail)
+    // Only a whole trace finds the lines at which programs wait.
+    return (
+      this.traces.get(keyOf(candidate)) ?? this.whole.run({ candidate }, this.isIsolated ? 'trace' : detail)
+    )
   }
 
   /** Repeats the run of a failing candidate with its events. Also returns for each fault whether no effect of it was counted. */

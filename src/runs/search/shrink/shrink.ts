@@ -213,7 +213,10 @@ const eventsText = ({ faults, operations }: Plan): string => JSON.stringify([fau
 
 /** Shrinks the plan. It counts as minimal only after a full run without each of its parts. */
 async function reduceAndProve(reduction: Reduction, attempts: Attempts, runs = Infinity): Promise<Ending> {
-  if (reduction.violation.check === GO_TEST.check) return fewerLinesWithDelays(reduction, attempts)
+  if (reduction.violation.check === GO_TEST.check) {
+    const ofLines = await fewerLinesWithDelays(reduction, attempts)
+    return { ...ofLines, minimal: ofLines.minimal && (await countNeedless(reduction, attempts)) === 0 }
+  }
   const ending = await (runs < FEWEST_RUNS_OF_WALK ? reduceFully : reduce)(reduction, attempts)
   return proved(ending, reduction, attempts)
 }

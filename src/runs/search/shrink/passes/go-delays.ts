@@ -31,7 +31,11 @@ export async function fewerLinesWithDelays(
   while (await takeFewerLines(reduction))
   if (await takeShortDelays(reduction)) await endDelaysEarly(reduction)
   const exhausted = attempts.refused > 0
-  return { minimal: !exhausted, exhausted, stopped: attempts.stopped }
+  return {
+    minimal: !exhausted && reduction.plan.faults.length <= FEW_LINES,
+    exhausted,
+    stopped: attempts.stopped,
+  }
 }
 
 /** Returns the settings of the lines that have delayed a goroutine before the failure, the latest first. */
