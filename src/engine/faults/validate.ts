@@ -39,7 +39,7 @@ export function validateFaults(data: unknown, bounds: PlanBounds, field = 'fault
 
 /**
  * Returns a function that does the same as `validateFaults`, and checks the fields of each object only once. Use it for many plans that share
- * faults which nobody changes.
+ * faults that never change.
  */
 export function rememberingValidation(): (faults: readonly Fault[], bounds: PlanBounds) => readonly Fault[] {
   const known = new WeakMap<Fault, Fault>()

@@ -50,7 +50,7 @@ export interface WorldOptions {
   readonly placesOfCalls?: boolean
   /** Whether the errors of handlers have stack traces. Default: true. */
   readonly stacks?: boolean
-  /** Whether messages and records are frozen and hashed. If not, the digest says little, and a process may change what it has sent. Default: true. */
+  /** Whether messages and records are frozen and hashed. If not, the digest ignores their content, and a process can change a sent message. Default: true. */
   readonly seals?: boolean
   /** The date at which programs see the run begin. */
   readonly startDate?: string

@@ -18,7 +18,7 @@ interface FailureDetails {
   readonly file?: string
   /** The command that replays it. */
   readonly command: string
-  /** What shrinking has found out about the plan. */
+  /** The findings of shrinking about the plan. */
   readonly shrunk?: Pick<Shrunk, 'minimal' | 'keptOnPurpose' | 'mayBeAnotherBug'> | undefined
   /** The time after which shrinking was stopped, ms. Absent if it was complete. */
   readonly shrunkMs?: number

@@ -8,6 +8,8 @@ import { coreOf, type Reduction, seenAt } from '../reduction.js'
 
 /** The number of faults and operations up to which removing them one by one is about as fast. */
 const FEW = 6
+/** The most work of a run whose events are followed. All of them are in memory for that. */
+const MOST_FOLLOWED = 25_000
 /**
  * The most that an attempt may keep: this many parts, or this share of a long plan. A plan of middle size would miss the passes for long ones, which
  * do more for a failure that depends on chance.
@@ -22,7 +24,7 @@ const MOST_KEPT = { parts: 4, share: 0.1 }
 export async function onlyCauses(reduction: Reduction, attempts: Attempts): Promise<void> {
   const { plan, current, violation, shownAt = Infinity } = reduction
   const before = [...plan.faults, ...plan.operations].filter(({ at }) => at <= shownAt).length
-  if (before <= FEW || reduction.isOver) return
+  if (before <= FEW || attempts.workOfFailure > MOST_FOLLOWED || reduction.isOver) return
   const { result, untouched } = await attempts.observed(current)
   const lastCauses = lastCausesOf(result.trace!, violation)
   const reaches = (node: string, at: number): boolean => at <= (lastCauses.get(node) ?? -1)
