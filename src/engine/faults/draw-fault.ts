@@ -2,7 +2,7 @@ import type { NodeId, RandomStream } from '../kernel/index.js'
 import { type Fault, type FaultKind, recordOf } from './fault.js'
 import type { Profile } from './profile.js'
 import { InputError, unknownWord } from '../input/index.js'
-import { type NamedNodes, namesOfNodes, nodesNamed, without } from './named-nodes.js'
+import { type NamedNodes, namesOfNodes, nodesNamed, nodesExcept } from './named-nodes.js'
 import { drawPartition } from './kinds/partitions.js'
 
 /** The nodes that the faults of a run may strike. */
@@ -108,11 +108,11 @@ function drawCut(
   const shape = random.pick(shapes)
   const chosen = [...servers, ...clients]
   if (everyServer && servers.length > 1 && (clients.length === 0 || random.chance(0.5))) {
-    const allClients = without(reach, servers)
+    const allClients = nodesExcept(reach, servers)
     return drawPartition(random, shape, servers, allClients, span)
   }
   const cutOff = random.shuffle(chosen).slice(0, random.int(1, chosen.length))
-  const rest = without(reach, cutOff)
+  const rest = nodesExcept(reach, cutOff)
   if (rest.length === 0) return []
   const oneWay = shape === 'one-way' && { oneWay: true }
   return [

@@ -8,7 +8,7 @@ import { injectCustom } from './custom/inject.js'
 import { countedAs, endOf, recordOf, type Fault } from './fault.js'
 import type { FaultModel } from './fault-model.js'
 import type { CustomFault } from './kinds/custom.js'
-import type { NamedNodes } from './named-nodes.js'
+import { type NamedNodes, nodesExcept } from './named-nodes.js'
 import { absenceOf } from './most-down.js'
 import { isFree, restartIfFree, type Site, type Touch } from './kinds/site.js'
 
@@ -125,8 +125,7 @@ export class Injector {
     const { site } = this
     this.over = true
     const { world, network } = site
-    const inside = new Set(core)
-    const outside = world.nodeIds.filter((id) => !inside.has(id))
+    const outside = nodesExcept(world.nodeIds, core)
     for (const id of outside) site.killed.add(id)
     if (outside.length > 0 && core.length > 0) {
       const cut: Condition = { trouble: { kind: 'cut' }, touched: 0 }

@@ -67,7 +67,7 @@ function wordsOf(fault: Fault): readonly string[] {
 }
 
 /** Returns the nodes of a list that are not in another one. Its time grows with the sum of their lengths, and not with their product. */
-export function without(all: readonly string[], others: readonly string[]): string[] {
+export function nodesExcept(all: readonly string[], others: readonly string[]): string[] {
   const left = new Set(others)
   return all.filter((id) => !left.has(id))
 }

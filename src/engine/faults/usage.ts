@@ -1,7 +1,7 @@
 /** Aims faults at the links that carry messages. */
 import type { NodeId, RandomStream } from '../kernel/index.js'
 import type { PartitionFault } from './kinds/partitions.js'
-import { without } from './named-nodes.js'
+import { nodesExcept } from './named-nodes.js'
 
 type Nodes = readonly NodeId[]
 
@@ -59,7 +59,7 @@ export function drawUsedCut(
     random.shuffle(nodes).slice(0, random.int(1, Math.max(1, nodes.length)))
   const [all, others] = random.pick(choices)
   const near = some(all)
-  const far = some(without(others, near))
+  const far = some(nodesExcept(others, near))
   if (far.length === 0) return []
   const oneWay = random.chance(0.3) && { oneWay: true }
   return [{ ...span, fault: 'partition', shape: 'custom', groups: random.shuffle([near, far]), ...oneWay }]

@@ -1,7 +1,7 @@
 import type { NodeId, RandomStream } from '../../kernel/index.js'
 import { constant } from '../../network/index.js'
 import type { FaultKind } from '../fault.js'
-import { without } from '../named-nodes.js'
+import { nodesExcept } from '../named-nodes.js'
 import type { Ends } from '../kinds/kind.js'
 import { type LinkKind, linkKindsThat, type NodeKind, nodeKindsThat } from './roles.js'
 import { type Effect, someOf, type RunContext } from './run-context.js'
@@ -79,8 +79,8 @@ function minority(friends: (context: RunContext, others: number) => number): Str
     const { random, scope } = context
     const others = context.scope.othersOf(node)
     const side = [node, ...random.shuffle(others).slice(0, friends(context, others.length))]
-    const rest = without(others, side)
-    const clients = without(scope.clients, [node, ...others])
+    const rest = nodesExcept(others, side)
+    const clients = nodesExcept(scope.clients, [node, ...others])
     if (clients.length > 1 && random.chance(0.25)) side.push(random.pick(clients))
     return cut(
       side.filter((id) => rest.every((other) => scope.allowsLink(id, other))),

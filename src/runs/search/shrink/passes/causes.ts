@@ -1,9 +1,8 @@
 import type { Violation } from '../../../../checks/check/index.js'
-import type { Operation } from '../../../../checks/history/index.js'
 import { harmOf } from '../../../../engine/faults/fault.js'
 import type { Trace, TraceEvent } from '../../../../engine/trace/index.js'
-import type { Plan } from '../../../run/index.js'
 import type { Attempts } from '../attempts.js'
+import { beginsOf, clientOf } from '../begins.js'
 import { coreOf, type Reduction, seenAt } from '../reduction.js'
 
 /** The number of faults and operations up to which removing them one by one is about as fast. */
@@ -61,14 +60,6 @@ function directOperations(trace: Trace, violation: Violation): ReadonlySet<strin
   return new Set(event && [`${event.node} ${event.at}`])
 }
 
-/** Returns the time at which each planned operation began, ms; Infinity if it never did. */
-function beginsOf({ operations, storyEnd = 0 }: Plan, history: readonly Operation[]): number[] {
-  const times = new Map<string, number[]>(operations.map(({ client }) => [client, []]))
-  for (const operation of history.toReversed())
-    if (operation.invoked >= storyEnd) times.get(clientOf(operation))?.push(operation.invoked)
-  return operations.map(({ client }) => times.get(client)!.pop() ?? Infinity)
-}
-
 /** Returns for each node the time of its last event that happened before a violation in Lamport's sense, ms. */
 function lastCausesOf(trace: Trace, violation: Violation): Map<string, number> {
   const end = seenAt(violation) ?? Infinity
@@ -92,6 +83,3 @@ function nodesOf(violation: Violation): ReadonlySet<string> | undefined {
   const nodes = violation.node === undefined ? coreOf(violation)?.map(clientOf) : [violation.node]
   return nodes && new Set(nodes)
 }
-
-/** Returns the name of a client. After an operation with unknown outcome, it continues under that name and a number. */
-const clientOf = (operation: Partial<Operation> | null): string => String(operation?.process).split('.')[0]

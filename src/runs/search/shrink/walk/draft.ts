@@ -1,6 +1,7 @@
 import type { Fault } from '../../../../engine/faults/index.js'
 import type { Operation } from '../../../../checks/history/index.js'
 import type { Plan } from '../../../run/index.js'
+import { beginsOf } from '../begins.js'
 import { isCommand, withCompanions } from '../companions.js'
 import type { Tape } from './tape.js'
 
@@ -54,12 +55,9 @@ export function inOrder(draft: Draft): Draft {
  * operation. It then keeps its time when the earlier operation is removed.
  */
 export function asInvoked(draft: Draft, history: readonly Operation[]): Draft {
-  const begun = new Map<string, number[]>(draft.operations.map(({ client }) => [client, []]))
-  for (const { process, invoked } of history)
-    if (invoked >= (draft.storyEnd ?? 0)) begun.get(String(process).split('.')[0])?.push(invoked)
-  const operations = draft.operations.flatMap((operation) => {
-    const at = begun.get(operation.client)!.shift()
-    return at === undefined || at >= draft.duration ? [] : [{ ...operation, at }]
-  })
+  const begins = beginsOf(draft, history)
+  const operations = draft.operations.flatMap((operation, i) =>
+    begins[i] < draft.duration ? [{ ...operation, at: begins[i] }] : [],
+  )
   return inOrder({ ...draft, operations })
 }
