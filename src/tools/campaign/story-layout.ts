@@ -16,10 +16,10 @@ export interface Story {
 
 /** Says that a small plan is not minimal, because shrinking keeps some parts. */
 export const keptText = (count: number): string =>
-  `it also fails without ${count === 1 ? '1 part that is' : `any one of ${count} parts that are`} kept on purpose`
+  `${count === 1 ? '1 part is' : `${count} parts are`} not needed for the failure, but kept on purpose`
 
 /** Returns the warning for a small plan whose check gives no reason. */
 export const anotherBugLines = (check: string): string[] => [
-  `${check} says only true or false, so this plan may show another bug than the seed.`,
+  `${check} says only true or false, so this plan may show another bug than the original run.`,
   'Shrinking keeps to one bug if a check returns a sentence for each cause.',
 ]
