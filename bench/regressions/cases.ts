@@ -69,3 +69,56 @@ export const later: readonly Case[] = [
     ],
   },
 ]
+
+/** A model wrote these after the further faults, without knowing them. Their flaws need hundreds or thousands of seeds. */
+export const deep: readonly Case[] = [
+  // The refusal deletes the expired session, so a second copy of the request opens a new one.
+  {
+    name: 'session',
+    file: 'raft.ts',
+    incomplete: [
+      "delete sessions[client]\n      if (this.bug !== 'session' && time - since > SESSION)",
+      'const hasExpired = client in sessions\n      delete sessions[client]\n      if (hasExpired)',
+      'raft-server.ts',
+    ],
+  },
+  // The promise is raised after the write to disk, so a restart can forget it.
+  {
+    name: 'accept',
+    file: 'paxos.ts',
+    incomplete: [
+      'this.fixed ? ballot : this.promised, votes })',
+      'this.promised, votes })\n    this.promised = ballot',
+    ],
+  },
+  // The truncated log no longer counts as the latest, but all replicas of a majority may have truncated theirs.
+  {
+    name: 'transfer',
+    file: 'vsr.ts',
+    incomplete: [
+      'if (!this.fixed) this.enter(view, this.log.slice(0, this.commitNumber))',
+      'this.view = view\n    this.log = this.log.slice(0, this.commitNumber)\n    this.save()',
+    ],
+  },
+  // Only a shorter history counts as behind, but one that is long enough can hold other transactions.
+  {
+    name: 'epoch',
+    file: 'zab.ts',
+    incomplete: ['if (!this.fixed)', 'if (this.history.length >= history.length)'],
+  },
+  // The leader checks the term of its last entry, which a majority may not have yet.
+  {
+    name: 'figure8b',
+    file: 'raft-calls.ts',
+    incomplete: ['this.termAt(replicated)', 'this.termAt(this.log.length)'],
+  },
+  // A merge ignores the additions that this replica has removed, but keeps those that the other one has removed.
+  {
+    name: 'orswot',
+    file: 'or-set.ts',
+    incomplete: [
+      'const merged = merge(set, other.set, this.fixed ? [] : inBoth)',
+      'const dots = other.set.dots.filter(({ actor, counter }) => counter > (set.clock[actor] ?? 0))\n    const merged = merge(set, { ...other.set, dots }, inBoth)',
+    ],
+  },
+]
