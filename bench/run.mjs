@@ -19,6 +19,7 @@ const benchmarks = {
     file: 'bench/stories.ts',
     does: 'measures the cost of a story, and a search that begins after one',
   },
+  further: { file: 'bench/further/index.ts', does: 'finds flaws by further faults at the steps of a story' },
   clusters: { file: 'bench/clusters.mjs', does: 'finds flaws in a hosted Raft, with and without a view' },
   real: { file: 'bench/real.mjs', does: 'compares Raft on real sockets and files with etcd' },
   campaigns: {

@@ -1,7 +1,7 @@
 // Stores a failure of each flaw with a test. Then it runs the test with eight harmless edits, an incomplete fix and the repair.
 //
 //   npm run bench -- regressions
-//     --only NAME   selects a flaw, `tuned` or `later`. It can be repeated
+//     --only NAME   selects a flaw, `tuned`, `later` or `deep`. It can be repeated
 //     --with DIR    also measures the built checkout in this folder, which has no deep search
 //     --cost        measures the CPU time of 50 fixed failures instead
 import { execFileSync } from 'node:child_process'
@@ -20,7 +20,7 @@ const { values } = parseArgs({
   options: { with: { type: 'string' }, only: { type: 'string', multiple: true }, cost: { type: 'boolean' } },
 })
 /** @type {typeof import('./cases.js')} */
-const { tuned, later } = await createJiti(import.meta.url).import('./cases.ts')
+const { tuned, later, deep } = await createJiti(import.meta.url).import('./cases.ts')
 
 /** Calls a function of measure.ts in a new process. @param {string} checkout @param {Case} flaw @param {string} call @returns {unknown} */
 function measured(checkout, { name, file, incomplete: [from, to, patched = file] }, call) {
@@ -65,7 +65,7 @@ function printRow(name, results) {
     caught(edits.map(([, answers]) => answers)),
     caught(results.map((one) => one.incomplete)),
     results.length === 1 ? results[0].repair.at(-1) : `${caught(results.map((one) => one.repair))} fail`,
-    `${faulty.filter(([test]) => test === 'survived').length} (${faulty.filter(([, deep]) => deep === 'survived').length})`,
+    `${faulty.filter(([test]) => test === 'occurred again').length} (${faulty.filter(([, deep]) => deep === 'occurred again').length})`,
     `${returned.filter((one) => one === 'fails').length} of ${returned.length}`,
     results.length === 1 ? missed.join(', ') : '',
   ]
@@ -75,9 +75,9 @@ function printRow(name, results) {
 /** @param {string} checkout */
 function printTable(checkout) {
   console.log(
-    `| flaw | edits that fail (with --nearby) | incomplete fix | repair | misses that "survived" | edits after a recorded repair | missed edits |\n${'|---'.repeat(7)}|`,
+    `| flaw | edits that fail (with --nearby) | incomplete fix | repair | misses that "occurred again" | edits after a recorded repair | missed edits |\n${'|---'.repeat(7)}|`,
   )
-  for (const [group, cases] of Object.entries({ tuned, later })) {
+  for (const [group, cases] of Object.entries({ tuned, later, deep })) {
     const chosen = cases.filter(
       ({ name }) => values.only?.some((one) => one === name || one === group) ?? true,
     )
@@ -92,7 +92,7 @@ function printTable(checkout) {
 
 /** @param {string} checkout */
 function printCost(checkout) {
-  for (const flaw of [...tuned, ...later].filter(({ name }) =>
+  for (const flaw of [...tuned, ...later, ...deep].filter(({ name }) =>
     (values.only ?? ['readindex']).includes(name),
   )) {
     const [repaired, edited] = /** @type {number[]} */ (measured(checkout, flaw, 'cost'))

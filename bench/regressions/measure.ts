@@ -4,7 +4,7 @@ import { configure, run, type Scenario } from 'seedbed'
 import { assertPasses } from 'seedbed/test'
 import { type Edit, edits } from './edits.js'
 
-type Answer = 'fails' | 'survived' | 'no longer occurs' | 'passes'
+type Answer = 'fails' | 'occurred again' | 'no longer occurs' | 'passes'
 
 /** The answer of a test, and that of a deep search if the test has passed. */
 export type Answers = readonly [test: Answer, deep?: Answer]
@@ -40,7 +40,7 @@ async function answerOf(scenario: Scenario, stored: string, isDeep = false): Pro
     if (/^\S+ violates /.test((error as Error).message)) return 'fails'
     throw error
   }
-  return (/survived|no longer occurs/.exec(warned)?.[0] as Answer | undefined) ?? 'passes'
+  return (/occurred again|no longer occurs/.exec(warned)?.[0] as Answer | undefined) ?? 'passes'
 }
 
 /** Returns the text of a file with the first failure. */

@@ -33,4 +33,12 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
     expect(objects(await warm(args, cwd))[0]).toMatchObject({ passed: 1, strategy: 'portfolio-2' })
     expect(readFileSync(join(cwd, 'second'), 'utf8')).toContain('"digest":"4c3ed389e72c6ee7"')
   })
+
+  it.concurrent('a journal of the third portfolio continues with it', async () => {
+    const [header] = readFileSync(join(released, 'journal'), 'utf8').split('\n')
+    writeFileSync(join(cwd, 'aimed'), `${JSON.stringify({ ...JSON.parse(header), portfolio: 3 })}\n`)
+    const args = ['run', 'raft-kv', '--from', '29', '--seeds', '1', '--resume', 'aimed', '--json']
+    expect(objects(await warm(args, cwd))[0]).toMatchObject({ passed: 1, strategy: 'portfolio-3' })
+    expect(readFileSync(join(cwd, 'aimed'), 'utf8')).toContain('"digest":"faafe2b80d37cbfb"')
+  })
 })

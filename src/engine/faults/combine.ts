@@ -66,6 +66,7 @@ export function combine(sources: readonly FaultSource[]): Nemesis {
     mixes: nemeses.length === sources.length && nemeses.every(({ mixes }) => mixes === true),
     keepsQuorum,
     open: nemeses.flatMap(({ open = [] }) => open),
+    builtIn: nemeses.flatMap(({ builtIn = [] }) => builtIn),
     choosesNodes: nemeses.some(({ choosesNodes }) => choosesNodes === true),
     ...(limits.length > 0 && { mostDown: Math.min(...limits) }),
   })

@@ -29,6 +29,8 @@ export interface Nemesis {
   readonly isPlain?: boolean
   /** The nemeses in it whose faults a strategy may draw during the run instead. @internal */
   readonly open?: readonly OpenNemesis[]
+  /** The options of each `nemesis()` in it. @internal */
+  readonly builtIn?: readonly NemesisOptions[]
 }
 
 /** A `nemesis()` that does not ask for few faults. Its options limit the faults that are drawn during a run. @internal */
@@ -171,6 +173,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
     mixes: true,
     isPlain: Object.keys(options).length === 0,
     keepsQuorum,
+    builtIn: [options],
     ...((options.most ?? Infinity) > DEFAULT_MOST && { open: [open] }),
     ...(choosesNodes && { choosesNodes }),
     ...(mostDown !== undefined && { mostDown }),

@@ -1,5 +1,8 @@
 import type { HistoryRecorder, Outcome } from '../../checks/history/index.js'
 import { toMicros, toMillis, type Micros, type SimNode, type World } from '../../engine/kernel/index.js'
+import { NONE } from '../../engine/kernel/observer.js'
+import { Queued } from '../../engine/kernel/scheduler.js'
+import { SERVERS, type ServerChoice } from '../scenario/callers.js'
 import type { PlannedOperation } from './plan.js'
 
 /** The pause before a client retries after an immediate failure, or while it cannot send requests. */
@@ -35,6 +38,10 @@ export class ClientDriver {
   /** The number of the next scheduled start, if there is one. Earlier starts are cancelled. */
   private due: number | null = null
   private schedules = 0
+  /** The place in the queue that the next operation would have got, had the plan listed one. */
+  private sequence = 0
+  private cause = NONE
+  private idle: (() => void) | undefined
 
   constructor(
     private readonly world: World,
@@ -67,6 +74,30 @@ export class ClientDriver {
     this.operations = operations
     this.advance()
     this.next()
+  }
+
+  /** Whether the client has no operation in progress, and none ahead. */
+  get isIdle(): boolean {
+    return this.open === null && this.due === null
+  }
+
+  /** Calls back whenever the client has become idle. */
+  whenIdle(idle: () => void): void {
+    this.idle = idle
+  }
+
+  /** Returns whether an operation can tell the client to ask this server. */
+  canAsk(server: string): boolean {
+    const { names = [] } = this.choice ?? {}
+    return names.length > 1 && names.includes(server)
+  }
+
+  /** Gives an idle client an operation for a later time. The run continues exactly as if the plan had listed it. */
+  add(operation: PlannedOperation): void {
+    const { sequence, cause } = this
+    this.upcoming = operation
+    const begin = this.nextBegin()
+    this.world.scheduler.push(toMicros(operation.at), sequence, Queued.action, NONE, NONE, 0, cause, begin)
   }
 
   /** Records the outcome of the current operation. */
@@ -102,7 +133,11 @@ export class ClientDriver {
     const { world } = this
     if (this.open !== null || this.due !== null) return
     const operation = this.requests.at(0) ?? this.upcoming
-    if (operation === undefined && this.nextProbe === null) return
+    if (operation === undefined && this.nextProbe === null) {
+      this.sequence = world.scheduler.nextSequence()
+      this.cause = world.turn.cause
+      return this.idle?.()
+    }
     this.beginAt(
       operation === undefined
         ? Math.max(world.now, this.probeFrom)
@@ -111,11 +146,19 @@ export class ClientDriver {
   }
 
   private beginAt(at: Micros): void {
+    this.world.schedule(at, this.nextBegin())
+  }
+
+  private nextBegin(): () => void {
     const number = ++this.schedules
     this.due = number
-    this.world.schedule(at, () => {
+    return () => {
       if (this.due === number) this.begin()
-    })
+    }
+  }
+
+  private get choice(): ServerChoice | undefined {
+    return (this.node.process as { [SERVERS]?: ServerChoice } | null)?.[SERVERS]
   }
 
   private begin(): void {
@@ -127,6 +170,7 @@ export class ClientDriver {
     if (operation !== this.request) this.advance()
     this.probing = operation === undefined
     const input = operation === undefined ? this.nextProbe!() : operation.input
+    if (operation?.server !== undefined) this.choice?.turnTo(operation.server)
     this.begun = world.now
     this.operates(true)
     // A story has seen the answers of all clients, so its next request is not concurrent with them.

@@ -10,7 +10,7 @@ import { normalized, validateFault } from '../../engine/faults/validate.js'
 import { type Micros, type SimNode, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
 import { samplerOf, uniform } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
-import type { Live } from './plan.js'
+import type { Plan } from './plan.js'
 import { postponed } from './story/plan-times.js'
 import { hostingOf } from './hosting.js'
 
@@ -39,7 +39,7 @@ export class LiveFaults {
 
   /** @param planned - the faults that the plan already has */
   constructor(
-    live: Live | undefined,
+    { live, supply }: Plan,
     parts: ScenarioOptions,
     planned: readonly Fault[],
     world: World,
@@ -62,20 +62,23 @@ export class LiveFaults {
       used: (fault, isDrawn) => injector.note(isDrawn ? add(fault) : fault),
     })
     if (parts.schedules === false) this.settings.valueOf(GOROUTINE_DELAYS.longest, [0])
-    if (live?.generator === undefined) return
+    // Clients with a supply need only the moments that the adversary notices.
+    const { generator, nemesis = 0, usage } = live ?? {}
+    if (generator === undefined && supply === undefined) return
     const { groups } = parts.servers
-    const scope = new Scope(openNemeses(parts)[live.nemesis ?? 0].options, {
+    const scope = new Scope(generator ? openNemeses(parts)[nemesis].options : {}, {
       ...{ servers, clients, ...(groups && { groups }) },
       ...{ model, duration, planned },
       mostRestarts: hostingOf(parts).mostRestarts,
-      usage: live.usage,
+      usage,
     })
     const random = world.streams.get('plan/live')
-    const pace = new Pace(usualLatency(parts), duration, random, live.usage)
+    const pace = new Pace(usualLatency(parts), duration, random, usage)
     const onSet = ({ role }: SimNode, delay: Micros): void => pace.waits(role === 'server', toMillis(delay))
     world.timers.onSet = onSet
     const inject = (fault: Fault): void => injector.add(postponed(add(fault), toMillis(this.origin)))
-    this.adversary = new Adversary(generators[live.generator], world, random, scope, pace, inject)
+    const start = generator ? generators[generator] : () => undefined
+    this.adversary = new Adversary(start, world, random, scope, pace, inject)
   }
 
   /** Lets faults strike from this time on. */

@@ -8,6 +8,8 @@ import type { Subject } from './subject.js'
 export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan'>, Installed {
   /** The faults that were drawn during the run. */
   readonly added?: readonly Fault[]
+  /** The operations that were sent, if the plan had a supply. */
+  readonly sent?: Plan['operations'] | undefined
   readonly storyEnd?: StoryEnd | undefined
   readonly hasRealServers?: boolean
 }
@@ -15,10 +17,11 @@ export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'paramete
 /** Returns the result of a run. Its plan has everything that was decided during the run. */
 export function resultOf(subject: Subject, plan: Plan, seed: number, outcome: Outcome): RunResult {
   const { scenario, parameters, mutant } = subject
-  const { software, nodeDefaults, added = [], storyEnd, hasRealServers: _, ...rest } = outcome
+  const { software, nodeDefaults, added = [], sent, storyEnd, hasRealServers: _, ...rest } = outcome
   const whole = completed(plan, added, {
     ...(software && { software }),
     ...(nodeDefaults && { nodeDefaults }),
+    ...(sent && { operations: sent }),
   })
   return {
     scenario: scenario.name,
@@ -30,8 +33,8 @@ export function resultOf(subject: Subject, plan: Plan, seed: number, outcome: Ou
   }
 }
 
-function completed(plan: Plan, added: readonly Fault[], used: Installed): Plan {
-  const { live, ...fields } = fieldsOf(plan)
+function completed(plan: Plan, added: readonly Fault[], used: Partial<Plan>): Plan {
+  const { live, supply: _, ...fields } = fieldsOf(plan)
   if (live === undefined && Object.keys(used).length === 0) return plan
   return planOf({ ...fields, faults: [...fields.faults, ...added], ...used })
 }

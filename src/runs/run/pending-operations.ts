@@ -8,6 +8,8 @@ export interface PlannedOperation {
   readonly client: string
   readonly at: number
   readonly input: unknown
+  /** The server that a client of `callers` asks first, if its list has that name. Default: the client goes on where it is. */
+  readonly server?: string
 }
 
 /** A timetable, and the inputs that it has generated so far. They are kept, because a plan may run several times. */

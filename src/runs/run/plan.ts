@@ -16,6 +16,7 @@ import { faultNames, quorumOf } from '../scenario/node-ids.js'
 import { timetableOf } from '../scenario/workload.js'
 import type { GeneratorName } from '../../engine/faults/live/generators.js'
 import type { Usage } from '../../engine/faults/usage.js'
+import type { Supply } from './live-clients.js'
 import { PendingOperations, type PlannedOperation } from './pending-operations.js'
 
 export type { PlannedOperation }
@@ -34,6 +35,8 @@ export interface Plan {
   readonly crowd?: number
   /** The time at which the scenario's story has ended, ms. If it ends at another time, all times of the plan move with it. Default: 0. */
   readonly storyEnd?: number
+  /** Faults that may strike while the story runs. Their times do not move with its end. Once one has begun, an error of the story only ends the story. */
+  readonly furtherFaults?: readonly Fault[]
   /** Single decisions that replace those of the seed. */
   readonly overrides?: readonly Override[]
   /**
@@ -66,6 +69,8 @@ export interface Plan {
   readonly startDate?: string
   /** The faults and settings to draw during the run. The plan of the run's result lists them instead. @internal */
   readonly live?: Live
+  /** Lets the run decide when later operations are sent. The plan of the run's result lists them with their times. @internal */
+  readonly supply?: Supply
 }
 
 /** The parts of a plan that depend on what is installed, and not on the seed. */
@@ -119,16 +124,19 @@ export function fieldsOf(plan: Plan): PlanFields {
 /**
  * Returns the operations of each of these clients, in order.
  *
- * @throws InputError if an operation has another client, or an invalid time
+ * @param servers - the servers that they may name. Default: these names have been checked
+ * @throws InputError if an operation has another client or server, or an invalid time
  */
 export function operationsByClient(
   plan: Plan,
   clients: readonly string[],
+  servers?: readonly string[],
 ): Iterator<PlannedOperation, void>[] {
   const { operations } = fieldsOf(plan)
   if (operations instanceof PendingOperations && operations.belongTo(clients))
     return clients.map((client) => operations.forClient(client))
   validateOperations(plan.operations, clients)
+  if (servers !== undefined) validateAskedServers(plan.operations, servers)
   const lists = new Map(clients.map((client) => [client, [] as PlannedOperation[]]))
   for (const operation of plan.operations) lists.get(operation.client)!.push(operation)
   return clients.map((client) => lists.get(client)!.values())
@@ -155,6 +163,7 @@ const operation = v.strictObject({
   client: v.string('the name of a client'),
   at: v.pipe(v.number('a number of ms, 0 or more'), v.minValue(0, 'a number of ms, 0 or more')),
   input: v.optional(v.unknown()),
+  server: v.optional(v.string('the name of a server')),
 })
 
 const override = v.strictObject({
@@ -228,6 +237,7 @@ export const planSchema = v.strictObject({
   duration: v.optional(window),
   crowd: v.optional(whole),
   storyEnd: v.optional(whole),
+  furtherFaults: v.optional(v.array(v.unknown(), 'a list of faults')),
   probes: v.optional(v.boolean('true or false')),
   smoke: v.optional(v.boolean('true or false')),
   software: v.optional(v.record(v.string(), v.string('the name and version of a program'))),
@@ -299,6 +309,17 @@ export function validateOperations(
       throw new InputError(`${field}[${index}].at`, `found ${shown(at)}; expected a number of ms, 0 or more`)
     }
   })
+}
+
+/** @throws InputError if an operation names a server that does not exist */
+export function validateAskedServers(
+  operations: Plan['operations'],
+  servers: readonly string[],
+  field = 'operations',
+): void {
+  const i = operations.findIndex(({ server }) => server !== undefined && !servers.includes(server))
+  if (i !== -1)
+    throw unknownWord(`${field}[${i}].server`, operations[i].server, servers, 'a server of this run')
 }
 
 /**

@@ -4,6 +4,7 @@ import type { FaultCounts, FaultKind } from '../../engine/faults/index.js'
 import type { Operation } from '../../checks/history/index.js'
 import type { MessageDecisions } from '../../engine/network/index.js'
 import type { States, Trace } from '../../engine/trace/index.js'
+import type { Tally } from './further/tally.js'
 import type { Plan } from './plan.js'
 import type { Parameters } from '../scenario/index.js'
 import { thrownAt } from '../../engine/input/index.js'
@@ -46,6 +47,8 @@ export interface RunResult {
   readonly idleRules?: readonly string[]
   /** Sentences about possible mistakes in checks, such as a function that has only returned undefined. @internal */
   readonly doubts?: readonly string[]
+  /** The further faults with which its story has passed. @internal */
+  readonly tried?: Tally
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */
   readonly outsideModel: readonly FaultKind[]
@@ -137,6 +140,8 @@ export interface RunSummary {
   readonly idleRules?: readonly string[]
   /** See `RunResult`. @internal */
   readonly doubts?: readonly string[]
+  /** See `RunResult`. @internal */
+  readonly tried?: Tally
   /** The outcomes of the clients' operations. `open` operations had not ended when the run ended. */
   readonly operations: {
     readonly ok: number
@@ -191,6 +196,7 @@ export function summarize(result: RunResult): RunSummary {
     ...(traffic && { traffic }),
     ...(result.idleRules && { idleRules: result.idleRules }),
     ...(result.doubts && { doubts: result.doubts }),
+    ...(result.tried && { tried: result.tried }),
     ...(situations && { situations }),
     operations,
   }

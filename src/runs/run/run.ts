@@ -1,13 +1,14 @@
 import { type RunResult, type RunSummary, summarize } from './run-result.js'
+import { withFurtherFaults } from './further/around-story.js'
 import { allowsLiveFaults } from './live-faults.js'
 import { drawAimedPlan, fieldsOf, type Plan, planOf } from './plan.js'
 import { lacksStacks } from './sample.js'
 import { simulate, type SimulateOptions } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
-import { fitted, portfolio, portfolioOfClients, strategies } from './strategies/portfolio.js'
+import { fitted, portfoliosOfClients, strategies } from './strategies/portfolio.js'
 import { moved } from './story/plan-times.js'
-import { usageOf } from './usage-run.js'
-import { serversTalk, type Usage } from '../../engine/faults/usage.js'
+import { type Trial, usageOf } from './usage-run.js'
+import { serversTalk } from '../../engine/faults/usage.js'
 import { isBuiltInNemesis } from '../../engine/faults/nemesis.js'
 import { asDrawn } from '../../engine/faults/validate.js'
 import { InputError, shown } from '../../engine/input/index.js'
@@ -187,8 +188,9 @@ export class Runner {
   private readonly lessons = new Map<number, Lesson>()
   private fitted: Strategy | undefined
   private isIsolated: boolean | undefined
+  private furtherFaults: number | undefined
   private observed: unknown
-  private usage: Usage | undefined
+  private usage: Trial | undefined
 
   constructor(
     /** Creates the subject anew for each run, so that no run can affect another. */
@@ -203,6 +205,10 @@ export class Runner {
   /** Programs and their packages read stack traces. */
   private get hostsPrograms(): boolean {
     return (this.isIsolated ??= hostingOf(this.subject().parts).isIsolated)
+  }
+
+  private get hasFurtherFaults(): boolean {
+    return (this.furtherFaults ??= this.subject().parts.story?.furtherFaults ?? 0) > 0
   }
 
   private get strategy(): Strategy {
@@ -220,6 +226,8 @@ export class Runner {
     let result = await this.planned(seed, lessons, quick ? Object.assign({ stacks: false }, all) : all)
     if (quick && result.verdict !== 'pass') result = await this.planned(seed, lessons, all)
     if (teaches) this.remember(result)
+    if (this.hasFurtherFaults && result.verdict === 'pass')
+      result = await withFurtherFaults(this.subject, result, all)
     return Object.assign(result, { strategy: memberOf(this.strategy, seed).name })
   }
 
@@ -236,8 +244,8 @@ export class Runner {
     if (memberOf(this.strategy, seed).needsUsage === true && this.usage === undefined) {
       const subject = this.subject()
       this.usage = await usageOf(subject)
-      if (this.fitted === portfolio && !serversTalk(this.usage, serverIds(subject.parts)))
-        this.fitted = portfolioOfClients
+      if (!serversTalk(this.usage, serverIds(subject.parts)))
+        this.fitted = portfoliosOfClients.get(this.strategy) ?? this.strategy
     }
     const lessons: Lesson[] = []
     for (const earlier of this.strategy.learnsFrom?.(seed) ?? []) lessons.push(await this.lesson(earlier))

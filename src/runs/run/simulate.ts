@@ -143,15 +143,15 @@ const MOST_ADDED = 2 * 3_600_000
  */
 export function withDurationOf(
   parts: ScenarioOptions,
-  { duration }: Plan,
+  { duration, furtherFaults }: Plan,
   field = 'duration',
 ): ScenarioOptions {
   if (duration === undefined) return parts
   const added = hostingOf(parts).hasLongIncidents ? MOST_ADDED : 0
-  if (typeof duration === 'number' && duration > 0 && duration <= parts.duration + added)
-    return { ...parts, duration }
+  const own = Math.max(parts.duration, (furtherFaults && parts.story?.replaced?.duration) ?? 0)
+  if (typeof duration === 'number' && duration > 0 && duration <= own + added) return { ...parts, duration }
   throw new InputError(
     field,
-    `found ${shown(duration)}; expected a number of ms above 0, at most ${added > 0 ? 'two hours more than ' : ''}the scenario's ${parts.duration}`,
+    `found ${shown(duration)}; expected a number of ms above 0, at most ${added > 0 ? 'two hours more than ' : ''}the scenario's ${own}`,
   )
 }

@@ -36,6 +36,7 @@ import { Situations } from '../../engine/trace/situations.js'
 import { addNodes } from './add-nodes.js'
 import { ClientDriver } from './client-driver.js'
 import { FairPhaseRun, type RunSite } from './fair-phase.js'
+import { LiveClients } from './live-clients.js'
 import { LiveFaults } from './live-faults.js'
 import { Monitors } from './monitors.js'
 import { OtherLayout, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
@@ -61,6 +62,7 @@ export class Simulation implements WorldListener {
   private readonly world: World
   private readonly injector: Injector
   private readonly live: LiveFaults
+  private readonly clients: LiveClients | undefined
   private readonly monitors: Monitors
   private readonly layout: OtherLayout
   private readonly history = new HistoryRecorder()
@@ -89,7 +91,8 @@ export class Simulation implements WorldListener {
     this.streams = new RandomStreams(plan.chanceOf ?? seed, plan.overrides, steer)
     const bounds = planBounds(parts)
     const faults = (options.readFaults ?? validateFaults)(plan.faults, bounds)
-    const operations = operationsByClient(plan, clientIds(parts))
+    const operationsOf = (one: Plan) => operationsByClient(one, clientIds(parts), serverIds(parts))
+    const operations = operationsOf(plan)
     validateDecisions(plan, bounds.nodes)
     const all: Fault[] = plan.losses?.length ? [...faults, { at: 0, fault: 'loss', rate: 1 }] : [...faults]
     if (!options.outsideModel) refuseOutsideModel(all, faultModel, serverIds(parts))
@@ -129,7 +132,7 @@ export class Simulation implements WorldListener {
     const disks = addNodes(this.world, this.streams, parts, faults, options.beginning)
     const site = Object.assign(siteOf(this.world, network, disks), { duration: 0 })
     this.injector = new Injector(site, faultModel)
-    this.live = new LiveFaults(plan.live, parts, faults, this.world, this.injector)
+    this.live = new LiveFaults(plan, parts, faults, this.world, this.injector)
     this.states =
       options.states &&
       new StateLog(
@@ -149,6 +152,9 @@ export class Simulation implements WorldListener {
         id,
         new ClientDriver(this.world, this.history, this.world.nodeNamed(id), this.monitors.operates),
       )
+    this.clients =
+      plan.supply &&
+      new LiveClients(plan.supply, plan.operations, this.world, this.drivers, this.live.adversary!, duration)
     this.story = parts.story && new StoryRun(this.site(), options.trace ? this.recorder : undefined)
     const beginPlan = (at: number): void => {
       site.duration = at + duration
@@ -158,8 +164,10 @@ export class Simulation implements WorldListener {
         faults.map((fault) => postponed(fault, at)),
         faultNames(parts),
       )
-      const own = at === 0 ? operations : operationsByClient(moved(plan, at), clientIds(parts))
+      const fixed = this.clients ? { faults, operations: [...this.clients.operations] } : plan
+      const own = at === 0 && fixed === plan ? operations : operationsOf(moved(fixed, at))
       for (const [i, driver] of [...this.drivers.values()].entries()) driver.continueWith(own[i])
+      this.clients?.beginAt(toMicros(at))
     }
     this.beginPlan = beginPlan
     if (this.story === undefined) beginPlan(0)
@@ -204,6 +212,7 @@ export class Simulation implements WorldListener {
       virtualMs: toMillis(this.world.now),
       faults: this.injector.counts(),
       added: this.live.added,
+      sent: this.clients?.operations,
       storyEnd: this.story?.end,
       ...{ ...this.story?.idleRules(), ...this.monitors.doubts() },
       hasRealServers,

@@ -5,7 +5,13 @@ import type { Usage } from '../../engine/faults/usage.js'
 import { labelOf } from '../../engine/kernel/label.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import { usualLatency } from './live-faults.js'
-import { drawPlan, fieldsOf, planOf } from './plan.js'
+import { type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
+import type { RunSite } from './fair-phase.js'
+import type { Supply } from './live-clients.js'
+import { PendingOperations } from './pending-operations.js'
+import { drawPlan, fieldsOf, type Plan, planOf } from './plan.js'
+import { requestKindsOf } from './request-kinds.js'
+import type { Subject } from './subject.js'
 import { onceForSubject } from './once-for-subject.js'
 import { simulate } from './simulate.js'
 
@@ -15,8 +21,21 @@ const SAMPLES = 200
 /** The part of the run after which the servers are cut off from each other, and the most servers for which this is done. */
 const [CALM, MOST_SERVERS] = [0.75, 32]
 
+/** The number of seeds, and of their operations, that show in which orders a workload draws its requests. */
+const [SAMPLED_SEEDS, SAMPLED_OPERATIONS] = [40, 2_000]
+
+/** The results of a trial run. @internal */
+export interface Trial extends Usage {
+  readonly requests: Omit<Supply, 'from'>
+  /** The longest timer of each order of magnitude, ms, in ascending order. */
+  readonly timers: readonly number[]
+}
+
+/** Does the same as `observeUsage`, once for each subject. */
+export const usageOf = onceForSubject(observeUsage)
+
 /** Runs the operations of seed 0 without checks, and without faults until the servers are cut off. */
-export const usageOf = onceForSubject(async (subject): Promise<Usage> => {
+export async function observeUsage(subject: Subject): Promise<Trial> {
   const { parts } = subject
   const [at, groups] = [CALM * parts.duration, serverIds(parts).map((id) => [id])]
   const isCut = groups.length >= 2 && groups.length <= MOST_SERVERS
@@ -27,16 +46,42 @@ export const usageOf = onceForSubject(async (subject): Promise<Usage> => {
     ...subject,
     parts: { ...parts, checks: [traffic.check], sometimes: [], story: undefined },
   }
-  await simulate(unchecked, plan, 0, { quiet: true, outsideModel: true })
+  const longest = { server: 0, client: 0 }
+  const timers = new Map<number, number>()
+  const onSet = ({ role }: SimNode, delay: Micros): void => {
+    const [ms, side] = [toMillis(delay), role === 'server' ? role : ('client' as const)] as const
+    if (ms > parts.duration / 4) return
+    longest[side] = Math.max(longest[side], ms)
+    timers.set(Math.clz32(ms), Math.max(timers.get(Math.clz32(ms)) ?? 0, ms))
+  }
+  const observe = ({ world }: RunSite): void => void (world.timers.onSet = onSet)
+  const { history } = await simulate(unchecked, plan, 0, { quiet: true, outsideModel: true, observe })
   const { patience } = traffic
   const times = traffic.roundTrips.sort((a, b) => a - b)
+  // The later messages in the other direction are often no answers, so the lower quartile counts.
+  const roundTrip = Math.max(0.01, 2 * usualLatency(parts), times[times.length >> 2] ?? 0)
+  const longestWait = Math.max(1.25 * (patience ?? 0), longest.server || longest.client, 5 * roundTrip)
+  const timeout = Math.min(parts.duration / 8, longestWait)
   return {
     pairs: [...traffic.pairs.values()],
-    // The later messages in the other direction are often no answers, so the lower quartile counts.
-    roundTrip: Math.max(0.01, 2 * usualLatency(parts), times[times.length >> 2] ?? 0),
+    roundTrip,
     ...(patience !== undefined && { patience }),
+    timers: [...timers.values()].sort((a, b) => a - b),
+    requests: { timeout, roundTrip, ...requestKindsOf(history, sampledOperations(parts)) },
   }
-})
+}
+
+/** Returns nothing for a workload that is too large to be generated in advance. */
+function sampledOperations(parts: ScenarioOptions): Plan['operations'][] {
+  const samples: Plan['operations'][] = []
+  for (let count = 0; count < SAMPLED_OPERATIONS && samples.length < SAMPLED_SEEDS;) {
+    const { operations } = fieldsOf(drawPlan({ ...parts, faults: [] }, samples.length))
+    if (operations instanceof PendingOperations) break
+    samples.push(operations)
+    count += operations.length
+  }
+  return samples
+}
 
 class LinkTraffic {
   readonly pairs = new Map<string, Usage['pairs'][number]>()

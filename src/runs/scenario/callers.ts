@@ -26,6 +26,8 @@ export interface CallersOptions<I = any> {
    * requests until the middle of the run, then fewer). Default: `steady`.
    */
   readonly load?: Load
+  /** Whether each request must be sent, and at its time. Default: false, so that some seeds move requests, or leave some out. */
+  readonly keepsTimes?: boolean
   /** The longest time that a client waits for an answer, ms. Default: 1000. */
   readonly timeout?: number
   /** The time that a client waits after an error before its next request, ms. Default: 0. */
@@ -37,7 +39,7 @@ export interface CallersOptions<I = any> {
 type Target = NodeId | readonly NodeId[] | ProcessFactory
 
 /** A workload such as `kvWorkload()` replaces the options that make the requests. */
-export type WithWorkload = Omit<CallersOptions, 'request' | 'requests' | 'load'> & {
+export type WithWorkload = Omit<CallersOptions, 'request' | 'requests' | 'load' | 'keepsTimes'> & {
   readonly workload: Workload
 }
 
@@ -46,6 +48,7 @@ const known: Record<keyof CallersOptions | 'workload', true> = {
   count: true,
   requests: true,
   load: true,
+  keepsTimes: true,
   timeout: true,
   pauseAfterError: true,
   retries: true,
@@ -116,35 +119,60 @@ export function callers(server: Target, options: CallersOptions | WithWorkload):
 }
 
 function workloadIn(options: Partial<CallersOptions & WithWorkload>): Workload {
-  const { workload, request, requests, load } = options
+  const { workload, request, requests, load, keepsTimes } = options
   if (workload === undefined) return checkedWorkload('callers', request!, options)
-  const other = Object.entries({ request, requests, load }).find(([, value]) => value !== undefined)
+  const other = Object.entries({ request, requests, load, keepsTimes }).find(
+    ([, value]) => value !== undefined,
+  )
   if (other !== undefined) throw new InputError(`callers.${other[0]}`, 'cannot be used with workload')
   return workload
 }
 
+/** The field in which a client has its `ServerChoice`. The copies of seedbed for ESM and CommonJS share it. */
+export const SERVERS = Symbol.for('seedbed.servers')
+
+/** The servers that a client may call, and the one that it calls next. */
+export class ServerChoice {
+  constructor(
+    readonly names: readonly NodeId[],
+    private position: number,
+  ) {}
+
+  get current(): NodeId {
+    return this.names[this.position]
+  }
+
+  goOn(): void {
+    this.position = (this.position + 1) % this.names.length
+  }
+
+  turnTo(server: NodeId): void {
+    if (this.names.includes(server)) this.position = this.names.indexOf(server)
+  }
+}
+
 class Caller implements ClientProcess {
   readonly [WITHOUT_STATE] = true
-  /** The position of the server to call. */
-  private next: number
+  readonly [SERVERS]: ServerChoice
 
   constructor(
     private readonly env: ClientEnv,
-    private readonly servers: readonly NodeId[],
+    servers: readonly NodeId[],
     private readonly options: Required<Pick<CallersOptions, 'timeout' | 'pauseAfterError' | 'retries'>>,
   ) {
-    this.next = servers.length === 1 ? 0 : env.nodes('client').indexOf(env.id) % servers.length
+    const first = servers.length === 1 ? 0 : env.nodes('client').indexOf(env.id) % servers.length
+    this[SERVERS] = new ServerChoice(servers, first)
   }
 
   async invoke(request: unknown): Promise<void> {
-    const { env, servers, options } = this
+    const { env, options } = this
     const { timeout, pauseAfterError } = options
     for (let left = options.retries; ; left--)
       try {
-        return env.ok(await env.call(servers[this.next], request, { timeout }))
+        return env.ok(await env.call(this[SERVERS].current, request, { timeout }))
       } catch (error) {
         if (!(error instanceof CallTimeoutError || error instanceof RemoteError)) throw error
-        this.next = (this.next + 1) % servers.length
+        this[SERVERS].goOn()
         // The next request begins when this one has ended.
         if (pauseAfterError > 0) await env.sleep(pauseAfterError)
         if (left === 0) return env.info(error.message)

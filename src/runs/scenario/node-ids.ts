@@ -51,3 +51,9 @@ export function planBounds(parts: ScenarioOptions): PlanBounds {
   const customFaults = withNodeIds(names.customFaults, names)
   return { nodes: [...names.servers, ...names.clients], duration: parts.duration, customFaults }
 }
+
+/** Returns the largest number of servers that may be down at once. */
+export function mostDownOf({ faults, faultModel }: ScenarioOptions): number {
+  const ofNemesis = typeof faults === 'function' ? faults.mostDown : undefined
+  return Math.min(ofNemesis ?? Infinity, faultModel?.mostDown ?? Infinity)
+}

@@ -102,7 +102,7 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   /** The line that lists the checks. @internal */
   readonly origin?: Origin
   /** Set by `story`. @internal */
-  readonly story?: { readonly script: (sim: any) => unknown; readonly handsOver: boolean } | undefined
+  readonly story?: StoryParts | undefined
   /** States that a campaign must reach. */
   readonly sometimes?: readonly Sometimes[]
   /**
@@ -115,6 +115,15 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   readonly beforeRequest?: RequestHook | readonly RequestHook[]
   /** The properties of the servers on which the faults and states depend. Read this before you run the scenario with your own servers. */
   readonly reliesOn?: Reliance
+}
+
+/** @internal */
+export interface StoryParts {
+  readonly script: (sim: any) => unknown
+  readonly handsOver: boolean
+  readonly furtherFaults?: number
+  /** The parts of the scenario without the story. */
+  readonly replaced?: Pick<ScenarioOptions, 'faults' | 'clients' | 'duration'>
 }
 
 /** The requirements of a scenario for its servers, in addition to correct behaviour. */

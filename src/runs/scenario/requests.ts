@@ -27,7 +27,7 @@ const loads: Readonly<Record<Load, (random: RandomStream) => number>> = {
 /**
  * Creates a workload from a function that returns the request of a client, as plain data. It also makes the requests after the faults.
  *
- * @param options - `requests` and `load`, as for `callers`
+ * @param options - `requests`, `load` and `keepsTimes`, as for `callers`
  * @throws InputError for an unknown option or an invalid value
  *
  * @example
@@ -39,23 +39,26 @@ const loads: Readonly<Record<Load, (random: RandomStream) => number>> = {
  */
 export function workloadOf(
   request: (site: RequestSite) => unknown,
-  options: { readonly requests?: number; readonly load?: Load } = {},
+  options: { readonly requests?: number; readonly load?: Load; readonly keepsTimes?: boolean } = {},
 ): Workload {
-  refuseUnknownFields('workloadOf', options, { requests: true, load: true })
+  refuseUnknownFields('workloadOf', options, { requests: true, load: true, keepsTimes: true })
   return checkedWorkload('workloadOf', request, options)
 }
 
 /** @param field - the name of the caller in errors */
 export function checkedWorkload(
   field: string,
-  ...[request, { requests = 20, load = 'steady' } = {}]: Parameters<typeof workloadOf>
+  ...[request, { requests = 20, load = 'steady', keepsTimes = false } = {}]: Parameters<typeof workloadOf>
 ): Workload {
   if (typeof request !== 'function')
     throw new InputError(`${field}.request`, `${shown(request)} is not a function that makes a request`)
   if (!Number.isInteger(requests) || requests < 0)
     throw new InputError(`${field}.requests`, `${shown(requests)} is not a whole number from 0 on`)
   if (!Object.hasOwn(loads, load)) throw unknownWord(`${field}.load`, load, Object.keys(loads), 'a load')
+  if (typeof keepsTimes !== 'boolean')
+    throw new InputError(`${field}.keepsTimes`, `found ${shown(keepsTimes)}; expected true or false`)
   return {
+    ...(keepsTimes && { keepsTimes }),
     draw({ client, random, duration }) {
       const times = Array.from({ length: requests }, () => Math.round(duration * loads[load](random)))
       return times

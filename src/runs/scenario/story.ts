@@ -11,6 +11,11 @@ export interface StoryOptions {
   readonly name?: string
   /** Whether the faults and the workload of the scenario follow the story. A number is their duration, ms. Default: false. */
   readonly handOver?: boolean | number
+  /**
+   * With 1, each seed that passes runs again with each single fault that the scenario allows, at each step of the story. With 2, pairs of them
+   * follow. Only the checks of the scenario judge these runs. Default: 0.
+   */
+  readonly furtherFaults?: 0 | 1 | 2
 }
 
 /**
@@ -40,14 +45,16 @@ export function story<P, N, C>(
 ): Scenario<P, N, C> {
   checkScenario(scenario, 'story')
   assertFunction('story', script, 'async (sim) => { … }')
-  refuseUnknownFields('story', options, { name: true, handOver: true })
-  const { name = scenario.name, handOver = false } = options
+  refuseUnknownFields('story', options, { name: true, handOver: true, furtherFaults: true })
+  const { name = scenario.name, handOver = false, furtherFaults = 0 } = options
   if (name !== scenario.name) checkName(name)
   if (typeof handOver !== 'boolean' && !(typeof handOver === 'number' && handOver > 0 && handOver < Infinity))
     throw new InputError(
       'handOver',
       `found ${shown(handOver)}; expected true, false or a number of ms above 0`,
     )
+  if (![0, 1, 2].includes(furtherFaults))
+    throw new InputError('furtherFaults', `found ${shown(furtherFaults)}; expected 0, 1 or 2`)
   // With fewer nodes, a story could fail at the same line for another reason.
   const { shrinks: _, ...rest } = scenario
   return withOrigin<Scenario>({
@@ -61,7 +68,9 @@ export function story<P, N, C>(
           `"${scenario.name}" already has one; call both functions from one story`,
         )
       const after = handOver === false ? withoutPlan(parts) : searched(parts, handOver)
-      return { ...after, story: { script, handsOver: handOver !== false } }
+      const { faults, clients, duration } = parts
+      const replaced = { faults, clients, duration }
+      return { ...after, story: { script, handsOver: handOver !== false, furtherFaults, replaced } }
     },
   })
 }

@@ -6,6 +6,8 @@ export interface Workload {
   draw(site: WorkloadSite): readonly { readonly at: number; readonly input: unknown }[]
   /** Returns an operation for the fair phase. It must succeed once faults have ended. */
   probe(site: WorkloadSite): unknown
+  /** Whether each operation must be sent, and at its time. Default: false, so that some seeds move operations, or leave some out. */
+  readonly keepsTimes?: boolean
   /** An operation with which checks observe the clients. Each client repeats it shortly before each step of the fair phase ends. @internal */
   readonly poll?: unknown
   /**

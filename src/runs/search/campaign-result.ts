@@ -7,6 +7,7 @@ import {
   type ThrownError,
   type SmokeResult,
 } from '../run/run-result.js'
+import { sumOf, type Tally } from '../run/further/tally.js'
 import { type Traffic, addTraffic } from '../run/traffic.js'
 
 /** A field that a check reads, and that no process has had. */
@@ -62,6 +63,8 @@ export interface CampaignResult {
   idleRules?: readonly string[]
   /** The doubts about checks that all runs have. @internal */
   doubts?: readonly string[]
+  /** The further faults with which a story has passed, summed over its seeds. @internal */
+  tried?: Tally
   /** Groups of servers, of each of which requests must reach one. @internal */
   databases?: readonly (readonly string[])[]
   /** The number of runs that each strategy planned, and the number of failures among them. */
@@ -163,6 +166,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
     if (summary[list]) result[list] = [...new Set([...(result[list] ?? []), ...summary[list]])]
   keepCommon(result, 'idleRules', summary)
   keepCommon(result, 'doubts', summary)
+  if (summary.tried) result.tried = sumOf(result.tried, summary.tried)
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))

@@ -5,11 +5,11 @@ import { validateFaults } from '../../engine/faults/index.js'
 import { refuseTooMany } from '../../engine/faults/plan-limits.js'
 import { InputError, parseJson, schemaError, shown, withLine } from '../../engine/input/index.js'
 import { validateOperations, type Plan, type RunResult } from '../run/index.js'
-import { clientIds, configure, type Mutant, type Scenario } from '../scenario/index.js'
+import { clientIds, configure, type Mutant, type Scenario, serverIds } from '../scenario/index.js'
 import { planBounds, withCrowd } from '../scenario/node-ids.js'
-import { PARTS_OF_PLANS, planSchema, validateDecisions } from '../run/plan.js'
+import { PARTS_OF_PLANS, planSchema, validateAskedServers, validateDecisions } from '../run/plan.js'
 import { withDurationOf } from '../run/simulate.js'
-import { fromEndOfStory } from '../run/story/plan-times.js'
+import { fromEndOfStory, furtherFaultsOf } from '../run/story/plan-times.js'
 import { run } from '../run/run.js'
 
 /** The version of the failure file. Files of other versions are rejected. @public */
@@ -207,7 +207,9 @@ function validateAgainst(failure: Failure, scenario: Scenario): void {
   const clients = clientIds(parts)
   const bounds = planBounds(parts)
   validateFaults(plan.faults, bounds, 'plan.faults')
+  furtherFaultsOf(plan, parts)
   validateOperations(plan.operations, clients, 'plan.operations')
+  validateAskedServers(plan.operations, serverIds(parts), 'plan.operations')
   validateDecisions(plan, bounds.nodes, 'plan')
 }
 

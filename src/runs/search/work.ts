@@ -1,33 +1,5 @@
-import type { RunResult } from '../run/index.js'
+import { START } from '../run/work.js'
 import type { CampaignResult } from './campaign-result.js'
-
-/**
- * The work that a search may do by default, such as shrinking one failure. Work is an estimate of CPU time that is the same on every machine
- * and under every load. This amount takes some seconds with processes that use `Env`, and about half a minute with programs.
- */
-export const MOST_WORK = 1_100_000
-
-/** The work of preparing and judging a run, in events. */
-const START = 500
-
-/** The number of runs that `MOST_WORK` always allows, however long they are. */
-const FEWEST_RUNS = 40
-
-/** The number of runs with an endless handler that `MOST_WORK` allows. Each takes some seconds. */
-const ENDLESS_RUNS = 6
-
-/**
- * Estimates the work of a run. Long histories count more, because checking them takes longer. The start of a program may do work that no
- * number shows, so each run of programs counts as much.
- *
- * @param isCostly - whether ordinary programs ran on the nodes
- */
-export function workOf(result: RunResult, isCostly: boolean): number {
-  const { events, history, violations, loadedModules = 0 } = result
-  if (violations.some(({ check }) => check === 'handlers-return')) return MOST_WORK / ENDLESS_RUNS
-  const runWork = isCostly ? 3_000 + 4 * events + 15 * loadedModules : START + events
-  return Math.min(runWork + history.length ** 2 / 8, MOST_WORK / FEWEST_RUNS)
-}
 
 /** The work of the default campaign. */
 export const DEFAULT_WORK = 6_000_000

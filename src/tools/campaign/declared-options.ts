@@ -1,5 +1,5 @@
 /** The options of campaigns. Each has its type, its rule and its flag here, for the library, the tests and the commands. */
-import type { Mutant, Parameters, RunOptions } from 'seedbed'
+import type { Mutant, Parameters, RunOptions, ScenarioOptions } from 'seedbed'
 import type { Shard, Signal } from 'seedbed/search'
 import { CODE, fieldOf, flag, optional, type Rule, seedsIn, whole } from '../../runs/run/check-options.js'
 import type { Home } from './home.js'
@@ -44,6 +44,9 @@ export interface JudgeOptions<G = Parameters> extends Settings {
 
 /** The number of seeds of a test without `seeds`, and of a default campaign of programs. */
 export const DEFAULT_SEEDS = 100
+
+/** Returns that number for a scenario. Each seed of a story with further faults has hundreds of runs, so it gets 3. */
+export const usualSeedsOf = ({ story }: ScenarioOptions): number => (story?.furtherFaults ? 3 : DEFAULT_SEEDS)
 
 export interface Declared {
   /** Checks the value that the library receives. */

@@ -1,6 +1,7 @@
 /** Judges changed code by a stored failure. Tests and `seedbed replay --nearby` display the result. */
 import { configure, type Mutant, type Parameters, type RunResult, type Scenario } from 'seedbed'
 import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
+import { counted, wordsOf } from '../../runs/run/further/tally.js'
 import type { NearbyOptions } from '../../runs/search/nearby/search.js'
 import type { Examination } from './job.js'
 import { hooksOf } from './hooks.js'
@@ -63,20 +64,30 @@ export async function judgeFix(failure: Failure, job: Judged, options: NearbyOpt
 }
 
 /** Returns the answer of a search as a sentence. */
-export function answerOf({ answer, runs, missing = 0 }: Nearby, { situation, violation }: Failure): string {
-  const count = runs.toLocaleString('en')
-  const none = `none of ${count} similar plans violates this check`
+export function answerOf(nearby: Nearby, { situation, violation }: Failure): string {
+  const { answer, runs, missing = 0 } = nearby
+  const passes = `passes "${violation.check}" with ${triedIn(nearby)}`
   const steps = situation?.steps ?? []
   switch (answer) {
     case 'fails':
-      return `still fails: a similar plan fails (attempt ${count})`
+      return `still fails: a similar plan fails (attempt ${runs.toLocaleString('en')})`
     case 'survived':
-      return `survived: its situation occurred again, and ${none}`
+      return `occurred again, and ${passes}`
     case 'no-longer-occurs':
-      return `no longer occurs: the closest run lacks step ${missing + 1} of ${steps.length}, "${steps[missing].text}", and ${none}. A fix may prevent that step; any other change only hides the bug`
+      return `no longer occurs: the closest run lacks step ${missing + 1} of ${steps.length}, "${steps[missing].text}". It ${passes}. A fix may prevent that step; any other change only hides the bug`
     case 'unchecked':
       return `is not tested: the scenario has no check "${violation.check}". If the check has a new name, write it into the field "violation"`
     default:
-      return `passes, and ${none}. It has no stored steps that show whether its situation still occurs`
+      return `${passes}. It has no stored steps that show whether its situation still occurs`
   }
+}
+
+function triedIn({ runs, tried, seeds = 0 }: Nearby): string {
+  const similar = runs - seeds - (tried?.singles ?? 0) - (tried?.pairs ?? 0)
+  const all = [
+    ...(tried ? wordsOf(tried) : []),
+    counted(similar, 'similar plan'),
+    ...(seeds > 0 ? [counted(seeds, 'fresh seed')] : []),
+  ]
+  return `${new Intl.ListFormat('en-GB').format(all)}${tried ? '' : ', but no further fault was tried'}`
 }

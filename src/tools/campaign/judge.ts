@@ -22,7 +22,7 @@ import { keepSmokeTest, type KeptSmokeTest } from './smoke-test.js'
 import { hostingOf } from '../../runs/run/hosting.js'
 import { type Findings, newFindings, type KeptOutage, failedOutages } from './findings.js'
 import { type CampaignHooks, hooksOf } from './hooks.js'
-import { DEFAULT_SEEDS } from './declared-options.js'
+import { DEFAULT_SEEDS, usualSeedsOf } from './declared-options.js'
 
 /** Everything that is known about a campaign. Commands, tests and reports display it. */
 export interface Judgement {
@@ -71,8 +71,9 @@ export class Judge {
   static async of(job: CampaignJob): Promise<Judge> {
     const { seeds = ENDLESS, shard, code } = job
     if (seeds !== 'auto') return new Judge(job, seeds)
-    // Events say little about the cost of a run of programs.
-    if (hostingOf(code.scenario.options(code.parameters)).isCostly) return new Judge(job, DEFAULT_SEEDS)
+    const parts = code.scenario.options(code.parameters)
+    // Events say little about the cost of a run of programs, or of a seed with further faults.
+    if (hostingOf(parts).isCostly || parts.story?.furtherFaults) return new Judge(job, usualSeedsOf(parts))
     return shard === undefined
       ? new Judge(job, DEFAULT_SEEDS, true)
       : new Judge(job, await seedsOfAllShards(job))

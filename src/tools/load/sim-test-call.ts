@@ -16,13 +16,14 @@ export function readSimTest<O>(given: readonly unknown[]): { name: string; scena
       'simTest',
       `${shown(second)} is an argument too many; give one object of options and one story`,
     )
-  const { handOver, ...options } = (record(first, 'simTest') ?? {}) as StoryOptions
+  const { handOver, furtherFaults, ...options } = (record(first, 'simTest') ?? {}) as StoryOptions
   if (script !== undefined)
-    return { name, scenario: story(scenario, script, { handOver }), options: options as O }
-  if (handOver !== undefined)
-    throw new InputError(
-      'simTest.handOver',
-      `found ${shown(handOver)}, but no story; add a function as the last argument`,
-    )
+    return { name, scenario: story(scenario, script, { handOver, furtherFaults }), options: options as O }
+  for (const [option, value] of Object.entries({ handOver, furtherFaults }))
+    if (value !== undefined)
+      throw new InputError(
+        `simTest.${option}`,
+        `found ${shown(value)}, but no story; add a function as the last argument`,
+      )
   return { name, scenario, options: options as O }
 }

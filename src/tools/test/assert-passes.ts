@@ -29,8 +29,10 @@ import { OPTIONS_OF_RUNNERS } from './options.js'
 import { Owner, type Position } from './owners.js'
 import { TestFiles } from './test-files.js'
 import { startWatchdog } from './watchdog.js'
+import { describeTried } from '../../runs/run/further/tally.js'
+import { subjectOf } from '../../runs/run/subject.js'
 import { hostingOf } from '../../runs/run/hosting.js'
-import { DEFAULT_SEEDS, type JudgeOptions } from '../campaign/declared-options.js'
+import { type JudgeOptions, usualSeedsOf } from '../campaign/declared-options.js'
 
 /** The seeds or the failure file that a test runs, after the environment variables were applied. */
 interface SeedSelection extends Pick<JudgeOptions, 'from' | 'seeds' | 'shard' | 'outages'> {
@@ -72,7 +74,7 @@ export interface AssertPassesOptions<G = Parameters> extends Omit<
   JudgeOptions<G>,
   'shard' | 'bail' | 'signal'
 > {
-  /** The number of seeds. `'auto'` does the work of a plain `seedbed run`. Default: 100. `SEEDBED_SEEDS` replaces it, and `SEEDBED_SHARD=2/5` runs one of five parts. */
+  /** The number of seeds. `'auto'` does the work of a plain `seedbed run`. Default: 100, or 3 for a story with further faults. `SEEDBED_SEEDS` replaces it, and `SEEDBED_SHARD=2/5` runs one of five parts. */
   readonly seeds?: number | 'auto'
   /** The first seed. Default: 0. `SEEDBED_SEED` runs only one seed. */
   readonly from?: number
@@ -171,7 +173,8 @@ async function judge(
   owner: Owner,
 ): Promise<Outcome | undefined> {
   const { testFile } = owner
-  const { seeds = DEFAULT_SEEDS, timeout = Infinity, report = true, rerun } = options
+  const { timeout = Infinity, report = true, rerun } = options
+  const { seeds = usualSeedsOf(subjectOf(scenario, { parameters: options.parameters }).parts) } = options
   const { replay, ...selected } = asked({ seeds }, process.env)
   // For test runners, 0 means no limit.
   const deadline = performance.now() + (timeout || Infinity) * SHARE_OF_TIMEOUT
@@ -263,7 +266,8 @@ async function search(place: TestContext): Promise<Outcome | undefined> {
   for (const warning of warningsOf(files.test, judgement.result, job.source.warnings))
     console.warn(`seedbed: ${warning}`)
   // Some projects fail a test that calls `console.warn`.
-  const { offer } = judgement.result
-  if (offer !== undefined) process.stdout.write(`seedbed: "${files.test}": ${offer}\n`)
+  const { offer, tried, runs } = judgement.result
+  const passes = judgement.verdict === 'pass' && tried ? describeTried(tried, runs) : undefined
+  for (const text of [offer, passes]) if (text) process.stdout.write(`seedbed: "${files.test}": ${text}\n`)
   return judgement.verdict === 'pass' ? undefined : reportCampaign(judgement, place)
 }

@@ -14,7 +14,8 @@ export const isWatching = (): boolean =>
 
 /** Returns whether a story fails by itself, without a plan. */
 export const isInStory = ({ plan }: Failure): boolean =>
-  plan.storyEnd !== undefined && plan.faults.length + plan.operations.length === 0
+  plan.storyEnd !== undefined &&
+  plan.faults.length + plan.operations.length + (plan.furtherFaults?.length ?? 0) === 0
 
 /** Returns whether a failure may come from unfinished code. */
 export const mayBeTypo = (failure: Failure): boolean =>

@@ -131,14 +131,12 @@ const ON_PURPOSE: Record<string, readonly FaultKind[]> = {
   'runs/run/strategies/live.ts': ['crash', 'partition'],
   'runs/run/strategies/scheduled.ts': ['latency'],
   'runs/search/nearby/follow-scenario.ts': ['partition'],
-  'runs/search/nearby/variations.ts': ['crash'],
   'runs/search/shrink/walk/definite.ts': ['latency', 'loss', 'rule'],
   'runs/search/shrink/walk/link-faults.ts': ['loss', 'partition'],
   'runs/search/shrink/walk/moves.ts': ['latency'],
   // A killed node needs the next command of the operator.
   'runs/search/shrink/companions.ts': ['kill'],
   // In these, the word is the name of an event, a wait or a random stream.
-  'runs/search/nearby/happenings.ts': ['latency'],
   'runs/search/nearby/situation.ts': ['exit'],
   'runs/search/shrink/describe-plan.ts': ['latency'],
 }

@@ -18,7 +18,13 @@ it('a link of format 2 opens the run that its seed had then', async () => {
   expect((await run(raftKv, { seed, strategy: strategy! })).digest).toBe('4c3ed389e72c6ee7')
 })
 
+it('a link of format 3 opens the run that its seed had then', async () => {
+  const link = hashOf({ format: 3, subject: { ...subject, seed: 29 }, changes: [] })
+  const { seed, strategy } = (await fromHash(link)).subject
+  expect((await run(raftKv, { seed, strategy: strategy! })).digest).toBe('faafe2b80d37cbfb')
+})
+
 it('a new link opens the run of the present portfolio, and one of a later format is refused', async () => {
   expect((await fromHash(await toHash({ subject, changes: [] }))).subject).toEqual(subject)
-  await expect(fromHash(hashOf({ format: 4, subject, changes: [] }))).rejects.toThrow('reads formats 1 to 3')
+  await expect(fromHash(hashOf({ format: 5, subject, changes: [] }))).rejects.toThrow('reads formats 1 to 4')
 })

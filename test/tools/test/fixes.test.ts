@@ -107,19 +107,76 @@ it('a test names the step that no longer occurs', async () => {
 it('after a deep search, a fix costs few runs and no warning, and the bug is found if it returns', async () => {
   keepRegression('pay.js', { test: 'paying', failure })
   vi.stubEnv('SEEDBED_NEARBY', '1')
-  expect(await tested({ remembers: 'disk' })).toMatch(/survived: .* This is recorded/)
+  expect(await tested({ remembers: 'disk' })).toMatch(
+    /occurred again, and passes "once" with each of \d+ further faults at its \d+ steps, [\d,]+ pairs of faults, .* This is recorded/,
+  )
   vi.unstubAllEnvs()
   const [{ fixed: fix }] = readRegressions('pay.js')
   for (const [timeout, most] of [
-    [100, 1],
-    [150, 60],
+    [100, 30],
+    [150, 400],
   ]) {
     expect(await tested({ remembers: 'disk', timeout })).toBe('')
     expect(
       (await searchNearby(failure, paying({ remembers: 'disk', timeout }), undefined, { fix })).runs,
     ).toBeLessThanOrEqual(most)
   }
+  // This edit makes the fix incomplete, although the stored plan has the same events. Earlier releases have recorded only its digest.
+  const edited = paying({ remembers: 'memory' })
+  expect((await replay(failure, edited)).result.digest).toBe(fix!.digests[0])
+  for (const digests of [fix!.digests, fix!.digests.slice(0, 1)])
+    expect((await searchNearby(failure, edited, undefined, { fix: { ...fix!, digests } })).answer).toBe(
+      'fails',
+    )
   expect(await tested({ timeout: 400 })).toMatch(/violates once.*pay\.js\.seedbed\.json/s)
+})
+
+it('a further fault may strike after the accident, and later requests show its damage', async () => {
+  const counting = (stores: 'nothing' | 'memory' | 'disk') =>
+    scenario({
+      name: 'counting',
+      servers: services({
+        n1: (env: Env) => {
+          let isClosed = false
+          return {
+            start: () => void (isClosed = stores === 'disk' && env.disk.recover('closed').length > 0),
+            operate() {
+              isClosed = stores !== 'nothing'
+              env.disk.append('closed', true)
+              env.disk.flush()
+            },
+            serve: () => (!isClosed && env.disk.read('closed').length > 0 ? 'late' : 'fine'),
+          }
+        },
+      }),
+      clients: callers('n1', { count: 1, request: ({ n }) => ({ n }) }),
+      faults: nemesis({ only: ['crash'] }),
+      duration: 1000,
+      defaultChecks: false,
+      checks: [
+        {
+          name: 'closed',
+          monitor: () => ({
+            end: ({ history }) =>
+              history.some(({ output }) => output === 'late')
+                ? { verdict: 'fail', message: 'served' }
+                : { verdict: 'pass' },
+          }),
+        },
+      ],
+    })
+  const closing = { fault: 'operate' as const, node: 'n1', command: 'close', at: 5 }
+  const short = {
+    faults: [closing],
+    operations: [{ id: 1, client: 'c1', at: 0, input: { n: 1 } }],
+    duration: 12,
+    calm: true,
+  }
+  const found = failureOf(await run(counting('nothing'), { seed: 0, plan: short, trace: true }), 'counting')
+  const { failed, runs } = await searchNearby(found, counting('memory'))
+  expect(failed!.plan).toMatchObject({ calm: true, faults: [{ fault: 'operate' }, { fault: 'crash' }] })
+  expect(failed!.plan.operations.at(-1)!.at).toBeGreaterThan(short.duration)
+  expect(runs).toBeLessThan(10)
 })
 
 it('a typo leaves no line, and a bug in watch mode does', async () => {

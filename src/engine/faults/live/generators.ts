@@ -1,7 +1,18 @@
 import { clientOutages, serverOutage } from './outages.js'
-import { amnesia, anyReactions, leaderOutages, interruptions, silences, takeovers } from './reactions.js'
+import {
+  amnesia,
+  anyReactions,
+  freshReceivers,
+  quickTakeovers,
+  falseStarts,
+  leaderOutages,
+  interruptions,
+  lostFollowers,
+  silences,
+  takeovers,
+} from './reactions.js'
 import { badNetwork, linkPeriods, nodePeriods, partitionPeriods } from './periods.js'
-import { bareQuorums, jitter, weakTypes } from './round-trips.js'
+import { bareQuorums, jitter, lostAnswerers, weakTypes } from './round-trips.js'
 import type { Generator } from './run-context.js'
 import { byRole, heldUnderWay, strikes } from './strikes.js'
 
@@ -35,6 +46,10 @@ const doubts = mixOf([1, amnesia], [1, oneOf(silences, silences, silences, leade
 const halfDone = mixOf([1, interruptions], [1, leaderFaults])
 const anything = mixOf([1, anyReactions], [0.85, leaderFaults])
 
+const quickSuccessions = mixOf([1, quickTakeovers], [1, leaderOutages])
+const brokenPromises = mixOf([1, freshReceivers], [1, oneOf(lostFollowers, lostFollowers, silences)])
+const lateNews = mixOf([1, falseStarts], [1, oneOf(silences, lostFollowers)])
+
 const lateAndLost = oneOf(jitter, weakTypes, mixOf([1, jitter], [1, weakTypes]))
 
 /** Chooses among the generators for single messages whose faults are allowed. */
@@ -47,6 +62,13 @@ const singleMessages: Generator = (context) => {
   oneOf(...(choices.length > 0 ? choices : [linkPeriods]))(context)
 }
 
+/** Chooses trouble whose damage shows only to the right request. Servers that send each other nothing have no leader to strike. */
+const beforeProbes: Generator = (context) => {
+  const ofMemory = [brokenPromises, brokenPromises, brokenPromises, lateNews, lateNews, lateNews]
+  const ofLeaders = [...ofMemory, quickSuccessions, halfDone, anything]
+  oneOf(lostAnswerers, ...(context.scope.needsClients ? [singleMessages, anything] : ofLeaders))(context)
+}
+
 /** The generators that draw faults while a run is in progress. */
 export const generators = {
   links: mixOf([1, linkPeriods], [0.5, restarts], [0.3, leaderOutages], [0.15, machines]),
@@ -56,6 +78,7 @@ export const generators = {
     [1, oneOf(successions, successions, doubts, doubts, halfDone, anything, anything)],
     [0.2, noise],
   ),
+  probing: mixOf([1, beforeProbes], [0.1, machines]),
   outages: mixOf(
     [0.7, clientOutages],
     [0.7, serverOutage],

@@ -54,6 +54,8 @@ interface Pattern {
   readonly isUniform: boolean
   /** Whether changes of fields are moments too. Default: false. */
   readonly readsFields?: true
+  /** Default: long enough for the others to give up on the node. */
+  readonly lengths?: Lengths
 }
 
 /** Gives some kinds of moments a reaction, such as "isolate the new leader", and repeats it throughout the run. */
@@ -62,7 +64,9 @@ function reactions(pattern: Pattern): Generator {
     const { random } = context
     const among = allowed(context, pattern.strikes)
     if (among.length === 0) return
-    const common = pattern.isUniform ? drawReaction(context, among, random.chance(0.9)) : undefined
+    const common = pattern.isUniform
+      ? drawReaction(context, among, random.chance(0.9), pattern.lengths)
+      : undefined
     const probability = random.pick([0.7, 1, 1])
     const table = new Map<string, Reaction | undefined>()
     context.onMoment((moment) => {
@@ -79,7 +83,7 @@ function reactions(pattern: Pattern): Generator {
 }
 
 const { isolate, split, mute, deafen, straggle, fade, forget, crash, restart } = strikes
-const { interrupt, interruptReceivers, abandon } = strikes
+const { interrupt, interruptReceivers, restartReceivers, abandon, alwaysForget, sever } = strikes
 const { blockLinks, degradeLinks, suspendNode, interruptNode } = byRole
 
 /** A node that answers a message with a new broadcast has usually won an election, or reached a decision. Only some others learn of it. */
@@ -102,6 +106,36 @@ export const interruptions = reactions({
   strikes: [interruptReceivers, abandon],
   isUniform: true,
 })
+
+/** The receivers of an unusual message have just restarted, and know only what they have stored. */
+export const freshReceivers = reactions({
+  share: ({ cause }, isBroadcast) => (isBroadcast && cause !== 'message' ? 1 : 0.1),
+  strikes: [restartReceivers],
+  isUniform: true,
+})
+
+/** Each new leader keeps a minority for about a time-out, so that the leader before it is back for the next election. */
+export const quickTakeovers = reactions({
+  share: ({ cause }, isBroadcast) => (isBroadcast && cause === 'message' ? 1 : 0),
+  strikes: [split],
+  isUniform: true,
+  lengths: [0.9, 1.4],
+})
+
+/** A node that begins something new restarts, and its messages arrive late. A node that joins in does the same, or goes on unheard. */
+export const falseStarts: Generator = (context) => {
+  const { random } = context
+  const among = allowed(context, [alwaysForget, alwaysForget, mute])
+  if (among.length === 0) return
+  context.onMoment((moment) => {
+    const { node, receivers, cause, isNew } = moment
+    if (!isNew || cause === 'start' || isStruck(context, moment) || !isBroadcast(context, moment)) return
+    const strike = cause === 'initiative' ? among[0] : random.pick(among)
+    const length = context.timeout * random.between(0.5, 1.5)
+    strike.apply(context, { node, receivers, length, lag: 0 })
+    if (strike.isBrief !== true) context.struck.set(node, context.now + length)
+  })
+}
 
 /** Any moment may get any strike. */
 export const anyReactions = reactions({
@@ -167,6 +201,9 @@ export const leaderOutages = atLeaders(
   ],
   LONG,
 )
+
+/** The leader loses one follower, which gives up on it alone. */
+export const lostFollowers = atLeaders([sever], LONG)
 
 /** The leader is silent for so short a time that only some nodes give up on it. */
 export const silences = atLeaders([mute, mute, mute, ...blockLinks, ...suspendNode], [0.6, 1.2])

@@ -4,7 +4,7 @@ import { labelOf } from '../../kernel/label.js'
 import { logUniform, rounded } from '../kinds/kind.js'
 import { onAllLinks } from './periods.js'
 import type { Generator, RunContext } from './run-context.js'
-import { heldUnderWay } from './strikes.js'
+import { heldUnderWay, strikes } from './strikes.js'
 
 /** The largest number of types of messages that are considered in one run. */
 const MOST_TYPES = 24
@@ -57,6 +57,36 @@ export const bareQuorums: Generator = (context) => {
   const { random, scope, roundTrip } = context
   const [share, unfinished] = [random.between(0.6, 1), logUniform(random, 0.05, 0.4)]
   const longest = logUniform(random, 8, 60) * roundTrip
+  onBroadcast(context, (sender, all) => {
+    if (!random.chance(share)) return
+    // A server usually counts its own answer.
+    const spare = (all.length - Number(!scope.servers.includes(sender))) >> 1
+    const late = random.chance(unfinished) ? random.int(spare + 1, all.length) : spare
+    for (const to of random.shuffle(all).slice(0, late))
+      context.strike(heldUnderWay.on(sender, to), longest * random.next(), 0)
+  })
+}
+
+/** Lets some broadcasts reach one server first, which restarts after its answer. So a quorum counts a process that no longer exists. */
+export const lostAnswerers: Generator = (context) => {
+  const { random, scope, latency, roundTrip } = context
+  if (!scope.allows(heldUnderWay.kind) || !scope.allows('reorder')) return
+  const share = logUniform(random, 0.1, 0.8)
+  let due = 0
+  onBroadcast(context, (sender, all) => {
+    if (context.now < due || !random.chance(share)) return
+    const [first, ...others] = random.shuffle(all)
+    if (!scope.isTarget(first)) return
+    due = context.now + 6 * roundTrip
+    strikes.restart.apply(context, { node: first, length: 0, lag: 2 * latency })
+    for (const to of others)
+      context.strike(heldUnderWay.on(sender, to), logUniform(random, 2, 16) * roundTrip, 0)
+  })
+}
+
+/** Calls back when a node has sent messages to several servers in one event. */
+function onBroadcast(context: RunContext, react: (sender: NodeId, receivers: NodeId[]) => void): void {
+  const { scope } = context
   let [sender, receivers]: [NodeId, NodeId[]] = ['', []]
   context.onMessage((from, to) => {
     if (from !== sender) [sender, receivers] = [from, []]
@@ -66,11 +96,6 @@ export const bareQuorums: Generator = (context) => {
   context.onHandled(() => {
     const all = receivers
     if (all.length > 0) receivers = []
-    if (all.length < 2 || !random.chance(share)) return
-    // A server usually counts its own answer.
-    const spare = (all.length - Number(!scope.servers.includes(sender))) >> 1
-    const late = random.chance(unfinished) ? random.int(spare + 1, all.length) : spare
-    for (const to of random.shuffle(all).slice(0, late))
-      context.strike(heldUnderWay.on(sender, to), longest * random.next(), 0)
+    if (all.length >= 2) react(sender, all)
   })
 }

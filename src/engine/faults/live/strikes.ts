@@ -140,6 +140,20 @@ const interruptReceivers: Strike = {
   },
 }
 
+/** Restarts some of the nodes that are about to get a node's messages. */
+const restartReceivers: Strike = {
+  ...restart,
+  apply(context, { receivers = [], lag }) {
+    const targets = receivers.filter((id) => context.scope.isTarget(id))
+    for (const node of someOf(context.random, targets)) restart.apply(context, { node, length: 0, lag })
+  },
+}
+
+/** Cuts the links between a node and one other. Both still reach the rest. */
+const sever = strikeOf(['partition'], ({ random, scope }, { node }) =>
+  cut([node], random.shuffle(scope.othersOf(node)).slice(0, 1)),
+)
+
 /** Applies one strike, and after `wait` ms another. */
 function both(first: Strike, second: Strike, wait: (context: RunContext, target: Target) => number): Strike {
   return {
@@ -169,6 +183,7 @@ const lateAnswers = onLinks('latency', 'in', (ends, length) => [
 export const strikes = {
   isolate,
   split,
+  sever,
   mute: oneWay('out'),
   deafen: oneWay('in'),
   straggle,
@@ -176,10 +191,12 @@ export const strikes = {
   fade: both(lateAnswers, oneWay('out'), ({ random }, { length }) => length * random.between(0.1, 0.5)),
   /** Its messages arrive when it no longer remembers them. */
   forget: both(straggle, mostly(restart), () => 0),
+  alwaysForget: both(straggle, restart, () => 0),
   crash,
   restart,
   interrupt,
   interruptReceivers,
+  restartReceivers,
   /** The node is cut off before it can repair what its receivers have half done. */
   abandon: both(interruptReceivers, isolate, ({ latency }) => 2 * latency),
 } satisfies Record<string, Strike>

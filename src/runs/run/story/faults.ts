@@ -6,13 +6,15 @@ import {
   type Written,
 } from '../../../engine/faults/index.js'
 import { recordOf, endsProcess } from '../../../engine/faults/fault.js'
+import { absenceOf } from '../../../engine/faults/most-down.js'
 import { validateFault } from '../../../engine/faults/validate.js'
 import { InputError } from '../../../engine/input/index.js'
-import { type Micros, type SimNode, toMillis } from '../../../engine/kernel/index.js'
+import { type Micros, type SimNode, toMicros, toMillis } from '../../../engine/kernel/index.js'
 import { handedOver } from '../../../engine/kernel/seal.js'
-import { faultNames, planBounds, serverIds } from '../../scenario/node-ids.js'
+import { faultNames, mostDownOf, planBounds, serverIds } from '../../scenario/node-ids.js'
 import type { RunSite } from '../fair-phase.js'
 import { CurrentNodeView } from '../node-view.js'
+import { furtherFaultsOf } from './plan-times.js'
 
 /** A node that refuses to be read while its crash or restart is due, because a story would see the former process. */
 export class StoryNodeView extends CurrentNodeView {
@@ -54,11 +56,43 @@ export class StoryFaults {
   private readonly lasting = new Set<Lasting>()
   /** All faults so far, as a plan would list them. */
   private readonly planned: Fault[] = []
+  /** Whether a further fault has begun. */
+  isDisturbed = false
 
   constructor(
     private readonly site: RunSite,
     private readonly nodes: readonly StoryNodeView[],
   ) {}
+
+  /** Schedules the further faults of the plan. One that would stop too many servers is left out. @throws InputError */
+  planFurther(): void {
+    const { world, injector, parts, plan } = this.site
+    for (const fault of furtherFaultsOf(plan, parts)) {
+      const { begin } = injector.prepare(fault, faultNames(parts))
+      world.schedule(toMicros(fault.at), () => {
+        if (!this.hasRoomFor(fault)) return
+        this.isDisturbed = true
+        this.planned.push(fault)
+        begin()
+      })
+    }
+  }
+
+  /** Returns whether the scenario allows one more server to be down now. */
+  private hasRoomFor(fault: Fault): boolean {
+    const { world, parts } = this.site
+    const [servers, now] = [serverIds(parts), toMillis(world.now)]
+    const struck = absenceOf(fault, servers)?.node
+    const absent = this.planned
+      .flatMap((one) => absenceOf(one, servers) ?? [])
+      .filter(({ until }) => until >= now)
+    const isDown = ({ id, process }: SimNode): boolean =>
+      process === null ||
+      absent.some(({ node }) => node === id) ||
+      parts.faultModel?.isRecovering?.(process) === true
+    const others = servers.filter((id) => id !== struck && isDown(world.nodeNamed(id)))
+    return struck === undefined || others.length < mostDownOf({ ...parts, ...parts.story!.replaced })
+  }
 
   /** Begins a fault, and returns a function that ends it. @throws InputError */
   inject(written: Written | Fault, field: string): () => void {
@@ -71,6 +105,7 @@ export class StoryFaults {
         field,
         `${fault.node} has no twin; servers get one if the scenario's faultModel names "twins"`,
       )
+    if (this.isDisturbed && !this.hasRoomFor(fault)) throw new Error('too many servers would be down')
     const { begin, end } = injector.prepare(fault, faultNames(parts))
     const position = this.planned.push(fault) - 1
     this.act(fault, begin)

@@ -1,8 +1,9 @@
 /** The plan of a story follows that story. A run counts its times from the end of the story, and people read them as times of the run. */
-import type { Fault } from '../../../engine/faults/index.js'
+import { type Fault, validateFaults } from '../../../engine/faults/index.js'
 import { rounded } from '../../../engine/faults/kinds/kind.js'
 import { InputError } from '../../../engine/input/index.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
+import { planBounds } from '../../scenario/node-ids.js'
 import { withOperationsMoved } from '../pending-operations.js'
 import { fieldsOf, type Plan, planOf } from '../plan.js'
 
@@ -33,8 +34,10 @@ export function moved(plan: Plan, ms: number): Plan {
 }
 
 /** Returns a plan whose times count from the end of the story. @throws InputError if it has an earlier time */
-export function fromEndOfStory(plan: Plan, { story }: ScenarioOptions): Plan {
+export function fromEndOfStory(plan: Plan, parts: ScenarioOptions): Plan {
+  const { story } = parts
   const { storyEnd } = plan
+  if (story === undefined) furtherFaultsOf(plan, parts)
   if (story === undefined || storyEnd === undefined) return plan
   for (const list of ['faults', 'operations'] as const) {
     const items: readonly ({ readonly at: number; readonly fault?: string } | null)[] = plan[list]
@@ -46,6 +49,19 @@ export function fromEndOfStory(plan: Plan, { story }: ScenarioOptions): Plan {
       )
   }
   return moved(plan, -storyEnd)
+}
+
+/** Reads the faults of a plan that may strike during its story. @throws InputError */
+export function furtherFaultsOf({ furtherFaults }: Plan, parts: ScenarioOptions): readonly Fault[] {
+  const field = 'plan.furtherFaults'
+  if (furtherFaults === undefined) return []
+  if (parts.story === undefined)
+    throw new InputError(field, 'the scenario has no story; list these in plan.faults')
+  const faults = validateFaults(furtherFaults, { ...planBounds(parts), duration: Infinity }, field)
+  const i = faults.findIndex(({ fault }) => fault === 'setting')
+  if (i !== -1)
+    throw new InputError(`${field}[${i}]`, 'a setting holds for a whole run; list it in plan.faults')
+  return faults
 }
 
 /** The time at which a story has ended, in whole ms, and whether its run has gone on. */

@@ -45,6 +45,7 @@ export class StoryRun implements Controls {
     this.waits = new Waits(site.world, this.guard)
     this.messages = new Messages(site.world, site.network, (error) => this.fail(error))
     this.faults = new StoryFaults(site, this.nodes)
+    this.faults.planFurther()
   }
 
   get end(): StoryEnd {
@@ -67,7 +68,8 @@ export class StoryRun implements Controls {
       await this.waits.runStory()
     }
     if (hasFailed()) return false
-    this.waits.assertNoneLeft()
+    if (this.hasThrown) this.isOver = true
+    else this.waits.assertNoneLeft()
     this.faults.end(() => true)
     if (hasFailed()) return false
     this.endedAt = this.end.at
@@ -136,6 +138,8 @@ export class StoryRun implements Controls {
   private fail(error: unknown): void {
     const isFirst = !this.hasThrown
     this.hasThrown = true
+    // The story was written for a run without this fault. So its error only ends it, and the checks judge the run.
+    if (this.faults.isDisturbed && !(error instanceof NondeterminismError)) return
     const isReported = error instanceof NondeterminismError && this.site.monitors.violations.length > 0
     if (isFirst && !isReported) outsideHandlers(() => this.report(error))
   }

@@ -1,5 +1,6 @@
 import { guided, guidedBy } from './guided.js'
 import { live } from './live.js'
+import { probing } from './probing.js'
 import { rounds } from './rounds.js'
 import { pct, pos, random, swarm } from './scheduled.js'
 import type { Strategy } from './strategy.js'
@@ -25,7 +26,7 @@ export function inTurn(name: string, table: readonly Strategy[], first = table):
     name,
     member,
     learnsFrom: (seed) => member(seed).learnsFrom?.(seed) ?? [],
-    teaches: (seed) => seed % table.length < sparse.length && learner.teaches!(seed),
+    teaches: (seed) => learner.teaches!(seed) && member(seed - (seed % 10) + 9).learnsFrom !== undefined,
     plan: (seed, site) => member(seed).plan(seed, site),
   }
 }
@@ -55,29 +56,40 @@ const firstPortfolio = inTurn('portfolio-1', sparse)
 const secondPortfolio = inTurn('portfolio-2', [...sparse, ...dense])
 
 /** The first seeds need no trial run before them, so that a single run and a small campaign cost nothing more. */
-const aimedAfterFirstSeeds = (table: readonly Strategy[]): Strategy =>
+const aimedAfterFirstSeeds = (name: string, table: readonly Strategy[]): Strategy =>
   inTurn(
-    'portfolio',
+    name,
     table.map((strategy) => ({ ...strategy, needsUsage: true })),
     [...sparse, ...dense],
   )
 
 const aimedSparse = [swarm, swarm, swarm, rounds, pct, pos, random, rounds, rounds, learner]
 
-/** Uses all strategies in turn, because none of them finds every bug first. @public */
-export const portfolio: Strategy = aimedAfterFirstSeeds([...aimedSparse, ...dense])
+/** For servers that send each other nothing. They have no leader, so `reactive` has little to react to. */
+const denseOfClients = [storm, rounds, links, rounds, outages, rounds, rounds, rounds, reactive, rounds]
 
-/** The default for servers that send each other nothing. They have no leader, so `reactive` has little to react to. */
-export const portfolioOfClients = aimedAfterFirstSeeds([
-  ...aimedSparse,
-  ...[storm, rounds, links, rounds, outages, rounds, rounds, rounds, reactive, rounds],
+/** The seeds among each twenty that `probing` has got from `swarm`, `guided`, and the second `storm` or a `rounds`. */
+const PROBING = [1, 2, 9, 16]
+
+const withProbing = (table: readonly Strategy[]): Strategy[] =>
+  table.map((strategy, i) => (PROBING.includes(i) ? probing : strategy))
+
+const thirdPortfolio = aimedAfterFirstSeeds('portfolio-3', [...aimedSparse, ...dense])
+
+/** Uses all strategies in turn, because none of them finds every bug first. @public */
+export const portfolio: Strategy = aimedAfterFirstSeeds('portfolio', withProbing([...aimedSparse, ...dense]))
+
+/** The strategy that replaces a portfolio if the servers send each other nothing. */
+export const portfoliosOfClients: ReadonlyMap<Strategy, Strategy> = new Map([
+  [portfolio, aimedAfterFirstSeeds('portfolio', withProbing([...aimedSparse, ...denseOfClients]))],
+  [thirdPortfolio, aimedAfterFirstSeeds('portfolio-3', [...aimedSparse, ...denseOfClients])],
 ])
 
 /** Returns the strategy for a scenario. If no generator can draw its faults, the portfolio uses all seeds for the other strategies. */
 export function fitted(strategy: Strategy, parts: ScenarioOptions): Strategy {
-  if (strategy !== portfolio && strategy !== secondPortfolio) return strategy
+  if (![portfolio, secondPortfolio, thirdPortfolio].includes(strategy)) return strategy
   if (openNemeses(parts).length === 0) return firstPortfolio
-  return strategy === portfolio ? (hostingOf(parts).portfolio?.(parts) ?? portfolio) : strategy
+  return strategy === secondPortfolio ? strategy : (hostingOf(parts).portfolio?.(parts) ?? strategy)
 }
 
 /** Gives each seed an incident of production. Only programs have incidents. */
@@ -90,7 +102,8 @@ const incidents: Strategy = {
 /** All strategies that the command line knows by name. @public */
 export const strategies: readonly Strategy[] = [
   ...[portfolio, random, swarm, pct, pos, guided],
-  ...[links, storm, reactive, outages, rounds, incidents, firstPortfolio, secondPortfolio],
+  ...[links, storm, reactive, outages, rounds, probing, incidents],
+  ...[firstPortfolio, secondPortfolio, thirdPortfolio],
 ]
 
 /** Returns the strategy of that name. @throws InputError for an unknown name @public */

@@ -4,7 +4,7 @@ import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.j
 import { withOperationsMoved } from '../pending-operations.js'
 import { fieldsOf, planOf } from '../plan.js'
 import { live } from './live.js'
-import { allowsSchedules } from './scheduled.js'
+import { mayMoveOperations } from './scheduled.js'
 import type { Strategy } from './strategy.js'
 
 const trouble = live('rounds')
@@ -23,7 +23,7 @@ export const rounds: Strategy = {
     const { parts, usage } = site
     const plan = trouble.plan(seed, site)
     const random = new RandomStreams(seed).get('plan/bursts')
-    if (usage === undefined || !allowsSchedules(parts) || !random.chance(IN_BURSTS)) return plan
+    if (usage === undefined || !mayMoveOperations(parts) || !random.chance(IN_BURSTS)) return plan
     const fields = fieldsOf(plan)
     const move = drawBursts(random, usage, parts.duration, fields.operations.length)
     return planOf({ ...fields, operations: withOperationsMoved(fields.operations, move) })

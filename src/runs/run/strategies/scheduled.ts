@@ -57,6 +57,10 @@ export function allowsSchedules(parts: ScenarioOptions): boolean {
   return schedules ?? (typeof faults === 'function' && faultModel.survives.includes('latency'))
 }
 
+/** Returns whether strategies may send the requests of a workload at other times. */
+export const mayMoveOperations = (parts: ScenarioOptions): boolean =>
+  allowsSchedules(parts) && parts.clients?.workload.keepsTimes !== true
+
 /** Draws a schedule whose window has the order of magnitude of the usual latency, so that it can change the order of messages. */
 export function drawSchedule(random: RandomStream, parts: ScenarioOptions, kind: Schedule['kind']): Schedule {
   const window = Math.round(Math.max(1, usualLatency(parts)) * logUniform(random, 1, LONGEST) * 10) / 10

@@ -1,7 +1,7 @@
-import type { Usage } from '../../../engine/faults/usage.js'
 import type { Plan } from '../plan.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import type { Subject } from '../subject.js'
+import type { Trial } from '../usage-run.js'
 
 /** An earlier run that a strategy learns from. @public */
 export interface Lesson {
@@ -25,7 +25,7 @@ export interface StrategySite {
   /** The observations that `prepare` has returned. @internal */
   readonly observed?: unknown
   /** Set if the strategy needs it. @internal */
-  readonly usage?: Usage | undefined
+  readonly usage?: Trial | undefined
 }
 
 /**

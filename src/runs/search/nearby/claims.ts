@@ -4,7 +4,7 @@ import type { Ends, Harm } from '../../../engine/faults/kinds/kind.js'
 import { withoutTooManyDown, withSurvivors } from '../../../engine/faults/most-down.js'
 import type { Plan } from '../../run/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
-import { quorumOf } from '../../scenario/node-ids.js'
+import { mostDownOf, quorumOf } from '../../scenario/node-ids.js'
 import { hostingOf } from '../../run/hosting.js'
 
 /** The number of faults, delays and losses that a similar plan may have in addition to the stored ones. */
@@ -41,7 +41,7 @@ export class Claims {
     this.duration = Math.max(parts.duration, stored.duration ?? 0)
     const mostDrawn = nemesis?.open?.length ? Infinity : Math.max(...samples.map(sizeOf))
     this.mostItems = Math.max(sizeOf(stored), Math.min(sizeOf(stored) + MOST_ADDED, mostDrawn))
-    this.mostDown = Math.min(nemesis?.mostDown ?? Infinity, parts.faultModel?.mostDown ?? Infinity)
+    this.mostDown = mostDownOf(parts)
     this.storedExcess = this.excessOf(stored)
     for (const plan of [stored, ...samples])
       for (const fault of plan.faults)

@@ -2,6 +2,7 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
 import type { Plan, PlannedOperation } from '../../run/index.js'
+import { valuesIn } from '../../run/request-kinds.js'
 import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
 
 /**
@@ -55,9 +56,6 @@ const shapeOf = (input: unknown): string =>
         .sort()
         .join()}}`
     : String(input).replace(/\d+/g, '0')
-
-const valuesIn = (input: unknown): unknown[] =>
-  typeof input === 'object' && input !== null ? Object.values(input).flatMap(valuesIn) : [input]
 
 const valuesOf = ({ id, input }: PlannedOperation): unknown[] => [`operation ${id}`, ...valuesIn(input)]
 

@@ -12,8 +12,15 @@ import { CHECKS_OF_ALL_RUNS } from '../../run/violations.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../../scenario/index.js'
 import { type Failure, storedPlan } from '../failure.js'
 import { sameViolation } from '../shrink/same-violation.js'
-import { DEFAULT_WORK, MOST_WORK, workOf } from '../work.js'
-import { Happenings } from './happenings.js'
+import { digestOf } from '../../../engine/trace/index.js'
+import { surroundingsOf } from '../../run/further/allowed.js'
+import { Neighbourhood, runNear } from '../../run/further/neighbourhood.js'
+import { sumOf, type Tally } from '../../run/further/tally.js'
+import { fromEndOfStory } from '../../run/story/plan-times.js'
+import { MOST_WORK, workOf } from '../../run/work.js'
+import { DEFAULT_WORK } from '../work.js'
+import { continued } from './continued.js'
+import { Happenings } from '../../run/further/happenings.js'
 import { SimilarPlans, type Tried } from './similar-plans.js'
 import { progressIn } from './situation.js'
 import { type Subject, subjectOf } from '../../run/subject.js'
@@ -25,7 +32,7 @@ export interface Fix {
   readonly followed: number
   /** The plan of that run, unless it is the stored one. */
   readonly plan?: Plan
-  /** The digests of the stored plan and of `plan`. */
+  /** The digests of the stored plan, of `plan`, and of some runs with further faults together. */
   readonly digests: readonly string[]
 }
 
@@ -46,6 +53,10 @@ export function parseFix(data: unknown): Fix {
 export interface Nearby {
   /** The number of plans that were run. */
   readonly runs: number
+  /** The further faults among them; absent if none was tried. */
+  readonly tried?: Tally | undefined
+  /** The number of fresh seeds among them. */
+  readonly seeds?: number
   /** The first run that showed the bug; absent if none did. */
   readonly failed?: RunResult
   /** `unknown` if the failure has no stored steps, and `unchecked` if the scenario no longer has its check. */
@@ -68,7 +79,13 @@ export interface NearbyOptions {
 }
 
 /** The work of a test for a failure whose fix has had no deep search. */
-const QUICK_WORK = MOST_WORK / 2
+const QUICK_WORK = 2 * MOST_WORK
+/** The work of a test if the fix has had one, and the code has changed since. It takes about a second. */
+const RECORDED_WORK = MOST_WORK / 6
+/** The number of runs of the failure's own seed. They have all that shrinking has removed. */
+const OWN_SEEDS = 2
+/** The largest number of steps at which further faults are tried. */
+const MOST_STEPS = 40
 /** The work that a plan counts if it cannot run, so that every search ends. */
 const OF_MISFIT = 100
 /** The number of passing runs that show that a fix still applies to changed code. */
@@ -96,6 +113,15 @@ export function searchNearby(
   ).run()
 }
 
+/** A way to search. Each of its steps makes one run, and judges it. */
+type Stage = AsyncGenerator<void, void>
+
+interface Around {
+  readonly faults: Neighbourhood
+  /** Whether a violation of any check counts. */
+  readonly countsAll: boolean
+}
+
 class Search {
   private readonly parts: ScenarioOptions
   private readonly isCostly: boolean
@@ -105,6 +131,8 @@ class Search {
   private failed: RunResult | undefined
   private best: Tried | undefined
   private confirming = 0
+  private seeds = 0
+  private readonly around = new Map<Tried, Around | undefined>()
 
   constructor(
     private readonly failure: Failure,
@@ -122,60 +150,151 @@ class Search {
     const { fix } = this
     const first = [await this.attempt(storedPlan(this.failure))]
     if (fix?.plan !== undefined) first.push(...(await this.attemptIfItFits(fix.plan)))
-    if (first.map(({ digest }) => digest).join() === fix?.digests.join()) this.confirming = Infinity
-    if (!this.isOver) await keepingTraps(() => this.search(first))
-    const { runs, failed, best } = this
-    if (failed !== undefined) return { runs, failed, answer: 'fails' }
+    const isUnchanged = fix !== undefined && (await this.isUnchanged(fix, first))
+    if (!isUnchanged) await keepingTraps(() => this.search(first))
+    const tally = [...this.around.values()].reduce<Tally | undefined>(
+      (sum, one) => (one?.faults.tally.singles ? sumOf(sum, one.faults.tally) : sum),
+      undefined,
+    )
+    const { runs, seeds, best } = this
+    const applies = isUnchanged || this.confirming >= CONFIRMING_RUNS
+    const recorded = this.options.isDeep ? await this.newFix(first[0]) : applies ? fix : undefined
+    if (this.failed !== undefined) return { runs, failed: this.failed, answer: 'fails' }
     if (!this.hasCheck) return { runs, answer: 'unchecked' }
     const isKnown = best !== undefined && this.failure.situation !== undefined
     const answer = !isKnown ? 'unknown' : best.missing === undefined ? 'survived' : 'no-longer-occurs'
-    return { runs, answer, missing: best?.missing, fix: this.fixAfter(first[0]) }
+    return { runs, tried: tally, seeds, answer, missing: best?.missing, fix: recorded }
   }
 
   private get fix(): Fix | undefined {
     return this.options.isDeep ? undefined : this.options.fix
   }
 
-  private fixAfter(stored: Tried): Fix | undefined {
-    if (!this.options.isDeep) return this.confirming >= CONFIRMING_RUNS ? this.fix : undefined
-    const { followed, plan, digest } = this.best ?? stored
-    return digest === stored.digest
-      ? { followed, digests: [digest] }
-      : { followed, plan, digests: [stored.digest, digest] }
+  private async isUnchanged({ digests }: Fix, first: readonly Tried[]): Promise<boolean> {
+    const isSame = first.every(({ digest }, i) => digest === digests[i])
+    return isSame && (await this.digestsOf(first)).join() === digests.join()
   }
 
-  /** A test searches again if the situation has not occurred. */
+  private async newFix(stored: Tried): Promise<Fix> {
+    const best = this.best ?? stored
+    const { followed, plan } = best
+    return best.digest === stored.digest
+      ? { followed, digests: await this.digestsOf([stored]) }
+      : { followed, plan, digests: await this.digestsOf([stored, best]) }
+  }
+
+  /** A stored plan may never reach some code of its fix, such as the recovery after a restart. Runs of programs cost too much for that test. */
+  private async digestsOf(tried: readonly Tried[]): Promise<string[]> {
+    const own = tried.map(({ digest }) => digest)
+    const around = this.isCostly || this.failed ? undefined : await this.aroundOf(tried.at(-1)!)
+    if (around === undefined) return own
+    const sample: string[] = []
+    for await (const result of around.faults.runSample()) {
+      await this.judge(result, around.countsAll)
+      sample.push(result.digest)
+    }
+    return [...own, digestOf(sample)]
+  }
+
+  /** The work after which the search ends at the latest. A unit of work takes longer in programs. */
   private get mostWork(): number {
-    if (this.options.isDeep) return this.isCostly ? DEFAULT_WORK / 2 : DEFAULT_WORK
-    return this.best?.missing === undefined || this.confirming > 0 ? QUICK_WORK : 3 * QUICK_WORK
+    if (this.fix !== undefined) return RECORDED_WORK
+    return (this.options.isDeep ? DEFAULT_WORK : QUICK_WORK) / (this.isCostly ? 2 : 1)
   }
 
-  private get isOver(): boolean {
-    return this.failed !== undefined || this.work >= this.mostWork || this.confirming >= CONFIRMING_RUNS
-  }
-
-  /** After the work of a quick search, fresh seeds get half of the work. */
   private async search(first: readonly Tried[]): Promise<void> {
-    const { seed, situation, strategy: name } = this.failure
-    const plans = new SimilarPlans(first, this.parts, seed, situation).attempts()
-    let tried: Tried | undefined
-    const known = strategies.find((one) => one.name === name && one.member === undefined)
-    // An incomplete fix may need another kind of fault, so the portfolio takes turns with the strategy of the failure.
-    const runners = [...(known ? [{ ...known, needsUsage: !this.isCostly }] : []), portfolio].map(
+    const { failure, mostWork } = this
+    const { isDeep = false } = this.options
+    const similar = this.similar(new SimilarPlans(first, this.parts, failure.seed, failure.situation))
+    const fresh = this.fresh()
+    const singles = (tried: Tried | undefined): Stage =>
+      this.further(tried, (faults) => faults.runSingles(isDeep))
+    await this.spend(Infinity, [fresh], () => this.seeds === OWN_SEEDS)
+    if (this.fix !== undefined) {
+      await this.spend(0.75 * mostWork, [similar], () => this.confirming >= CONFIRMING_RUNS)
+      return this.spend(Infinity, [singles(this.best)])
+    }
+    const [stored] = first
+    if (stored.followed >= NEARLY * (failure.situation?.steps.length ?? 0))
+      await this.spend(mostWork / 2, [singles(stored)])
+    await this.spend(mostWork / 6, [similar], () => this.best?.missing === undefined)
+    if (!this.around.has(this.best!)) await this.spend(mostWork / 4, [singles(this.best)])
+    const pairs = this.further([...this.around.keys()].at(-1), (faults) => faults.runPairs())
+    return this.spend(Infinity, isDeep ? [pairs, pairs, similar, fresh, fresh] : [similar, fresh, fresh])
+  }
+
+  /** Lets stages take turns, each with the same work, until they have done this much or the search is over. */
+  private async spend(work: number, stages: readonly Stage[], isDone = (): boolean => false): Promise<void> {
+    const end = Math.min(this.mostWork, this.work + work)
+    const turns = stages.map((stage) => ({ stage, work: 0 }))
+    while (turns.length > 0 && this.failed === undefined && this.work < end && !isDone()) {
+      const [turn] = turns.sort((a, b) => a.work - b.work)
+      const before = this.work
+      if ((await turn.stage.next()).done) turns.shift()
+      turn.work += this.work - before
+    }
+  }
+
+  private async *similar(plans: SimilarPlans): Stage {
+    const attempts = plans.attempts()
+    for (let tried: Tried | undefined; ;) {
+      tried = (await this.attemptIfItFits(attempts.next(tried).value)).at(0)
+      yield
+    }
+  }
+
+  private async *further(
+    tried: Tried | undefined,
+    runs: (faults: Neighbourhood) => AsyncIterable<RunResult>,
+  ): Stage {
+    const around = tried && (await this.aroundOf(tried))
+    for await (const result of around ? runs(around.faults) : []) yield this.judge(result, around!.countsAll)
+  }
+
+  /** An incomplete fix may need another kind of fault, so the portfolio takes turns with the strategy of the failure. */
+  private async *fresh(): Stage {
+    const known = strategies.find((one) => one.name === this.failure.strategy && one.member === undefined)
+    const runners = [known ? { ...known, needsUsage: !this.isCostly } : portfolio, portfolio].map(
       (one) => new Runner(this.subject, one, true),
     )
-    for (let seeds = 0, ofSeeds = 0; !this.isOver;) {
-      const before = this.work
-      if (2 * ofSeeds >= before - QUICK_WORK) {
-        tried = (await this.attemptIfItFits(plans.next(tried).value)).at(0)
-        continue
-      }
-      const result = await runners[seeds % runners.length].run(FRESH + Math.floor(seeds++ / runners.length), {
-        quiet: true,
-      })
-      await this.judge(result, this.options.isDeep === true && !this.isCostly)
-      ofSeeds += this.work - before
+    // Each seed of a story with further faults is a whole search.
+    while (!this.parts.story?.furtherFaults) {
+      const n = this.seeds++
+      const [runner, seed] = [
+        runners[n % 2],
+        n < OWN_SEEDS ? this.failure.seed : FRESH + (known ? n >> 1 : n),
+      ]
+      yield this.judge(
+        await runner.run(seed, { quiet: true }),
+        this.options.isDeep === true && !this.isCostly,
+      )
     }
+  }
+
+  /** Continues a run, and lists the further faults at its steps. Returns undefined if it then fails by itself. */
+  private async aroundOf(tried: Tried): Promise<Around | undefined> {
+    if (this.around.has(tried)) return this.around.get(tried)
+    const { seed } = this.failure
+    const surroundings = await surroundingsOf(this.subject())
+    const { allowed, requests, parts } = surroundings
+    const accident = Math.min(tried.last ?? Infinity, tried.plan.duration)
+    const centre = {
+      accident,
+      ...continued(fromEndOfStory(tried.plan, parts), seed, surroundings),
+      allowed,
+      seed,
+      subject: this.subject,
+      mostSteps: MOST_STEPS,
+    }
+    const base = await runNear(centre, centre.plan, true)
+    // If faults and requests are independent of each other, the scenario claims to survive any part of a plan.
+    const mixes = typeof parts.faults === 'function' && parts.faults.mixes === true
+    const countsAll = mixes && requests.areIndependent && !this.isCostly && this.hasCheck
+    await this.judge(base, countsAll)
+    const around =
+      base.verdict === 'pass' ? { faults: new Neighbourhood(centre, base), countsAll } : undefined
+    this.around.set(tried, around)
+    return around
   }
 
   /** Ignores a plan that does not fit the scenario, such as one with a fault after its end. */

@@ -3,7 +3,7 @@ import { drawPlan, type Plan } from '../../run/index.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { Claims } from './claims.js'
 import { follower } from './follow-scenario.js'
-import type { Happenings } from './happenings.js'
+import type { Happenings } from '../../run/further/happenings.js'
 import { retimed, type Timed, timesOf, withTimes } from './retime.js'
 import { factorsIn, type Progress, type Situation } from './situation.js'
 import {
@@ -86,7 +86,8 @@ export class SimilarPlans {
       const [plan, length] = afterHistory(parent.plan, this.siteOf(parent))
       const { delays, losses, ...undecided } = plan
       const tried = yield* this.attempt(undecided)
-      if (tried && (delays ?? losses)) yield* this.attempt(withDecisionsAfter(plan, tried.run, length))
+      if (tried && (delays ?? losses ?? plan.overrides))
+        yield* this.attempt(withDecisionsAfter(plan, tried.run, length))
     }
     for (let i = 0; i < SHORT_ROUND && this.parents.length > 0; i++)
       yield* this.attempt(this.varied(this.random.pick(this.parents)))

@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { Violation } from '../../../checks/check/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import { type Happening, Happenings, MOST_EVENTS } from './happenings.js'
+import { type Happening, Happenings, MOST_EVENTS, newsIn } from '../../run/further/happenings.js'
 
 interface Step {
   readonly text: string
@@ -19,8 +19,6 @@ export interface Situation {
 
 /** Each step has one bit of a number. */
 const MOST_STEPS = 30
-/** The number of equal operations or crashes of one node that count. Later ones are mostly probes. */
-const MOST_ALIKE = 3
 
 export const situationSchema = v.strictObject({
   steps: v.pipe(
@@ -45,15 +43,8 @@ export function situationOf(trace: Trace, violation: Violation): Situation | und
   if (trace.gaps.length > 0 || trace.length > MOST_EVENTS) return undefined
   const run = new Happenings(trace)
   const before = run.all.slice(0, endOf(run.all, violation) + 1)
-  const counts = new Map<string, number>()
-  for (const { text } of before) counts.set(text, (counts.get(text) ?? 0) + 1)
   const last = violation.at === undefined ? undefined : before.at(-1)
-  // Rare steps tell this run from others.
-  const rank = (one: Happening): number =>
-    one.event === last?.event ? -1 : one.disturbs ? 0 : counts.get(one.text)!
-  const chosen = newsIn(before, last)
-    .sort((a, b) => rank(a) - rank(b))
-    .slice(0, MOST_STEPS)
+  const chosen = newsIn(before, last).slice(0, MOST_STEPS)
   return {
     steps: ordered(
       chosen.sort((a, b) => a.event.id - b.event.id),
@@ -69,25 +60,6 @@ function endOf(all: readonly Happening[], { at }: Violation): number {
   const isEffect = ({ kind, at: time }: TraceEvent): boolean =>
     kind === 'write' || kind === 'exit' || (kind === 'drop' && time === at)
   return all.findLastIndex(({ event }) => event.at <= at && !isEffect(event))
-}
-
-/** Leaves out repetitions, unless something new has disturbed the system in between. A repeated write is often the bug itself, and never counts. */
-function newsIn(all: readonly Happening[], last: Happening | undefined): Happening[] {
-  const counts = new Map<string, number>()
-  const lately = new Set<string>()
-  const news: Happening[] = []
-  for (const one of all) {
-    const { text, event, disturbs } = one
-    const count = counts.get(text) ?? 0
-    const countsOnce = event.kind === 'write' || (disturbs && event.peer !== undefined)
-    const isNew = countsOnce ? count === 0 : disturbs ? count < MOST_ALIKE : !lately.has(text)
-    if (!(isNew || one === last) || news.at(-1)?.event === event) continue
-    if (disturbs) lately.clear()
-    news.push(one)
-    counts.set(text, count + 1)
-    lately.add(text)
-  }
-  return news
 }
 
 /** Orders steps as Lamport does. An operation also follows all that have ended, and both ends of a link follow its lost messages. A fault divides all steps. */
@@ -124,6 +96,8 @@ export interface Progress {
   readonly missing: number | undefined
   /** The time from which that step was due, ms. */
   readonly due: number
+  /** The time of the last step that has occurred, ms; undefined if none has. */
+  readonly last: number | undefined
 }
 
 /** Gives each step the earliest event that comes after those of the steps before it. */
@@ -142,6 +116,7 @@ export function progressIn(run: Happenings, { steps }: Situation): Progress {
     followed: steps.length - missing.length,
     missing: missing.at(0),
     due: run.events[ids[missing[0]]]?.at ?? 0,
+    last: run.events[Math.max(...ids)]?.at,
   }
 }
 

@@ -7,7 +7,7 @@ import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { Plan, PlannedOperation } from '../../run/index.js'
 import type { Claims } from './claims.js'
 import { redrawn, sharedValues } from './follow-scenario.js'
-import type { Happenings } from './happenings.js'
+import type { Happenings } from '../../run/further/happenings.js'
 import { faultAt, rounded, type Timed, timesOf, withTimes } from './retime.js'
 
 export interface Site {
@@ -145,37 +145,6 @@ export const otherChance = ({ calm, ...plan }: Timed, { random }: Pick<Site, 'ra
   ...(calm === true && random.chance(0.7) && { calm }),
 })
 
-/** Loses or delays one more message. */
-const addDecision: Variation = (plan, site) => {
-  const { random, claims, run } = site
-  const part = random.pick(['losses', 'delays'] as const)
-  const sent = near(random.chance(0.5) ? wantedSendings(part, site) : sendingsIn(run), ({ at }) => at, site)
-  if (sent === undefined) return undefined
-  const [link, n] = [linkOf(sent), sent.n!]
-  const longest = claims.timeOn(link, part === 'losses' ? 'lost' : 'late')
-  if (longest === 0 || plan[part]?.some((one) => one.link === link && one.n === n)) return undefined
-  const added = {
-    link,
-    n,
-    ...(part === 'delays' && { ms: rounded(Math.min(longest, lengthIn(plan, site))) }),
-  }
-  return {
-    ...plan,
-    [part]: [...(plan[part] ?? []), added],
-    duration: Math.max(plan.duration, Math.ceil(sent.at + 1)),
-  }
-}
-
-/** Adds a fault that the scenario draws. Many fixes rely on memory, so every second one is a crash. */
-const addFault: Variation = (plan, site) => {
-  const { random, claims, focus, run } = site
-  const choices = random.chance(0.5) ? claims.drawn.filter(({ fault }) => fault === 'crash') : claims.drawn
-  if (choices.length === 0) return undefined
-  const fault = random.pick(choices)
-  const [at, length] = [focus + random.next() * run.latency, lengthIn(plan, site)]
-  return { ...plan, faults: [...plan.faults, faultAt(fault, (ms) => (ms === fault.at ? at : at + length))] }
-}
-
 const repeatFault: Variation = (plan, site) => {
   const fault = aFault(plan, site)
   if (fault === undefined || !site.claims.drawn.some((one) => one.fault === fault.fault)) return undefined
@@ -284,7 +253,7 @@ export function afterHistory(plan: Timed, site: Site): [Timed, number] {
   ]
 }
 
-/** Moves delays and losses behind the messages that a run has sent before a time. */
+/** Moves the decisions about single messages behind the messages that a run has sent before a time. */
 export function withDecisionsAfter(plan: Timed, run: Happenings, time: number): Timed {
   const before = sendingsIn(run)
     .filter(({ at }) => at < time)
@@ -294,8 +263,13 @@ export function withDecisionsAfter(plan: Timed, run: Happenings, time: number): 
     n: one.n + before.filter((link) => link === one.link).length,
   })
   const { delays, losses } = plan
+  const overrides = plan.overrides?.map((one) => {
+    const [kind, link] = one.stream.split('/')
+    return kind === 'link' ? { ...one, n: moved({ link, n: one.n }).n } : one
+  })
   return {
     ...plan,
+    ...(overrides && { overrides }),
     ...(delays && { delays: delays.map(moved) }),
     ...(losses && { losses: losses.map(moved) }),
   }
@@ -315,12 +289,8 @@ export const ADJUSTMENTS: readonly Variation[] = [
   otherChance,
 ]
 
-/** The changes that lead to another accident of the same kind. An incomplete fix needs these. */
+/** The changes that lead to another accident of the same kind. An incomplete fix may need these, or a further fault; see `Neighbourhood`. */
 export const EXTENSIONS: readonly Variation[] = [
-  addFault,
-  addFault,
-  addDecision,
-  addDecision,
   repeatFault,
   removeFault,
   redrawFault,

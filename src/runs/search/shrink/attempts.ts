@@ -2,7 +2,7 @@ import { configure, type Mutant, type Parameters, type Scenario } from '../../sc
 import type { Violation } from '../../../checks/check/index.js'
 import type { RunResult } from '../../run/index.js'
 import type { RunSite } from '../../run/fair-phase.js'
-import { workOf } from '../work.js'
+import { workOf } from '../../run/work.js'
 import { keyOf, sizeOf } from './candidate-key.js'
 import { type Attempt, type Candidate, type Detail, type Findings, Judge } from './judge.js'
 import { type KeyedAttempt, type Others, OtherThreads } from './other-threads.js'

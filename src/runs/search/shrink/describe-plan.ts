@@ -30,10 +30,11 @@ export interface DescribePlanOptions {
  */
 export function describePlan(plan: Plan, options: DescribePlanOptions = {}): string[] {
   const { until = Infinity, most = 12 } = options
-  const { storyEnd } = plan
+  const { storyEnd, furtherFaults = [] } = plan
+  const faults = [...plan.faults, ...furtherFaults]
   return [
     ...(storyEnd === undefined ? [] : [until < storyEnd ? 'the story' : `the story, until ${storyEnd} ms`]),
-    ...(storyEnd !== undefined && plan.faults.length === 0 ? [] : faultLines(plan, until, most)),
+    ...(storyEnd !== undefined && faults.length === 0 ? [] : faultLines({ ...plan, faults }, until, most)),
     ...splitLines(plan, most),
     ...endLines(plan, until),
     ...operationLines(plan, until, most),
@@ -84,7 +85,10 @@ function onSeveralNodes(faults: readonly Fault[]): readonly (readonly Fault[])[]
 function operationLines({ operations }: Plan, until: number, most: number): string[] {
   const asked = inOrder(operations).filter(({ at }) => at <= until)
   if (asked.length > most) return [amount(asked.length, 'client operation')]
-  return asked.map(({ at, client, input }) => `at ${at} ms ${client}: ${describeCall(input, undefined)}`)
+  return asked.map(
+    ({ at, client, server, input }) =>
+      `at ${at} ms ${client}${server === undefined ? '' : ` to ${server}`}: ${describeCall(input, undefined)}`,
+  )
 }
 
 function decisionLines(

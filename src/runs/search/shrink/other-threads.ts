@@ -1,5 +1,5 @@
 import type { Mutant, Scenario } from '../../scenario/index.js'
-import { workOf } from '../work.js'
+import { workOf } from '../../run/work.js'
 import { type Candidate, type Detail, type Findings, Judge } from './judge.js'
 import { comparedParts } from './same-violation.js'
 

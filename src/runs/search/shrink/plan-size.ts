@@ -20,6 +20,7 @@ export interface PlanSize {
  */
 export function planSize({
   faults,
+  furtherFaults = [],
   operations,
   overrides = [],
   delays = [],
@@ -27,7 +28,7 @@ export function planSize({
   splits = [],
 }: Plan): PlanSize {
   return {
-    faults: faults.length,
+    faults: faults.length + furtherFaults.length,
     operations: operations.length,
     decisions: overrides.length + delays.length + losses.length + splits.length,
   }

@@ -1,7 +1,7 @@
 /** The order of the passes of shrinking, and their shares of the budget. */
 import type { Fault } from '../../../engine/faults/index.js'
 import { GO_TEST } from '../../../engine/faults/kinds/settings.js'
-import { MOST_WORK } from '../work.js'
+import { MOST_WORK } from '../../run/work.js'
 import type { Attempts } from './attempts.js'
 import { cutAfter, isLong, largePieces, largePiecesOfPrograms, withMoreTime } from './passes/large-pieces.js'
 import { onlyCauses } from './passes/causes.js'

@@ -35,7 +35,7 @@ export async function tryNearby(stored: StoredFailure, played: Played): Promise<
   const { failure } = stored
   saveInterimResult('', Exit.interrupted)
   const nearby = await search(stored, played)
-  const { runs, answer, failed, fix, missing = -1 } = nearby
+  const { runs, tried, answer, failed, fix, missing = -1 } = nearby
   const kept = failed && (await keep(failed, stored, played))
   const news = kept ? { failure: kept.failure } : fix && { failure, fixed: fix }
   const recorded =
@@ -54,7 +54,14 @@ export async function tryNearby(stored: StoredFailure, played: Played): Promise<
   return {
     answer,
     lines,
-    json: { runs, answer, missing: failure.situation?.steps[missing]?.text, recorded, failure: found },
+    json: {
+      runs,
+      furtherFaults: tried,
+      answer,
+      missing: failure.situation?.steps[missing]?.text,
+      recorded,
+      failure: found,
+    },
   }
 }
 
@@ -67,7 +74,9 @@ async function search({ failure, reference }: StoredFailure, { scenario, mutant 
   const job = await jobOf(scenario, { ...own, mutant, parameters: failure.parameters, seeds: 1 }, file)
   const progress = new Progress()
   const onRun = (runs: number, part: number): void =>
-    progress.show(() => `similar plans · ${amount(runs, 'run')} · ${Math.floor(100 * part)} %`)
+    progress.show(
+      () => `further faults and similar plans · ${amount(runs, 'run')} · ${Math.floor(100 * part)} %`,
+    )
   try {
     return await judgeFix(failure, job, { isDeep: true, onRun })
   } finally {

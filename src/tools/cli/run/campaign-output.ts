@@ -107,6 +107,7 @@ export function campaignJson(job: Job, shown: Shown): string {
     offer: result.offer,
     strategies,
     ...(result.situations && { situations: result.situations }),
+    ...(result.tried && { furtherFaults: result.tried }),
     thrown,
     software: result.software,
     ...(result.traffic && { traffic: result.traffic }),

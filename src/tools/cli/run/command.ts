@@ -16,8 +16,8 @@ import type { Exit } from '../exit-code.js'
 import { budget, exclude, exportFile, pair, wholeNumber } from '../options.js'
 import { QUEUE_VARIABLE, queueAddress } from '../queue/address.js'
 import type { Seeds } from './many.js'
-import type { RunArguments } from './prepare.js'
-import { DEFAULT_SEEDS } from '../../campaign/declared-options.js'
+import type { Job, RunArguments } from './prepare.js'
+import { DEFAULT_SEEDS, usualSeedsOf } from '../../campaign/declared-options.js'
 
 /** The default number of events to list. Most runs have fewer. */
 const LISTED = 1000
@@ -126,7 +126,7 @@ export async function runScenario(
   const part = shard === undefined ? undefined : await readShard(shard)
   const { prepare } = await import('./prepare.js')
   const job = await prepare(scenario, options)
-  const many = seedsOf(options, job.hasPrograms)
+  const many = seedsOf(options, job)
   if (typeof many.seeds === 'number' && many.seeds <= DEFAULT_SEEDS) optimiseLater()
   else if (!job.hasPrograms) saveBackgroundWork()
   if (options.verify) {
@@ -142,10 +142,11 @@ export async function runScenario(
   })
 }
 
-function seedsOf(options: RunArguments, hasPrograms: boolean): Seeds {
+function seedsOf(options: RunArguments, { hasPrograms, scenario, subject }: Job): Seeds {
   const { seed, shard, queue, verify, from = 0, workers, budget, resume, causes } = options
+  const usual = usualSeedsOf(scenario.options(subject.parameters))
   const isFixed = hasPrograms || [seed, shard, queue, verify].some((one) => one !== undefined)
-  const seeds = options.seeds ?? (budget !== undefined ? undefined : isFixed ? DEFAULT_SEEDS : 'auto')
+  const seeds = options.seeds ?? (budget !== undefined ? undefined : isFixed ? usual : 'auto')
   return {
     seeds,
     from,

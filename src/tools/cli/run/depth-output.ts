@@ -1,4 +1,5 @@
 import type { CampaignResult } from 'seedbed/search'
+import { describeTried } from '../../../runs/run/further/tally.js'
 import { openNemeses } from '../../../runs/run/live-faults.js'
 import { label } from '../output/layout.js'
 import { count } from '../output/table.js'
@@ -9,6 +10,7 @@ const ONE_ROUND = 20
 
 /** Says what the pass of a campaign is worth: whether its last seeds still reached something new, and how to search deeper. */
 export function depthLines(job: Job, result: CampaignResult): string[] {
+  if (result.tried) return [`${label('depth')}${describeTried(result.tried, result.runs)}`]
   const parts = job.scenario.options(job.subject.parameters)
   // Without a nemesis, seeds differ only in latencies and operations.
   if (typeof parts.faults !== 'function') return []

@@ -124,15 +124,21 @@ describe('the portfolio', () => {
       expect(essence(await run(few, { seed }))).toBe(essence(await of('portfolio-1', seed, few)))
       expect(portfolio.teaches!(seed)).toBe(false)
     }
-    expect(members).toEqual(new Set(['links', 'outages', 'reactive', 'storm']))
+    expect(members).toEqual(new Set(['links', 'outages', 'probing', 'reactive', 'storm']))
   })
 
-  it('learns from three seeds of each ten, and notes of no others what they reach', () => {
-    for (let seed = 120; seed < 130; seed++) {
-      const from = portfolio.learnsFrom!(seed)
-      expect(from).toEqual(seed === 129 ? [120, 121, 122] : [])
-      for (const earlier of from) expect(portfolio.teaches!(earlier)).toBe(true)
-      expect(portfolio.teaches!(seed)).toBe(seed <= 122)
+  it('learns from three of its first ten seeds, and notes of no others what they reach', () => {
+    for (let seed = 0; seed < 60; seed++) {
+      expect(portfolio.learnsFrom!(seed)).toEqual(seed === 9 ? [0, 1, 2] : [])
+      expect(portfolio.teaches!(seed)).toBe(seed <= 2)
+    }
+    expect(strategyNamed('portfolio-3').learnsFrom!(129)).toEqual([120, 121, 122])
+  })
+
+  it('differs from portfolio-3 only in the seeds of `probing`', async () => {
+    for (let seed = 20; seed < 40; seed++) {
+      const [now, before] = [await of('portfolio', seed), await of('portfolio-3', seed)]
+      expect(essence(now) === essence(before)).toBe(now.strategy !== 'probing')
     }
   })
 

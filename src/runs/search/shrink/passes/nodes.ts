@@ -23,9 +23,9 @@ function renamed(plan: Plan, rename: Rename): Plan {
   return {
     ...plan,
     faults: faults.flatMap((fault) => renamedFault(fault, rename) ?? []),
-    operations: operations.flatMap((operation) => {
-      const client = rename(operation.client)
-      return client === undefined ? [] : { ...operation, client }
+    operations: operations.flatMap(({ server: asked, ...operation }) => {
+      const [client, server] = [rename(operation.client), asked && rename(asked)]
+      return client === undefined ? [] : { ...operation, client, ...(server && { server }) }
     }),
     ...(delays && { delays: relinked(delays) }),
     ...(losses && { losses: relinked(losses) }),

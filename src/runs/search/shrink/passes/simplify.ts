@@ -48,8 +48,11 @@ export async function simplifyFaults(reduction: Reduction): Promise<void> {
   }
 }
 
-/** Replaces operations by the simpler ones that the workload suggests, as long as the failure remains. */
+/** Lets clients choose their servers themselves, and replaces operations by the simpler ones that the workload suggests. */
 export async function simplifyOperations(reduction: Reduction): Promise<void> {
+  for (const [i, { server, ...plain }] of reduction.plan.operations.entries())
+    if (server !== undefined)
+      await reduction.takePlan({ operations: reduction.plan.operations.with(i, plain) })
   const workload = reduction.parts.clients?.workload
   for (;;) {
     const { operations } = reduction.plan

@@ -1,7 +1,7 @@
 import type { Violation } from '../../../../checks/check/index.js'
 import { RandomStreams } from '../../../../engine/kernel/index.js'
 import type { Plan } from '../../../run/index.js'
-import { MOST_WORK } from '../../work.js'
+import { MOST_WORK } from '../../../run/work.js'
 import type { Attempts } from '../attempts.js'
 import { countOfFaults, disorderOf } from '../companions.js'
 import type { Candidate } from '../judge.js'

@@ -156,3 +156,34 @@ function nameOf(message: unknown): string | undefined {
   }
   return undefined
 }
+
+/** The number of equal operations or crashes of one node that count. Later ones are mostly probes. */
+const MOST_ALIKE = 3
+
+/** Returns the happenings that tell this run from others: `last`, then those that disturb, then the rarest. */
+export function newsIn(all: readonly Happening[], last?: Happening): Happening[] {
+  const counts = new Map<string, number>()
+  for (const { text } of all) counts.set(text, (counts.get(text) ?? 0) + 1)
+  const rank = (one: Happening): number =>
+    one.event === last?.event ? -1 : one.disturbs ? 0 : counts.get(one.text)!
+  return withoutRepetitions(all, last).sort((a, b) => rank(a) - rank(b))
+}
+
+/** Leaves out repetitions, unless something new has disturbed the system in between. A repeated write is often the bug itself, and never counts. */
+function withoutRepetitions(all: readonly Happening[], last: Happening | undefined): Happening[] {
+  const counts = new Map<string, number>()
+  const lately = new Set<string>()
+  const news: Happening[] = []
+  for (const one of all) {
+    const { text, event, disturbs } = one
+    const count = counts.get(text) ?? 0
+    const countsOnce = event.kind === 'write' || (disturbs && event.peer !== undefined)
+    const isNew = countsOnce ? count === 0 : disturbs ? count < MOST_ALIKE : !lately.has(text)
+    if (!(isNew || one === last) || news.at(-1)?.event === event) continue
+    if (disturbs) lately.clear()
+    news.push(one)
+    counts.set(text, count + 1)
+    lately.add(text)
+  }
+  return news
+}

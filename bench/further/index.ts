@@ -1,0 +1,67 @@
+// Runs stories that reach only the normal situation of a flawed protocol, with one and with two further faults.
+//
+//   npm run bench -- further [NAME…]
+import { type Scenario, type Sim, story, variant } from 'seedbed'
+import { campaign } from 'seedbed/search'
+import { cpuSeconds } from '../cpu-seconds.js'
+import { flaws } from '../search/flaws/index.js'
+import promise from './promise.js'
+
+type Script = (sim: Sim) => Promise<unknown>
+
+/** The number of seeds of a test. */
+const SEEDS = 3
+
+const leaseIsHeld: Script = (sim) =>
+  sim.until(() => sim.servers.find(({ process }) => (process as { stable?: object } | null)?.stable))
+
+/** Servers need a second for their first election. */
+const valueIsStored: Script = async (sim) => {
+  await sim.advance(1_000)
+  await sim.ask('c1', { f: 'put', key: 'k0', value: 'first', id: 'first' })
+}
+
+const membersChange: Script = async (sim) => {
+  await valueIsStored(sim)
+  for (let changes = 0; changes < 2; changes++) {
+    const given = sim.random.shuffle(sim.servers.map(({ id }) => id)).slice(0, sim.random.int(3, 5))
+    for (const node of sim.servers) sim.inject('operate', { node, command: 'members', given })
+    await sim.advance(200)
+  }
+}
+
+const flawNamed = (name: string): Scenario => {
+  const { scenario, parameters } = flaws.find((flaw) => flaw.name === name)!
+  return variant(scenario, { parameters })
+}
+
+const OF_VALUES = ['recovery2', 'amnesia', 'lease', 'readindex', 'transfer', 'epoch', 'diverge', 'monotonic']
+
+const stories: readonly (readonly [name: string, Scenario, Script])[] = [
+  ['promise', promise, leaseIsHeld],
+  ['membership', flawNamed('membership'), membersChange],
+  ...OF_VALUES.map((name) => [name, flawNamed(name), valueIsStored] as const),
+]
+
+async function cell(
+  scenario: Scenario,
+  script: Script,
+  furtherFaults: 1 | 2,
+  fixed: boolean,
+): Promise<string> {
+  const start = cpuSeconds()
+  const options = { seeds: fixed ? 1 : SEEDS, parameters: { fixed }, bail: true }
+  const { failures, tried } = await campaign(story(scenario, script, { furtherFaults }), options)
+  const [first] = failures
+  const found = first && `**${first.violations[0]?.check ?? 'undecided'}**, seed ${first.seed}`
+  return `${found ?? `passes ${(tried!.singles + tried!.pairs).toLocaleString('en')} runs`} · ${(cpuSeconds() - start).toFixed(0)} s`
+}
+
+const names = process.argv.slice(2)
+console.log(`| flaw | one further fault | two | the repair, one seed with two |\n${'|---'.repeat(4)}|`)
+for (const [name, scenario, script] of stories) {
+  if (names.length > 0 && !names.includes(name)) continue
+  const one = await cell(scenario, script, 1, false)
+  const two = one.startsWith('passes') ? await cell(scenario, script, 2, false) : ''
+  console.log(`| ${name} | ${one} | ${two} | ${await cell(scenario, script, 2, true)} |`)
+}

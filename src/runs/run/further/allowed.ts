@@ -1,0 +1,144 @@
+/** Decides which further faults a scenario claims to survive. Any other fault could break correct code. */
+import { recordOf } from '../../../engine/faults/fault.js'
+import { defaultFaultModel, type Fault, type Nemesis } from '../../../engine/faults/index.js'
+import { rounded } from '../../../engine/faults/kinds/kind.js'
+import { Scope } from '../../../engine/faults/live/scope.js'
+import { tooManyDown } from '../../../engine/faults/most-down.js'
+import type { NemesisOptions } from '../../../engine/faults/nemesis.js'
+import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
+import { mostDownOf } from '../../scenario/node-ids.js'
+import { allowsLiveFaults } from '../live-faults.js'
+import { onceForSubject } from '../once-for-subject.js'
+import { drawPlan, type PlannedOperation } from '../plan.js'
+import { postponed } from '../story/plan-times.js'
+import { observeUsage, type Trial } from '../usage-run.js'
+import { faultsAt, type Further, type Scale } from './faults-at.js'
+import type { Step } from './steps.js'
+
+/** The number of seeds that show the faults of operators, of `defineFault` and of nemeses of the user's own. */
+const SAMPLED = 20
+
+/** The largest number of such faults of one kind that are tried at a step. */
+const MOST_OF_KIND = 2
+
+/** The facts about a scenario that further faults need. */
+export interface Surroundings {
+  /** For a story with further faults, these have the faults and the workload that the story has replaced. */
+  readonly parts: ScenarioOptions
+  readonly allowed: AllowedFaults
+  readonly requests: Trial['requests']
+}
+
+/** A story asks for further faults itself. So its scenario needs no nemesis, and the fault model decides without one. */
+export const surroundingsOf = onceForSubject(async (subject): Promise<Surroundings> => {
+  const { story } = subject.parts
+  const parts = story?.furtherFaults ? { ...subject.parts, ...story.replaced } : subject.parts
+  const trial = await observeUsage({ ...subject, parts })
+  const allowed = new AllowedFaults(parts, trial, story?.furtherFaults ? {} : undefined)
+  return { parts, allowed, requests: trial.requests }
+})
+
+/** The number of operations of a seed among which further requests are chosen. */
+const MOST_REQUESTS = 500
+
+/** Returns the operations of a seed that may be sent at other times. A baseline needs all operations in advance. */
+export const movableOperations = (parts: ScenarioOptions, seed: number): readonly PlannedOperation[] =>
+  parts.clients?.workload.keepsTimes || !allowsLiveFaults(parts)
+    ? []
+    : drawPlan({ ...parts, faults: [] }, seed).operations.slice(0, MOST_REQUESTS)
+
+export class AllowedFaults {
+  private readonly nemeses: readonly NemesisOptions[]
+  private readonly scale: Scale
+  private readonly drawn: readonly Further[]
+
+  /** @param withoutNemesis - the options that apply if the scenario has no `nemesis()`. Default: it allows only the faults that it draws */
+  constructor(
+    private readonly parts: ScenarioOptions,
+    private readonly trial: Trial,
+    withoutNemesis?: NemesisOptions,
+  ) {
+    const nemesis = typeof parts.faults === 'function' ? parts.faults : undefined
+    const { builtIn = [] } = nemesis ?? {}
+    this.nemeses = builtIn.length > 0 || withoutNemesis === undefined ? builtIn : [withoutNemesis]
+    this.scale = { ...trial.requests, timers: trial.timers, isFifo: parts.network?.fifo === true }
+    this.drawn = nemesis?.mixes === true ? this.drawnBy(nemesis) : []
+  }
+
+  /** Returns the further faults at a step of a run that has these faults. */
+  at(step: Step, planned: readonly Fault[]): Further[] {
+    const listed = this.nemeses.flatMap((options) =>
+      faultsAt(step, this.scopeOf(options, []), this.scale).flatMap((further) => {
+        const admitted = admittedBy(this.scopeOf(options, planned), further)
+        return admitted === undefined ? [] : [admitted]
+      }),
+    )
+    return [...listed, ...this.drawnAt(step).filter((further) => this.hasRoomFor(further, planned))]
+  }
+
+  /** Returns whether two allowed faults may also strike in one run. */
+  allowsBoth(first: Further, second: Further, planned: readonly Fault[]): boolean {
+    const most = Math.min(...this.nemeses.map((options) => options.most ?? Infinity))
+    const before = [...planned, ...first]
+    return before.length + second.length <= most && this.hasRoomFor(second, before)
+  }
+
+  private hasRoomFor(further: Further, planned: readonly Fault[]): boolean {
+    const [mostDown, servers] = [mostDownOf(this.parts), serverIds(this.parts)]
+    if (mostDown === Infinity || further.every(({ fault }) => !recordOf(fault).stopsNode)) return true
+    return tooManyDown([...planned, ...further], mostDown, servers) === undefined
+  }
+
+  private scopeOf(options: NemesisOptions, planned: readonly Fault[]): Scope {
+    const { parts, trial: usage } = this
+    const { faultModel: model = defaultFaultModel, servers } = parts
+    const nodes = { servers: serverIds(parts), clients: clientIds(parts), groups: servers.groups }
+    const limited = { ...options, mostDown: mostDownOf(parts) }
+    return new Scope(limited, { ...nodes, model, planned, usage, duration: Infinity, mostRestarts: Infinity })
+  }
+
+  /** Returns the drawn faults of the kinds that no `nemesis()` has. Faults of one kind and time belong together, such as a command to all servers. */
+  private drawnBy(faults: Nemesis): Further[] {
+    const { clients, ...parts } = this.parts
+    const listed = new Set(this.nemeses.flatMap((options) => this.scopeOf(options, []).kinds))
+    const isOther = ({ fault }: Fault): boolean =>
+      !listed.has(fault) && fault !== 'setting' && !recordOf(fault).losesNode
+    const idle = clients && { ...clients, workload: { ...clients.workload, draw: () => [] } }
+    const groups = new Map<string, Fault[]>()
+    for (let seed = 0; seed < SAMPLED; seed++)
+      for (const fault of drawPlan({ ...parts, clients: idle, faults }, seed).faults.filter(isOther)) {
+        const key = `${seed} ${fault.at} ${fault.fault}`
+        groups.set(key, [
+          ...(groups.get(key) ?? []),
+          postponed({ until: parts.duration, ...fault }, -fault.at),
+        ])
+      }
+    return [...groups.values()]
+  }
+
+  /** Moves the first drawn faults that concern the node to its step. */
+  private drawnAt({ node, at }: Step): Further[] {
+    const kinds = new Map<string, Further[]>()
+    for (const further of this.drawn) {
+      const [first] = further
+      const kind =
+        first.fault === 'operate' ? first.command : first.fault === 'custom' ? first.kind : first.fault
+      const chosen = kinds.get(kind) ?? []
+      if (chosen.length < MOST_OF_KIND && further.some((one) => !('node' in one) || one.node === node))
+        kinds.set(kind, [...chosen, further.map((one) => postponed(one, rounded(at + 0.001)))])
+    }
+    return [...kinds.values()].flat()
+  }
+}
+
+/** Returns the faults as the nemesis would draw them; undefined unless it allows all. */
+function admittedBy(scope: Scope, further: Further): Further | undefined {
+  const admitted = further.flatMap((fault) => scope.admit(fault) ?? [])
+  return admitted.length < further.length ? undefined : admitted.map(withDowntime)
+}
+
+/** The end of a crash between two effects must not cut short the downtime that the nemesis promises. */
+const withDowntime = (fault: Fault): Fault =>
+  fault.fault === 'crash' && fault.restartAfter !== undefined && fault.until !== undefined
+    ? { ...fault, until: rounded(fault.until + fault.restartAfter) }
+    : fault

@@ -1,0 +1,85 @@
+/** Runs a story that has passed again, with further faults at its steps. */
+import type { ScenarioOptions } from '../../scenario/index.js'
+import { hostingOf } from '../hosting.js'
+import { PROBE_PERIOD } from '../live-clients.js'
+import type { Plan } from '../plan.js'
+import type { RunResult } from '../run-result.js'
+import { simulate, type SimulateOptions } from '../simulate.js'
+import type { Subject } from '../subject.js'
+import { MOST_WORK, workOf } from '../work.js'
+import { movableOperations, surroundingsOf } from './allowed.js'
+import { type Centre, Neighbourhood, runNear } from './neighbourhood.js'
+
+/** The work that the pairs of one seed may take. */
+const WORK_OF_PAIRS = 2 * MOST_WORK
+
+/**
+ * Returns the first run that does not pass. If all pass, returns the given result with the numbers of further faults.
+ *
+ * @param passed - the result of the story alone
+ * @param options - apply to the result
+ */
+export async function withFurtherFaults(
+  subject: () => Subject,
+  passed: RunResult,
+  options: SimulateOptions,
+): Promise<RunResult> {
+  const centre = await centreOf(subject, passed)
+  /** Repeats a run with all that the result needs. */
+  const failed = async ({ verdict, plan }: RunResult): Promise<RunResult | undefined> => {
+    const again = verdict === 'pass' ? undefined : await simulate(subject(), plan, passed.seed, options)
+    return again?.verdict === 'pass' ? undefined : again
+  }
+  const base = await runNear(centre, centre.plan, true)
+  const around = new Neighbourhood(centre, base)
+  for await (const result of runsOf(base, around, subject().parts)) {
+    const failure = await failed(result)
+    if (failure !== undefined) return failure
+  }
+  if (around.tally.listed > 0) return { ...passed, tried: around.tally }
+  return { ...passed, verdict: 'undecided', undecided: [NO_FAULT] }
+}
+
+async function* runsOf(
+  base: RunResult,
+  around: Neighbourhood,
+  parts: ScenarioOptions,
+): AsyncGenerator<RunResult> {
+  const hasPairs = parts.story!.furtherFaults === 2
+  yield base
+  yield* around.runSingles(hasPairs)
+  let work = 0
+  for await (const result of hasPairs ? around.runPairs() : []) {
+    yield result
+    if ((work += workOf(result, hostingOf(parts).isCostly)) >= WORK_OF_PAIRS) return
+  }
+}
+
+const NO_FAULT =
+  'the story has the option furtherFaults, but the scenario allows none at its steps. Widen its nemesis or its faultModel, or remove the option'
+
+async function centreOf(subject: () => Subject, { seed, plan }: RunResult): Promise<Centre> {
+  const { allowed, requests, parts } = await surroundingsOf(subject())
+  const { software, nodeDefaults, startDate } = plan
+  const same: Partial<Plan> = {
+    ...(software && { software }),
+    ...(nodeDefaults && { nodeDefaults }),
+    ...(startDate !== undefined && { startDate }),
+  }
+  return {
+    plan: {
+      ...same,
+      faults: plan.faults.filter(({ fault }) => fault === 'setting'),
+      furtherFaults: [],
+      operations: movableOperations(parts, seed),
+      supply: { ...requests, from: 0 },
+      duration: Math.min(parts.duration, Math.ceil(PROBE_PERIOD * requests.timeout)),
+    },
+    longest: parts.duration,
+    timeout: requests.timeout,
+    mostSteps: Infinity,
+    allowed,
+    subject,
+    seed,
+  }
+}

@@ -1,0 +1,67 @@
+/** Finds out which requests of a workload read. This only selects requests, and never decides a verdict. */
+import type { Operation } from '../../checks/history/index.js'
+import { isObject } from '../../engine/input/index.js'
+import { labelOf, LONGEST_WORD } from '../../engine/kernel/label.js'
+import type { PlannedOperation } from './pending-operations.js'
+
+/** The facts about the requests of a workload. @internal */
+export interface RequestKinds {
+  /** The kind of the requests that read; absent if all requests are alike, or none gets different answers. */
+  readonly read?: string
+  /** Whether the workload lets each kind follow each kind. Only then may a client skip a request: `unlock` may need its `lock`. */
+  readonly areIndependent: boolean
+}
+
+/** Returns the name of a request, such as `get`, and the names of its fields. */
+export function kindOfRequest(input: unknown): string {
+  if (!isObject(input)) return Array.isArray(input) ? labelOf(input).replace(/\d+/g, '') : typeof input
+  const { f } = input
+  const name = typeof f === 'string' && f.length <= LONGEST_WORD ? f : labelOf(input)
+  return `${name} ${Object.keys(input).join()}`
+}
+
+/** Returns the numbers, texts and other single values in a request. */
+export function valuesIn(input: unknown, values: unknown[] = []): unknown[] {
+  if (typeof input !== 'object' || input === null) values.push(input)
+  else for (const part of Object.values(input)) valuesIn(part, values)
+  return values
+}
+
+/**
+ * @param history - the operations of a run without faults
+ * @param samples - the operations of some seeds
+ */
+export function requestKindsOf(
+  history: readonly Operation[],
+  samples: readonly (readonly PlannedOperation[])[],
+): RequestKinds {
+  const read = readIn(history)
+  return { ...(read !== undefined && { read }), areIndependent: followEachOther(samples) }
+}
+
+/** A read gets different answers, and has no value to write. So it is the smallest of the requests whose answers differ. */
+function readIn(history: readonly Operation[]): string | undefined {
+  const kinds = new Map<string, { size: number; answers: Set<string> }>()
+  for (const { input, outcome, output } of history) {
+    const kind = kindOfRequest(input)
+    if (!kinds.has(kind)) kinds.set(kind, { size: valuesIn(input).length, answers: new Set() })
+    if (outcome === 'ok') kinds.get(kind)!.answers.add(valuesIn(output).map(String).join())
+  }
+  if (kinds.size < 2) return undefined
+  const varying = [...kinds].filter(([, { answers }]) => answers.size > 1)
+  return varying.sort(([, a], [, b]) => a.size - b.size).at(0)?.[0]
+}
+
+function followEachOther(samples: readonly (readonly PlannedOperation[])[]): boolean {
+  const [kinds, pairs] = [new Set<string>(), new Set<string>()]
+  for (const operations of samples) {
+    const last = new Map<string, string>()
+    for (const { client, input } of operations) {
+      const kind = kindOfRequest(input)
+      if (last.has(client)) pairs.add(`${last.get(client)}\n${kind}`)
+      kinds.add(kind)
+      last.set(client, kind)
+    }
+  }
+  return pairs.size === kinds.size ** 2
+}

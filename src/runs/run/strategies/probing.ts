@@ -1,0 +1,21 @@
+import { PendingOperations } from '../pending-operations.js'
+import { fieldsOf, planOf } from '../plan.js'
+import { live } from './live.js'
+import { mayMoveOperations } from './scheduled.js'
+import type { Strategy } from './strategy.js'
+
+const trouble = live('probing')
+
+/** Draws the workload during the run, as generators draw faults: clients ask when and where a bad state would show. See `LiveClients`. */
+export const probing: Strategy = {
+  name: 'probing',
+  needsUsage: true,
+  plan(seed, site) {
+    const plan = trouble.plan(seed, site)
+    const fields = fieldsOf(plan)
+    const { parts, usage } = site
+    const isFew = !(fields.operations instanceof PendingOperations)
+    if (usage === undefined || !fields.live || !isFew || !mayMoveOperations(parts)) return plan
+    return planOf({ ...fields, supply: { ...usage.requests, from: 0 } })
+  },
+}
