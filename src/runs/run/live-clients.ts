@@ -30,7 +30,7 @@ type Wanted = 'read' | 'write' | 'any'
 const HABITS: readonly (Wanted | 'nothing')[] = ['nothing', 'read', 'write', 'any']
 
 /** The part of the runs in which clients send nothing but probes. */
-const ONLY_PROBES = 0.3
+const ONLY_PROBES = 0.5
 
 /** The part of the probes that write at the server that has changed. The others write where their clients were, often at the former leader. */
 const AIMED = 0.6
@@ -68,10 +68,10 @@ export class LiveClients {
   private readonly random: RandomStream
   /** The clients whose write belongs to a probe, and the servers that they have asked. */
   private readonly writers = new Map<Client, NodeId | undefined>()
-  /** The values of the last write, such as its key. Requests with the same values are preferred. */
-  private focus: readonly unknown[]
-  /** The time until which each server causes no further probe. */
-  private readonly resting = new Map<NodeId, number>()
+  /** The values of the last write, such as its key. Reads with the same values are preferred. */
+  private focus: readonly unknown[] = []
+  /** The time until which takeovers, and restarts, cause no further probe. */
+  private readonly resting = new Map<Moment['cause'], number>()
   private lastId: number
   private left: number
   private origin: Micros = Infinity
@@ -92,7 +92,6 @@ export class LiveClients {
     this.supplied = operations.filter(({ at }) => at >= supply.from)
     this.left = this.supplied.length
     this.lastId = this.operations.reduce((most, { id }) => Math.max(most, id), 0)
-    this.focus = valuesIn(this.operations.at(-1)?.input)
     const byClient = new Map([...drivers.keys()].map((id) => [id, [] as Request[]]))
     for (const { client, input } of this.supplied) byClient.get(client)!.push(requestOf(input, supply))
     this.clients = new Map(
@@ -103,17 +102,21 @@ export class LiveClients {
     )
   }
 
-  /** Lets the times of the plan count from this time. */
-  beginAt(origin: Micros): void {
+  /** Lets the times of the plan count from this time. @param ofStory - the operations so far */
+  beginAt(origin: Micros, ofStory: readonly { readonly input: unknown }[]): void {
     const { random, supply } = this
     this.origin = origin
     for (const client of this.clients.values()) client.driver.whenIdle(() => this.ended(client))
     const afterStart = random.chance(0.5)
     this.context.onMoment((moment) => {
       const counts = isTakeover(moment) || (afterStart && moment.cause === 'start')
-      if (counts && this.now >= supply.from) this.probeSoon(moment.node)
+      if (counts && this.now >= supply.from) this.probeSoon(moment)
     })
-    this.at(supply.from, () => this.probeRegularly())
+    // A write would cover the damage that earlier operations have left.
+    const earlier = [...ofStory, ...this.operations]
+    this.focus = valuesIn(earlier.map(({ input }) => input))
+    if (earlier.length > 0) this.at(supply.from, () => this.readAll(undefined))
+    this.at(supply.from + (earlier.length > 0 ? 4 * supply.roundTrip : 0), () => this.probeRegularly())
     if (supply.onlyProbes ?? random.chance(ONLY_PROBES)) return
     const habits = someOf(random, HABITS)
     this.at(supply.from, () => this.changeHabit(habits))
@@ -142,11 +145,11 @@ export class LiveClients {
     this.at(this.lastProbe + period, () => this.probeRegularly())
   }
 
-  /** A new leader needs about a round trip until it serves. Its work for a probe looks like a change of role, so its next probe has to wait. */
-  private probeSoon(server: NodeId): void {
+  /** A new leader needs about a round trip until it serves. Its work for a probe looks like a change of role, so the next probe has to wait. */
+  private probeSoon({ node: server, cause }: Moment): void {
     const { timeout, roundTrip } = this.supply
-    if (this.now < (this.resting.get(server) ?? 0)) return
-    this.resting.set(server, this.now + Math.min(timeout / 2, 6 * roundTrip))
+    if (this.now < (this.resting.get(cause) ?? 0)) return
+    this.resting.set(cause, this.now + Math.min(timeout / 2, 6 * roundTrip))
     this.at(this.now + roundTrip * this.random.between(0.5, 2), () =>
       this.probe(this.random.chance(AIMED) ? server : undefined),
     )
@@ -191,14 +194,16 @@ export class LiveClients {
     return true
   }
 
-  /** Takes the request of the wanted kind that has most values of the last write. Requests keep their order. */
+  /** Takes the next write, or the read that has most values of the last write. Requests keep their order. */
   private choose({ requests, repeatable }: Client, wanted: Wanted): Request | undefined {
     const { read, areIndependent } = this.supply
     if (wanted === 'any' || read === undefined || !areIndependent) return requests.shift()
     const free = wanted === 'read' ? repeatable : []
     const choices = [...free, ...requests.slice(0, CHOICES)]
     const scores = choices.map(({ reads, values }) =>
-      reads === (wanted === 'read') ? values.filter((value) => this.focus.includes(value)).length : -1,
+      reads === (wanted === 'read')
+        ? values.filter((value) => reads && this.focus.includes(value)).length
+        : -1,
     )
     const best = scores.indexOf(Math.max(0, ...scores))
     requests.splice(0, best + 1 - free.length)

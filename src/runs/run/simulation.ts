@@ -167,7 +167,7 @@ export class Simulation implements WorldListener {
       const fixed = this.clients ? { faults, operations: [...this.clients.operations] } : plan
       const own = at === 0 && fixed === plan ? operations : operationsOf(moved(fixed, at))
       for (const [i, driver] of [...this.drivers.values()].entries()) driver.continueWith(own[i])
-      this.clients?.beginAt(toMicros(at))
+      this.clients?.beginAt(toMicros(at), this.history.operations())
     }
     this.beginPlan = beginPlan
     if (this.story === undefined) beginPlan(0)

@@ -70,7 +70,7 @@ describe('a story with one further fault', () => {
       ends.add(sim.now < 30 ? 'in time' : 'late')
       expect(sim.now).toBeLessThan(30)
     }
-    const { verdict, tried } = await run(story(paying("disk"), strict, { furtherFaults: 1 }), { seed: 0 })
+    const { verdict, tried } = await run(story(paying('disk'), strict, { furtherFaults: 1 }), { seed: 0 })
     expect([verdict, [...ends].sort()]).toEqual(['pass', ['in time', 'late', 'prevented']])
     expect(tried).toMatchObject({ singles: tried!.listed, pairs: 0 })
   })

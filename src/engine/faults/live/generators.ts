@@ -46,6 +46,7 @@ const doubts = mixOf([1, amnesia], [1, oneOf(silences, silences, silences, leade
 const halfDone = mixOf([1, interruptions], [1, leaderFaults])
 const anything = mixOf([1, anyReactions], [0.85, leaderFaults])
 
+const oneReaction = oneOf(successions, successions, doubts, doubts, halfDone, anything, anything)
 const quickSuccessions = mixOf([1, quickTakeovers], [1, leaderOutages])
 const brokenPromises = mixOf([1, freshReceivers], [1, oneOf(lostFollowers, lostFollowers, silences)])
 const lateNews = mixOf([1, falseStarts], [1, oneOf(silences, lostFollowers)])
@@ -64,9 +65,9 @@ const singleMessages: Generator = (context) => {
 
 /** Chooses trouble whose damage shows only to the right request. Servers that send each other nothing have no leader to strike. */
 const beforeProbes: Generator = (context) => {
-  const ofMemory = [brokenPromises, brokenPromises, brokenPromises, lateNews, lateNews, lateNews]
-  const ofLeaders = [...ofMemory, quickSuccessions, halfDone, anything]
-  oneOf(lostAnswerers, ...(context.scope.needsClients ? [singleMessages, anything] : ofLeaders))(context)
+  const ofMemory = oneOf(brokenPromises, lateNews)
+  const ofLeaders = [ofMemory, ofMemory, ofMemory, oneOf(lostAnswerers, quickSuccessions), oneReaction]
+  oneOf(...(context.scope.needsClients ? [lostAnswerers, singleMessages, oneReaction] : ofLeaders))(context)
 }
 
 /** The generators that draw faults while a run is in progress. */
@@ -74,10 +75,7 @@ export const generators = {
   links: mixOf([1, linkPeriods], [0.5, restarts], [0.3, leaderOutages], [0.15, machines]),
   storm: mixOf([1, storm], [0.6, restarts], [0.3, partitionPeriods], [0.15, machines]),
   rounds: mixOf([1, singleMessages], [0.3, restarts], [0.1, machines]),
-  reactive: mixOf(
-    [1, oneOf(successions, successions, doubts, doubts, halfDone, anything, anything)],
-    [0.2, noise],
-  ),
+  reactive: mixOf([1, oneReaction], [0.2, noise]),
   probing: mixOf([1, beforeProbes], [0.1, machines]),
   outages: mixOf(
     [0.7, clientOutages],

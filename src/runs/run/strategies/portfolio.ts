@@ -68,8 +68,8 @@ const aimedSparse = [swarm, swarm, swarm, rounds, pct, pos, random, rounds, roun
 /** For servers that send each other nothing. They have no leader, so `reactive` has little to react to. */
 const denseOfClients = [storm, rounds, links, rounds, outages, rounds, rounds, rounds, reactive, rounds]
 
-/** The seeds among each twenty that `probing` has got from `swarm`, `guided`, and the second `storm` or a `rounds`. */
-const PROBING = [1, 2, 9, 16]
+/** The seeds among each twenty that `probing` has instead of the strategies of `portfolio-3`. */
+const PROBING = [1, 2, 9, 16, 18, 19]
 
 const withProbing = (table: readonly Strategy[]): Strategy[] =>
   table.map((strategy, i) => (PROBING.includes(i) ? probing : strategy))

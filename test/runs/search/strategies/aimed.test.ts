@@ -65,7 +65,7 @@ describe('a protocol whose clients coordinate', () => {
 
   it('gives most seeds of `reactive` to `rounds`, whatever has run before', async () => {
     const { strategies } = await campaign(stores(), { seeds: 20, from: 20 })
-    expect([strategies.rounds.runs, strategies.reactive.runs]).toEqual([8, 1])
+    expect([strategies.rounds.runs, strategies.reactive]).toEqual([7, undefined])
     const runSeed = seedRunner(stores())
     for (const seed of [31, 5, 29])
       expect((await runSeed(seed)).digest).toBe((await run(stores(), { seed })).digest)
