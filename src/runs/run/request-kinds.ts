@@ -8,7 +8,7 @@ import type { PlannedOperation } from './pending-operations.js'
 export interface RequestKinds {
   /** The kind of the requests that read; absent if all requests are alike, or none gets different answers. */
   readonly read?: string
-  /** Whether the workload lets each kind follow each kind. Only then may a client skip a request: `unlock` may need its `lock`. */
+  /** Whether each kind may come first, and may follow each kind. Only then may a client skip a request: `cancel` may need its `order`. */
   readonly areIndependent: boolean
 }
 
@@ -58,10 +58,10 @@ function followEachOther(samples: readonly (readonly PlannedOperation[])[]): boo
     const last = new Map<string, string>()
     for (const { client, input } of operations) {
       const kind = kindOfRequest(input)
-      if (last.has(client)) pairs.add(`${last.get(client)}\n${kind}`)
+      pairs.add(`${last.get(client)}\n${kind}`)
       kinds.add(kind)
       last.set(client, kind)
     }
   }
-  return pairs.size === kinds.size ** 2
+  return pairs.size === kinds.size * (kinds.size + 1)
 }

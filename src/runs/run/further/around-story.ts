@@ -77,7 +77,7 @@ async function centreOf(subject: () => Subject, { seed, plan }: RunResult): Prom
     },
     longest: parts.duration,
     timeout: requests.timeout,
-    mostSteps: Infinity,
+    mostSteps: { until: Infinity, after: 24 },
     allowed,
     subject,
     seed,

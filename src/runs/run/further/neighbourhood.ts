@@ -25,7 +25,8 @@ export interface Centre {
   readonly longest: number
   /** The time after which servers give up on each other, ms. */
   readonly timeout: number
-  readonly mostSteps: number
+  /** The largest numbers of steps until the end of the accident or the story, and after it. */
+  readonly mostSteps: { readonly until: number; readonly after: number }
   readonly allowed: AllowedFaults
   readonly subject: () => Subject
   readonly seed: number
@@ -75,9 +76,10 @@ export class Neighbourhood {
     const { accident: end = this.storyEnd } = centre
     const last = Math.min(end + timeout, this.lastTime)
     const distance = ({ at }: Step): number => Math.abs(at - end)
-    this.steps = stepsOf(run, [plan.furtherFaults ? 0 : this.storyEnd, last], mostSteps).sort(
-      (a, b) => distance(a) - distance(b),
-    )
+    this.steps = [
+      ...stepsOf(run, [plan.furtherFaults ? 0 : this.storyEnd, Math.min(end, last)], mostSteps.until),
+      ...stepsOf(run, [end + 0.0005, last], mostSteps.after),
+    ].sort((a, b) => distance(a) - distance(b))
     this.singles = distinct(this.steps.flatMap((step) => allowed.at(step, this.planned)))
     this.servers = new Set(serverIds(centre.subject().parts))
     this.serversTalk = run.all.some(

@@ -20,7 +20,8 @@ export function continued(
   const longest = Math.max(end, parts.duration)
   const own = plan.operations.filter(({ at }) => at <= end)
   const from = end + 1
-  const later = laterThan(own, movableOperations(parts, seed))
+  // A later request may depend on one that shrinking has removed.
+  const later = requests.areIndependent ? laterThan(own, movableOperations(parts, seed)) : []
   return {
     longest,
     timeout,

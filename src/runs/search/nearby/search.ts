@@ -84,8 +84,8 @@ const QUICK_WORK = 2 * MOST_WORK
 const RECORDED_WORK = MOST_WORK / 6
 /** The number of runs of the failure's own seed. They have all that shrinking has removed. */
 const OWN_SEEDS = 2
-/** The largest number of steps at which further faults are tried. */
-const MOST_STEPS = 40
+/** The largest numbers of steps at which further faults are tried: until the end of the accident, and after it. */
+const MOST_STEPS = { until: 40, after: 8 }
 /** The work that a plan counts if it cannot run, so that every search ends. */
 const OF_MISFIT = 100
 /** The number of passing runs that show that a fix still applies to changed code. */

@@ -75,11 +75,16 @@ describe('the strategy `probing`', () => {
     expect(gaps).toBeGreaterThan(0)
   })
 
-  it('skips no request of a workload whose requests depend on each other', async () => {
-    const request: CallersOptions['request'] = ({ client, n }) =>
-      n % 2 ? { f: 'write', n, value: client + n } : { f: 'read', n }
+  it.each<[string, CallersOptions['request']]>([
+    ['take turns', ({ client, n }) => (n % 2 ? { f: 'write', n, value: client + n } : { f: 'read', n })],
+    [
+      'begin with a write',
+      (site) => (site.n === 1 ? { f: 'write', n: 1, value: site.client } : readOrWrite(site)),
+    ],
+  ])('skips no request of a workload whose requests %s', async (_, request) => {
+    const of = stores({ request })
     for (const seed of SEEDS) {
-      const numbers = (await sentBy(stores({ request }), seed, 'c1')).map(({ n }) => n)
+      const numbers = (await sentBy(of, seed, 'c1')).map(({ n }) => n)
       expect(numbers).toEqual(numbers.map((_, i) => i + 1))
     }
   })
