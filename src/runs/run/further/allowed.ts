@@ -108,10 +108,7 @@ export class AllowedFaults {
     for (let seed = 0; seed < SAMPLED; seed++)
       for (const fault of drawPlan({ ...parts, clients: idle, faults }, seed).faults.filter(isOther)) {
         const key = `${seed} ${fault.at} ${fault.fault}`
-        groups.set(key, [
-          ...(groups.get(key) ?? []),
-          postponed({ until: parts.duration, ...fault }, -fault.at),
-        ])
+        groups.set(key, [...(groups.get(key) ?? []), postponed(fault, -fault.at)])
       }
     return [...groups.values()]
   }

@@ -25,16 +25,12 @@ export async function withFurtherFaults(
   options: SimulateOptions,
 ): Promise<RunResult> {
   const centre = await centreOf(subject, passed)
-  /** Repeats a run with all that the result needs. */
-  const failed = async ({ verdict, plan }: RunResult): Promise<RunResult | undefined> => {
-    const again = verdict === 'pass' ? undefined : await simulate(subject(), plan, passed.seed, options)
-    return again?.verdict === 'pass' ? undefined : again
-  }
   const base = await runNear(centre, centre.plan, true)
   const around = new Neighbourhood(centre, base)
   for await (const result of runsOf(base, around, subject().parts)) {
-    const failure = await failed(result)
-    if (failure !== undefined) return failure
+    if (result.verdict === 'pass') continue
+    const again = await simulate(subject(), result.plan, passed.seed, options)
+    return again.verdict === 'pass' ? { ...again, verdict: 'undecided', undecided: [UNREPEATED] } : again
   }
   if (around.tally.listed > 0) return { ...passed, tried: around.tally }
   return { ...passed, verdict: 'undecided', undecided: [NO_FAULT] }
@@ -54,6 +50,9 @@ async function* runsOf(
     if ((work += workOf(result, hostingOf(parts).isCostly)) >= WORK_OF_PAIRS) return
   }
 }
+
+const UNREPEATED =
+  'a run with further faults did not pass, but its repetition did: code keeps state between runs, which --verify shows'
 
 const NO_FAULT =
   'the story has the option furtherFaults, but the scenario allows none at its steps. Widen its nemesis or its faultModel, or remove the option'

@@ -24,7 +24,7 @@ export interface Scale {
 const TICK = 0.001
 
 /** The length of a cut and of a pause, in time-outs. The others give up on the node, and clients probe before it is back. */
-export const OUTAGE = 3
+const OUTAGE = 3
 
 /** The largest number of effects of one step between which the node crashes. */
 const MOST_EFFECTS = 8

@@ -48,7 +48,7 @@ export function runNear(
 }
 
 /** The time for which a run goes on after its last further fault has begun, in time-outs. Clients probe while the fault holds, and after it. */
-export const AFTERMATH = 2 * PROBE_PERIOD + 1
+const AFTERMATH = 2 * PROBE_PERIOD + 1
 
 /** The largest number of the steps that a first fault causes at which second ones are tried. */
 const MOST_CAUSED = 8

@@ -28,7 +28,7 @@ export function continued(
     plan: {
       ...plan,
       faults: plan.faults.map((fault) =>
-        fault.fault === 'setting' || fault.at >= end
+        fault.fault === 'setting' || fault.fault === 'operate' || fault.at >= end
           ? fault
           : { ...fault, until: Math.min(fault.until ?? end, end) },
       ),
