@@ -11,18 +11,7 @@ import {
 } from '../../engine/kernel/index.js'
 import type { ClientDriver } from './client-driver.js'
 import type { PlannedOperation } from './pending-operations.js'
-import { kindOfRequest, type RequestKinds, valuesIn } from './request-kinds.js'
-
-/** Says that the operations of a plan from some time on are only a supply of requests. @internal */
-export interface Supply extends RequestKinds {
-  /** ms */
-  readonly from: number
-  /** The time after which servers give up on each other, and the usual time from a message until its answer, ms. */
-  readonly timeout: number
-  readonly roundTrip: number
-  /** Whether clients send nothing but probes. Default: the seed decides. */
-  readonly onlyProbes?: boolean
-}
+import { kindOfRequest, type Supply, valuesIn } from './trial.js'
 
 type Wanted = 'read' | 'write' | 'any'
 

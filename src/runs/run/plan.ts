@@ -16,7 +16,7 @@ import { faultNames, quorumOf } from '../scenario/node-ids.js'
 import { timetableOf } from '../scenario/workload.js'
 import type { GeneratorName } from '../../engine/faults/live/generators.js'
 import type { Usage } from '../../engine/faults/usage.js'
-import type { Supply } from './live-clients.js'
+import type { Supply } from './trial.js'
 import { PendingOperations, type PlannedOperation } from './pending-operations.js'
 
 export type { PlannedOperation }

@@ -7,10 +7,9 @@ import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js
 import { usualLatency } from './live-faults.js'
 import { type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
 import type { RunSite } from './fair-phase.js'
-import type { Supply } from './live-clients.js'
 import { PendingOperations } from './pending-operations.js'
 import { drawPlan, fieldsOf, type Plan, planOf } from './plan.js'
-import { requestKindsOf } from './request-kinds.js'
+import { requestKindsOf, type Trial } from './trial.js'
 import type { Subject } from './subject.js'
 import { onceForSubject } from './once-for-subject.js'
 import { simulate } from './simulate.js'
@@ -23,13 +22,6 @@ const [CALM, MOST_SERVERS] = [0.75, 32]
 
 /** The number of seeds, and of their operations, that show in which orders a workload draws its requests. */
 const [SAMPLED_SEEDS, SAMPLED_OPERATIONS] = [40, 2_000]
-
-/** The results of a trial run. @internal */
-export interface Trial extends Usage {
-  readonly requests: Omit<Supply, 'from'>
-  /** The longest timer of each order of magnitude, ms, in ascending order. */
-  readonly timers: readonly number[]
-}
 
 /** Does the same as `observeUsage`, once for each subject. */
 export const usageOf = onceForSubject(observeUsage)

@@ -1,7 +1,7 @@
 import type { Plan } from '../plan.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import type { Subject } from '../subject.js'
-import type { Trial } from '../usage-run.js'
+import type { Trial } from '../trial.js'
 
 /** An earlier run that a strategy learns from. @public */
 export interface Lesson {

@@ -2,7 +2,7 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
 import type { Plan, PlannedOperation } from '../../run/index.js'
-import { valuesIn } from '../../run/request-kinds.js'
+import { valuesIn } from '../../run/trial.js'
 import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
 
 /**

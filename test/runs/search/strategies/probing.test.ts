@@ -11,7 +11,7 @@ import {
 } from 'seedbed'
 import { campaign, drawPlan, strategyNamed } from 'seedbed/search'
 import promise from '../../../../bench/further/promise.js'
-import { requestKindsOf } from '../../../../src/runs/run/request-kinds.js'
+import { requestKindsOf } from '../../../../src/runs/run/trial.js'
 
 const SEEDS = Array.from({ length: 12 }, (_, seed) => seed)
 const strategy = 'probing'

@@ -1,5 +1,6 @@
-/** Finds out which requests of a workload read. This only selects requests, and never decides a verdict. */
+/** The facts that a trial run shows about a scenario, such as which of its requests read. That only selects requests, and never decides a verdict. */
 import type { Operation } from '../../checks/history/index.js'
+import type { Usage } from '../../engine/faults/usage.js'
 import { isObject } from '../../engine/input/index.js'
 import { labelOf, LONGEST_WORD } from '../../engine/kernel/label.js'
 import type { PlannedOperation } from './pending-operations.js'
@@ -10,6 +11,24 @@ export interface RequestKinds {
   readonly read?: string
   /** Whether each kind may come first, and may follow each kind. Only then may a client skip a request: `cancel` may need its `order`. */
   readonly areIndependent: boolean
+}
+
+/** Says that the operations of a plan from some time on are only a supply of requests. @internal */
+export interface Supply extends RequestKinds {
+  /** ms */
+  readonly from: number
+  /** The time after which servers give up on each other, and the usual time from a message until its answer, ms. */
+  readonly timeout: number
+  readonly roundTrip: number
+  /** Whether clients send nothing but probes. Default: the seed decides. */
+  readonly onlyProbes?: boolean
+}
+
+/** The results of a trial run. @internal */
+export interface Trial extends Usage {
+  readonly requests: Omit<Supply, 'from'>
+  /** The longest timer of each order of magnitude, ms, in ascending order. */
+  readonly timers: readonly number[]
 }
 
 /** Returns the name of a request, such as `get`, and the names of its fields. */
