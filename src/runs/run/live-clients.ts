@@ -15,7 +15,7 @@ import { kindOfRequest, type Supply, valuesIn } from './trial.js'
 
 type Wanted = 'read' | 'write' | 'any'
 
-/** What clients may do for some time-outs, between their probes. */
+/** The requests that clients may send for some time-outs, between their probes. */
 const HABITS: readonly (Wanted | 'nothing')[] = ['nothing', 'read', 'write', 'any']
 
 /** The part of the runs in which clients send nothing but probes. */
@@ -24,7 +24,7 @@ const ONLY_PROBES = 0.5
 /** The part of the probes that write at the server that has changed. The others write where their clients were, often at the former leader. */
 const AIMED = 0.6
 
-/** The longest time without a probe, in time-outs. It lets servers give up on each other while nobody writes. */
+/** The longest time without a probe, in time-outs. It lets servers give up on each other while no client writes. */
 export const PROBE_PERIOD = 2.5
 
 /** The number of its next requests among which a client chooses. It skips those before the chosen one. */

@@ -2,7 +2,7 @@
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import { type Happenings, newsIn } from './happenings.js'
 
-/** All that one node does at one time. */
+/** The events of one node at one time, with their effects. */
 export interface Step {
   /** Such as `n2 gets vote from n1`. */
   readonly text: string
