@@ -189,7 +189,7 @@ export class Runner {
   private readonly lessons = new Map<number, Lesson>()
   private fitted: Strategy | undefined
   private isIsolated: boolean | undefined
-  private furtherFaults: number | undefined
+  private hasFurtherFaults = false
   private observed: unknown
   private usage: Trial | undefined
 
@@ -208,12 +208,11 @@ export class Runner {
     return (this.isIsolated ??= hostingOf(this.subject().parts).isIsolated)
   }
 
-  private get hasFurtherFaults(): boolean {
-    return (this.furtherFaults ??= this.subject().parts.story?.furtherFaults ?? 0) > 0
-  }
-
   private get strategy(): Strategy {
-    return (this.fitted ??= fitted(this.given, this.subject().parts))
+    if (this.fitted !== undefined) return this.fitted
+    const { parts } = this.subject()
+    this.hasFurtherFaults = Boolean(parts.story?.furtherFaults)
+    return (this.fitted = fitted(this.given, parts))
   }
 
   async run(seed: number, options: SimulateOptions): Promise<RunResult> {
@@ -287,6 +286,7 @@ export class Runner {
       parts,
       draw: (of, evenly = false) => drawAimedPlan(parts, of, { evenly, usage }),
       usage,
+      sendsAll: this.drawsFrom !== undefined,
       lessons,
       observed: this.observed,
     }

@@ -70,7 +70,7 @@ describe('a drawn trial', () => {
       expect([isHeld, await passes(trial)]).toEqual([verdict === 'pass', verdict === 'pass'])
       strategies.add(strategy)
     }
-    expect([...strategies]).toEqual(expect.arrayContaining(['swarm', 'rounds', 'storm', 'guided']))
+    expect([...strategies]).toEqual(expect.arrayContaining(['swarm', 'rounds', 'storm', 'probing']))
   })
 
   it('keeps a plan that is read before or during its first run', async () => {

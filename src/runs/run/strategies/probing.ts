@@ -13,9 +13,9 @@ export const probing: Strategy = {
   plan(seed, site) {
     const plan = trouble.plan(seed, site)
     const fields = fieldsOf(plan)
-    const { parts, usage } = site
-    const isFew = !(fields.operations instanceof PendingOperations)
-    if (usage === undefined || !fields.live || !isFew || !mayMoveOperations(parts)) return plan
+    const { parts, usage, sendsAll } = site
+    const isFree = !sendsAll && mayMoveOperations(parts) && !(fields.operations instanceof PendingOperations)
+    if (usage === undefined || !fields.live || !isFree) return plan
     return planOf({ ...fields, supply: { ...usage.requests, from: 0 } })
   },
 }

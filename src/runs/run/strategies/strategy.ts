@@ -24,6 +24,8 @@ export interface StrategySite {
   readonly lessons: readonly Lesson[]
   /** The observations that `prepare` has returned. @internal */
   readonly observed?: unknown
+  /** Whether all operations must be sent, in their order. A property of fast-check knows its list. @internal */
+  readonly sendsAll?: boolean
   /** Set if the strategy needs it. @internal */
   readonly usage?: Trial | undefined
 }

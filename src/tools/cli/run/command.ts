@@ -144,9 +144,9 @@ export async function runScenario(
 
 function seedsOf(options: RunArguments, { hasPrograms, scenario, subject }: Job): Seeds {
   const { seed, shard, queue, verify, from = 0, workers, budget, resume, causes } = options
-  const usual = usualSeedsOf(scenario.options(subject.parameters))
+  const usual = (): number => usualSeedsOf(scenario.options(subject.parameters))
   const isFixed = hasPrograms || [seed, shard, queue, verify].some((one) => one !== undefined)
-  const seeds = options.seeds ?? (budget !== undefined ? undefined : isFixed ? usual : 'auto')
+  const seeds = options.seeds ?? (budget !== undefined ? undefined : isFixed ? usual() : 'auto')
   return {
     seeds,
     from,
