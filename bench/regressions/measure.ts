@@ -1,7 +1,7 @@
 /** Stores a failure of one flaw with a test, and runs that test with changed code. index.mjs loads this file in a project of its own. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { configure, run, type Scenario } from 'seedbed'
-import { assertPasses } from 'seedbed/test'
+import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { type Edit, edits } from './edits.js'
 
 type Answer = 'fails' | 'occurred again' | 'no longer occurs' | 'passes'
@@ -18,7 +18,10 @@ export interface Measured {
 }
 
 const FILE = 'flaw.test.ts.seedbed.json'
-const TEST = { file: 'flaw.test.ts', name: 'flaw' }
+
+/** All versions call from this line. Calls from two lines would be two tests, each with its own failures. */
+const test = (scenario: Scenario, options: AssertPassesOptions): Promise<void> =>
+  assertPasses(scenario, { file: 'flaw.test.ts', name: 'flaw', ...options })
 
 /** Returns a scenario without parameters, so that all versions share their stored failures. */
 function version(scenario: Scenario, bug: string, fixed: boolean, edit: Edit = (parts) => parts): Scenario {
@@ -35,7 +38,7 @@ async function answerOf(scenario: Scenario, stored: string, isDeep = false): Pro
   process.env.SEEDBED_NEARBY = isDeep ? '1' : ''
   console.warn = (text: string) => (warned += text)
   try {
-    await assertPasses(scenario, { ...TEST, from, seeds: 1, shrink: 0 })
+    await test(scenario, { from, seeds: 1, shrink: 0 })
   } catch (error) {
     if (/^\S+ violates /.test((error as Error).message)) return 'fails'
     throw error
@@ -46,7 +49,7 @@ async function answerOf(scenario: Scenario, stored: string, isDeep = false): Pro
 /** Returns the text of a file with the first failure. */
 async function store(flawed: Scenario): Promise<string> {
   rmSync(FILE, { force: true })
-  await assertPasses(flawed, { ...TEST, seeds: 10_000 }).catch((error: unknown) => {
+  await test(flawed, { seeds: 10_000 }).catch((error: unknown) => {
     if (!existsSync(FILE)) throw error
   })
   return readFileSync(FILE, 'utf8')
@@ -91,7 +94,7 @@ export async function cost(
   const seconds: number[] = []
   for (const code of [repaired, version(scenario, bug, true, edits['more writes'])]) {
     const before = process.cpuUsage()
-    for (const { test } of regressions) await assertPasses(code, { ...TEST, name: test, seeds: 1 })
+    for (const { test: name } of regressions) await test(code, { name, seeds: 1 })
     const { user, system } = process.cpuUsage(before)
     seconds.push((user + system) / 1e6)
   }
