@@ -2,7 +2,7 @@
 //
 //   npm run bench -- further [NAME…]
 import { type Scenario, type Sim, story, variant } from 'seedbed'
-import { campaign } from 'seedbed/search'
+import { seedRunner } from 'seedbed/search'
 import { cpuSeconds } from '../cpu-seconds.js'
 import { flaws } from '../search/flaws/index.js'
 import promise from './promise.js'
@@ -50,11 +50,15 @@ async function cell(
   fixed: boolean,
 ): Promise<string> {
   const start = cpuSeconds()
-  const options = { seeds: fixed ? 1 : SEEDS, parameters: { fixed }, bail: true }
-  const { failures, tried } = await campaign(story(scenario, script, { furtherFaults }), options)
-  const [first] = failures
-  const found = first && `**${first.violations[0]?.check ?? 'undecided'}**, seed ${first.seed}`
-  return `${found ?? `passes ${(tried!.singles + tried!.pairs).toLocaleString('en')} runs`} · ${(cpuSeconds() - start).toFixed(0)} s`
+  const runSeed = seedRunner(story(scenario, script, { furtherFaults }), { parameters: { fixed } })
+  const timed = (text: string): string => `${text} · ${(cpuSeconds() - start).toFixed(0)} s`
+  let runs = 0
+  for (let seed = 0; seed < (fixed ? 1 : SEEDS); seed++) {
+    const { tried, violations } = await runSeed(seed)
+    if (tried === undefined) return timed(`**${violations.at(0)?.check ?? 'undecided'}**, seed ${seed}`)
+    runs += tried.singles + tried.pairs
+  }
+  return timed(`passes ${runs.toLocaleString('en')} runs`)
 }
 
 const names = process.argv.slice(2)

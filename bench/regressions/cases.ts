@@ -43,7 +43,7 @@ export const tuned: readonly Case[] = [
   },
 ]
 
-/** These were written after tuning. */
+/** These are shallow flaws of other designs. */
 export const later: readonly Case[] = [
   {
     name: 'presumed-abort',

@@ -63,7 +63,14 @@ const rows: readonly Row[] = [
   ['deps', 'EPaxos', epaxos, deps, 'after tuning', 'Sutra, "On the correctness of Egalitarian Paxos"'],
   ['doomstone', 'Riak', riak, doomstone, 'after tuning', 'basho/riak_kv#679, basho/riak_kv#1094'],
   ['orswot', 'CRDT', orSet, orswot, 'after tuning', 'basho/riak_dt#82'],
-  ['amnesia', 'Quorums', diskless, amnesia, 'after tuning', 'Michael, Ports, Sharma and Szekeres, DISC 2017'],
+  [
+    'amnesia',
+    'Quorums',
+    diskless,
+    amnesia,
+    'before tuning',
+    'Michael, Ports, Sharma and Szekeres, DISC 2017',
+  ],
 ]
 
 /** The flaws of the benchmark. To add one, write a file with its scenario and its proof, and add a row above. */
