@@ -18,7 +18,7 @@ type Message = { term: number } & (
 )
 
 const BEAT = 100
-/** The time for which a follower supports nobody else, and the time for which a leader relies on that, ms. */
+/** The time for which a follower refuses other candidates, and the time for which a leader relies on that, ms. */
 const [HOLD, TRUST] = [500, 400]
 
 const compare = (a: Cell, b: Cell): number => a.term - b.term || a.seq - b.seq
@@ -26,7 +26,7 @@ const compare = (a: Cell, b: Cell): number => a.term - b.term || a.seq - b.seq
 /**
  * A replicated register whose leader reads on its own while it has a lease.
  *
- * The flaw: a follower that restarts forgets its promise to support nobody else. The repair makes that promise at each start.
+ * The flaw: a follower that restarts forgets its promise to refuse other candidates. The repair makes that promise at each start.
  */
 class Peer {
   role: 'follower' | 'candidate' | 'leader' = 'follower'

@@ -107,7 +107,7 @@ export const interruptions = reactions({
   isUniform: true,
 })
 
-/** The receivers of an unusual message have just restarted, and know only what they have stored. */
+/** The receivers of an unusual message restart just before it arrives, and keep only their stored state. */
 export const freshReceivers = reactions({
   share: ({ cause }, isBroadcast) => (isBroadcast && cause !== 'message' ? 1 : 0.1),
   strikes: [restartReceivers],
