@@ -95,10 +95,6 @@ const benchmarks = {
     does: 'counts the source files that one command uses',
   },
   hunt: { file: 'bench/hunt/index.ts', does: 'stores a small failure of each mutant for the tests' },
-  plant: {
-    file: 'bench/plant/index.ts',
-    does: 'plants mistakes in a protocol, and counts those that its checks find',
-  },
   'record-servers': {
     file: 'scripts/record-servers.mjs',
     does: 'records the answers of real servers to the probes',

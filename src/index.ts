@@ -3,7 +3,6 @@ export {
   adaptable,
   adapted,
   callers,
-  callQuorum,
   configure,
   kvWorkload,
   onDemand,
@@ -32,6 +31,9 @@ export {
   type WorkloadSite,
 } from './runs/scenario/index.js'
 
+// The parts of a server.
+export { callQuorum, Durable, Pending, Sessions } from './runs/scenario/index.js'
+
 // Stories, and types that come from a scenario.
 export {
   story,
@@ -53,6 +55,7 @@ export {
   LimitError,
   minutes,
   RandomStream,
+  Refusal,
   RemoteError,
   seconds,
   type CallOptions,

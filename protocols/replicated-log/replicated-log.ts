@@ -1,4 +1,4 @@
-import type { Env, NodeId } from 'seedbed'
+import { type Env, type NodeId, Sessions as PlainSessions } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { ClientRequest, NotLeader } from './messages.js'
 
@@ -44,11 +44,11 @@ export interface Session {
 /**
  * The sessions, which ensure that each command is applied once (Ongaro & Ousterhout, §8; dissertation §6.3): for every
  * client, the serial number and the result of its last command. They are part of the replicated state, so all servers
- * compute the same ones from the log.
+ * compute the same ones from the log. Unlike the `Sessions` of `seedbed`, they can expire.
  * @public
  */
-export class Sessions {
-  private latest: Record<NodeId, Session> = nothing()
+export class Sessions extends PlainSessions {
+  declare protected latest: Record<NodeId, Session>
   /** The clock of the log: the latest time in an entry. */
   time = 0
 
@@ -67,20 +67,16 @@ export class Sessions {
       if ((session.time ?? 0) + timeout < this.time) delete this.latest[client]
   }
 
-  snapshot(): Json {
+  override snapshot(): Json {
     return { time: this.time, latest: Object.entries(this.latest) as unknown as Json }
   }
 
   /** Restores the result of `snapshot`. */
-  restore(snapshot: Json): void {
-    const { time, latest } = snapshot as unknown as { time: number; latest: [NodeId, Session][] }
-    this.time = time
-    this.latest = nothing()
-    for (const [client, session] of latest) this.record(client, session)
+  override restore(snapshot: Json): void {
+    super.restore(snapshot)
+    this.time = (snapshot as { time: number }).time
   }
 }
-
-const nothing = (): Record<NodeId, Session> => Object.create(null) as Record<NodeId, Session>
 
 /** The timeouts of a log with a leader, ms. @internal */
 export interface LeaderTimes {

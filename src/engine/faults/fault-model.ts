@@ -1,6 +1,7 @@
-import { InputError, shown, unknownWord } from '../input/index.js'
+import { InputError, nearest, shown, unknownWord } from '../input/index.js'
 import { isDefinition } from './custom/definition.js'
 import { faultFamilies, faultKinds, recordOf, type Fault, type FaultFamily, type FaultKind } from './fault.js'
+import { driftsTooMuch } from './kinds/clocks.js'
 import { machineFaults } from './kinds/machines.js'
 import { tooManyDown } from './most-down.js'
 
@@ -17,6 +18,11 @@ export interface FaultModel {
    * `mostDown` does not strike. Default: a server is up as soon as it has restarted.
    */
   readonly isRecovering?: (process: any) => boolean
+  /**
+   * The most by which a clock runs fast or slow: 0.01 is 1 %. It also holds for drifts that overlap. Default: a nemesis draws drifts of up to
+   * 0.3, overlapping ones multiply, and a plan may have any rate.
+   */
+  readonly mostDrift?: number
   /** Whether some seeds have an incident in place of the faults of a nemesis. Copies of a model lack it. @internal */
   readonly hasIncidents?: boolean
   /** Returns the default checks that a scenario with this model does not have yet. This layer cannot name their types. @internal */
@@ -76,9 +82,11 @@ export function kindsNamed(field: string, names: readonly string[]): ReadonlySet
   )
 }
 
+const LIMITS = ['mostDown', 'mostDrift']
+
 /** @throws InputError if `model` is not a fault model, or claims to survive an unknown fault @public */
 export function validateFaultModel(field: string, model: unknown): void {
-  const { survives, mostDown, isRecovering } = (model ?? {}) as Partial<FaultModel>
+  const { survives, mostDown, mostDrift, isRecovering } = (model ?? {}) as Partial<FaultModel>
   if (!Array.isArray(survives))
     throw new InputError(
       field,
@@ -88,6 +96,14 @@ export function validateFaultModel(field: string, model: unknown): void {
     if (!faultKinds.includes(kind as FaultKind))
       throw unknownWord(`${field}.survives[${i}]`, kind, faultKinds, 'a kind of fault')
   if (mostDown !== undefined) validateMostDown(`${field}.mostDown`, mostDown)
+  if (mostDrift !== undefined && !(typeof mostDrift === 'number' && mostDrift > 0 && mostDrift < 1))
+    throw new InputError(
+      `${field}.mostDrift`,
+      `found ${shown(mostDrift)}; expected a number above 0 and below 1, such as 0.01 for 1 %. For exact clocks, leave "clock-drift" out of the model`,
+    )
+  for (const name of Object.keys(model as object))
+    if (!LIMITS.includes(name) && nearest(name, LIMITS) !== undefined)
+      throw unknownWord(field, name, LIMITS, 'a limit of a fault model')
   if (isRecovering !== undefined && typeof isRecovering !== 'function')
     throw new InputError(
       `${field}.isRecovering`,
@@ -119,7 +135,10 @@ export function outsideModel(
   const { survives, mostDown } = model
   const kinds = [...new Set(faults.map((fault) => fault.fault))]
   const tooMany = mostDown === undefined ? undefined : tooManyDown(faults, mostDown, servers)
-  return kinds.filter((kind) => !isWithin(kind, survives) || kind === tooMany?.fault.fault)
+  const tooFast = faults.find((fault) => driftsTooMuch(fault, model.mostDrift))
+  return kinds.filter(
+    (kind) => !isWithin(kind, survives) || kind === tooMany?.fault.fault || kind === tooFast?.fault,
+  )
 }
 
 /** Commands of operators, settings and the scenario's custom faults are always allowed. */
@@ -151,6 +170,12 @@ export function refuseOutsideModel(
     throw new InputError(
       `faults[${index}].fault`,
       `"${faults[index].fault}" is outside the fault model of this scenario, which claims to survive ${survives.join(', ')}; name it in the scenario's faultModel to allow it`,
+    )
+  const fast = faults.findIndex((fault) => driftsTooMuch(fault, model.mostDrift))
+  if (fast >= 0)
+    throw new InputError(
+      `faults[${fast}].rate`,
+      `found ${shown((faults[fast] as { rate?: number }).rate)}; the fault model of this scenario allows rates within ${model.mostDrift} of 1 (mostDrift)`,
     )
   const tooMany = mostDown === undefined ? undefined : tooManyDown(faults, mostDown, servers)
   if (tooMany === undefined) return

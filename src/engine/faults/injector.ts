@@ -57,10 +57,11 @@ export class Injector {
   /** @param model - says which servers count as down although they run */
   constructor(
     private readonly site: Site,
-    private readonly model: Pick<FaultModel, 'mostDown' | 'isRecovering'> = {},
+    private readonly model: Pick<FaultModel, 'mostDown' | 'mostDrift' | 'isRecovering'> = {},
   ) {
     const mayStart = (node: SimNode): boolean => isFree(site, node)
     site.world.lifecycle.mayStart = mayStart
+    for (const { clock } of site.world.nodes) clock.mostDrift = model.mostDrift ?? Infinity
   }
 
   /**

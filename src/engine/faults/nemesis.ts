@@ -7,6 +7,7 @@ import { hasField, recordOf, type Fault, type FaultFamily, type FaultKind } from
 import { kindsNamed, validateMostDown, type FaultModel } from './fault-model.js'
 import { tooManyDown, withSurvivors } from './most-down.js'
 import type { NamedNodes } from './named-nodes.js'
+import { withinDrift } from './kinds/clocks.js'
 import { logUniform } from './kinds/kind.js'
 import { drawProfile, evenProfile } from './profile.js'
 import { cutsUsedLink, drawUsedCut, type Usage } from './usage.js'
@@ -154,6 +155,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
           : drawFaultOn(random, kind, lasts ? { ...choice, ...expendable } : choice, span, profile)
       const within = (kind === 'partition' ? aimed(drawn, span, options, site) : drawn)
         .filter(({ fault }) => model.survives.includes(fault))
+        .map((fault) => withinDrift(fault, model.mostDrift))
         .map((fault) => (restartAfter === undefined ? fault : restarted(fault, restartAfter)))
       if (limit < Infinity && tooManyDown([...faults, ...within], limit, servers) !== undefined) return
       faults.push(...within)

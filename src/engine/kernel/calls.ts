@@ -1,8 +1,10 @@
 import { CRASH_SIGNAL } from './host-env.js'
 import { DiskError } from './disk.js'
-import { type NodeId, RemoteError } from './env.js'
+import type { NodeId } from './env.js'
 import type { WorldGuard } from './guard/index.js'
 import { isBug, reasonOf } from './reason-of.js'
+import { type Failed, refusalIn, remoteError } from './refusal.js'
+import { idOfCall, REQUEST_ID } from './request-id.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 import type { Turn } from './turn.js'
 
@@ -34,13 +36,13 @@ interface CallRequest {
   readonly type: 'seedbed/request'
   readonly id: number
   readonly body: unknown
+  readonly [REQUEST_ID]?: string
 }
 
-interface CallReply {
+interface CallReply extends Failed {
   readonly type: 'seedbed/reply'
   readonly id: number
   readonly body?: unknown
-  readonly error?: string
 }
 
 type CallMessage = CallRequest | CallReply
@@ -50,6 +52,10 @@ export function isCallMessage(message: unknown): message is CallMessage {
   const type = (message as { type?: unknown } | null)?.type
   return type === 'seedbed/request' || type === 'seedbed/reply'
 }
+
+/** Returns the id that `serve` gets with a request. */
+export const requestIdOf = (request: CallRequest, from: NodeId): string =>
+  request[REQUEST_ID] ?? idOfCall(from, request.id)
 
 /** Handles both ends of `env.call`: nodes that serve requests, and callers that wait for replies. */
 export class Calls {
@@ -71,14 +77,15 @@ export class Calls {
     else this.request(node, from, message)
   }
 
-  private reply(node: SimNode, from: NodeId, { id, body, error }: CallReply): void {
+  private reply(node: SimNode, from: NodeId, reply: CallReply): void {
+    const { id, body, error } = reply
     const { calls } = node.env!
     const open = calls.get(id)
     if (open === undefined) return
     calls.delete(id)
     this.turn.unsettled = true
     if (error === undefined) open.resolve(body)
-    else open.fail(withoutStack(() => new RemoteError(from, error)))
+    else open.fail(withoutStack(() => remoteError(from, reply, open.isCopied)))
   }
 
   /**
@@ -89,7 +96,8 @@ export class Calls {
     return (this.kept ??= Promise.resolve())
   }
 
-  private request(node: SimNode, from: NodeId, { id, body }: CallRequest): void {
+  private request(node: SimNode, from: NodeId, request: CallRequest): void {
+    const { id, body } = request
     const env = node.env!
     const process = node.process!
     const { incarnation } = node
@@ -104,9 +112,10 @@ export class Calls {
     const failed = (error: unknown): void => {
       if (waits) settled()
       if (error === CRASH_SIGNAL || error instanceof DiskError || isBug(error)) return ended(error)
-      this.listener.refused?.(node, error)
+      const refusal = refusalIn(error)
+      if (refusal === undefined) this.listener.refused?.(node, error)
       try {
-        env.send(from, { type: 'seedbed/reply', id, error: reasonOf(error) })
+        env.send(from, { type: 'seedbed/reply', id, error: reasonOf(error), ...refusal })
       } catch (crash) {
         ended(crash)
       }
@@ -124,7 +133,7 @@ export class Calls {
     this.turn.unsettled = true
     let answer: unknown
     try {
-      answer = process.serve(body, from)
+      answer = process.serve(body, from, requestIdOf(request, from))
     } catch (error) {
       return failed(error)
     }

@@ -58,6 +58,8 @@ export interface Env<M = any> {
 export interface CallOptions {
   /** The longest time to wait for the reply, ms by this node's clock. */
   readonly timeout: number
+  /** The request id that `serve` gets. Give the same one to each attempt, or to a request that you forward. Default: a new id. */
+  readonly id?: string
 }
 
 /** The error of a call without a reply in time. It is unknown whether the request was carried out. @public */
@@ -75,6 +77,8 @@ export class CallTimeoutError extends Error {
 /** The error of a call whose `serve` threw an error that is not a bug, such as `new Error('out of stock')`. @public */
 export class RemoteError extends Error {
   override readonly name = 'RemoteError'
+  /** Present if `serve` threw a `Refusal`. It is not certain if the network may have copied the request, because the copy may be carried out. */
+  declare readonly refusal?: { readonly isCertain: boolean; readonly leader?: NodeId }
 
   constructor(
     readonly from: NodeId,

@@ -10,6 +10,7 @@ export {
 export { actingHost, actingTurn, COUNTER, counter } from './acting.js'
 export { EndlessError } from './steps.js'
 export { isCallMessage } from './calls.js'
+export { Refusal } from './refusal.js'
 export { CRASH_SIGNAL } from './host-env.js'
 export { hosting, isHosting } from './process.js'
 export { queued, type TurnTaken } from './env.js'

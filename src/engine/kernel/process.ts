@@ -36,8 +36,10 @@ export interface Process<M = any, R = M> {
    * Called when a request sent with `env.call` arrives. The return value is the reply. An error that it throws rejects the call with a
    * `RemoteError`. A TypeError, a ReferenceError, an AssertionError and a RangeError of the engine are bugs: they violate
    * `no-uncaught-errors`.
+   *
+   * @param id - the request id. It is the same for each copy that the network makes, and for each retry of `callers`
    */
-  serve?(request: R, from: NodeId): unknown
+  serve?(request: R, from: NodeId, id?: string): unknown
   /** Returns state that is not in fields, such as the variables of a closure. Reports show its changes. It must have no effects. */
   toJSON?(...given: never[]): unknown
   /** Returns what the studio and reports show of this process. It must have no effects. Default: its fields. */

@@ -161,9 +161,9 @@ function copied(value: unknown, copyBytes: typeof sameBytes): unknown {
 
 function withCopies(value: object, copyBytes: typeof sameBytes): object {
   if (Array.isArray(value)) return value.map((item) => copied(item, copyBytes))
-  const copy = Object.fromEntries(
-    Object.entries(value).map(([key, field]) => [key, copied(field, copyBytes)]),
-  )
+  const fields = Object.entries(value).map(([key, field]) => [key, copied(field, copyBytes)] as const)
+  // The spread keeps the id of a request, whose key is a symbol.
+  const copy = { ...value, ...Object.fromEntries(fields) }
   return Object.getPrototypeOf(value) === null ? (Object.setPrototypeOf(copy, null) as object) : copy
 }
 

@@ -22,6 +22,7 @@ import { OpenCall, type OperatorCommand, type SimNode, type WorldListener } from
 import { EventKind, NONE } from './observer.js'
 import type { RandomStream, RandomStreams } from './random.js'
 import { forever, Remains } from './remains.js'
+import { REQUEST_ID, wrongIdIn } from './request-id.js'
 import type { Roster } from './roster.js'
 import { handedOver, handedOverByHost } from './seal.js'
 import type { SettingsOfRun, VaryingEnv } from './settings.js'
@@ -211,12 +212,20 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
         `env.call needs options with a timeout, because an answer may be lost: env.call(to, request, { timeout: 100 }); found ${shown(options)}`,
       )
     this.refuseUnless(timeout, `call to ${to}`)
+    const wrong = wrongIdIn(options)
+    if (wrong !== undefined) throw this.mistake(wrong)
     this.world.calls.hasCalls = true
     const id = this.node.nextCall++
-    this.send(to, { type: 'seedbed/request', id, body: request })
     const open = new OpenCall<R>()
     if (this.world.placesOfCalls) open.caller = new Error('called')
     this.calls.set(id, open as OpenCall)
+    const type = 'seedbed/request'
+    this.send(
+      to,
+      options.id === undefined
+        ? { type, id, body: request }
+        : { type, id, body: request, [REQUEST_ID]: options.id },
+    )
     this.world.timers.wakeAfter(this.node, this.node.clock.duration(timeout), () => {
       if (!this.calls.delete(id)) return false
       open.fail(withoutStack(() => new CallTimeoutError(to, timeout)))

@@ -175,6 +175,8 @@ export class OpenCall<R = unknown> {
   private reject!: (error: Error) => void
   /** Holds the stack of the caller, if `placesOfCalls` is set. */
   caller?: Error
+  /** Whether the network has copied the request. */
+  isCopied = false
   readonly reply = new Promise<R>((resolve, reject) => {
     this.resolve = resolve
     this.reject = reject

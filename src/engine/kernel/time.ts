@@ -47,6 +47,8 @@ export function minutes(count: number): number {
  * @internal
  */
 export class NodeClock {
+  /** The most by which several drifts together change the rate. */
+  mostDrift = Infinity
   private anchor: Micros = 0
   private localAtAnchor: Micros = 0
   private rate = 1
@@ -103,7 +105,10 @@ export class NodeClock {
   private runAtRate(now: Micros): void {
     this.localAtAnchor = this.local(now)
     this.anchor = now
-    this.rate = this.drifts.reduce((product, rate) => product * rate, 1)
+    const rate = this.drifts.reduce((product, one) => product * one, 1)
+    // A single drift beyond the bound has been requested on purpose.
+    const most = Math.max(this.mostDrift, ...this.drifts.map((one) => Math.abs(one - 1)))
+    this.rate = this.drifts.length > 1 ? Math.min(Math.max(rate, 1 - most), 1 + most) : rate
   }
 
   private local(now: Micros): Micros {

@@ -9,6 +9,8 @@ import type { Turn } from './turn.js'
 export class Timers {
   /** Called when a process begins to wait. */
   onSet: ((node: SimNode, delay: Micros) => void) | undefined
+  /** Gets the names of all timers that are set, if a story needs them. */
+  names: Set<string> | undefined
 
   constructor(
     private readonly turn: Turn,
@@ -27,6 +29,7 @@ export class Timers {
       const hash = hashString(name)
       timer = { name, hash, incarnation, cause, armed: true, deadline, sequence, queued: Infinity }
       node.timers.set(name, timer)
+      this.names?.add(name)
     }
     timer.cause = cause
     timer.armed = true

@@ -1,3 +1,4 @@
+import { isCallMessage } from './calls.js'
 import { outsideHandlers } from './guard/index.js'
 import { hashString } from './hash.js'
 import { EventKind, NONE } from './observer.js'
@@ -89,6 +90,12 @@ export class Traffic implements Carrier {
 
   deliver(from: number, to: number, message: unknown, at: Micros, cause: number): void {
     this.scheduler.pushDelivery(at, to, from, cause, message)
+  }
+
+  copied(from: number, message: unknown): void {
+    const isRequest = isCallMessage(message) && message.type === 'seedbed/request'
+    const open = isRequest ? this.roster.nodes[from].env?.calls.get(message.id) : undefined
+    if (open !== undefined) open.isCopied = true
   }
 
   reschedule(arrivalOf: (from: number, to: number, arrival: Micros) => Micros): void {

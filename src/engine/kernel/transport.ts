@@ -32,6 +32,8 @@ export interface Carrier {
    * order in which they were passed to `deliver`.
    */
   reschedule?(arrivalOf: (from: number, to: number, arrival: Micros) => Micros): void
+  /** Reports that a message arrives more than once, if it arrives. */
+  copied?(from: number, message: unknown): void
   /** Calls back at that time. */
   schedule(at: Micros, action: () => void): void
 }

@@ -316,6 +316,7 @@ export class Network implements Transport {
       return DROPPED
     }
     const { delay, heldBy: condition, copies } = journey
+    for (const copy of copies) this.carrier.copied?.(from, copy.message)
     if (condition !== null) {
       for (const copy of [journey, ...copies])
         link.held.push({ condition, message: copy.message, delay: copy.delay, sent })

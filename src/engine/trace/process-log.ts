@@ -40,6 +40,8 @@ export class ProcessLog {
   readonly timers = new Map<string, readonly string[]>()
   /** The nodes that are no clients. */
   readonly servers = new Set<string>()
+  /** The servers whose method `serve` has no parameter for the request id. */
+  readonly ignoreIds = new Set<string>()
   /** The console output of handlers in a quiet run, by the number of events that were recorded by then. */
   readonly printed = new Map<number, { readonly node: string; readonly text: string }[]>()
   /** The first lookup of each unknown host by a program, by the number of events that were recorded by then. */
@@ -85,6 +87,7 @@ export class ProcessLog {
     )
       return
     const before = this.last.get(id)
+    if (before === undefined && ignoresIds(process)) this.ignoreIds.add(id)
     this.skipped = [process, env, env.disk]
     const fields = this.copyFields(process, before, DEEPEST)
     if (fields === before) return
@@ -213,6 +216,9 @@ export class ProcessLog {
     return names
   }
 }
+
+const ignoresIds = ({ serve }: { readonly serve?: unknown }): boolean =>
+  typeof serve === 'function' && serve.length < 3
 
 function offeredBy(process: { toJSON?(): unknown }): [string, unknown][] {
   try {

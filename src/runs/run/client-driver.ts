@@ -86,6 +86,11 @@ export class ClientDriver {
     this.idle = idle
   }
 
+  /** Whether an operation can name the server that the client asks. A client that is down may have that ability. */
+  get choosesServers(): boolean {
+    return this.choice !== undefined || !this.node.up
+  }
+
   /** Returns whether an operation can tell the client to ask this server. */
   canAsk(server: string): boolean {
     const { names = [] } = this.choice ?? {}

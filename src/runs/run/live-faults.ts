@@ -1,4 +1,5 @@
 import { defaultFaultModel, type Fault, type Injector } from '../../engine/faults/index.js'
+import { withinDrift } from '../../engine/faults/kinds/clocks.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
 import { Adversary } from '../../engine/faults/live/adversary.js'
 import { generators } from '../../engine/faults/live/generators.js'
@@ -76,7 +77,8 @@ export class LiveFaults {
     const pace = new Pace(usualLatency(parts), duration, random, usage)
     const onSet = ({ role }: SimNode, delay: Micros): void => pace.waits(role === 'server', toMillis(delay))
     world.timers.onSet = onSet
-    const inject = (fault: Fault): void => injector.add(postponed(add(fault), toMillis(this.origin)))
+    const inject = (fault: Fault): void =>
+      injector.add(postponed(add(withinDrift(fault, model.mostDrift)), toMillis(this.origin)))
     const start = generator ? generators[generator] : () => undefined
     this.adversary = new Adversary(start, world, random, scope, pace, inject)
   }

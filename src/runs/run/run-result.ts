@@ -43,7 +43,9 @@ export interface RunResult {
   readonly traffic?: Traffic
   /** Further observations of the hosting, in a form that only it reads. @internal */
   readonly observed?: unknown
-  /** The lines of a story that should hold or lose messages, and have stopped none. @internal */
+  /** Whether the run is undecided because a premise of `sim.assume` does not hold. A campaign does not count it. */
+  readonly discarded?: true
+  /** Sentences about the calls of a story that have matched no message or timer. @internal */
   readonly idleRules?: readonly string[]
   /** Sentences about possible mistakes in checks, such as a function that has only returned undefined. @internal */
   readonly doubts?: readonly string[]
@@ -134,6 +136,8 @@ export interface RunSummary {
   readonly longTimers?: RunResult['longTimers']
   /** See `RunResult`. */
   readonly traffic?: Traffic
+  /** See `RunResult`. */
+  readonly discarded?: true
   /** See `RunResult`. @internal */
   readonly situations?: readonly number[]
   /** See `RunResult`. @internal */
@@ -150,6 +154,10 @@ export interface RunSummary {
     readonly open: number
   }
 }
+
+/** Returns whether a run keeps its campaign from passing. */
+export const spoilsPass = ({ verdict, discarded }: Pick<RunSummary, 'verdict' | 'discarded'>): boolean =>
+  verdict !== 'pass' && !discarded
 
 /** @public */
 export function summarize(result: RunResult): RunSummary {
@@ -194,6 +202,7 @@ export function summarize(result: RunResult): RunSummary {
     ...(software && { software }),
     ...(longTimers && { longTimers }),
     ...(traffic && { traffic }),
+    ...(result.discarded && { discarded: true }),
     ...(result.idleRules && { idleRules: result.idleRules }),
     ...(result.doubts && { doubts: result.doubts }),
     ...(result.tried && { tried: result.tried }),

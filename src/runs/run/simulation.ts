@@ -189,6 +189,7 @@ export class Simulation implements WorldListener {
     this.states?.end()
     const observations = this.programs?.end(this.site(), this.recovery)
     const { hasRealServers, doubted } = realServersOf(this.world.nodes)
+    const ofStory = this.story?.conclude()
     this.world.end()
     const { reached, unusable } = this.monitors
     const { violations, undecided } = doubted ?? this.monitors
@@ -214,7 +215,7 @@ export class Simulation implements WorldListener {
       added: this.live.added,
       sent: this.clients?.operations,
       storyEnd: this.story?.end,
-      ...{ ...this.story?.idleRules(), ...this.monitors.doubts() },
+      ...{ ...ofStory, ...this.monitors.doubts() },
       hasRealServers,
       ...(Object.keys(used).length > 0 && { software: used }),
       ...factsOfPrograms(this.world.nodes, startDateOf(this.parts, this.plan)),
@@ -240,6 +241,7 @@ export class Simulation implements WorldListener {
     try {
       const { story, programs } = this
       if (story !== undefined && (await story.play())) this.beginPlan(story.end.at)
+      if (story?.isDiscarded) return await guard.rest()
       await this.world.run((story?.end.at ?? 0) + this.parts.duration)
       if (programs?.judge === undefined) this.recovery = await new FairPhaseRun(this.site()).run()
       else await programs.judge.settle(this.site())
@@ -263,10 +265,11 @@ export class Simulation implements WorldListener {
     const [programs, adversary] = [this.programs, this.live.adversary]
     const { sent, received } = this.monitors.messageListeners()
     Object.assign(this, { sent, received })
-    if (programs?.sent === undefined && adversary === undefined) return
+    if (programs?.sent === undefined && adversary === undefined && this.parts.story === undefined) return
     const toAll: typeof sent = (from, to, message) => {
       programs?.sent?.(from, to, message)
       adversary?.sent(from, to, message)
+      this.story?.spelling.sent(message)
       sent?.(from, to, message)
     }
     this.sent = toAll

@@ -8,6 +8,7 @@ import {
   type NodeId,
   type ProcessFactory,
 } from '../../engine/kernel/index.js'
+import { idOfOperation } from '../../engine/kernel/request-id.js'
 import type { Clients } from './options.js'
 import { checkedWorkload, type Load, type RequestSite } from './requests.js'
 import type { Makes, ProcessOf } from './types.js'
@@ -32,7 +33,7 @@ export interface CallersOptions<I = any> {
   readonly timeout?: number
   /** The time that a client waits after an error before its next request, ms. Default: 0. */
   readonly pauseAfterError?: number
-  /** How often a client repeats a request after an error, each time at the next server. The servers must recognise a repetition. Default: 0. */
+  /** How often a client repeats a request after an error, each time at the next server. `serve` gets the same request id each time. Default: 0. */
   readonly retries?: number
 }
 
@@ -57,7 +58,8 @@ const known: Record<keyof CallersOptions | 'workload', true> = {
 
 /**
  * Creates clients that call a server with `env.call`, one request at a time. An operation with an answer ends as `ok`. After an error or
- * a timeout its outcome is unknown (`info`), because the server may have carried out the request.
+ * a timeout its outcome is unknown (`info`), because the server may have carried out the request. After a `Refusal` they ask the
+ * leader that it names, or else the next server. The operation ends as `fail` if all refuse.
  *
  * @param server - the name of the server that they call. Or a list of names: clients begin at different servers, and go on to the next after an
  * error. Or a process that makes its own calls, such as one created by `client` of `seedbed/node`
@@ -131,23 +133,39 @@ function workloadIn(options: Partial<CallersOptions & WithWorkload>): Workload {
 /** The field in which a client has its `ServerChoice`. The copies of seedbed for ESM and CommonJS share it. */
 export const SERVERS = Symbol.for('seedbed.servers')
 
-/** The servers that a client may call, and the one that it calls next. */
+/** The servers of a client, and the one that it calls next. */
 export class ServerChoice {
+  /** A server that a refusal or a story has named. */
+  private named: NodeId | undefined
+
   constructor(
     readonly names: readonly NodeId[],
     private position: number,
   ) {}
 
   get current(): NodeId {
-    return this.names[this.position]
+    return this.named ?? this.names[this.position]
   }
 
+  /** Goes on in the list. A named server does not change the position, so that an outdated hint cannot lead in a circle. */
   goOn(): void {
-    this.position = (this.position + 1) % this.names.length
+    const { named, names } = this
+    this.named = undefined
+    this.position = (this.position + 1) % names.length
+    if (this.current === named) this.position = (this.position + 1) % names.length
+  }
+
+  /** Goes on to a server that is not among these, if there is one. */
+  avoid(asked: readonly NodeId[], leader: NodeId | undefined): boolean {
+    if (leader !== undefined && !asked.includes(leader)) this.named = leader
+    else if (this.names.every((name) => asked.includes(name))) return false
+    else while (asked.includes(this.current)) this.goOn()
+    return true
   }
 
   turnTo(server: NodeId): void {
-    if (this.names.includes(server)) this.position = this.names.indexOf(server)
+    this.named = this.names.includes(server) ? undefined : server
+    if (this.named === undefined) this.position = this.names.indexOf(server)
   }
 }
 
@@ -164,18 +182,25 @@ class Caller implements ClientProcess {
     this[SERVERS] = new ServerChoice(servers, first)
   }
 
-  async invoke(request: unknown): Promise<void> {
-    const { env, options } = this
+  async invoke(request: unknown, serial: number): Promise<void> {
+    const { env, options, [SERVERS]: servers } = this
     const { timeout, pauseAfterError } = options
-    for (let left = options.retries; ; left--)
+    const id = idOfOperation(env.id, serial)
+    let [left, hadNoEffect] = [options.retries, true]
+    // Each attempt goes on until a server has not refused, or all have.
+    for (let refused: NodeId[] = []; ;)
       try {
-        return env.ok(await env.call(this[SERVERS].current, request, { timeout }))
+        return env.ok(await env.call(servers.current, request, { timeout, id }))
       } catch (error) {
         if (!(error instanceof CallTimeoutError || error instanceof RemoteError)) throw error
-        this[SERVERS].goOn()
+        const { refusal, from } = error as RemoteError
+        hadNoEffect &&= refusal?.isCertain === true
+        if (refusal !== undefined && servers.avoid((refused = [...refused, from]), refusal.leader)) continue
+        refused = []
+        servers.goOn()
         // The next request begins when this one has ended.
         if (pauseAfterError > 0) await env.sleep(pauseAfterError)
-        if (left === 0) return env.info(error.message)
+        if (left-- === 0) return hadNoEffect ? env.fail(error.message) : env.info(error.message)
       }
   }
 }

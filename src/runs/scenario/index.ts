@@ -6,7 +6,10 @@ export {
   type Scenario,
 } from './scenario.js'
 export type { Clients, Parameters, ScenarioOptions, Servers } from './options.js'
-export { callQuorum } from './call-quorum.js'
+export { callQuorum } from './parts/call-quorum.js'
+export { Durable } from './parts/durable.js'
+export { Pending } from './parts/pending.js'
+export { Sessions } from './parts/sessions.js'
 export { callers, type CallersOptions } from './callers.js'
 export { type Load, type RequestSite, workloadOf } from './requests.js'
 export { services } from './services.js'

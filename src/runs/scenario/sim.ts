@@ -5,11 +5,14 @@ import type { FaultField } from '../../engine/faults/custom/fields.js'
 import type { FaultKind } from '../../engine/faults/index.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import type { Scenario } from './scenario.js'
-import type { At, Known, NameOf } from './types.js'
+import type { Asked, At, Known, NameOf, ReplyTo } from './types.js'
 
 type Nodes<S> = S extends Scenario<any, infer N, any> ? (unknown extends N ? Record<string, any> : N) : never
 type OfClients<S, K extends string> =
   S extends Scenario<any, any, infer C> ? (C extends Record<K, unknown> ? C[K] : any) : never
+type Called<S> = S extends Scenario<any, any, infer C> ? (C extends { server: infer P } ? P : never) : never
+type Request<S, Q> = [Called<S>] extends [never] ? OfClients<S, 'request'> : Asked<Called<S>, Q>
+type Reply<S, Q> = [Called<S>] extends [never] ? OfClients<S, 'reply'> : ReplyTo<Called<S>, Q>
 type ClientName = `c${number}`
 type Node<S, T extends string> = NodeView | Known<T, NameOf<Nodes<S>> | ClientName>
 type Client<T extends string> = NodeView | Known<T, ClientName>
@@ -41,6 +44,11 @@ export type MessageFilter<S = Scenario, F extends Names = Names, T extends Names
 export interface Within {
   /** The longest wait, ms of virtual time. Default: 30,000. */
   readonly within?: number
+}
+
+interface Addressed<S, T extends string> {
+  /** The server that a client of `callers` asks. It stays with that server until an error or a refusal. Default: the one that it asked last. */
+  readonly server?: NodeView | Known<T, NameOf<Nodes<S>>>
 }
 
 /** A fault that is in effect. */
@@ -76,11 +84,17 @@ export interface Sim<S = Scenario> {
     name: Known<T, NameOf<Nodes<S>> | ClientName>,
   ): NodeView<T extends ClientName ? any : At<Nodes<S>, T>>
 
+  /**
+   * Discards this seed unless a premise counts as true, and otherwise returns it. A campaign goes on with the next seed. It is undecided if
+   * fewer than one seed in ten are left.
+   */
+  assume<T>(premise: T): Truthy<T>
+
   /** Lets `ms` of virtual time pass. */
   advance(ms: number): Promise<void>
   /** Runs the next event, or the next `count` events. Resolves to false if no further event happens in time. */
   step(count?: number, options?: Within): Promise<boolean>
-  /** Lets a timer of a node expire at once, as a fast clock would. Resolves to false if the timer is not set. Programs do not support this. */
+  /** Lets a timer of a node expire at once, as a fast clock would. Resolves to false if the timer is not set now. Programs do not support this. */
   expire<T extends string>(node: Node<S, T>, timer: string): Promise<boolean>
   /** Calls a condition now and after every event. Resolves to its first result that counts as true. A promise or an empty list is an error. */
   until<T>(condition: () => T, options?: Within): Promise<Truthy<T>>
@@ -88,16 +102,27 @@ export interface Sim<S = Scenario> {
   nextTimer<T extends string>(node: Node<S, T>, options?: Within & { readonly name?: string }): Promise<void>
 
   /** Sends a client's request, and resolves to its answer. It is rejected if the request ends as `fail` or `info`. */
-  ask<T extends string>(
+  ask<
+    T extends string,
+    Q extends OfClients<S, 'request'> = OfClients<S, 'request'>,
+    U extends string = string,
+  >(
     client: Client<T>,
-    request: OfClients<S, 'request'>,
-    options?: Within,
-  ): Promise<OfClients<S, 'reply'>>
+    request: Request<S, Q>,
+    options?: Within & Addressed<S, U>,
+  ): Promise<Reply<S, Q>>
   /** Sends a client's request without waiting. The result gets its `outcome` and `output` when the request ends. */
-  request<T extends string>(
+  request<
+    T extends string,
+    Q extends OfClients<S, 'request'> = OfClients<S, 'request'>,
+    U extends string = string,
+  >(
     client: Client<T>,
-    request: OfClients<S, 'request'>,
-  ): Answer<OfClients<S, 'reply'>>
+    request: Request<S, Q>,
+    options?: Addressed<S, U>,
+  ): Answer<Reply<S, Q>>
+  /** Gives an operator's command to a node. The method `operate(command, given)` of its process gets it. */
+  operate<T extends string>(node: Node<S, T>, command: string, given?: unknown): void
 
   /** Crashes a node. It stays down until the fault ends. */
   crash<T extends string>(node: Node<S, T>): Lasting

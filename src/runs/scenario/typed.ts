@@ -15,7 +15,7 @@ import type { CallOptions, Env, ProcessFactory } from '../../engine/kernel/index
 import { callers, type CallersOptions, type WithWorkload } from './callers.js'
 import type { Clients, Servers } from './options.js'
 import { services } from './services.js'
-import type { At, Known, Makes, NameOf, NodesOf, ReplyOf, Taken } from './types.js'
+import type { Asked, At, Known, Makes, NameOf, NodesOf, ReplyTo, Taken } from './types.js'
 
 /**
  * An `Env` that knows the other nodes. It sends a node only what its `receive` takes, and a call has the request and the reply of its `serve`.
@@ -25,11 +25,11 @@ import type { At, Known, Makes, NameOf, NodesOf, ReplyOf, Taken } from './types.
  */
 export interface EnvOf<N> extends Omit<Env, 'send' | 'call'> {
   send<To extends string>(to: Known<To, NameOf<N>>, message: Taken<At<N, To>, 'receive'>): void
-  call<To extends string>(
+  call<To extends string, Q extends Taken<At<N, To>, 'serve'> = Taken<At<N, To>, 'serve'>>(
     to: Known<To, NameOf<N>>,
-    request: Taken<At<N, To>, 'serve'>,
+    request: Asked<At<N, To>, Q>,
     options: CallOptions,
-  ): Promise<ReplyOf<At<N, To>>>
+  ): Promise<ReplyTo<At<N, To>, Q>>
 }
 
 /** The functions that make the parts of a scenario, for servers with the processes `N`. Its checks see only servers. @public */

@@ -51,24 +51,55 @@ export type Known<T extends string, Names extends string> = string extends T ? T
 /** The process of a name, or else all processes. */
 export type At<N, T> = T extends keyof N ? N[T] : N[keyof N]
 
+/** The argument and the result of each signature of a function. A function with fewer than eight repeats its first one. */
+type Signatures<F> = F extends {
+  (first: infer A, ...rest: any[]): infer RA
+  (first: infer B, ...rest: any[]): infer RB
+  (first: infer C, ...rest: any[]): infer RC
+  (first: infer D, ...rest: any[]): infer RD
+  (first: infer E, ...rest: any[]): infer RE
+  (first: infer G, ...rest: any[]): infer RG
+  (first: infer H, ...rest: any[]): infer RH
+  (first: infer I, ...rest: any[]): infer RI
+}
+  ? [A, RA] | [B, RB] | [C, RC] | [D, RD] | [E, RE] | [G, RG] | [H, RH] | [I, RI]
+  : never
+
 /** The first argument of a handler; `never` if the process lacks the handler. */
 export type Taken<P, Handler extends string> = 0 extends 1 & P
   ? any
-  : P extends Record<Handler, (first: infer M, ...rest: any[]) => void>
-    ? M
+  : P extends Record<Handler, infer F>
+    ? Signatures<F>[0]
     : never
 
-export type ReplyOf<P> = 0 extends 1 & P
+/** The type of a request. It is `Q` only if `serve` has several signatures, because the compiler finds no unknown fields in an inferred type. */
+export type Asked<P, Q> = true extends HasSeveral<P> ? Q : Taken<P, 'serve'>
+
+type HasSeveral<P> = 0 extends 1 & P
+  ? false
+  : P extends { serve: infer F extends (first: any, ...rest: any[]) => unknown }
+    ? [Signatures<F>] extends [[globalThis.Parameters<F>[0], ReturnType<F>]]
+      ? false
+      : true
+    : false
+
+/** The results of the signatures that take the request `Q`. */
+type Fitting<S, Q> = S extends [infer A, infer R] ? (Q extends A ? Awaited<R> : never) : never
+
+/** The reply of `serve` to the request `Q`. If `serve` has a signature for each kind of request, only the one that fits counts. */
+export type ReplyTo<P, Q = Taken<P, 'serve'>> = 0 extends 1 & P
   ? any
-  : P extends { serve(...given: any[]): infer R }
-    ? Awaited<R>
+  : P extends { serve: infer F }
+    ? [Fitting<Signatures<F>, Q>] extends [never]
+      ? Awaited<Signatures<F>[1]>
+      : Fitting<Signatures<F>, Q>
     : never
 
 /** The requests and replies of a client. */
 export type Exchange<C, N> = 0 extends 1 & C
   ? { request: any; reply: any }
   : C extends { '~calls': infer To }
-    ? { request: Taken<At<N, To>, 'serve'>; reply: ReplyOf<At<N, To>> }
+    ? { request: Taken<At<N, To>, 'serve'>; reply: ReplyTo<At<N, To>>; server: At<N, To> }
     : { request: Taken<C, 'invoke'>; reply: C extends { '~reply': infer R } ? R : any }
 
 type Wide<T> = T extends string ? string : T extends number ? number : boolean

@@ -25,6 +25,8 @@ export interface CampaignResult {
   passed: number
   failed: number
   undecided: number
+  /** The runs in which a premise of `sim.assume` did not hold; absent if there were none. They count only in `runs` and `events`. */
+  discarded?: number
   events: number
   virtualMs: number
   /** A hash of the digests of all seeds, in order. */
@@ -59,7 +61,7 @@ export interface CampaignResult {
   statesOfChecks?: readonly string[]
   /** @internal */
   unknownFields?: readonly UnknownField[]
-  /** The lines of a story that have stopped no message in any run. @internal */
+  /** Sentences about the calls of a story that have matched nothing in any run. @internal */
   idleRules?: readonly string[]
   /** The doubts about checks that all runs have. @internal */
   doubts?: readonly string[]
@@ -83,10 +85,15 @@ export interface CampaignResult {
 /** The number of runs from which on a state that was never reached shows that the campaign did not test what it claims to test. @public */
 export const ENOUGH_RUNS = 100
 
+/** Returns the number of runs that were not discarded. */
+export const keptRuns = ({ runs, discarded = 0 }: CampaignResult): number => runs - discarded
+
 /** Returns the states that a sufficiently large campaign should have reached, but did not. @public */
 export function unreached(result: CampaignResult): string[] {
-  const { runs, optionalStates = [] } = result
-  return runs < ENOUGH_RUNS ? [] : neverReached(result).filter((name) => !optionalStates.includes(name))
+  const { optionalStates = [] } = result
+  return keptRuns(result) < ENOUGH_RUNS
+    ? []
+    : neverReached(result).filter((name) => !optionalStates.includes(name))
 }
 
 /**
@@ -147,8 +154,9 @@ export function emptyResult(scenario: string, from: number, states: readonly str
 export function addRun(result: CampaignResult, summary: RunSummary): void {
   const { verdict, strategy } = summary
   result.runs++
-  result[verdict === 'pass' ? 'passed' : verdict === 'fail' ? 'failed' : 'undecided']++
   result.events += summary.events
+  if (summary.discarded) return void (result.discarded = (result.discarded ?? 0) + 1)
+  result[verdict === 'pass' ? 'passed' : verdict === 'fail' ? 'failed' : 'undecided']++
   result.virtualMs += summary.virtualMs
   if (verdict !== 'pass') result.failures.push(summary)
   for (const name of summary.reached) result.reached[name] = (result.reached[name] ?? 0) + 1
@@ -180,7 +188,8 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
 
 /** Keeps the sentences of a list that all runs so far have. */
 export function keepCommon(result: CampaignResult, list: 'idleRules' | 'doubts', run: RunSummary): void {
-  const before = result.runs === 1 ? run[list] : result[list]
+  if (run.discarded) return
+  const before = keptRuns(result) === 1 ? run[list] : result[list]
   if (before !== undefined) result[list] = before.filter((line) => run[list]?.includes(line))
 }
 

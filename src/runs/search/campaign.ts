@@ -17,7 +17,7 @@ import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import { addRun, addSmokeTest, emptyResult, type CampaignResult } from './campaign-result.js'
 import { OrderedRuns } from './ordered-runs.js'
-import type { RunSummary, SmokeResult } from '../run/run-result.js'
+import { type RunSummary, type SmokeResult, spoilsPass } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
 import { confirmed, runAlone } from './verify/confirm.js'
@@ -153,7 +153,7 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
     return result
   }
   const ends = (summary: RunSummary): boolean =>
-    bail && summary.verdict !== 'pass' && options.tolerates?.(summary) !== true
+    bail && spoilsPass(summary) && options.tolerates?.(summary) !== true
   const ordered = new OrderedRuns(emptyResult(scenario.name, from, states), ends)
   // An interrupted command prints the result so far.
   Object.defineProperty(result, 'digests', { enumerable: true, get: () => ordered.digests() })

@@ -1,4 +1,4 @@
-import type { RunSummary } from '../run/run-result.js'
+import { type RunSummary, spoilsPass } from '../run/run-result.js'
 import { digestOf } from '../../engine/trace/index.js'
 import { addRun, type CampaignResult } from './campaign-result.js'
 
@@ -70,7 +70,7 @@ export class OrderedRuns {
   }
 
   private take(summary: RunSummary): void {
-    const { seed, verdict, digest, strategy } = summary
+    const { seed, digest, strategy } = summary
     this.early.delete(seed)
     if (this.isOver) return
     this.isOver = this.ends(summary)
@@ -78,7 +78,7 @@ export class OrderedRuns {
       if (!this.firstSeeds.has(situation)) this.firstSeeds.set(situation, seed)
     // Strategies are listed in the order of their first runs.
     if (strategy !== undefined) this.sum.strategies[strategy] ??= { runs: 0, failures: 0 }
-    if (verdict === 'pass') addRun(this.sum, summary)
+    if (!spoilsPass(summary)) addRun(this.sum, summary)
     else this.failures.push({ summary, position: this.digestList.length })
     this.digestList.push(digest)
   }

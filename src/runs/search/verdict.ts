@@ -1,6 +1,6 @@
 /** The rules for the verdict of a campaign. Exit codes, tests and reports only display their result. */
 import type { RunSummary, RunVerdict } from '../run/run-result.js'
-import { type CampaignResult, unjudged, unreached, unreachedDatabases } from './campaign-result.js'
+import { type CampaignResult, keptRuns, unjudged, unreached, unreachedDatabases } from './campaign-result.js'
 
 /** A reason why a campaign has not passed. @public */
 export interface Reason {
@@ -90,11 +90,8 @@ export function gapsOf(result: CampaignResult): Reason[] {
       failed('unreached-state', `${never(state)}: the campaign does not test what it claims to`),
     ),
     ...idle.map((state) => undecided('idle-check', `${never(state)}: a check had nothing to judge`)),
-    ...(result.idleRules ?? []).map((line) =>
-      undecided(
-        'idle-story',
-        `${line} stopped no message in any run. Compare its filter with sim.messages(), or use a function that returns false if it may match nothing`,
-      ),
+    ...[...(result.idleRules ?? []), ...tooManyDiscarded(result)].map((text) =>
+      undecided('idle-story', text),
     ),
     ...unreachedDatabases(result).map((node) =>
       undecided(
@@ -105,6 +102,16 @@ export function gapsOf(result: CampaignResult): Reason[] {
     ),
   ]
 }
+
+/** A story must keep one seed in so many. */
+const KEPT_ONE_IN = 10
+
+const tooManyDiscarded = (result: CampaignResult): string[] =>
+  keptRuns(result) * KEPT_ONE_IN < result.runs
+    ? [
+        `sim.assume has discarded ${result.discarded} of ${result.runs} seeds, and at least one in ${KEPT_ONE_IN} must be left. Let the story bring about its premise, for example with sim.until`,
+      ]
+    : []
 
 const failed = (kind: Reason['kind'], message: string): Reason => ({ kind, verdict: 'fail', message })
 const undecided = (kind: Reason['kind'], message: string): Reason => ({ kind, verdict: 'undecided', message })

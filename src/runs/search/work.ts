@@ -11,8 +11,13 @@ const STEP = 20
  * Returns the number of seeds that the default campaign adds: none after a run that did not pass, or when its work is done. It at most doubles,
  * because few runs give a poor estimate of the work of a run.
  */
-export function furtherSeeds(result: Pick<CampaignResult, 'runs' | 'passed' | 'events'>): number {
-  return result.passed < result.runs ? 0 : Math.min(result.runs, defaultSeeds(result) - result.runs)
+export function furtherSeeds(
+  result: Pick<CampaignResult, 'runs' | 'passed' | 'discarded' | 'events'>,
+): number {
+  const { passed, discarded = 0 } = result
+  return passed === 0 || passed + discarded < result.runs
+    ? 0
+    : Math.min(result.runs, defaultSeeds(result) - result.runs)
 }
 
 /** Estimates the number of seeds of the default campaign from its first runs. */

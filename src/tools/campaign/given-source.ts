@@ -22,7 +22,7 @@ export class GivenSource implements Source {
   private readonly module: ModuleSource | undefined
   private located: Promise<ModuleSource | undefined> | undefined
   /** The reason why other threads cannot load the scenario. */
-  private obstacle = 'no module exports the scenario'
+  obstacle = 'no module exports the scenario'
   private readonly outer: OuterState | undefined
   private readonly settings: Settings | undefined
   /** The digests of the first runs of this thread, by seed. */

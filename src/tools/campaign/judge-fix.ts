@@ -2,6 +2,7 @@
 import { configure, type Mutant, type Parameters, type RunResult, type Scenario } from 'seedbed'
 import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
 import { counted, wordsOf } from '../../runs/run/further/tally.js'
+import { spoilsPass } from '../../runs/run/run-result.js'
 import type { NearbyOptions } from '../../runs/search/nearby/search.js'
 import type { Examination } from './job.js'
 import { hooksOf } from './hooks.js'
@@ -30,7 +31,7 @@ export function isOf(
   )
 }
 
-/** Runs a plan with a trace, as if it were the first run. Returns undefined if it passes, or fails only by accepted causes. */
+/** Runs a plan with a trace, as if it were the first run. Returns undefined if it passes, is discarded, or fails only by accepted causes. */
 export async function unlessTolerated(
   { seed, parameters, plan, strategy }: Pick<Failure, 'seed' | 'parameters' | 'plan' | 'strategy'>,
   { code: { scenario, mutant }, accepted }: Judged,
@@ -44,7 +45,7 @@ export async function unlessTolerated(
     outsideModel: true,
     quiet: true,
   })
-  if (result.verdict === 'pass') return undefined
+  if (!spoilsPass(result)) return undefined
   const ids = result.verdict === 'fail' ? (accepted?.ids ?? []) : []
   const programs = ids.length > 0 ? hooksOf({ scenario, parameters: result.parameters }) : undefined
   return programs?.isAccepted({ ...result, causes: await programs.causesIn(result, scenario, mutant) }, ids)

@@ -9,6 +9,7 @@ import {
   seedsOfShard,
 } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
+import { keptRuns } from '../../runs/search/campaign-result.js'
 import { type Reason, reasonsOf, verdictOf } from '../../runs/search/verdict.js'
 import { withFailure } from '../../runs/search/verify/repeat.js'
 import { furtherSeeds } from '../../runs/search/work.js'
@@ -218,7 +219,13 @@ export class Judge {
     this.found.kept.delete(shared.seed)
     const others = whole.failures.filter(({ seed }) => seed !== shared.seed)
     const failures = [shared, ...others].sort((a, b) => a.seed - b.seed)
-    return { ...whole, failures, failed: 1, undecided: others.length, passed: whole.runs - failures.length }
+    return {
+      ...whole,
+      failures,
+      failed: 1,
+      undecided: others.length,
+      passed: keptRuns(whole) - failures.length,
+    }
   }
 
   private acceptCauses(whole: CampaignResult): void {

@@ -13,7 +13,9 @@ const MOST_BORROWED = 10_000
 /** Returns the number of seeds that all shards of a default campaign divide. Each estimates it from the same first runs. */
 export async function seedsOfAllShards(job: CampaignJob): Promise<number> {
   const sample = await unjudgedRuns(job, { from: job.from, seeds: DEFAULT_SEEDS, signal: job.signal })
-  return sample.passed < DEFAULT_SEEDS ? DEFAULT_SEEDS : defaultSeeds(sample)
+  return sample.passed === 0 || sample.passed + (sample.discarded ?? 0) < DEFAULT_SEEDS
+    ? DEFAULT_SEEDS
+    : defaultSeeds(sample)
 }
 
 /**
@@ -31,6 +33,7 @@ export async function coverageOfAllShards(
   const onRun = (run: RunSummary): void => {
     const { reached, traffic, optionalStates } = run
     keepCommon(all, 'idleRules', run)
+    if (run.discarded) all.discarded = (all.discarded ?? 0) + 1
     for (const state of reached) all.reached[state]++
     if (traffic) all.traffic = addTraffic(all.traffic, traffic)
     if (optionalStates) all.optionalStates ??= optionalStates

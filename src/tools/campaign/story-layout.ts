@@ -10,6 +10,8 @@ export function traceWidth(): number {
 export interface Story {
   readonly race: readonly string[]
   readonly happened: readonly string[]
+  /** A likely cause that the steps show. */
+  readonly hint?: readonly string[]
   /** How the run differs without each fault of a small plan. */
   readonly without?: readonly string[]
 }

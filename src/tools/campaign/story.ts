@@ -4,6 +4,7 @@ import { GO_TEST, type GoTestDetails } from '../../engine/faults/kinds/settings.
 import { turningPoints } from '../report/causes/turning-points.js'
 import { decisiveLines } from '../report/text/decisive-lines.js'
 import { raceLines } from '../report/text/race-lines.js'
+import { repeatLines } from '../report/text/repeat-lines.js'
 import { INDENT, type Story, traceWidth } from './story-layout.js'
 
 /** A run that did not pass, as plain data that can be sent to another thread. */
@@ -28,7 +29,8 @@ export function storyIn(result: RunResult, width = traceWidth(), most?: number):
   const options = { width: width - INDENT, ...(most !== undefined && { most }) }
   const events = decisiveLines(result, { ...options, places: true })
   const margin = events.reduce((least, line) => Math.min(least, line.search(/\S/)), Infinity)
-  return { race: raceLines(result, options), happened: events.map((line) => line.slice(margin)) }
+  const [happened, hint] = [events.map((line) => line.slice(margin)), repeatLines(result)]
+  return { race: raceLines(result, options), happened, ...(hint.length > 0 && { hint }) }
 }
 
 /** Adds to a story how the run differs without each fault. */

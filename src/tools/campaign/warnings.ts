@@ -1,6 +1,7 @@
 import { type CampaignResult, ENOUGH_RUNS, neverReached, type Traffic } from 'seedbed/search'
 import { isDefaultState } from '../../runs/scenario/default-checks.js'
 import { describeSkipped } from '../../runs/scenario/index.js'
+import { successWarnings } from './pass-line.js'
 import { smokeWarnings } from './smoke-test.js'
 
 /** Returns sentences about servers without requests, and about runs that ended in errors. */
@@ -14,10 +15,11 @@ export function trafficWarnings(traffic: Traffic | undefined): string[] {
   ]
 }
 
-/** Returns sentences about possible mistakes in checks that leave the verdict unchanged. */
-export const checkWarnings = ({ unknownFields = [], doubts = [] }: CampaignResult): string[] => [
-  ...unknownFields.flatMap(({ message, isBlind }) => (isBlind ? [] : message)),
-  ...doubts,
+/** Returns sentences about checks that may have judged less than they should. They leave the verdict unchanged. */
+export const checkWarnings = (result: CampaignResult): string[] => [
+  ...(result.unknownFields ?? []).flatMap(({ message, isBlind }) => (isBlind ? [] : message)),
+  ...(result.doubts ?? []),
+  ...successWarnings(result),
 ]
 
 /** A campaign of 100 runs fails without these states, and the command lists them. */

@@ -3,6 +3,7 @@ import Module from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { isOwnFile } from '../system/callers-folder.js'
 import { withSteps } from '../system/loops.js'
+import { editedSource } from './edited-sources.js'
 
 type Source = string | Uint8Array
 
@@ -23,7 +24,7 @@ const loader = Module as unknown as Loader
 
 function counted(file: string, source: Source): string {
   const code = typeof source === 'string' ? source : new TextDecoder().decode(source)
-  return isOwnFile(file) ? code : withSteps(file, code)
+  return isOwnFile(file) ? code : withSteps(file, editedSource(file, code))
 }
 
 /** Makes the JavaScript files count their steps that Node itself loads until `load` has ended. */

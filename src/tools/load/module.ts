@@ -12,6 +12,7 @@ import { builtFile, cacheFolder, entryNames, version } from '../system/own-packa
 import { oneLine } from '../report/text/safe-text.js'
 import { asLoading, refuseEndings } from './supervised.js'
 import { countingSteps } from './counting.js'
+import { editedSource, editsSources } from './edited-sources.js'
 import { notingWhatStarts } from './left-open.js'
 
 /** Replaces the text of a module, and some packages that it imports. */
@@ -57,10 +58,16 @@ async function importModule(file: string, byNode = true, edited?: Edited): Promi
   if (readFileSync(file, 'utf8').includes('seedbed/node')) void entries['seedbed/node']
   const options = {
     // Compiled files are cached by content: loading the TypeScript compiler took half the time of a short command.
-    fsCache: join(cacheFolder(), `scenarios-${version()}`),
+    fsCache: !editsSources() && join(cacheFolder(), `scenarios-${version()}`),
     transform(given: TransformOptions): TransformResult {
-      const code = createJiti(import.meta.url, { fsCache: false }).transform(given)
-      return { code: withSteps(given.filename ?? file, code) }
+      const { filename = file } = given
+      const source = editedSource(filename, given.source)
+      return {
+        code: withSteps(
+          filename,
+          createJiti(import.meta.url, { fsCache: false }).transform({ ...given, source }),
+        ),
+      }
     },
     interopDefault: false,
     virtualModules: Object.defineProperties(entries, Object.getOwnPropertyDescriptors(edited?.modules ?? {})),

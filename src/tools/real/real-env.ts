@@ -1,9 +1,11 @@
 import { randomInt } from 'node:crypto'
 import { type Disk, DiskError } from '../../engine/kernel/disk.js'
-import { type CallOptions, CallTimeoutError, type ClientEnv, RemoteError } from '../../engine/kernel/env.js'
+import { type CallOptions, CallTimeoutError, type ClientEnv } from '../../engine/kernel/env.js'
 import type { Process } from '../../engine/kernel/process.js'
 import { RandomStream } from '../../engine/kernel/random.js'
 import { isBug, reasonOf } from '../../engine/kernel/reason-of.js'
+import { type Failed, refusalIn, remoteError } from '../../engine/kernel/refusal.js'
+import { idOfCall, wrongIdIn } from '../../engine/kernel/request-id.js'
 import { seal } from '../../engine/kernel/seal.js'
 import type { Alarm, Events } from './events.js'
 import type { Roles } from './options.js'
@@ -16,6 +18,8 @@ interface Surroundings {
   readonly roles: Roles
   readonly events: Events
   readonly process: Process
+  /** Whether its transport may deliver a message twice. */
+  readonly mayCopy: boolean
   transmit(to: string, text: string): void
   log(text: string, data?: unknown): void
   completed(outcome: Outcome, output: unknown): void
@@ -24,11 +28,11 @@ interface Surroundings {
 }
 
 /** The fields of a call and of its reply, as in the simulator. */
-interface Envelope {
+interface Envelope extends Failed {
   readonly type?: unknown
   readonly id: number
   readonly body?: unknown
-  readonly error?: string
+  readonly requestId?: string
 }
 
 const RANDOM_VALUES = 2 ** 47
@@ -114,9 +118,16 @@ export class RealEnv implements ClientEnv {
     return new Promise((resolve) => (wake = resolve))
   }
 
-  call<R>(to: string, request: unknown, { timeout }: CallOptions): Promise<R> {
+  call<R>(to: string, request: unknown, options: CallOptions): Promise<R> {
+    const [{ timeout, id: requestId }, wrong] = [options, wrongIdIn(options)]
+    if (wrong !== undefined) throw this.mistake(new TypeError(wrong))
     const id = this.nextCall++
-    this.send(to, { type: 'seedbed/request', id, body: request })
+    this.send(to, {
+      type: 'seedbed/request',
+      id,
+      body: request,
+      ...(requestId !== undefined && { requestId }),
+    })
     let settle: (reply?: Envelope) => void
     const alarm = this.after(timeout, `call to ${to}`, () => settle())
     return new Promise((resolve, reject) => {
@@ -125,7 +136,7 @@ export class RealEnv implements ClientEnv {
         this.node.events.cancel(alarm)
         if (reply === undefined) reject(new CallTimeoutError(to, timeout))
         else if (reply.error === undefined) resolve(reply.body as R)
-        else reject(new RemoteError(to, reasonOf(reply.error)))
+        else reject(remoteError(to, { ...reply, error: reasonOf(reply.error) }, this.node.mayCopy))
       }
       this.calls.set(`${to} ${id}`, settle)
     })
@@ -153,14 +164,15 @@ export class RealEnv implements ClientEnv {
       : this.node.process.receive?.(message, from)
   }
 
-  private async serve({ id, body }: Envelope, from: string): Promise<void> {
+  private async serve({ id, body, requestId }: Envelope, from: string): Promise<void> {
     const { process } = this.node
     try {
       if (process.serve === undefined) throw new Error(`${this.id} serves no requests`)
-      this.send(from, { type: 'seedbed/reply', id, body: await process.serve(body, from) })
+      const answer: unknown = await process.serve(body, from, requestId ?? idOfCall(from, id))
+      this.send(from, { type: 'seedbed/reply', id, body: answer })
     } catch (error) {
       if (error instanceof DiskError || isBug(error)) throw error
-      this.send(from, { type: 'seedbed/reply', id, error: reasonOf(error) })
+      this.send(from, { type: 'seedbed/reply', id, error: reasonOf(error), ...refusalIn(error) })
     }
   }
 

@@ -8,6 +8,7 @@ import {
   refuseUnlessProcess,
 } from '../../engine/kernel/process.js'
 import { reasonOf } from '../../engine/kernel/reason-of.js'
+import { wrongIdIn } from '../../engine/kernel/request-id.js'
 import { handedOver, seal } from '../../engine/kernel/seal.js'
 import { Events } from './events.js'
 import { FileDisk } from './file-disk.js'
@@ -78,6 +79,7 @@ interface Operation {
 class RunningNode implements RealNode {
   process!: Process
   readonly roles: Roles
+  readonly mayCopy: boolean
   readonly events = new Events((error) => this.abort(error))
   readonly stopped: Promise<void>
   readonly log: (text: string, data?: unknown) => void
@@ -100,6 +102,7 @@ class RunningNode implements RealNode {
     this.log =
       log ?? ((text, data) => console.error('%s', `${id}: ${text}`, ...(data === undefined ? [] : [data])))
     this.transport = options.transport ?? new TcpTransport(options, this.roles, this.log)
+    this.mayCopy = options.transport !== undefined
     this.disk = new FileDisk(options.folder, id)
     this.disk.onFlush = (error) => (error ? this.abort(error) : this.events.readClocks())
     this.number = this.disk.read<number>(NUMBERS).at(0) ?? 0
@@ -141,7 +144,7 @@ class RunningNode implements RealNode {
     // A mistake of the application must not end the node.
     seal(request)
     if (!this.env.knows(to)) throw unknownWord('call', String(to), Object.values(this.roles).flat(), 'a node')
-    if (!(options?.timeout >= 0 && options.timeout < Infinity))
+    if (!(options?.timeout >= 0 && options.timeout < Infinity) || wrongIdIn(options) !== undefined)
       throw new InputError('call', `found ${shown(options)}; expected options such as { timeout: 1000 }`)
     if (this.isStopping) throw new Error(`${this.env.id} has stopped`)
     const copy = handedOver(request)

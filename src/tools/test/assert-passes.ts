@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import type { Parameters, Scenario } from 'seedbed'
-import { parseShard, type Shard } from 'seedbed/search'
+import { type CampaignResult, parseShard, type Shard } from 'seedbed/search'
 import { InputError, shown } from '../../engine/input/index.js'
 import {
   anything,
@@ -18,6 +18,9 @@ import type { Given } from '../../runs/scenario/types.js'
 import { callingFile, plainPath } from '../campaign/home.js'
 import { Judge } from '../campaign/judge.js'
 import { type GivenJob, jobOf } from '../campaign/options.js'
+import { passLine } from '../campaign/pass-line.js'
+import { unreachedText } from '../campaign/plant/lines-text.js'
+import { unreachedLines } from '../campaign/plant/plant.js'
 import { saveBackgroundWork } from '../campaign/threads/engine-settings.js'
 import { Thread } from '../campaign/threads/thread.js'
 import { warningsOf } from '../campaign/warnings.js'
@@ -29,7 +32,6 @@ import { OPTIONS_OF_RUNNERS } from './options.js'
 import { Owner, type Position } from './owners.js'
 import { TestFiles } from './test-files.js'
 import { startWatchdog } from './watchdog.js'
-import { describeTried } from '../../runs/run/further/tally.js'
 import { subjectOf } from '../../runs/run/subject.js'
 import { hostingOf } from '../../runs/run/hosting.js'
 import { type JudgeOptions, usualSeedsOf } from '../campaign/declared-options.js'
@@ -80,6 +82,8 @@ export interface AssertPassesOptions<G = Parameters> extends Omit<
   readonly from?: number
   /** Whether a failure gets an HTML report beside its failure file, or the path of that report. Default: true. */
   readonly report?: boolean | string
+  /** Whether a test that passes repeats its runs, and lists the lines of your processes that none has reached. Default: false. */
+  readonly lines?: boolean
   /** The time after which the test runner ends the test, ms. Shrinking ends early enough for the message. Default: none. */
   readonly timeout?: number
   /** The test file, as a path or as `import.meta.url`. Failures are stored next to it. Default: the calling file. */
@@ -203,7 +207,7 @@ async function judge(
       return await outsideSandbox(subject, { ...options, file: testFile })
     if (replay !== undefined) return await replayFile(replay, place, options)
     owner.begin()
-    return (await judgeStored(place, searchesDeeply())) ?? (await search(place))
+    return (await judgeStored(place, searchesDeeply())) ?? (await search(place, options))
   } finally {
     await job.source.close()
   }
@@ -259,15 +263,35 @@ async function replayFile(
   return undefined
 }
 
-async function search(place: TestContext): Promise<Outcome | undefined> {
+async function search(place: TestContext, { lines }: AssertPassesOptions): Promise<Outcome | undefined> {
   const { job, files } = place
   if (job.seeds === 'auto' && job.accepted === undefined) saveBackgroundWork()
   const judgement = await (await Judge.of(job)).run()
   for (const warning of warningsOf(files.test, judgement.result, job.source.warnings))
     console.warn(`seedbed: ${warning}`)
   // Some projects fail a test that calls `console.warn`.
-  const { offer, tried, runs } = judgement.result
-  const passes = judgement.verdict === 'pass' && tried ? describeTried(tried, runs) : undefined
-  for (const text of [offer, passes]) if (text) process.stdout.write(`seedbed: "${files.test}": ${text}\n`)
+  const passes = judgement.verdict === 'pass' ? passLine(judgement.result) : undefined
+  const unreached = passes && lines ? await linesText(place, judgement.result) : undefined
+  for (const text of [judgement.result.offer, passes, unreached])
+    if (text) process.stdout.write(`seedbed: "${files.test}": ${text}\n`)
   return judgement.verdict === 'pass' ? undefined : reportCampaign(judgement, place)
+}
+
+/** Returns the output of the option `lines`. A scenario that no module exports is loaded from the test file. */
+async function linesText({ job, files }: TestContext, result: CampaignResult): Promise<string> {
+  const { parameters, strategy, mutant } = job.code
+  if (typeof strategy !== 'string')
+    throw new InputError('lines', 'cannot be used with a strategy that is an object')
+  const ofTest = {
+    reference: { file: files.testFile, test: files.test },
+    parameters,
+    strategy,
+    mutant: mutant?.name,
+  }
+  const unreached = await unreachedLines((await job.source.subject()) ?? ofTest, result).catch(
+    (error: Error) => {
+      throw new InputError('lines', error.message)
+    },
+  )
+  return unreachedText(unreached).join('\n')
 }

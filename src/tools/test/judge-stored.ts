@@ -39,11 +39,16 @@ export async function judgeStored(place: TestContext, isDeep: boolean): Promise<
       continue
     }
     assertValid(failure, code.scenario, file)
-    const { verdict, skippedRules = [] } = await runOf(failure, place)
+    const { verdict, discarded, skippedRules = [] } = await runOf(failure, place)
     const failed =
       verdict !== 'pass' && (await unlessTolerated({ ...failure, plan: storedPlan(failure) }, place.job))
     if (failed) return reportStored(failed, failure, place, file)
-    if (skippedRules.includes(failure.violation.check))
+    if (discarded)
+      warn(
+        line,
+        `is not tested, because sim.assume discards its seed. If that is right, delete its line in ${file}`,
+      )
+    else if (skippedRules.includes(failure.violation.check))
       warn(line, `passes, because this conformance rule no longer judges these processes. It is in ${file}`)
     else if (verdict === 'pass' && failure.verdict === undefined) passing.push(line)
   }

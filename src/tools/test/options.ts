@@ -1,9 +1,10 @@
-import { optional } from '../../runs/run/check-options.js'
+import { flag, optional } from '../../runs/run/check-options.js'
 import { OPTIONS_OF_TESTS } from '../campaign/declared-options.js'
 
 /** The options that both `assertPasses` and `simTest` have. */
 export const OPTIONS_OF_RUNNERS = {
   ...OPTIONS_OF_TESTS,
+  lines: flag,
   report: optional('true, false or the path of a file', (found) =>
     ['boolean', 'string'].includes(typeof found),
   ),

@@ -96,6 +96,22 @@ export const clockFaults: FaultRecords<ClockFault> = {
   },
 }
 
+/** The largest drift that is drawn. */
+const USUAL_DRIFT = 0.3
+
+const isDrift = (fault: { readonly fault: string }): fault is Extract<ClockFault, { fault: 'clock-drift' }> =>
+  fault.fault === 'clock-drift'
+
+/** Scales a drawn drift to the bound of a fault model. */
+export function withinDrift<F extends { readonly fault: string }>(drawn: F, most: number | undefined): F {
+  if (most === undefined || !isDrift(drawn)) return drawn
+  return { ...drawn, rate: 1 + Math.round(((drawn.rate - 1) / USUAL_DRIFT) * most * 1e12) / 1e12 }
+}
+
+/** The sum allows for rounding errors. */
+export const driftsTooMuch = (fault: { readonly fault: string }, most = Infinity): boolean =>
+  isDrift(fault) && Math.abs(fault.rate - 1) > most + 1e-12
+
 /** Draws a number of ms from 5 to 60,000, with a random sign. */
 function drawShift(random: RandomStream): number {
   const size = Math.round(logUniform(random, 5, 60_000))

@@ -3,7 +3,7 @@ import type { ScenarioOptions } from '../../scenario/index.js'
 import { hostingOf } from '../hosting.js'
 import { PROBE_PERIOD } from '../live-clients.js'
 import type { Plan } from '../plan.js'
-import type { RunResult } from '../run-result.js'
+import { type RunResult, spoilsPass } from '../run-result.js'
 import { simulate, type SimulateOptions } from '../simulate.js'
 import type { Subject } from '../subject.js'
 import { MOST_WORK, workOf } from '../work.js'
@@ -28,7 +28,7 @@ export async function withFurtherFaults(
   const base = await runNear(centre, centre.plan, true)
   const around = new Neighbourhood(centre, base)
   for await (const result of runsOf(base, around, subject().parts)) {
-    if (result.verdict === 'pass') continue
+    if (!spoilsPass(result)) continue
     const again = await simulate(subject(), result.plan, passed.seed, options)
     return again.verdict === 'pass' ? { ...again, verdict: 'undecided', undecided: [UNREPEATED] } : again
   }

@@ -18,7 +18,7 @@ export const sumOf = (a: Tally | undefined, b: Tally): Tally =>
         pairs: a.pairs + b.pairs,
       }
 
-const grouped = (n: number): string => String(n).replace(/\B(?=(\d{3})+$)/g, ',')
+export const grouped = (n: number): string => String(n).replace(/\B(?=(\d{3})+$)/g, ',')
 
 export const counted = (n: number, word: string): string => `${grouped(n)} ${word}${n === 1 ? '' : 's'}`
 

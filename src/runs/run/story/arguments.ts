@@ -42,7 +42,7 @@ const LAST_ARGUMENTS: Readonly<Record<string, readonly [count: number, last: str
   hold: [1, 'the filter', UNTIL_END],
   loseAll: [1, 'the filter', UNTIL_END],
   inject: [2, 'the fields', UNTIL_END],
-  request: [2, 'the request', 'it does not wait, and has no options. Use sim.ask to wait'],
+  assume: [1, 'the premise', 'it takes only that'],
   heal: [0, '', 'it takes no arguments. To end one fault, call the method end of its result'],
 }
 
@@ -83,4 +83,16 @@ export function reportingMistakes<S extends object>(sim: S, report: (error: Inpu
     Object.defineProperty(sim, name, { value: reporting, writable: true, configurable: true })
   }
   return sim
+}
+
+/** Refuses values that always count as true, although they look like a condition. */
+export function checkPremise(premise: unknown): void {
+  const found =
+    typeof premise === 'function'
+      ? 'a function; call it'
+      : typeof (premise as Promise<unknown> | null)?.then === 'function'
+        ? 'a promise; write await before it'
+        : Array.isArray(premise) && premise.length === 0 && 'an empty list; write list.length > 0'
+  if (found)
+    throw new InputError('sim.assume', `the premise would always count as true, because it is ${found}`)
 }

@@ -4,15 +4,23 @@ import type { NodeView, Note } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
 import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
-import { type RandomStream, seal, type SimNode, toMillis } from '../../../engine/kernel/index.js'
+import {
+  type Process,
+  type RandomStream,
+  seal,
+  type SimNode,
+  toMillis,
+} from '../../../engine/kernel/index.js'
 import { handedOver } from '../../../engine/kernel/seal.js'
 import type { Answer, Lasting, MessageFilter, Sim, SimMessage, Truthy, Within } from '../../scenario/sim.js'
 import type { RunSite } from '../fair-phase.js'
-import { checkedTime, checkFields, checkText, limitIn } from './arguments.js'
+import { checkedTime, checkFields, checkPremise, checkText, limitIn } from './arguments.js'
 import { Call } from './call.js'
 import type { StoryFaults } from './faults.js'
 import type { Matches, Messages } from './messages.js'
+import { NamedNodes, type Node } from './named-nodes.js'
 import { stateLines } from './node-states.js'
+import type { Spelling } from './spelling.js'
 import type { Waits } from './waits.js'
 
 /** The parts of a run through which its story acts. */
@@ -21,6 +29,7 @@ export interface Controls {
   readonly waits: Waits
   readonly messages: Messages
   readonly faults: StoryFaults
+  readonly spelling: Spelling
   readonly notes: readonly Note[]
   readonly nodes: readonly NodeView[]
   /** Whether each rule that must stop a message has done so. */
@@ -28,10 +37,14 @@ export interface Controls {
   /** The functions that select messages, by their source. Each has its first call until it answers with another value than undefined. */
   readonly filters: Map<string, Call | undefined>
   called(method: string): Call
+  /** Ends the run without a verdict. */
+  discard(call: Call): never
   consult<T>(call: () => Call, judge: Judge, ask: () => T): { readonly value: T; readonly isTrue: boolean }
 }
 
-type Node = NodeView | string
+interface Addressed {
+  readonly server?: Node
+}
 
 const EMPTY_LIST =
   'an empty list counts as true. Write list.length > 0 or list !== undefined in the condition of sim.until()'
@@ -44,15 +57,16 @@ export class DrivenSim implements Sim {
   readonly servers: readonly NodeView[]
   readonly clients: readonly NodeView[]
   readonly #run: Controls
+  readonly #nodes: NamedNodes
   readonly #onTimer = new Set<(node: SimNode, name?: string) => void>()
   #requests = 0
 
   constructor(run: Controls) {
     const { world } = run.site
-    const nodes = run.nodes.filter(({ twinOf }) => twinOf === undefined)
     this.#run = run
-    this.servers = nodes.filter(({ role }) => role === 'server')
-    this.clients = nodes.filter(({ role }) => role === 'client')
+    this.#nodes = new NamedNodes(run.nodes)
+    this.servers = this.#nodes.withRole('server')
+    this.clients = this.#nodes.withRole('client')
     const onTimer: typeof world.handling.onTimer = (node, name) => {
       for (const listener of this.#onTimer) listener(node, name)
     }
@@ -76,7 +90,13 @@ export class DrivenSim implements Sim {
   }
 
   node(name: string): NodeView {
-    return this.#viewOf(name, 'node')
+    return this.#nodes.one(name, 'node')
+  }
+
+  assume<T>(premise: T): Truthy<T> {
+    checkPremise(premise)
+    const call = this.#run.called('assume')
+    return premise ? (premise as Truthy<T>) : this.#run.discard(call)
   }
 
   advance(ms: number): Promise<void> {
@@ -104,17 +124,19 @@ export class DrivenSim implements Sim {
 
   expire(node: Node, name: string): Promise<boolean> {
     const { world } = this.#run.site
-    const own = world.nodeNamed(this.#viewOf(node, 'expire').id)
+    const own = world.nodeNamed(this.#nodes.one(node, 'expire').id)
     checkText('sim.expire', name, 'the name of a timer after the node')
     if (own.lastEnv?.host)
       throw new InputError('sim.expire', `${own.id} runs a program; use sim.nextTimer or sim.advance`)
+    const call = this.#run.called('expire')
+    this.#run.spelling.uses('timer', name, () => call)
     let value = false
     world.actFirst(() => {
       const timer = own.timers.get(name)
       value = timer?.armed === true
       if (value) world.timers.expire(own, timer!)
     })
-    return this.#run.waits.add(this.#run.called('expire'), {
+    return this.#run.waits.add(call, {
       within: 0,
       look: () => ({ value }),
       expire: () => value,
@@ -140,10 +162,12 @@ export class DrivenSim implements Sim {
   }
 
   nextTimer(node: Node, given: Within & { readonly name?: string } = {}): Promise<void> {
-    const { id } = this.#viewOf(node, 'nextTimer')
+    const { id } = this.#nodes.one(node, 'nextTimer')
     checkFields('nextTimer', given, { name: true, within: true })
     const { name, ...options } = given
     if (name !== undefined) checkText('sim.nextTimer.name', name, 'the name of a timer')
+    const call = this.#run.called('nextTimer')
+    if (name !== undefined) this.#run.spelling.uses('timer', name, () => call)
     const listener = (at: SimNode, expired = ''): void => {
       const counts = name === undefined ? !at.env?.host || OF_PROGRAM.test(expired) : name === expired
       if (at.id === id && counts) this.#onTimer.delete(listener)
@@ -155,21 +179,35 @@ export class DrivenSim implements Sim {
     }
     this.#onTimer.add(listener)
     return this.#wait(
-      this.#run.called('nextTimer'),
+      call,
       options,
       () => (this.#onTimer.has(listener) ? undefined : { value: undefined }),
       missing,
     )
   }
 
-  request(client: Node, input: unknown): Answer {
-    return this.#send(this.#run.called('request'), client, input)
+  request(client: Node, input: unknown, options: Addressed = {}): Answer {
+    if ('within' in Object(options))
+      throw new InputError('sim.request.within', 'sim.request does not wait; use sim.ask to wait')
+    checkFields('request', options, { server: true })
+    return this.#send(this.#run.called('request'), client, input, options)
   }
 
-  ask(client: Node, input: unknown, options?: Within): Promise<any> {
+  operate(node: Node, command: string, given?: unknown): void {
+    const { id, up, process } = this.#nodes.one(node, 'operate')
+    checkText('sim.operate', command, 'the name of a command after the node')
+    if (!up) throw new Error(`sim.operate cannot give "${command}" to ${id}, which is down`)
+    if (typeof (process as Process | null)?.operate !== 'function')
+      throw new InputError('sim.operate', `the process of ${id} has no method operate(command, given)`)
+    this.#inject('operate', at(this.now).fault('operate', { node: id, command, given }))
+  }
+
+  ask(client: Node, input: unknown, given: Within & Addressed = {}): Promise<any> {
+    checkFields('ask', given, { within: true, server: true })
+    const { server: _, ...options } = given
     const call = this.#run.called('ask')
-    const answer = this.#send(call, client, input)
-    const request = (): string => `the request ${shown(input)} of ${this.#viewOf(client, 'ask').id}`
+    const answer = this.#send(call, client, input, given)
+    const request = (): string => `the request ${shown(input)} of ${this.#nodes.one(client, 'ask').id}`
     const look = (): { value: unknown } | undefined => {
       if (answer.outcome === undefined) return undefined
       if (answer.outcome === 'ok') return { value: answer.output }
@@ -182,20 +220,20 @@ export class DrivenSim implements Sim {
   }
 
   crash(node: Node): Lasting {
-    return this.#inject('crash', at(this.now).crash(this.#viewOf(node, 'crash').id))
+    return this.#inject('crash', at(this.now).crash(this.#nodes.one(node, 'crash').id))
   }
 
   pause(node: Node): Lasting {
-    return this.#inject('pause', at(this.now).pause(this.#viewOf(node, 'pause').id))
+    return this.#inject('pause', at(this.now).pause(this.#nodes.one(node, 'pause').id))
   }
 
   restart(node: Node): void {
     this.#run.called('restart')
-    this.#run.faults.restart(this.#viewOf(node, 'restart').id)
+    this.#run.faults.restart(this.#nodes.one(node, 'restart').id)
   }
 
   isolate(...nodes: readonly Node[]): Lasting {
-    const ids = this.#idsOf(nodes, 'isolate')
+    const ids = this.#nodes.ids(nodes, 'isolate')
     const others = this.servers.map(({ id }) => id).filter((id) => !ids.includes(id))
     if (others.length === 0)
       throw new InputError(
@@ -213,7 +251,7 @@ export class DrivenSim implements Sim {
       )
     return this.#inject(
       'partition',
-      at(this.now).partition(...groups.map((group) => this.#idsOf(group, 'partition'))),
+      at(this.now).partition(...groups.map((group) => this.#nodes.ids(group, 'partition'))),
     )
   }
 
@@ -224,7 +262,7 @@ export class DrivenSim implements Sim {
         `found ${shown(fields)} after the kind; expected an object of fields`,
       )
     const { node } = fields as { readonly node?: Node }
-    const named = node === undefined ? fields : { ...fields, node: this.#viewOf(node, 'inject').id }
+    const named = node === undefined ? fields : { ...fields, node: this.#nodes.one(node, 'inject').id }
     for (const time of ['at', 'until'])
       if (time in fields)
         throw new InputError(
@@ -303,11 +341,18 @@ export class DrivenSim implements Sim {
     }
   }
 
-  #send({ method }: Call, node: Node, input: unknown): Answer {
+  #send({ method }: Call, node: Node, input: unknown, options: Addressed): Answer {
     const { drivers } = this.#run.site
     if (drivers.size === 0)
       throw new InputError(`sim.${method}`, 'the scenario has no clients; add some, such as callers(…)')
-    const client = this.#viewOf(node, method, 'client').id
+    const client = this.#nodes.one(node, method, 'client').id
+    const server =
+      'server' in options ? this.#nodes.one(options.server!, `${method}.server`, 'server').id : undefined
+    if (server !== undefined && !drivers.get(client)!.choosesServers)
+      throw new InputError(
+        `sim.${method}.server`,
+        `${client} chooses its servers itself. Only clients of callers(names, …) can be sent to one`,
+      )
     // This refuses an input that is not plain data, while the line of the call is known.
     seal(input)
     const answer: Answer = { outcome: undefined, output: undefined }
@@ -318,6 +363,7 @@ export class DrivenSim implements Sim {
       client,
       at: this.now,
       input: handedOver(input),
+      ...(server !== undefined && { server }),
       ended: (outcome, output) => Object.assign(answer, { outcome, output }),
     })
     return answer
@@ -357,38 +403,17 @@ export class DrivenSim implements Sim {
     checkFields(method, filter, { from: true, to: true, type: true, kind: true })
     const { type, kind } = filter
     if (type !== undefined) checkText(`sim.${method}.type`, type, 'a text; for several types, use a function')
+    if (type !== undefined) this.#run.spelling.uses('type', type, call)
     const kinds = ['message', 'request', 'reply']
     if (kind !== undefined && !kinds.includes(kind)) throw unknownWord(`sim.${method}.kind`, kind, kinds)
     const [from, to] = (['from', 'to'] as const).map((end) =>
-      end in filter ? this.#idsOf(filter[end]!, method) : undefined,
+      end in filter ? this.#nodes.ids(filter[end]!, method) : undefined,
     )
     return (message) =>
       (type ?? message.type) === message.type &&
       (kind ?? message.kind) === message.kind &&
       from?.includes(message.from) !== false &&
       to?.includes(message.to) !== false
-  }
-
-  #idsOf(nodes: Node | readonly Node[], method: string): string[] {
-    const ids = [nodes].flat().map((node) => this.#viewOf(node, method).id)
-    if (ids.length === 0) throw new Error(`sim.${method} got an empty list of nodes`)
-    return ids
-  }
-
-  /** A search for a node may find none because of a bug. So that fails the run, while an unknown name is invalid input. */
-  #viewOf(node: Node, method: string, role: 'node' | 'client' = 'node'): NodeView {
-    if (node === undefined || node === null)
-      throw new Error(`sim.${method} got ${String(node)} instead of a ${role}`)
-    const all = role === 'client' ? this.clients : this.#run.nodes
-    const name = typeof node === 'string' ? node : node.id
-    const found = all.find(({ id }) => id === name)
-    if (found !== undefined) return found
-    throw unknownWord(
-      `sim.${method}`,
-      name ?? node,
-      all.map(({ id }) => id),
-      `a ${role} of this run`,
-    )
   }
 }
 

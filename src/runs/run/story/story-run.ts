@@ -16,6 +16,7 @@ import { StoryFaults, StoryNodeView } from './faults.js'
 import { Messages } from './messages.js'
 import type { StoryEnd } from './plan-times.js'
 import { judgeReturned } from './returned.js'
+import { Spelling } from './spelling.js'
 import { Waits } from './waits.js'
 
 /** The first phase of a run with a story. */
@@ -23,12 +24,15 @@ export class StoryRun implements Controls {
   readonly waits: Waits
   readonly messages: Messages
   readonly faults: StoryFaults
+  readonly spelling: Spelling
   readonly notes: Note[] = []
   readonly rules = new Map<Call, boolean>()
   readonly filters = new Map<string, Call | undefined>()
   readonly nodes: readonly StoryNodeView[]
   private readonly guard: StoryGuard
   private hasThrown = false
+  /** The reason why this seed is discarded. */
+  private discarded: string | undefined
   private endedAt: number | undefined
   private isOver = false
 
@@ -42,10 +46,15 @@ export class StoryRun implements Controls {
       nondeterministic: (sentence) => site.world.listener.nondeterministic?.(undefined, sentence),
       failed: (error) => this.fail(error),
     })
+    this.spelling = new Spelling(site.world)
     this.waits = new Waits(site.world, this.guard)
     this.messages = new Messages(site.world, site.network, (error) => this.fail(error))
     this.faults = new StoryFaults(site, this.nodes)
     this.faults.planFurther()
+  }
+
+  get isDiscarded(): boolean {
+    return this.discarded !== undefined
   }
 
   get end(): StoryEnd {
@@ -67,7 +76,7 @@ export class StoryRun implements Controls {
       if (hasFailed()) return false
       await this.waits.runStory()
     }
-    if (hasFailed()) return false
+    if (hasFailed() || this.isDiscarded) return false
     if (this.hasThrown) this.isOver = true
     else this.waits.assertNoneLeft()
     this.faults.end(() => true)
@@ -104,15 +113,41 @@ export class StoryRun implements Controls {
     }
   }
 
-  /** Returns the lines with `hold` or `loseAll` that have stopped no message, and those whose filter has never answered. */
-  idleRules(): Pick<RunResult, 'idleRules'> {
+  discard(call: Call): never {
+    // After a further fault, the error only ends the story.
+    if (!this.faults.isDisturbed && !this.hasThrown)
+      this.discarded = `this seed is discarded, because the premise of ${call.placed()} does not hold`
+    this.hasThrown = true
+    throw call.error('the premise does not hold')
+  }
+
+  /** Adds to the judgement of a run what its story has shown. Call it once, at the end. */
+  conclude(): Pick<RunResult, 'idleRules' | 'discarded'> {
+    const { monitors } = this.site
+    if (this.discarded !== undefined && monitors.violations.length === 0) {
+      monitors.undecided.unshift(this.discarded)
+      return { discarded: true }
+    }
+    // A bug or a further fault may keep a process from using a name.
+    if (!this.faults.isDisturbed && monitors.violations.every(({ check }) => check === 'story'))
+      monitors.unusable ??= this.spelling.mistake()
+    for (const sentence of this.spelling.sentences('type', 'messages')) monitors.ofStory.add(sentence)
+    const idleRules = [...this.idleRules(), ...this.spelling.sentences('timer', 'expire')]
+    return idleRules.length === 0 ? {} : { idleRules }
+  }
+
+  /** Returns sentences about `hold` or `loseAll` that have stopped no message, and about filters that have never answered. */
+  private idleRules(): string[] {
     const linesOf = (hasApplied: boolean): string[] =>
       [...this.rules].flatMap(([call, has]) => (has === hasApplied ? call.placed() : []))
     const idle = new Set(linesOf(false))
     for (const line of idle.size === 0 ? [] : linesOf(true)) idle.delete(line)
     for (const call of this.filters.values())
       if (call !== undefined) idle.add(`${call.placed()}, whose filter always returned undefined,`)
-    return idle.size === 0 ? {} : { idleRules: [...idle] }
+    return [...idle].map(
+      (line) =>
+        `${line} stopped no message in any run. Compare its filter with sim.messages(), or use a function that returns false if it may match nothing`,
+    )
   }
 
   noted({ index }: SimNode, kind: string, data: unknown): void {

@@ -16,6 +16,8 @@ import {
   type SeedsTask,
 } from '../runs.js'
 
+export { judge, survey, unreached } from '../plant/trials.js'
+
 export async function load(subject: Subject): Promise<void> {
   await loaded(subject)
 }

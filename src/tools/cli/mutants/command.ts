@@ -1,8 +1,13 @@
 import { Command } from 'commander'
+import { InputError } from '../../../engine/input/index.js'
 import { MOST_WORKERS } from '../../campaign/threads/engine-settings.js'
 import type { Exit } from '../exit-code.js'
-import { wholeNumber } from '../options.js'
+import { exclude, pair, wholeNumber } from '../options.js'
 import type { MutantsArguments } from './hunt-mutants.js'
+import type { PlantArguments } from './plant-files.js'
+
+type Given = Omit<MutantsArguments, 'runs' | 'campaigns'> &
+  Partial<PlantArguments & Pick<MutantsArguments, 'campaigns'>>
 
 const help = `
 Examples:
@@ -10,30 +15,34 @@ Examples:
   seedbed mutants --only votes-twice --only commits-old-terms --campaigns 10
   seedbed mutants --family raft --out mutant-failures --json
   seedbed mutants ./orders.ts                runs the mutants that a file exports
+  seedbed mutants ./store.ts --plant         plants small mistakes in your code, and lists those that no check notices
 
-Exit code 1 when a mutant was not caught by the check that must catch it.`
+Exit code 1 when a mutant was not caught by the check that must catch it. Planted mistakes may survive.`
 
 export function mutantsCommand(done: (exit: Exit) => void): Command {
   const collect = (name: string, before: readonly string[] = []): string[] => [...before, name]
   return new Command('mutants')
-    .description('run protocols with a known mistake until the expected check catches it')
+    .description('test checks with known or planted mistakes')
     .argument(
       '[file]',
       'a .ts or .js file that exports mutants and their scenario (default: all mutants of the package)',
     )
+    .option(
+      '--plant [files...]',
+      'plant mistakes in these files (default: all of yours that the scenario loads)',
+    )
+    .option('--set <key=value>', 'with --plant: set a parameter of the scenario', pair('--set'))
     .option('--family <name>', 'only mutants of this protocol')
     .option('--only <name>', 'only this mutant; may be given several times', collect)
     .option(
       '--runs <n>',
-      'maximum number of runs until a mutant is caught',
+      'maximum number of runs until a mutant is caught (default: 2000; 100 with --plant)',
       wholeNumber('--runs', 1, 1e9),
-      2000,
     )
     .option(
       '--campaigns <k>',
-      'number of independent campaigns per mutant',
+      'number of independent campaigns per mutant (default: 1)',
       wholeNumber('--campaigns', 1, 1000),
-      1,
     )
     .option('--strategy <name>', 'strategy that generates faults and message order', 'portfolio')
     .option('--workers <n>', 'number of threads', wholeNumber('--workers', 1, MOST_WORKERS))
@@ -41,8 +50,14 @@ export function mutantsCommand(done: (exit: Exit) => void): Command {
     .option('--out <dir>', 'write a failure file for each mutant to this folder')
     .option('--json', 'print one line with a JSON object for each mutant')
     .addHelpText('after', help)
-    .action(async (file: string | undefined, options: MutantsArguments) => {
+    .action(async (file: string | undefined, options: Given) => {
+      const { plant, set, family, only, out, campaigns, runs = 2000 } = options
+      exclude(plant, '--plant', { family, only, out, campaigns })
+      if (plant !== undefined)
+        return done(await (await import('./plant-files.js')).plantFiles(file, { ...options, plant }))
+      if (set !== undefined)
+        throw new InputError('--set', 'a mutant has its own parameters; give --plant as well')
       const { huntMutants } = await import('./hunt-mutants.js')
-      done(await huntMutants(file, options))
+      done(await huntMutants(file, { ...options, runs, campaigns: campaigns ?? 1 }))
     })
 }

@@ -7,8 +7,8 @@ export function label(text: string): string {
 }
 
 /** Returns the lines of a story with their headings. */
-export function storyLines({ race, happened, without = [] }: Story): string[] {
-  return Object.entries({ race, happened, without }).flatMap(([heading, lines]) =>
+export function storyLines({ race, happened, hint = [], without = [] }: Story): string[] {
+  return Object.entries({ race, happened, hint, without }).flatMap(([heading, lines]) =>
     lines.map((line, index) => `${label(index === 0 ? heading : '')}${line}`),
   )
 }

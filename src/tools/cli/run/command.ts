@@ -99,6 +99,10 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .option('--causes', 'repeat the runs to group the failures by the code that probably causes them')
     .addOption(campaignOption('accepted'))
     .option('--accept', 'add the causes of this campaign to that file')
+    .option(
+      '--lines',
+      'after a pass, repeat the runs and list the lines of your processes that none has reached',
+    )
     .option('--bail', 'stop after the first seed that does not pass')
     .option('--verify', 'run each seed twice and report differences')
     .option('--json', 'print one JSON object')
@@ -127,6 +131,8 @@ export async function runScenario(
   const { prepare } = await import('./prepare.js')
   const job = await prepare(scenario, options)
   const many = seedsOf(options, job)
+  if (options.lines && (job.hasPrograms || job.subject.reference.file === undefined))
+    throw new InputError('--lines', 'it needs the file of a scenario whose processes use Env')
   if (typeof many.seeds === 'number' && many.seeds <= DEFAULT_SEEDS) optimiseLater()
   else if (!job.hasPrograms) saveBackgroundWork()
   if (options.verify) {
@@ -135,12 +141,19 @@ export async function runScenario(
   }
   if (seed !== undefined) return (await import('./one.js')).runOne(job, seed)
   if (queue === undefined)
-    return (await import('./many.js')).runMany(job, { ...many, shard: part, afterPass })
+    return (await import('./many.js')).runMany(job, {
+      ...many,
+      shard: part,
+      afterPass: options.lines ? listLines : afterPass,
+    })
   return (await import('../queue/watch-campaign.js')).runOnQueue(job, queue, {
     ...many,
     seeds: Number(many.seeds),
   })
 }
+
+const listLines: Seeds['afterPass'] = async (job, result) =>
+  (await import('./depth-output.js')).linesAddition(job, result)
 
 function seedsOf(options: RunArguments, { hasPrograms, scenario, subject }: Job): Seeds {
   const { seed, shard, queue, verify, from = 0, workers, budget, resume, causes } = options
@@ -198,6 +211,7 @@ function refuseConflicts(options: RunArguments): void {
     trace,
   }
   exclude(verify, '--verify', { ...ofCampaigns, ...outputs, ...settingsByFlag(options) })
+  exclude(options.lines, '--lines, which repeats a whole campaign', { seed, shard, queue, verify })
   exclude(bail, '--bail, which stops at the first failure', { causes, accept })
   refuseIdleLimit(options)
 }

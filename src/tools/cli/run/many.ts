@@ -3,7 +3,7 @@ import type { CampaignResult, RunSummary } from 'seedbed/search'
 import { defaultWorkers, type Executor } from '../../campaign/executor.js'
 import { MOST_KINDS, type FoundFailures } from '../../campaign/found-failures.js'
 import type { CampaignJob, Listener } from '../../campaign/job.js'
-import { Judge } from '../../campaign/judge.js'
+import { Judge, type Judgement } from '../../campaign/judge.js'
 import type { Kept } from '../../campaign/kept.js'
 import { addAccepted } from '../../files/accepted.js'
 import type { Exit } from '../exit-code.js'
@@ -38,7 +38,7 @@ export interface Seeds extends Pick<CampaignJob, 'seeds' | 'from' | 'shard' | 'b
   /** Called when runs and shrinking have ended, before the results are printed. */
   readonly onAllDone?: () => void
   /** A further test after all seeds have passed. It returns an addition to the results, or prints its own and returns the exit code. */
-  readonly afterPass?: (job: Job) => Promise<Addition | Exit>
+  readonly afterPass?: (job: Job, result: Judgement['result']) => Promise<Addition | Exit>
 }
 
 /** The minimum number of runs for which several threads are faster than one. */
@@ -103,7 +103,7 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
     progress.clear()
     // Ctrl-C ends the command at once from here on.
     interrupt.release()
-    const addition = judgement.verdict === 'pass' ? await asked.afterPass?.(job) : undefined
+    const addition = judgement.verdict === 'pass' ? await asked.afterPass?.(job, judgement.result) : undefined
     if (typeof addition === 'number') return addition
     // Runs that depend on each other cannot be compared.
     const shown = { ...judgement, addition, causes: judge.found.areDependent ? undefined : causes }

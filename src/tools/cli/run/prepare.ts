@@ -207,6 +207,7 @@ export interface RunArguments extends Settings {
   readonly trace?: number
   readonly verify?: boolean
   readonly causes?: boolean
+  readonly lines?: boolean
   /** False with `--no-outages`. */
   readonly outages?: boolean
   /** False with `--no-shrink`. */

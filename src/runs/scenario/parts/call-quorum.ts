@@ -1,5 +1,13 @@
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
-import { type Env, type NodeId, RemoteError } from '../../engine/kernel/index.js'
+import { InputError, refuseUnknownFields, shown } from '../../../engine/input/index.js'
+import { type Env, type NodeId, RemoteError } from '../../../engine/kernel/index.js'
+import type { EnvOf } from '../typed.js'
+import type { Asked, At, Known, NameOf, ReplyTo, Taken } from '../types.js'
+
+interface QuorumOptions<R> {
+  readonly timeout: number
+  readonly need?: number
+  readonly counts?: (answer: R, from: NodeId) => boolean
+}
 
 /**
  * Sends a request to several nodes with `env.call`, and resolves to the first answers as soon as there are enough. Later answers are ignored.
@@ -28,11 +36,20 @@ export function callQuorum<R = any, M = any>(
   env: Pick<Env<M>, 'call'>,
   nodes: readonly NodeId[],
   request: M,
-  options: {
-    readonly timeout: number
-    readonly need?: number
-    readonly counts?: (answer: R, from: NodeId) => boolean
-  },
+  options: QuorumOptions<R>,
+): Promise<R[]>
+/** With an `EnvOf`, the request and the answers have the types of `serve`. @public */
+export function callQuorum<N, To extends string, Q extends Taken<At<N, To>, 'serve'>>(
+  env: EnvOf<N>,
+  nodes: readonly Known<To, NameOf<N>>[],
+  request: Asked<At<N, To>, Q>,
+  options: QuorumOptions<ReplyTo<At<N, To>, Q>>,
+): Promise<ReplyTo<At<N, To>, Q>[]>
+export function callQuorum<R>(
+  env: Pick<Env, 'call'>,
+  nodes: readonly NodeId[],
+  request: unknown,
+  options: QuorumOptions<R>,
 ): Promise<R[]> {
   refuseUnknownFields('callQuorum', options, { timeout: true, need: true, counts: true })
   const { timeout, counts, need = Math.floor(nodes.length / 2) + 1 } = options

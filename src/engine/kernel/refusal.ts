@@ -1,0 +1,59 @@
+import { refuseUnknownFields, shown } from '../input/input-error.js'
+import { type NodeId, RemoteError } from './env.js'
+
+/** The copies of seedbed for ESM, CommonJS and the command share this mark. */
+const REFUSAL = Symbol.for('seedbed.refusal')
+
+/**
+ * The error with which `serve` says that it has not carried out a request, and never will. `callers` then ask another server, the `leader` first.
+ * If all refuse, the operation ends as `fail`. After any other error, its outcome is unknown.
+ *
+ * @example
+ * ```ts
+ * import { Refusal } from 'seedbed'
+ * new Refusal('not the leader', { leader: 'n2' }).leader // => 'n2'
+ * ```
+ * @public
+ */
+export class Refusal extends Error {
+  override readonly name = 'Refusal'
+  readonly leader: NodeId | undefined
+  /** @internal */
+  readonly [REFUSAL] = true
+
+  /** @param options - `leader` is the server to ask instead. It may be null or undefined if none is known */
+  constructor(reason = 'refused', options: { readonly leader?: NodeId | null | undefined } = {}) {
+    super(reason)
+    const leader = typeof options === 'object' ? (options?.leader ?? undefined) : options
+    if (typeof reason !== 'string' || typeof options !== 'object' || typeof (leader ?? '') !== 'string')
+      throw new TypeError(
+        `found new Refusal(${shown(reason)}, ${shown(options)}); expected a reason and the name of a server, as in new Refusal('not the leader', { leader: 'n2' })`,
+      )
+    try {
+      refuseUnknownFields('Refusal', options, { leader: true })
+    } catch (error) {
+      // Other errors of `serve` would pass for an answer.
+      throw new TypeError((error as Error).message, { cause: error })
+    }
+    this.leader = leader
+  }
+}
+
+/** The fields of a reply that carries an error. */
+export interface Failed {
+  readonly error?: string
+  readonly refusal?: { readonly leader?: NodeId }
+}
+
+/** Returns the field that marks a reply as a refusal; undefined for other errors. */
+export function refusalIn(error: unknown): Pick<Failed, 'refusal'> | undefined {
+  if (!(REFUSAL in Object(error))) return undefined
+  const { leader } = error as Refusal
+  return { refusal: leader === undefined ? {} : { leader } }
+}
+
+/** Returns the error of a call. @param mayBeCopied - whether the server may get the request again */
+export function remoteError(from: NodeId, { error, refusal }: Failed, mayBeCopied: boolean): RemoteError {
+  const remote = new RemoteError(from, error!)
+  return refusal ? Object.assign(remote, { refusal: { ...refusal, isCertain: !mayBeCopied } }) : remote
+}

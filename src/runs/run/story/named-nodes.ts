@@ -1,0 +1,36 @@
+import type { NodeView } from '../../../checks/check/index.js'
+import { unknownWord } from '../../../engine/input/index.js'
+
+/** A node as a story names it. */
+export type Node = NodeView | string
+
+/** Finds the nodes that the arguments of a story's calls name. */
+export class NamedNodes {
+  constructor(private readonly all: readonly NodeView[]) {}
+
+  /** A search for a node may find none because of a bug. So that fails the run, while an unknown name is invalid input. */
+  one(node: Node, method: string, role: 'node' | 'client' | 'server' = 'node'): NodeView {
+    if (node === undefined || node === null)
+      throw new Error(`sim.${method} got ${String(node)} instead of a ${role}`)
+    const fitting = role === 'node' ? this.all : this.withRole(role)
+    const name = typeof node === 'string' ? node : node.id
+    const found = fitting.find(({ id }) => id === name)
+    if (found !== undefined) return found
+    throw unknownWord(
+      `sim.${method}`,
+      name ?? node,
+      fitting.map(({ id }) => id),
+      `a ${role} of this run`,
+    )
+  }
+
+  ids(nodes: Node | readonly Node[], method: string): string[] {
+    const ids = [nodes].flat().map((node) => this.one(node, method).id)
+    if (ids.length === 0) throw new Error(`sim.${method} got an empty list of nodes`)
+    return ids
+  }
+
+  withRole(wanted: string): NodeView[] {
+    return this.all.filter(({ role, twinOf }) => role === wanted && twinOf === undefined)
+  }
+}

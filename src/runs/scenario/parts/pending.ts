@@ -1,0 +1,51 @@
+import { checkRequestId } from '../../../engine/kernel/request-id.js'
+
+interface Waiting<R> {
+  readonly answer: Promise<R>
+  readonly resolve: (answer: R) => void
+  readonly reject: (error: Error) => void
+}
+
+/**
+ * The requests that a server answers in a later event, such as the one that commits their entries.
+ *
+ * @typeParam R - the answers
+ * @example
+ * ```ts
+ * import { Pending } from 'seedbed'
+ * const pending = new Pending()
+ * const answer = pending.wait('order-1')
+ * pending.answer('order-1', 'paid')
+ * await answer // => 'paid'
+ * ```
+ * @public
+ */
+export class Pending<R = any> {
+  private readonly waiting = new Map<string, Waiting<R>>()
+
+  /** Returns the promise that `serve` returns. All copies of a request get the same one. Call it before any code that may answer at once. */
+  wait(id: string): Promise<R> {
+    checkRequestId('Pending.wait', id)
+    const known = this.waiting.get(id)
+    if (known !== undefined) return known.answer
+    let settlers!: Omit<Waiting<R>, 'answer'>
+    const answer = new Promise<R>((resolve, reject) => void (settlers = { resolve, reject }))
+    // If `serve` throws after this call, nothing else handles a rejection.
+    answer.catch(() => undefined)
+    this.waiting.set(id, { answer, ...settlers })
+    return answer
+  }
+
+  /** Answers a request. It does nothing if none waits with this id, so followers may call it too. */
+  answer(id: string, answer: R): void {
+    checkRequestId('Pending.answer', id)
+    this.waiting.get(id)?.resolve(answer)
+    this.waiting.delete(id)
+  }
+
+  /** Ends all waiting requests with an error, as a leader does when it steps down. Their outcome is unknown, because they may still take effect. */
+  abandon(reason = 'the server has given up the request'): void {
+    for (const { reject } of this.waiting.values()) reject(new Error(reason))
+    this.waiting.clear()
+  }
+}

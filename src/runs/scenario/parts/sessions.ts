@@ -1,0 +1,72 @@
+import { checkRequestId, sessionOf } from '../../../engine/kernel/request-id.js'
+
+/** The number and the answer of the last request in a session. */
+export interface Session {
+  readonly serial: number
+  readonly result: any
+}
+
+export type Table = Readonly<Record<string, Session>>
+
+/** Calls `execute`, unless the table has this request or a later one of its session. @param keep - stores the new entry */
+export function executeOnce<R>(
+  table: Table,
+  id: string,
+  execute: () => R,
+  keep: (name: string, session: Session) => void,
+): R {
+  checkRequestId('once', id)
+  if (typeof execute !== 'function') throw new TypeError('once: expected a function after the id')
+  const [name, serial] = sessionOf(id)
+  const last = Object.hasOwn(table, name) ? table[name] : undefined
+  if (last !== undefined && last.serial >= serial)
+    return (last.serial === serial ? last.result : undefined) as R
+  const result = execute()
+  if (typeof (result as Promise<unknown> | null)?.then === 'function')
+    throw new TypeError(
+      'once: its function has returned a promise; expected the answer. Wait before or after once, or use Pending',
+    )
+  keep(name, { serial, result })
+  return result
+}
+
+/**
+ * A table that lets a state machine execute each request once, however often its log contains it (Ongaro and Ousterhout, section 8). The table
+ * is in memory: a server that applies its log again gets the same one. For state on the disk, use the method `once` of `Durable`.
+ *
+ * @example
+ * ```ts
+ * import { Sessions } from 'seedbed'
+ * const sessions = new Sessions()
+ * let count = 0
+ * sessions.once('order-1', () => ++count)
+ * sessions.once('order-1', () => ++count) // => 1
+ * ```
+ * @public
+ */
+export class Sessions {
+  /** @internal */
+  protected latest = Object.create(null) as Record<string, Session>
+
+  /**
+   * Returns the result of `execute`, or the earlier result for this id. For each client of `callers`, only the last answer is kept. An older
+   * request, for which that client no longer waits, is skipped and gives undefined. Any other id is kept for ever.
+   *
+   * @param execute - must not be async. If it throws, the request counts as not executed
+   */
+  once<R>(id: string, execute: () => R): R {
+    return executeOnce(this.latest, id, execute, (name, session) => (this.latest[name] = session))
+  }
+
+  /** Returns the table as plain data, for a snapshot of the state machine. */
+  snapshot(): any {
+    return { latest: Object.entries(this.latest) }
+  }
+
+  /** Replaces the table by the result of `snapshot`. */
+  restore(snapshot: any): void {
+    const { latest } = snapshot as { readonly latest: [string, Session][] }
+    this.latest = Object.create(null) as Record<string, Session>
+    for (const [name, session] of latest) this.latest[name] = session
+  }
+}

@@ -1,0 +1,26 @@
+import { relative } from 'node:path'
+import type { UnreachedLines } from './switchboard.js'
+
+/** Returns a place such as `raft.ts:12-15`. */
+export const placeText = ({
+  file,
+  line,
+  lastLine = line,
+}: {
+  file: string
+  line: number
+  lastLine?: number
+}): string => `${relative('', file)}:${line}${lastLine > line ? `-${lastLine}` : ''}`
+
+export const shortened = (code: string, most: number): string =>
+  code.length > most ? `${code.slice(0, most - 1)}…` : code
+
+/** Returns a heading, and a line for each piece of code that no run has reached. */
+export function unreachedText(unreached: readonly UnreachedLines[]): string[] {
+  if (unreached.length === 0) return ['each statement of your processes has run at least once']
+  const width = Math.max(...unreached.map((one) => placeText(one).length))
+  return [
+    'no run has reached:',
+    ...unreached.map((one) => `  ${placeText(one).padEnd(width)}  ${shortened(one.code, 70)}`),
+  ]
+}

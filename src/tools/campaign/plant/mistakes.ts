@@ -1,0 +1,80 @@
+/** The kinds of small mistakes. Besides wrong operators, they include a missing statement, because a forgotten flush or timer is typical of protocols. */
+import { isFunction, type Syntax } from './syntax.js'
+
+/** A node with its surroundings. */
+export interface Place {
+  readonly node: Syntax
+  readonly parent: Syntax
+  readonly source: string
+}
+
+const PAIRS = ['< <=', '> >=', '=== !==', '== !=', '&& ||', '+ -', '+= -=', '++ --', 'min max', 'some every']
+const SWAPPED = new Map(
+  PAIRS.map((pair) => pair.split(' ')).flatMap(([a, b]) => [[a, b] as const, [b, a] as const]),
+)
+
+export const textOf = ({ start, end }: Syntax, source: string): string => source.slice(start, end)
+
+/** Returns the wrong expressions that may replace one. */
+export function wrongExpressions(place: Place): string[] {
+  const { node, parent, source } = place
+  const decides = parent.test === node && /^(IfStatement|ConditionalExpression)$/.test(parent.type)
+  const all = new Set([...(decides ? ['true', 'false'] : []), ...(WRONG[node.type]?.(place) ?? [])])
+  return [...all].filter((text) => text !== textOf(node, source))
+}
+
+const WRONG: Readonly<Record<string, ((place: Place) => string[]) | undefined>> = {
+  BinaryExpression: otherOperator,
+  AssignmentExpression: otherOperator,
+  LogicalExpression: (place) =>
+    place.node.operator === '??'
+      ? []
+      : [
+          ...otherOperator(place),
+          ...[place.node.left!, place.node.right!].map((one) => textOf(one, place.source)),
+        ],
+  UpdateExpression: ({ node, source }) => [
+    textOf(node, source).replace(/^(\+\+|--)|(\+\+|--)$/, (operator) => SWAPPED.get(operator)!),
+  ],
+  UnaryExpression: ({ node, source }) => (node.operator === '!' ? [textOf(node.argument!, source)] : []),
+  BooleanLiteral: ({ node }) => [String(!node.value)],
+  NumericLiteral: ({ node, parent }) =>
+    parent.key === node ? [] : [node.value === 1 ? '0' : String(Number(node.value) + 1)],
+  CallExpression: otherMethod,
+}
+
+function otherOperator({ node, source }: Place): string[] {
+  const { start, end, left, right, operator } = node as Required<Syntax>
+  const other = SWAPPED.get(operator)
+  if (other === undefined) return []
+  // The operands may be in parentheses, with comments between them.
+  const between = source.slice(left.end, right.start).replace(/\/\*.*?\*\/|\/\/[^\n]*/gs, ' ')
+  return [source.slice(start, left.end) + between.replace(operator, other) + source.slice(right.start, end)]
+}
+
+function otherMethod({ node, source }: Place): string[] {
+  const { type, computed, object, property } = node.callee!
+  if (type !== 'MemberExpression' || computed || object!.type === 'Super') return []
+  const { name = '', start, end } = property!
+  const other = /^\w/.test(name) ? SWAPPED.get(name) : undefined
+  if (other !== undefined) return [source.slice(node.start, start) + other + source.slice(end, node.end)]
+  return name === 'filter' || name === 'slice' ? [textOf(object!, source)] : []
+}
+
+/** Returns whether leaving out a statement is a mistake of its own. */
+export function mayBeLeftOut({ node, parent, source }: Place, grandparent: Syntax | undefined): boolean {
+  if (node.type === 'ExpressionStatement') return !textOf(node, source).startsWith('super(')
+  if (/^(For|ForOf|ForIn|While)Statement$/.test(node.type)) return true
+  if (!/^(Return|Continue|Break|Throw)Statement$/.test(node.type)) return false
+  // If it is the only statement behind a condition, a mistake in the condition has the same effect.
+  return Array.isArray(parent.body) && parent.body.length > 1 && !isFunction(grandparent!)
+}
+
+/** Returns whether a node only reports something. A mistake in it changes the digest, but not what the protocol does. */
+export function onlyReports({ node, source }: Place): boolean {
+  const call = node.type === 'ExpressionStatement' ? node.expression! : node
+  return (
+    call.type === 'CallExpression' &&
+    /(^|\.)#?env\.(note|log)$|^console\.\w+$/.test(textOf(call.callee!, source))
+  )
+}

@@ -1,0 +1,69 @@
+import { dirname, resolve } from 'node:path'
+import type { Scenario } from 'seedbed'
+import { InputError } from '../../../engine/input/index.js'
+import {
+  callback,
+  checkedOptions,
+  optional,
+  type Rule,
+  signal,
+  whole,
+} from '../../../runs/run/check-options.js'
+import { checkScenario } from '../../../runs/scenario/scenario.js'
+import { type JudgeOptions, OPTIONS_OF_TESTS, usualSeedsOf } from '../declared-options.js'
+import { defaultWorkers } from '../executor.js'
+import { callingFile, plainPath } from '../home.js'
+import { jobOf } from '../options.js'
+import { plant, type Planting, realFiles } from './plant.js'
+
+interface PlantOptions extends Pick<JudgeOptions, 'from' | 'parameters' | 'module' | 'signal'> {
+  /** The files that get mistakes, relative to the calling file. Default: all that the scenario loads, except those of packages. */
+  readonly files?: readonly string[]
+  /** The number of seeds that may catch each mistake. Default: 100, or 3 for a story with further faults. */
+  readonly seeds?: number
+  /** The number of threads. Default: one for each core, and at most 4. */
+  readonly workers?: number
+  /** Called after each mistake. */
+  readonly onProgress?: (tried: number, all: number) => void
+}
+
+const { from, parameters, module, workers } = OPTIONS_OF_TESTS
+const isPaths = (found: unknown): boolean =>
+  Array.isArray(found) && found.length > 0 && found.every((path) => typeof path === 'string')
+const rules: Record<keyof PlantOptions, Rule> = {
+  ...{ from, parameters, module, workers, signal },
+  files: optional('a list of one or more paths', isPaths),
+  seeds: whole(1, 1e5),
+  onProgress: callback,
+}
+
+/**
+ * Shows what the checks of a scenario would not notice. It makes one small mistake at a time in the code that processes run, and runs the seeds with
+ * it. Other threads load the module that exports the scenario. No file is changed.
+ *
+ * @throws InputError if an option is invalid, if no module exports the scenario, or if it does not pass without mistakes
+ *
+ * @example
+ * ```typescript
+ * import { plantMistakes } from 'seedbed/campaign'
+ * import store from './store.js'
+ * const { survivors } = await plantMistakes(store)
+ * ```
+ * @public
+ */
+export async function plantMistakes(scenario: Scenario, options: PlantOptions = {}): Promise<Planting> {
+  checkScenario(scenario)
+  const { files, seeds, workers, onProgress, ...rest } = checkedOptions('plantMistakes', options, rules)
+  const caller = callingFile(plantMistakes)
+  const paths = files?.map((file) => resolve(dirname(caller ?? '.'), plainPath(file)))
+  const { source, code, from } = await jobOf(scenario, { ...rest, workers: 1 }, caller)
+  const subject = await source.subject().finally(() => source.close())
+  if (subject === undefined)
+    throw new InputError('module', `other threads cannot load "${scenario.name}", because ${source.obstacle}`)
+  return plant({
+    ...{ ...subject, from, onProgress, signal: rest.signal },
+    files: paths && realFiles(paths, 'files'),
+    seeds: seeds ?? usualSeedsOf(scenario.options(code.parameters)),
+    workers: workers ?? defaultWorkers(),
+  })
+}

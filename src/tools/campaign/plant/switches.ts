@@ -1,0 +1,115 @@
+/** Rewrites a file so that it contains all its mistakes at once. A call at each place asks whether that mistake is switched on. */
+import { mayBeLeftOut, onlyReports, type Place, textOf, wrongExpressions } from './mistakes.js'
+import { isFunction, partsOf, type Syntax, withSyntax } from './syntax.js'
+
+/** The global function that gets the number of a switch. It returns whether the switch is on. */
+export const SWITCH = '$seedbedSwitch'
+
+/** Stands for the code that runs when a file is loaded, such as a call that creates a check. */
+export const AT_LOAD = -1
+
+/** A mistake, or a piece of code of which only the execution is recorded. */
+export interface Switch {
+  readonly file: string
+  readonly line: number
+  readonly lastLine: number
+  /** The correct code, shortened to one line. */
+  readonly before: string
+  /** The wrong code; empty if the code is left out. Absent if the switch is no mistake. */
+  readonly after?: string
+  /** The number of the piece of code that contains it. Absent in a function or a class at the top of a file. */
+  readonly within: number | undefined
+}
+
+interface Context {
+  /** Whether the code runs later than the file is loaded. */
+  readonly runsLater: boolean
+  readonly hasMistakes: boolean
+  readonly within: number | undefined
+  readonly parent: Syntax
+  readonly grandparent?: Syntax
+}
+
+/**
+ * Returns the text of a file with switches. Invalid code stays as it is, and the loader reports it.
+ *
+ * @param switches - gets the new switches. Their positions in this list are their numbers
+ */
+export function withSwitches(file: string, source: string, switches: Switch[]): string {
+  const rewriter = new Rewriter(file, source, switches)
+  const atTop = { runsLater: false, hasMistakes: true, within: undefined }
+  const rewritten = (program: Syntax): string =>
+    source.slice(0, program.start) +
+    rewriter.withParts(program, { ...atTop, parent: program }) +
+    source.slice(program.end)
+  return withSyntax(file, source, rewritten) ?? source
+}
+
+class Rewriter {
+  constructor(
+    private readonly file: string,
+    private readonly source: string,
+    private readonly switches: Switch[],
+  ) {}
+
+  withParts(node: Syntax, context: Context): string {
+    const isField = /^Class(Private)?Property$/.test(node.type) && !node.static
+    const runsLater = context.runsLater || isFunction(node) || isField
+    const isCallAtLoad = !runsLater && /^(Call|New)Expression$/.test(node.type)
+    const within = isCallAtLoad ? AT_LOAD : context.within
+    const inner = { ...context, runsLater, within, parent: node, grandparent: context.parent }
+    let [text, from] = ['', node.start]
+    for (const part of partsOf(node)) {
+      text += this.source.slice(from, part.start) + this.rewritten(part, inner)
+      from = part.end
+    }
+    return text + this.source.slice(from, node.end)
+  }
+
+  private rewritten(node: Syntax, outer: Context): string {
+    const { parent } = outer
+    // A label must stay in front of its loop.
+    if (!outer.runsLater || parent.type === 'LabeledStatement') return this.withParts(node, outer)
+    const place = { node, parent, source: this.source }
+    const hasMistakes = outer.hasMistakes && !onlyReports(place)
+    if (isStatement(place)) return this.statement(place, { ...outer, hasMistakes })
+    const reach = isBranch(place) ? this.add(node, outer) : undefined
+    const context = { ...outer, hasMistakes, within: reach ?? outer.within }
+    const wrong = (hasMistakes ? wrongExpressions(place) : []).map(
+      (after) => `${SWITCH}(${this.add(node, context, after)}) ? (${after}) : `,
+    )
+    const text = this.withParts(node, context)
+    const before = [...(reach === undefined ? [] : [`${SWITCH}(${reach}), `]), ...wrong]
+    return before.length === 0 ? text : `(${before.join('')}${text})`
+  }
+
+  private statement(place: Place, outer: Context): string {
+    const { node, parent } = place
+    const within = this.add(node, outer)
+    const context = { ...outer, within }
+    const isOptional = outer.hasMistakes && mayBeLeftOut(place, outer.grandparent)
+    const condition = isOptional ? `if (!${SWITCH}(${this.add(node, context, '')})) ` : ''
+    const text = `${SWITCH}(${within}); ${condition}${this.withParts(node, context)}`
+    return Array.isArray(parent.body) || parent.type === 'SwitchCase' ? text : `{ ${text} }`
+  }
+
+  private add(node: Syntax, { within }: Context, after?: string): number {
+    const [{ file, source, switches }, { start, end }] = [this, node.loc]
+    const one = { file, line: start.line, lastLine: end.line, before: oneLine(textOf(node, source)), within }
+    return switches.push(after === undefined ? one : { ...one, after: oneLine(after) }) - 1
+  }
+}
+
+function isStatement({ node: { type }, parent }: Place): boolean {
+  // The declaration in the head of a loop is no statement of its own.
+  if (type === 'VariableDeclaration') return Array.isArray(parent.body) || parent.type === 'SwitchCase'
+  return type.endsWith('Statement') && !/^(Block|Empty)/.test(type)
+}
+
+/** Returns whether an expression may be skipped although its statement runs. */
+const isBranch = ({ node, parent }: Place): boolean =>
+  parent.type === 'ConditionalExpression'
+    ? parent.test !== node
+    : parent.type === 'ArrowFunctionExpression' && parent.body === node && node.type !== 'BlockStatement'
+
+const oneLine = (text: string): string => text.replace(/\s+/g, ' ').replace(/;$/, '')

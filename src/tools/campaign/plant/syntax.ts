@@ -1,0 +1,61 @@
+/** Reads the syntax tree of a TypeScript or JavaScript file, with the Babel that jiti contains. */
+import { createJiti } from '../../system/jiti.js'
+
+/** A node of Babel's tree, with the fields that planting reads. */
+export interface Syntax {
+  readonly type: string
+  readonly start: number
+  readonly end: number
+  readonly loc: Record<'start' | 'end', { readonly line: number }>
+  readonly operator?: string
+  readonly name?: string
+  readonly value?: unknown
+  readonly computed?: boolean
+  readonly static?: boolean
+  readonly left?: Syntax
+  readonly right?: Syntax
+  readonly argument?: Syntax
+  readonly test?: Syntax
+  readonly key?: Syntax
+  readonly callee?: Syntax
+  readonly object?: Syntax
+  readonly property?: Syntax
+  readonly expression?: Syntax
+  readonly body?: Syntax | readonly Syntax[]
+}
+
+/** Calls a function with the tree of a file, before the compiler changes that tree. Returns undefined for invalid code. */
+export function withSyntax<T>(filename: string, source: string, read: (program: Syntax) => T): T | undefined {
+  let outcome: { readonly result: T } | { readonly error: unknown } | undefined
+  const pre = ({ ast }: { readonly ast: { readonly program: Syntax } }): void => {
+    // jiti would report an error of `read` as one of the file.
+    try {
+      outcome = { result: read(ast.program) }
+    } catch (error) {
+      outcome = { error }
+    }
+  }
+  const babel = { plugins: [() => ({ pre, visitor: {} })] }
+  const ts = /\.[cm]?tsx?$/.test(filename)
+  createJiti(import.meta.url, { fsCache: false }).transform({ filename, source, ts, async: true, babel })
+  if (outcome !== undefined && 'error' in outcome) throw outcome.error
+  return outcome?.result
+}
+
+/** The nodes of TypeScript that contain code which runs. All others are types. */
+const RUNS =
+  /^TS(AsExpression|SatisfiesExpression|NonNullExpression|TypeAssertion|ParameterProperty|Module\w+)$/
+
+/** Returns the parts of a node that are code, in the order of the text. */
+export function partsOf(node: Syntax): Syntax[] {
+  const parts = Object.values(node)
+    .flat()
+    .filter((part: Partial<Syntax> | null): part is Syntax => typeof part?.type === 'string')
+    .filter(({ type }) => !type.startsWith('Comment') && (!type.startsWith('TS') || RUNS.test(type)))
+    .sort((a, b) => a.start - b.start || b.end - a.end)
+  // In `{ a = 1 }`, the key is also a part of the value.
+  return parts.filter(({ start }, i) => i === 0 || start >= parts[i - 1].end)
+}
+
+export const isFunction = ({ type }: Syntax): boolean =>
+  /Function(Expression|Declaration)$|Method$/.test(type)

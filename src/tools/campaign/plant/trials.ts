@@ -1,0 +1,123 @@
+/** The tasks of a thread that runs a scenario with switches. Such a thread does no other task, because its modules have been rewritten. */
+import { relative } from 'node:path'
+import { type Plan, run, type RunResult } from 'seedbed'
+import { seedPlanner, seedRunner } from 'seedbed/search'
+import { InputError } from '../../../engine/input/index.js'
+import { macrotask } from '../../../engine/kernel/macrotask.js'
+import { hostingOf } from '../../../runs/run/hosting.js'
+import { spoilsPass } from '../../../runs/run/run-result.js'
+import { reasonsOfRuns } from '../../../runs/search/verdict.js'
+import { cannotRun } from '../../files/bad-input.js'
+import { loaded, type Subject } from '../../load/subject.js'
+import { Switchboard, type UnreachedLines } from './switchboard.js'
+import type { Switch } from './switches.js'
+
+export interface PlantTask extends Subject {
+  readonly files?: readonly string[] | undefined
+  readonly from: number
+  readonly seeds: number
+}
+
+/** What the runs without a mistake have shown. */
+export interface Survey {
+  readonly mistakes: readonly (Switch & { readonly number: number })[]
+  readonly unreached: readonly UnreachedLines[]
+}
+
+/** What the runs with one mistake have shown. */
+export interface Judged {
+  readonly caughtBy?: string
+  readonly seed?: number
+  readonly changedRuns: number
+}
+
+interface CorrectRun extends Pick<RunResult, 'seed' | 'digest' | 'reached'> {
+  readonly again: () => Promise<RunResult>
+  readonly switches: ReadonlySet<number>
+}
+
+/** The least number of runs that must reach a state. If none does with a mistake, a longer campaign would miss it too, and fail. */
+const USUAL_STATE = 10
+
+let planted: { readonly board: Switchboard; readonly runs: CorrectRun[] } | undefined
+
+async function loadedWith({ files, ...subject }: PlantTask) {
+  const board = new Switchboard(files)
+  const { scenario, ...options } = await loaded(subject)
+  const parts = scenario.options(options.parameters)
+  if (hostingOf(parts).isIsolated)
+    throw new InputError('', `"${scenario.name}" has programs; expected processes that use Env`)
+  return { board, scenario, options, parts }
+}
+
+/** @throws InputError if a chosen file, or each file, has no code that a process has run */
+function refuseIdleFiles(board: Switchboard, { files }: PlantTask): void {
+  const used = board.files()
+  const idle = files?.find((file) => !used.includes(file))
+  if (idle !== undefined)
+    throw new InputError(
+      '',
+      `no process has run code of ${relative('', idle)}; expected a file that the scenario imports`,
+    )
+  if (used.length === 0) throw new InputError('', 'no process has run code of your own files')
+}
+
+/** Repeats the seeds of a campaign, and returns the lines that none of them has reached. */
+export async function unreached(task: PlantTask): Promise<readonly UnreachedLines[]> {
+  const { board, scenario, options } = await loadedWith(task)
+  const runSeed = seedRunner(scenario, options)
+  for (let seed = task.from; seed < task.from + task.seeds; seed++) await runSeed(seed).catch(cannotRun(seed))
+  board.take()
+  refuseIdleFiles(board, task)
+  return board.unreached()
+}
+
+/** Runs all seeds without a mistake. @throws InputError if one of them does not pass */
+export async function survey(task: PlantTask): Promise<Survey> {
+  const { board, scenario, options, parts } = await loadedWith(task)
+  const [planOf, runs] = [seedPlanner(scenario, options), [] as CorrectRun[]]
+  for (let seed = task.from; seed < task.from + task.seeds; seed++) {
+    // Some plans depend on other runs, so they are made only once. A run with a given plan gets no further faults.
+    const plan: Plan | undefined = parts.story?.furtherFaults
+      ? undefined
+      : await planOf(seed).catch(cannotRun(seed))
+    const again = (): Promise<RunResult> => run(scenario, { ...options, seed, plan, quiet: true })
+    const result = await again().catch(cannotRun(seed))
+    if (spoilsPass(result))
+      throw new InputError(
+        '',
+        `the scenario must pass without mistakes, but ${reasonsOfRuns([result])[0].message}`,
+      )
+    runs.push({ seed, digest: result.digest, reached: requiredStates(result), again, switches: board.take() })
+  }
+  refuseIdleFiles(board, task)
+  planted = { board, runs }
+  return {
+    mistakes: board.reachedMistakes().map((number) => ({ ...board.switches[number], number })),
+    unreached: board.unreached(),
+  }
+}
+
+const requiredStates = ({ reached, optionalStates = [] }: RunResult): string[] =>
+  reached.filter((state) => !optionalStates.includes(state))
+
+/** Runs the seeds that reach a mistake, until one does not pass. Call `survey` first. */
+export async function judge({ number }: { readonly number: number }): Promise<Judged> {
+  const { board, runs } = planted!
+  const states = new Set<string>()
+  let changedRuns = 0
+  board.on = number
+  for (const correct of runs) {
+    const { seed, digest, switches, again } = correct
+    await macrotask()
+    const result = switches.has(number) ? await again().catch((error: unknown) => ({ error })) : correct
+    if ('error' in result) return { caughtBy: 'an error that ends the campaign', seed, changedRuns }
+    if (result.digest !== digest) changedRuns++
+    if ('verdict' in result && spoilsPass(result))
+      return { caughtBy: result.violations[0]?.check ?? 'an undecided run', seed, changedRuns }
+    for (const state of result.reached) states.add(state)
+  }
+  const lost = runs.flatMap(({ reached }) => reached).filter((state) => !states.has(state))
+  const isMissed = lost.some((state) => lost.filter((other) => other === state).length >= USUAL_STATE)
+  return isMissed ? { caughtBy: 'a state that is never reached', changedRuns } : { changedRuns }
+}
