@@ -1,3 +1,4 @@
+export { PlainRaft } from './plain-raft.js'
 export { raft, Raft, type RaftClass } from './raft.js'
 export {
   compacting,

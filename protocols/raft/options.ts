@@ -125,6 +125,20 @@ export function settings(options: RaftOptions): RaftSettings {
   return filled
 }
 
+const PLAIN_OPTIONS = ['stateMachine', 'electionTimeout', 'heartbeat', 'maxEntriesPerMessage'] as const
+
+/** The options that switch on no extension. */
+export type PlainOptions = Pick<RaftOptions, (typeof PLAIN_OPTIONS)[number]>
+
+/** Returns the settings of Figure 2: every extension is off. @throws RangeError for an option that `PlainRaft` lacks. */
+export function plainSettings(options: PlainOptions): RaftSettings {
+  const other = Object.keys(options).find((name) => !PLAIN_OPTIONS.some((plain) => plain === name))
+  if (other !== undefined) {
+    throw new RangeError(`${other} is not an option of PlainRaft; it has ${PLAIN_OPTIONS.join(', ')}`)
+  }
+  return settings({ ...options, preVote: false, checkQuorum: false, fastBacktracking: false })
+}
+
 function needs(option: string, needed: string): never {
   throw new RangeError(`${option} is unsafe without ${needed}: true`)
 }

@@ -66,6 +66,21 @@ export class Log {
   }
 }
 
+/** A log that tells the checks that it has no snapshot and keeps its entries. They then read it without a copy, which is faster. */
+export class WholeLog extends Log {
+  get keepsEntries(): true {
+    return true
+  }
+
+  get snapshotIndex(): number {
+    return 0
+  }
+
+  get snapshotTerm(): number {
+    return 0
+  }
+}
+
 /** The two values that must survive together (Figure 2, persistent state). @internal */
 export interface TermAndVote {
   readonly currentTerm: number

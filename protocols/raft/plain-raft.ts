@@ -1,0 +1,78 @@
+import type { Env, NodeId, Process, View } from 'seedbed'
+import { kv } from 'seedbed/protocols/state-machines'
+import { RaftClients } from './core/clients.js'
+import { type Log, WholeLog } from './core/log.js'
+import type { RaftMessage } from './messages.js'
+import { plainSettings, type PlainOptions } from './options.js'
+import { labelOf, viewOf } from './view.js'
+
+/**
+ * A Raft server without extensions: Figure 2 of the paper, and the interaction with clients (§8). To change a rule,
+ * override its method in a subclass.
+ *
+ * @example
+ * ```ts
+ * import { run, variant, type Env } from 'seedbed'
+ * import { PlainRaft } from 'seedbed/protocols/raft'
+ * import { raftPlain } from 'seedbed/scenarios'
+ * const server = (env: Env) => new PlainRaft(env, { electionTimeout: [200, 400] })
+ * const { verdict } = await run(variant(raftPlain, { server }), { seed: 1 })
+ * verdict // => 'pass'
+ * ```
+ * @public
+ */
+export class PlainRaft extends RaftClients implements Process<RaftMessage> {
+  override readonly log: Log = new WholeLog()
+
+  /**
+   * @param options - `stateMachine` (default: `kv`), `electionTimeout`, `heartbeat` and `maxEntriesPerMessage`, as for `raft`
+   * @throws RangeError for any other option, and when the times cannot work together
+   */
+  constructor(env: Env<RaftMessage>, options: Partial<PlainOptions> = {}) {
+    super(env, plainSettings({ stateMachine: kv, ...options }))
+  }
+
+  start(): void {
+    this.restore()
+    this.resetElectionTimer()
+  }
+
+  receive(message: RaftMessage, from: NodeId): void {
+    if ('term' in message) this.observeTerm(message.term)
+    switch (message.type) {
+      case 'appendEntries':
+        return this.handleAppendEntries(message, from)
+      case 'appendEntriesReply':
+        return this.handleAppendEntriesReply(message, from)
+      case 'requestVote':
+        return this.handleRequestVote(message, from)
+      case 'requestVoteReply':
+        return this.handleRequestVoteReply(message, from)
+      case 'clientRequest':
+        return this.handleClientRequest(message)
+      default:
+        throw new TypeError(
+          `PlainRaft received ${message.type} from ${from}, a message of an extension; use raft()`,
+        )
+    }
+  }
+
+  timeout(name: string): void {
+    switch (name) {
+      case 'election':
+        return this.startElection()
+      case 'requestVotes':
+        return this.requestVotes()
+      case 'heartbeat':
+        return this.broadcastAppendEntries()
+    }
+  }
+
+  toView(): View {
+    return viewOf(this)
+  }
+
+  toLabel(message: RaftMessage): string | undefined {
+    return labelOf(message)
+  }
+}
