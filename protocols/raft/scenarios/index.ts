@@ -22,6 +22,7 @@ import { raftLateOrders, raftLateReplies, raftLateRounds, raftSlowAnswers } from
 import { raftElections, raftHandovers, raftRejoin, raftTransfers } from './elections.js'
 import { raftFull, raftSessions, raftSnapshots } from './storage.js'
 import { raftKv } from './raft-kv.js'
+import { raftPlain } from './raft-plain.js'
 import { raftLeases, raftReads } from './reads.js'
 import { raftMembership } from './raft-membership.js'
 
@@ -75,6 +76,7 @@ export {
   raftKv,
   raftLeases,
   raftMembership,
+  raftPlain,
   raftReads,
   raftRejoin,
   raftSessions,
@@ -85,6 +87,7 @@ export {
 /** All scenarios of Raft. @internal */
 export const raftScenarios = [
   raftKv,
+  raftPlain,
   raftElections,
   raftRejoin,
   raftSnapshots,

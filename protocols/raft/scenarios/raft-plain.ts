@@ -1,0 +1,39 @@
+import { linearizable, recovers, seconds, sometimesFault } from 'seedbed'
+import { kv as kvModel } from 'seedbed/check'
+import { PlainRaft, raftInvariants, raftSometimes, requestsTakenUp, votersWait } from '../index.js'
+import { oneVoteATerm } from '../invariants/votes.js'
+import { everyKindAnswered, retriesAnswered } from 'seedbed/protocols/replicated-log'
+import { ownScenario } from '../../common/own-scenario.js'
+import { byOptionsOfServers } from '../../common/options-of-servers.js'
+import { kvOnLog } from '../../common/kv-on-log.js'
+
+/**
+ * A replicated key-value store on `PlainRaft`, with the clients and faults of `raft-kv`.
+ * @public
+ */
+export const raftPlain = ownScenario({
+  name: 'raft-plain',
+  summary: 'Figure 2 and clients without any extension, under every fault that Raft claims to survive',
+  parameters: { servers: 5, clients: 4, keys: 3, operations: 50, seconds: 30 },
+  shrinks: { servers: 3, clients: 1 },
+  build: ({ servers, ...sizes }) => ({
+    servers: { count: servers, process: PlainRaft },
+    ...kvOnLog(sizes),
+    checks: [
+      ...raftInvariants,
+      ...byOptionsOfServers({ electionTimeout: [150] }, ({ electionTimeout: [timeout] }) => [
+        votersWait({ timeout }),
+      ]),
+      oneVoteATerm,
+      requestsTakenUp,
+      linearizable(kvModel()),
+      recovers({ within: seconds(15) }),
+      retriesAnswered({ within: seconds(2) }),
+      everyKindAnswered,
+    ],
+    sometimes: [
+      ...raftSometimes,
+      sometimesFault('a crash between two effects of one handler', 'crash:between-effects'),
+    ],
+  }),
+})
