@@ -1,66 +1,18 @@
-import {
-  linearizable,
-  nemesis,
-  recovers,
-  scenario,
-  seconds,
-  type ClientEnv,
-  type ClientProcess,
-  type Env,
-  type NodeId,
-  type Process,
-} from 'seedbed'
+import { callers, Durable, linearizable, nemesis, scenario, seconds, type Env } from 'seedbed'
 import { register, type RegisterInput } from 'seedbed/check'
 
-type Message =
-  | { type: 'request'; id: number; input: RegisterInput }
-  | { type: 'reply'; id: number; value: unknown }
-
 /** A server that stores one value on its disk. */
-class Register implements Process<Message> {
-  value: unknown = null
+class Register {
+  readonly stored: Durable<unknown>
 
-  constructor(private readonly env: Env<Message>) {}
-
-  start() {
-    this.value = this.env.disk.recover('value').at(-1) ?? null
+  constructor(env: Env) {
+    this.stored = new Durable(env, 'value', null)
   }
 
-  receive(message: Message, from: NodeId) {
-    if (message.type !== 'request') return
-    if (message.input.f === 'write') this.write(message.input.value)
-    this.env.send(from, { type: 'reply', id: message.id, value: this.value })
-  }
-
-  protected write(value: unknown) {
-    this.value = value
-    this.env.disk.append('value', value)
-    this.env.disk.flush() // without this line, a crash loses confirmed writes
-  }
-}
-
-/** Sends each request once. Without an answer, the outcome of the operation is unknown. */
-class RegisterClient implements ClientProcess<Message, RegisterInput> {
-  private waiting = -1
-
-  constructor(private readonly env: ClientEnv<Message>) {}
-
-  invoke(input: RegisterInput, id: number) {
-    this.waiting = id
-    this.env.send('n1', { type: 'request', id, input })
-    this.env.setTimer('timeout', 200)
-  }
-
-  receive(message: Message) {
-    if (message.type !== 'reply' || message.id !== this.waiting) return
-    this.env.cancelTimer('timeout')
-    this.waiting = -1
-    this.env.ok(message.value)
-  }
-
-  timeout() {
-    this.waiting = -1
-    this.env.info('timeout')
+  serve(input: RegisterInput, _from: string, id: string) {
+    if (input.f === 'read') return this.stored.value
+    // Without `once`, a retry could overwrite a later write.
+    return this.stored.once(id, () => this.stored.set(input.value))
   }
 }
 
@@ -68,19 +20,14 @@ export default scenario({
   name: 'register',
   summary: 'one server, one value, three clients',
   servers: { count: 1, process: Register },
-  clients: {
-    count: 3,
-    process: RegisterClient,
-    workload: {
-      draw: ({ client, random, duration }) =>
-        Array.from({ length: 40 }, (_, i) => ({
-          at: ((i + random.next()) * duration) / 40,
-          input: random.chance(0.5) ? { f: 'read' } : { f: 'write', value: `${client}.${i}` },
-        })),
-      probe: () => ({ f: 'read' }),
-    },
-  },
-  faults: nemesis({ only: ['crash', 'loss', 'partial-write', 'latency'] }),
+  clients: callers('n1', {
+    request: ({ client, n, random }) =>
+      random.chance(0.5) ? { f: 'read' } : { f: 'write', value: `${client}.${n}` },
+    requests: 40,
+    timeout: 200,
+    retries: 2,
+  }),
+  faults: nemesis(),
   duration: seconds(10),
-  checks: [linearizable(register()), recovers({ within: seconds(2) })],
+  checks: [linearizable(register())],
 })

@@ -5,7 +5,7 @@ import { root } from '../../scripts/entries.mjs'
 import { lacksUnix } from '../host.js'
 import { UserProject, type Shown } from './user-project.js'
 
-const right = readFileSync(join(root, 'examples/register.ts'), 'utf8')
+const right = readFileSync(join(root, 'test/e2e/fixtures/register.ts'), 'utf8')
 const flush = /^.*this\.env\.disk\.flush\(\).*\n/m
 const released = readFileSync(join(root, 'test/released/regressions.json'), 'utf8')
 /** A server that answers before what it has written is safe. */

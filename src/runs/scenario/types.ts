@@ -65,11 +65,25 @@ type Signatures<F> = F extends {
   ? [A, RA] | [B, RB] | [C, RC] | [D, RD] | [E, RE] | [G, RG] | [H, RH] | [I, RI]
   : never
 
+/** The arguments alone. A handler that calls its own kind of node has no known result yet. */
+type Arguments<F> = F extends {
+  (first: infer A, ...rest: any[]): void
+  (first: infer B, ...rest: any[]): void
+  (first: infer C, ...rest: any[]): void
+  (first: infer D, ...rest: any[]): void
+  (first: infer E, ...rest: any[]): void
+  (first: infer G, ...rest: any[]): void
+  (first: infer H, ...rest: any[]): void
+  (first: infer I, ...rest: any[]): void
+}
+  ? { any: A | B | C | D | E | G | H | I; last: I }
+  : never
+
 /** The first argument of a handler; `never` if the process lacks the handler. */
 export type Taken<P, Handler extends string> = 0 extends 1 & P
   ? any
   : P extends Record<Handler, infer F>
-    ? Signatures<F>[0]
+    ? Arguments<F>['any']
     : never
 
 /** The type of a request. It is `Q` only if `serve` has several signatures, because the compiler finds no unknown fields in an inferred type. */
@@ -77,8 +91,8 @@ export type Asked<P, Q> = true extends HasSeveral<P> ? Q : Taken<P, 'serve'>
 
 type HasSeveral<P> = 0 extends 1 & P
   ? false
-  : P extends { serve: infer F extends (first: any, ...rest: any[]) => unknown }
-    ? [Signatures<F>] extends [[globalThis.Parameters<F>[0], ReturnType<F>]]
+  : P extends { serve: infer F }
+    ? [Arguments<F>['any']] extends [Arguments<F>['last']]
       ? false
       : true
     : false

@@ -93,10 +93,13 @@ class Rewriter {
     return Array.isArray(parent.body) || parent.type === 'SwitchCase' ? text : `{ ${text} }`
   }
 
-  private add(node: Syntax, { within }: Context, after?: string): number {
+  private add(node: Syntax, { within, parent }: Context, wrong?: string): number {
     const [{ file, source, switches }, { start, end }] = [this, node.loc]
-    const one = { file, line: start.line, lastLine: end.line, before: oneLine(textOf(node, source)), within }
-    return switches.push(after === undefined ? one : { ...one, after: oneLine(after) }) - 1
+    // A line may have several equal numbers.
+    const shown = wrong && node.type.endsWith('Literal') && !isFunction(parent) ? parent : node
+    const one = { file, line: start.line, lastLine: end.line, before: oneLine(textOf(shown, source)), within }
+    const after = source.slice(shown.start, node.start) + wrong + source.slice(node.end, shown.end)
+    return switches.push(wrong === undefined ? one : { ...one, after: oneLine(after) }) - 1
   }
 }
 

@@ -79,7 +79,7 @@ function plantingLines(planting: Planting, name: string, seeds: number): string[
       unreachedText(unreached)
         .map((line) => `  ${line}`)
         .join('\n'),
-    survivors.length > 0 && table(['survived', 'mistake', 'runs changed'], rows(survivors)),
+    survivors.length > 0 && table(['survived', 'mistake', 'changed runs'], rows(survivors)),
   ]
   const all = caught.length + survivors.length + unchanged.length
   const sums = [
@@ -96,9 +96,9 @@ function plantingLines(planting: Planting, name: string, seeds: number): string[
 }
 
 const ADVICE =
-  'A survivor may be harmless. If it is not, a check, a kind of request, a fault or more seeds are missing.'
+  'A survivor may be harmless. If it is not, add a check, a kind of request, a fault or more seeds.'
 
-const WIDTH = 64
+const WIDTH = 60
 
 /** Puts long code into two lines. Both then begin near their first difference. */
 function changeText({ before, after }: PlantedMistake): string {

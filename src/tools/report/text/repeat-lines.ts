@@ -1,29 +1,36 @@
 import { isCallMessage, requestIdOf } from '../../../engine/kernel/calls.js'
+import { sameData } from '../../../engine/trace/same-data.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { explain } from '../causes/explanation.js'
+import type { Step } from '../causes/steps.js'
 
-/** Returns a hint if operations contradict each other, and a server that takes no request id has changed its state for a repeated request. */
+/** Returns a hint if operations contradict each other, and a server that takes no request id has treated a repeated request as a new one. */
 export function repeatLines(result: RunResult): string[] {
   const ignoreIds = result.trace?.processes.ignoreIds
   const explanation = ignoreIds?.size ? explain(result) : undefined
   if (explanation === undefined || explanation.past.named.size === 0 || explanation.isStuck) return []
-  const firstTimes = new Map<string, number>()
-  for (const step of explanation.run.all) {
+  const { run, past } = explanation
+  const firstSteps = new Map<string, Step>()
+  for (const step of run.all) {
     const { kind, node = '', peer = '', payload, at } = step.event
-    if (kind !== 'deliver' || !ignoreIds!.has(node) || explanation.run.serverIds.has(peer)) continue
+    if (kind !== 'deliver' || !ignoreIds!.has(node) || run.serverIds.has(peer)) continue
     if (!isCallMessage(payload) || payload.type !== 'seedbed/request') continue
     const key = `${node} ${requestIdOf(payload, peer)}`
-    const first = firstTimes.get(key) ?? at
-    if (
-      firstTimes.has(key) &&
-      step.changes.length + step.writes.length > 0 &&
-      explanation.past.steps.has(step)
+    const first = firstSteps.get(key)
+    if (first === undefined) firstSteps.set(key, step)
+    else if (
+      past.steps.has(step) &&
+      hasEffect(first) &&
+      (hasEffect(step) || !sameData(answerIn(first), answerIn(step)))
     )
       return [
-        `${node} got a request of ${peer} at ${first.toFixed(3)} ms, and carried it out again at ${at.toFixed(3)} ms.`,
+        `${node} got a request of ${peer} at ${first.event.at.toFixed(3)} ms, and carried it out again at ${at.toFixed(3)} ms.`,
         'serve(request, from, id) gets a request id. The method once of Durable or Sessions recognises it.',
       ]
-    firstTimes.set(key, first)
   }
   return []
 }
+
+const hasEffect = ({ changes, writes }: Step): boolean => changes.length + writes.length > 0
+
+const answerIn = ({ sent }: Step): unknown => sent.find(({ isAnswer }) => isAnswer)?.content
