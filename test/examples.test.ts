@@ -8,6 +8,7 @@ import { campaign, describePlan, recordFailure, shrink } from 'seedbed/search'
 import checkout from '../examples/checkout.js'
 import orders from '../examples/orders.js'
 import register from '../examples/register.js'
+import replicatedStore from '../examples/replicated-store.js'
 import staleReads from '../examples/stale-reads.js'
 import { root } from '../scripts/entries.mjs'
 
@@ -102,6 +103,7 @@ describe('the examples', () => {
 
   it('pass when they are right', async () => {
     expect(new Set(await verdicts(register, 50))).toEqual(new Set(['pass']))
+    expect(new Set(await verdicts(replicatedStore, 30))).toEqual(new Set(['pass']))
     expect(new Set(await verdicts(orders, 50))).toEqual(new Set(['pass']))
     expect(new Set(await verdicts(checkout, 20))).toEqual(new Set(['pass']))
   })

@@ -88,7 +88,7 @@ describe('time', () => {
   })
 
   passes('goes on by single events, and lets a timer expire early', async (sim) => {
-    expect([await sim.expire('n2', 'tick'), await sim.expire('n2', 'tock'), sim.now]).toEqual([
+    expect([await sim.expire('n2', 'tick'), await sim.expire('n2', 'alarm'), sim.now]).toEqual([
       true,
       false,
       0,
@@ -192,7 +192,7 @@ describe('messages', () => {
 
   it.each([
     ['count', 'pass'],
-    ['cuont', 'undecided'],
+    ['heartbeat', 'undecided'],
   ])('of the type %s give a campaign the verdict %s', async (type, verdict) => {
     const losing = story(counters, async (sim) => {
       sim.loseAll({ type })
@@ -294,8 +294,8 @@ describe('a race', () => {
 })
 
 describe('a story may return', () => {
-  passes('the result of a wait, even false', (sim) => sim.expire('n1', 'tock'))
-  passes('results in a list', (sim) => Promise.all([sim.expire('n1', 'tock'), sim.until(() => 'a text')]))
+  passes('the result of a wait, even false', (sim) => sim.expire('n1', 'alarm'))
+  passes('results in a list', (sim) => Promise.all([sim.expire('n1', 'alarm'), sim.until(() => 'a text')]))
   passes('the error of a wait', (sim) => sim.ask('c1', -1).catch((error: unknown) => error))
   passes('the result of expect', (sim) => expect(sim.now).to.equal(0))
   passes('a name', (sim) => sim.servers[0].id)
@@ -339,7 +339,7 @@ describe('a failure', () => {
   it.each<[string, Script]>([
     ['it is false after an event of n1', (sim) => sim.ask('c1', 1000).catch(() => undefined)],
     ['the request -1 of c1 ended with an unknown outcome: only upwards', (sim) => sim.ask('c1', -1)],
-    ['no timer "tock" of n1 (set: tick) expired', (sim) => sim.nextTimer('n1', { name: 'tock' })],
+    ['no timer "alarm" of n1 (set: tick) expired', (sim) => sim.nextTimer('n1', { name: 'alarm' })],
     ['sim.crash got undefined instead of a node', (sim) => sim.crash(sim.servers[7])],
     ['was not awaited by then', (sim) => expect(sim.ask('c1', 1)).toBe(1)],
     ['the story returned false', async (sim) => (await sim.ask('c1', 1)) === 2],

@@ -3,9 +3,11 @@ import { describe, expect, it } from 'vitest'
 import {
   CallTimeoutError,
   type ClientEnv,
+  Durable,
   type Env,
   type Process,
   type ProcessFactory,
+  Refusal,
   RemoteError,
   run,
   scenario,
@@ -104,6 +106,30 @@ describe.each([
       [...env.nodes('other')],
     ])
     expect(await play(names, ask())).toEqual([['a', 'c1', ['b'], ['a', 'b'], ['c1'], []]])
+  })
+
+  it('gives each call an id, and keeps the answers of once across a crash', async () => {
+    const counter = (env: Env) => {
+      const count = new Durable(env, 'count', 0)
+      const add = (): number => (count.set(count.value + 1), count.value)
+      return { serve: (_: unknown, __: string, id?: string) => count.once(id!, add) }
+    }
+    const again: Step = (env) => env.call('a', 0, { ...patient, id: 'order-1' })
+    expect(await play(counter, again, ask(), again, 'restart', again, ask())).toEqual([1, 2, 1, 1, 3])
+  })
+
+  it('tells a refusal from another error', async () => {
+    const refusing = serving((_, leader) =>
+      Promise.reject(leader ? new Refusal('no', { leader }) : new Error('no')),
+    )
+    const refusalOf =
+      (leader?: string): Step =>
+      (env) =>
+        env.call('a', leader, patient).catch((error: RemoteError) => error.refusal)
+    expect(await play(refusing, refusalOf('b'), refusalOf())).toEqual([
+      { leader: 'b', isCertain: true },
+      undefined,
+    ])
   })
 
   it('carries all plain data, between servers too', async () => {

@@ -48,7 +48,7 @@ export class Spelling {
    */
   mistake(): InputError | undefined {
     for (const [what, name, call] of this.unseen()) {
-      const near = nearest(name, [...this.seen[what]])
+      const near = similarTo(name, [...this.seen[what]])
       if (near === undefined || withoutNumbers(near) === withoutNumbers(name)) continue
       if (lettersOf(near) !== lettersOf(name) && this.isInCode(name)) continue
       return new InputError(
@@ -81,6 +81,10 @@ export class Spelling {
     return words.some((word) => lettersOf(word) === lettersOf(name))
   }
 }
+
+/** In a short name, two swapped letters are too much for `nearest`. */
+const similarTo = (name: string, seen: readonly string[]): string | undefined =>
+  nearest(name, seen) ?? seen.find((one) => String([...one].sort()) === String([...name].sort()))
 
 const lettersOf = (name: string): string => name.replace(/[\W_]/g, '').toLowerCase()
 const withoutNumbers = (name: string): string => name.replace(/\d+/g, '0')

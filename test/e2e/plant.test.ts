@@ -1,0 +1,112 @@
+// @module-tag long
+import { rmSync } from 'node:fs'
+import { afterAll, expect, it } from 'vitest'
+import { UserProject } from './user-project.js'
+
+const project = new UserProject()
+afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
+
+const server = `export class Store {
+  value = null
+  constructor(env) {
+    this.env = env
+    this.value = env.disk.recover('value').at(-1) ?? null
+  }
+  serve({ f, value }) {
+    if (f === 'read') return this.value
+    if (f === 'reset') {
+      this.value = null
+      return true
+    }
+    for (let left = 2; left > 0; ) left--
+    this.value = value
+    this.env.disk.append('value', value)
+    this.env.disk.flush()
+  }
+}
+`
+const scenario = (from: string) => `import { callers, ensure, linearizable, nemesis, scenario } from 'seedbed'
+import { register } from 'seedbed/check'
+import { Store } from '${from}'
+const sane = ensure('sane', ({ n1 }) => (n1.value === 0 ? 'zero' : true))
+export default scenario({
+  name: 'store',
+  parameters: { judges: true },
+  build: ({ judges }) => ({
+    servers: { count: 1, process: Store },
+    clients: callers('n1', { requests: 8, request: ({ client, n }) => (n % 2 ? { f: 'write', value: client + n } : { f: 'read' }) }),
+    faults: nemesis({ only: ['crash'] }),
+    duration: 500,
+    limits: { steps: 1e6 },
+    checks: judges ? [sane, linearizable(register())] : [sane],
+  }),
+})
+`
+project.write('server.ts', server)
+project.write('store.ts', scenario('./server.js'))
+project.write('plain server.mjs', server)
+project.write('plain.mjs', scenario('./plain server.mjs'))
+
+const seedbed = (args: string) => project.shell(`node_modules/.bin/seedbed ${args}`)
+const withoutFlush = (list: { line: number; after: string }[]) =>
+  list.find(({ line, after }) => line === 16 && after === '')
+
+it('the command catches a missing flush, which survives without the main check', async () => {
+  const { text } = await seedbed('mutants store.ts --plant --runs 12 --workers 2 --json 2>/dev/null')
+  const { caught, unchanged, unreached } = JSON.parse(text)
+  expect(withoutFlush(caught)).toMatchObject({ caughtBy: 'linearizable', before: 'this.env.disk.flush()' })
+  expect(caught).toContainEqual(expect.objectContaining({ after: 'left++', caughtBy: 'handlers-return' }))
+  expect(unchanged).toContainEqual(expect.objectContaining({ line: 13, after: 'left = 3' }))
+  expect(unreached).toMatchObject([{ line: 10, lastLine: 11, code: 'this.value = null' }])
+  const weak = await seedbed('mutants store.ts --plant server.ts --runs 12 --workers 1 --set judges=false')
+  expect(weak.text).toMatch(/survived[^]*server.ts:16 +without this.env.disk.flush\(\) +12\n/)
+  expect([weak.code, project.read('server.ts')]).toEqual([0, server])
+})
+
+it('the library plants mistakes in modules that Node loads itself', async () => {
+  project.write(
+    'main.mjs',
+    `import { plantMistakes } from 'seedbed/campaign'
+import store from './plain.mjs'
+console.log(JSON.stringify((await plantMistakes(store, { seeds: 12, workers: 1, files: ['plain server.mjs'] })).caught))`,
+  )
+  expect(withoutFlush(JSON.parse((await project.shell('node main.mjs')).text))).toBeDefined()
+})
+
+it('a scenario that fails, and a file that no process runs, are refused', async () => {
+  project.write('broken.ts', server.replace('this.value = value', ''))
+  project.write('failing.ts', scenario('./broken.js'))
+  const failing = await seedbed('mutants failing.ts --plant --workers 1')
+  expect([failing.code, failing.text]).toEqual([
+    2,
+    expect.stringContaining('must pass without mistakes, but seed 0'),
+  ])
+  const idle = await seedbed('mutants store.ts --plant store.ts --runs 1 --workers 1')
+  expect([idle.code, idle.text]).toEqual([2, expect.stringContaining('no process has run code of store.ts')])
+})
+
+it('a pass says what it has tried, and on request which lines no run has reached', async () => {
+  project.write(
+    'store.test.ts',
+    `import { simTest } from 'seedbed/vitest'
+import store from './store.js'
+simTest(store, { seeds: 25 })
+simTest('lucky', store, { seeds: 20, lines: true }, async (sim) => {
+  sim.assume(sim.random.chance(0.5))
+  await sim.ask('c1', { f: 'read' })
+})
+simTest('further', store, { seeds: 1, furtherFaults: 1 }, (sim) => sim.ask('c1', { f: 'write', value: 'x' }))
+`,
+  )
+  const { code, text } = await project.shell('node_modules/.bin/vitest run')
+  expect(text).toMatch(
+    /"store": no violation in 25 runs · \d+ s of virtual time · \d+ % of \d+ operations had a known outcome · depth: .*situations/,
+  )
+  expect(text).toMatch(/"lucky": no violation in \d+ runs \(\d+ more discarded\)/)
+  expect(text).toMatch(/"lucky": no run has reached:\n +server.ts:10-11 +this.value = null\n/)
+  expect(text).toMatch(/"further": no violation in 1 run .* passes with each of \d+ further faults/)
+  expect(code).toBe(0)
+  expect((await seedbed('run store.ts --seeds 5 --lines')).text).toMatch(
+    /lines +no run has reached:\n +server.ts:10-11/,
+  )
+})

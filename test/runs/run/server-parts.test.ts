@@ -1,0 +1,309 @@
+import { describe, expect, it } from 'vitest'
+import {
+  at,
+  callers,
+  Durable,
+  type Env,
+  kvWorkload,
+  linearizable,
+  nemesis,
+  Pending,
+  type ProcessFactory,
+  Refusal,
+  run,
+  scenario,
+  services,
+  Sessions,
+  type Sim,
+  story,
+} from 'seedbed'
+import { counter, kv } from 'seedbed/check'
+import { campaign } from 'seedbed/search'
+import { storyIn } from '../../../src/tools/campaign/story.js'
+
+type Serve = (env: Env, request: any, id: string) => unknown
+
+const cluster = (serve: Serve, options = {}, to: string[] = ['n1', 'n2', 'n3']) =>
+  scenario({
+    name: 'cluster',
+    servers: {
+      count: 3,
+      process: (env: Env) => ({
+        serve: (request: unknown, _: string, id?: string) => serve(env, request, id!),
+      }),
+    },
+    clients: callers(to, { count: 1, request: () => 0, timeout: 100, ...options }),
+    duration: 100,
+    checks: [],
+    defaultChecks: false,
+  })
+
+/** Returns the servers that got one request, the ids that they got, and its outcome. */
+async function asked(serve: Serve, options = {}, before: (sim: Sim) => unknown = () => 0, to?: string[]) {
+  const noting: Serve = (env, request, id) => (env.note(env.id, id), serve(env, request, id))
+  let notes: Sim['notes'] = []
+  const script = async (sim: Sim): Promise<void> => {
+    before(sim)
+    const answer = sim.request('c1', 0)
+    await sim.until(() => answer.outcome)
+    await sim.advance(50)
+    notes = sim.notes
+  }
+  const { history, violations } = await run(story(cluster(noting, options, to) as never, script), { seed: 1 })
+  expect(violations).toEqual([])
+  return {
+    servers: notes.map(({ kind }) => kind).join(' '),
+    ids: new Set(notes.map(({ data }) => data)),
+    ...history[0],
+  }
+}
+
+const refuse = (leader?: string): never => {
+  throw new Refusal('not the leader', { leader })
+}
+
+describe('callers', () => {
+  it('give each retry and each copy the same id', async () => {
+    const fails = (): never => {
+      throw new Error('busy')
+    }
+    const { servers, ids } = await asked(fails, { retries: 1 }, (sim) => sim.inject('duplicate', { rate: 1 }))
+    expect([servers.split(' ').sort(), ids.size]).toEqual([['n1', 'n1', 'n2', 'n2'], 1])
+  })
+
+  it('keep the id of a request that contains bytes', async () => {
+    const ids: string[] = []
+    const of = cluster((_, __, id) => void ids.push(id))
+    await run(
+      story(of, (sim) => sim.ask('c1', new Uint8Array(1) as never)),
+      { seed: 1 },
+    )
+    expect(ids).toEqual(['request 1 of c1'])
+  })
+
+  it('follow a refusal to the leader without a retry, also to a server outside their list', async () => {
+    const third: Serve = ({ id }) => (id === 'n3' ? 'done' : refuse('n3'))
+    expect(await asked(third)).toMatchObject({ servers: 'n1 n3', outcome: 'ok' })
+    expect(await asked(third, {}, undefined, ['n1'])).toMatchObject({ servers: 'n1 n3', outcome: 'ok' })
+  })
+
+  it('ask each server once if hints lead in a circle, and then know that nothing has happened', async () => {
+    const circle: Serve = ({ id }) => refuse(id === 'n1' ? 'n2' : 'n1')
+    expect(await asked(circle)).toMatchObject({
+      servers: 'n1 n2 n3',
+      outcome: 'fail',
+      output: 'not the leader',
+    })
+  })
+
+  it('get past a server that keeps naming a dead leader', async () => {
+    const outdated: Serve = ({ id }) => (id === 'n3' ? 'done' : refuse('n1'))
+    expect(await asked(outdated, { retries: 2 }, (sim) => sim.crash('n1'))).toMatchObject({ outcome: 'ok' })
+  })
+
+  it('leave the outcome open if an earlier attempt, or a copy, may have had an effect', async () => {
+    const all: Serve = () => refuse()
+    expect((await asked(all, { retries: 1 }, (sim) => sim.hold({ from: 'n1' }))).outcome).toBe('info')
+    expect((await asked(all, {}, (sim) => sim.inject('duplicate', { rate: 1, to: ['n2'] }))).outcome).toBe(
+      'info',
+    )
+  })
+
+  it('do not take the refusal of a further server for one of their own server', async () => {
+    const relay: Serve = (env) => (env.id === 'n1' ? env.call('n2', 0, { timeout: 50 }) : refuse('n3'))
+    expect(await asked(relay)).toMatchObject({ servers: 'n1 n2', outcome: 'info' })
+  })
+
+  it.each([
+    [() => new Refusal('no', 'n2' as never), "as in new Refusal('not the leader', { leader: 'n2' })"],
+    [() => new Refusal('no', { leader: 2 as never }), 'expected a reason and the name of a server'],
+    [() => new Refusal('no', { laeder: 'n2' } as never), 'did you mean "leader"'],
+    [() => new Refusal('no', { leader: 'n9' }), 'n9'],
+  ])('report a wrong refusal as a bug: %s', async (make, text) => {
+    const wrong = cluster(() => Promise.reject(make()))
+    expect((await run(wrong, { seed: 1 })).violations[0].message).toContain(text)
+  })
+})
+
+const counting = (process: ProcessFactory) =>
+  scenario({
+    name: 'counting',
+    servers: services({ counter: process }),
+    clients: callers('counter', {
+      retries: 2,
+      timeout: 50,
+      request: ({ n }) => (n % 2 ? { f: 'add', value: 1 } : { f: 'read' }),
+    }),
+    faults: nemesis(),
+    duration: 1000,
+    checks: [linearizable(counter())],
+  })
+
+const counterWith = (add: (count: Durable<number>, id: string, env: Env) => unknown) => (env: Env) => {
+  const count = new Durable(env, 'count', 0)
+  return {
+    serve: ({ f }: { f: string }, _: string, id?: string) =>
+      f === 'read' ? count.value : add(count, id!, env),
+  }
+}
+const failures = async (process: ProcessFactory): Promise<number> =>
+  (await campaign(counting(process), { seeds: 60, bail: true })).failed
+
+describe('a durable counter', () => {
+  it('counts each request once under all faults', async () => {
+    expect(await failures(counterWith((count, id) => count.once(id, () => count.set(count.value + 1))))).toBe(
+      0,
+    )
+  })
+
+  it('fails without once, and with answers that are kept apart from its value', async () => {
+    expect(await failures(counterWith((count) => count.set(count.value + 1)))).toBe(1)
+    const apart = counterWith((count, id, env) =>
+      new Durable(env, 'ids', 0).once(id, () => count.set(count.value + 1)),
+    )
+    expect(await failures(apart)).toBe(1)
+  })
+
+  it('fails if it refuses after its effect', async () => {
+    expect(await failures(counterWith((count) => (count.set(count.value + 1), refuse())))).toBe(1)
+  })
+})
+
+describe('the steps of a failure', () => {
+  const store = (takesId: boolean) => () => {
+    let value: unknown = null
+    const serve = ({ from, to }: any): boolean => value === from && Boolean((value = to))
+    return {
+      serve: takesId ? (op: unknown, _from: string, _id?: string) => serve(op) : serve,
+      toJSON: () => ({ value }),
+    }
+  }
+  const hintOf = async (takesId: boolean) => {
+    const of = scenario({
+      name: 'store',
+      servers: services({ store: store(takesId) }),
+      clients: callers('store', { workload: kvWorkload(), retries: 1, timeout: 50 }),
+      duration: 500,
+      checks: [linearizable(kv())],
+      defaultChecks: false,
+    })
+    const operations = [{ id: 1, client: 'c1', at: 10, input: { f: 'cas', key: 'k', from: null, to: 'a' } }]
+    const faults = [
+      at(0)
+        .fault('loss', { rate: 1, from: ['store'] })
+        .until(40),
+    ]
+    const result = await run(of, { seed: 1, plan: { faults, operations }, trace: true })
+    expect(result.verdict).toBe('fail')
+    return storyIn(result).hint?.join(' ')
+  }
+
+  it('point to the request id if a server that takes none has carried out a request again', async () => {
+    expect(await hintOf(false)).toMatch(/^store got a request of c1 at .* again at .* gets a request id/)
+    expect(await hintOf(true)).toBeUndefined()
+  })
+})
+
+function fakeDisk() {
+  const disk = { records: [] as unknown[], flushes: 0, isFull: false }
+  const env: any = {
+    disk: {
+      recover: () => disk.records,
+      replace(_: string, records: unknown[]) {
+        if (disk.isFull) throw new Error('full')
+        disk.records = records
+      },
+      flush: () => disk.flushes++,
+    },
+  }
+  return { disk, env }
+}
+
+describe('Durable', () => {
+  it('writes the changes of once together with the answer, and undoes them after an error', () => {
+    const { disk, env } = fakeDisk()
+    const state = new Durable(env, 'state', { a: 0, b: 0 })
+    const change = (): string => (state.update({ a: 1 }), state.update({ b: state.value.a + 1 }), 'done')
+    disk.isFull = true
+    expect(() => state.once('x', change)).toThrow('full')
+    expect(() => state.once('x', () => (change(), refuse()))).toThrow('not the leader')
+    expect(state.value).toEqual({ a: 0, b: 0 })
+    disk.isFull = false
+    state.once('x', change)
+    const again = new Durable(env, 'state', {})
+    expect([again.value, again.once('x', () => 'twice'), disk.flushes]).toEqual([{ a: 1, b: 2 }, 'done', 1])
+  })
+
+  it('keeps a value of undefined or null instead of the initial one', () => {
+    const { env } = fakeDisk()
+    new Durable<unknown>(env, 'state', 1).set(undefined)
+    expect(new Durable(env, 'state', 1).value).toBeUndefined()
+  })
+
+  it('refuses changes that would not reach the disk', () => {
+    const { env } = fakeDisk()
+    const state = new Durable(env, 'state', { log: [1] })
+    expect(() => state.value.log.push(2)).toThrow(TypeError)
+    expect(() => Object.assign(state, { value: {} })).toThrow(TypeError)
+    expect(() => new Durable(env, 'state', new Map())).toThrow('an instance of Map')
+    expect(() => new Durable(env, 'list', [1]).update({} as never)).toThrow('Use set')
+    expect(() => new Durable(undefined as never, 'state', 0)).toThrow('create the Durable in the constructor')
+  })
+})
+
+describe('Sessions', () => {
+  it('keep one answer for each client, skip older requests, and keep all other ids', () => {
+    const [sessions, restored] = [new Sessions(), new Sessions()]
+    for (const id of [
+      'request 1 of c1',
+      'request 2 of c1',
+      'call 9 of n1',
+      'call 3 of n1',
+      'c1',
+      '__proto__',
+    ])
+      expect(sessions.once(id, () => id)).toBe(id)
+    restored.restore(JSON.parse(JSON.stringify(sessions.snapshot())))
+    const answers = ['request 1 of c1', 'request 2 of c1', 'call 9 of n1'].map((id) =>
+      restored.once(id, () => 'again'),
+    )
+    expect(answers).toEqual([undefined, 'request 2 of c1', 'call 9 of n1'])
+    expect(sessions.snapshot().latest).toHaveLength(5)
+  })
+
+  it('refuse a missing id and an async function', () => {
+    expect(() => new Sessions().once(undefined as never, () => 1)).toThrow('the third parameter of serve')
+    expect(() => new Sessions().once('a', () => Promise.resolve())).toThrow('has returned a promise')
+  })
+})
+
+describe('Pending', () => {
+  const waiting = (settle: (pending: Pending, id: string) => void) => (env: Env) => {
+    const pending = new Pending()
+    return {
+      serve: (_: unknown, __: string, id?: string) => (env.setTimer(id!, 20), pending.wait(id!)),
+      timeout: (id: string) => settle(pending, id),
+    }
+  }
+  const outcomeOf = async (process: ProcessFactory) => {
+    const faults = [at(0).fault('duplicate', { rate: 1 })]
+    const clients = callers('a', { count: 1, requests: 1, request: () => 0 })
+    const of = scenario({
+      name: 'later',
+      servers: services({ a: process }),
+      clients,
+      faults,
+      duration: 100,
+      checks: [],
+      defaultChecks: false,
+    })
+    const operations = [{ id: 1, client: 'c1', at: 10, input: 0 }]
+    const { history, violations } = await run(of, { seed: 1, plan: { faults, operations } })
+    return [history[0].outcome, history[0].output, ...violations]
+  }
+
+  it('answers in the event of a timer, or gives up', async () => {
+    expect(await outcomeOf(waiting((pending, id) => pending.answer(id, 7)))).toEqual(['ok', 7])
+    expect(await outcomeOf(waiting((pending) => pending.abandon('deposed')))).toEqual(['info', 'deposed'])
+  })
+})

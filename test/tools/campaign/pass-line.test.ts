@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest'
+import { callers, scenario, services } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import { passLine } from '../../../src/tools/campaign/pass-line.js'
+
+const answersOneIn = (every: number) =>
+  scenario({
+    name: 'echo',
+    servers: services({
+      echo: () => ({ serve: (n: number) => (n % every === 1 ? n : Promise.reject(new Error('no'))) }),
+    }),
+    clients: callers('echo', { count: 1, keepsTimes: true, request: ({ n }) => n }),
+    duration: 1000,
+    checks: [],
+  })
+
+it('states the share of known outcomes, and warns only if few operations succeed', async () => {
+  const few = await judgeCampaign(answersOneIn(10), { seeds: 20 })
+  expect(passLine(few.result)).toMatch(
+    /^no violation in 20 runs · \d+ s of virtual time · 14 % of \d+ operations had/,
+  )
+  expect(few.warnings).toEqual([expect.stringMatching(/only 14 % of \d+ operations succeeded/)])
+  expect((await judgeCampaign(answersOneIn(2), { seeds: 20 })).warnings).toEqual([])
+})
