@@ -1,4 +1,4 @@
-import { type Arbitrary, integer, noShrink } from 'fast-check'
+import { integer, noShrink } from 'fast-check'
 import { InputError } from '../../engine/input/index.js'
 import { checkedOptions, CODE, hasMethod, optional } from '../../runs/run/check-options.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
@@ -6,12 +6,13 @@ import { drawPlan } from '../../runs/run/index.js'
 import { clientIds, configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { pct, pos, swarm } from '../../runs/search/index.js'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
+import type { GivenArbitrary, SharedArbitrary } from './either-version.js'
 import type { Trial } from './holds.js'
 import { LARGEST_SEED, type Source, TrialArbitrary } from './trial-arbitrary.js'
 
 interface TrialOptions {
   /** An arbitrary for the list of inputs that the clients send. Only it shrinks them. Default: the workload of the scenario. */
-  readonly workload?: Arbitrary<readonly unknown[]>
+  readonly workload?: GivenArbitrary<readonly unknown[]>
 }
 
 /**
@@ -35,7 +36,7 @@ export function planFor(
   scenario: Scenario,
   parameters: Parameters = {},
   options: TrialOptions = {},
-): Arbitrary<Trial> {
+): SharedArbitrary<Trial> {
   return trials(scenario, parameters, options, { draw: drawPlan, searches: true })
 }
 
@@ -57,7 +58,7 @@ export function workloadFor(
   scenario: Scenario,
   parameters: Parameters = {},
   options: TrialOptions = {},
-): Arbitrary<Trial> {
+): SharedArbitrary<Trial> {
   return trials(scenario, parameters, options, {
     draw: (parts, seed) => ({ ...drawPlan(parts, seed), faults: [] }),
     searches: false,
@@ -84,7 +85,7 @@ export function runOf(
   scenario: Scenario,
   parameters: Parameters = {},
   options: TrialOptions = {},
-): Arbitrary<Trial> {
+): SharedArbitrary<Trial> {
   const draw: Source['draw'] = (parts, seed) => {
     const strategy = [swarm, pct, pos][seed % 3]
     return strategy.plan(seed, { parts, draw: (of, evenly) => drawPlan(parts, of, evenly), lessons: [] })
@@ -103,7 +104,7 @@ export function runOf(
  * ```
  * @public
  */
-export function seeds(): Arbitrary<number> {
+export function seeds(): SharedArbitrary<number> {
   return noShrink(integer({ min: 0, max: LARGEST_SEED }))
 }
 
@@ -118,7 +119,7 @@ function trials(
   given: Parameters,
   options: TrialOptions,
   source: Source,
-): Arbitrary<Trial> {
+): SharedArbitrary<Trial> {
   checkScenario(scenario)
   CODE.parameters(given, 'parameters')
   const parameters = configure(scenario, given)

@@ -3,6 +3,7 @@ import type { Plan } from '../../runs/run/index.js'
 import { Runner } from '../../runs/run/run.js'
 import type { Parameters, Scenario, ScenarioOptions } from '../../runs/scenario/index.js'
 import { portfolio, shrink } from '../../runs/search/index.js'
+import type { GivenArbitrary } from './either-version.js'
 import { Trial } from './holds.js'
 import { LazyStage, LazyTrial, type Origin, stageOf } from './lazy-trial.js'
 import { withInputs, withShrunkInputs } from './own-workload.js'
@@ -38,7 +39,7 @@ export class TrialArbitrary extends Arbitrary<Trial> {
     private readonly parameters: Parameters,
     private readonly parts: ScenarioOptions,
     private readonly source: Source,
-    private readonly workload: Arbitrary<readonly unknown[]> | undefined,
+    private readonly workload: GivenArbitrary<readonly unknown[]> | undefined,
   ) {
     super()
   }
