@@ -44,6 +44,7 @@ it('a worker of a page finds undecided calls of handlers, even after a promise',
   })
 })
 
+// Unlike a browser, Node settles no promises between two listeners. runtimes.test.ts has a real page.
 it('a page finds those before the first promise, and its own code may call anything', () => {
   expect(violations(beside)).toEqual({
     atOnce: [atOnce],

@@ -1,5 +1,6 @@
 interface Port {
   onmessage: (() => void) | null
+  addEventListener(type: 'message', listener: () => void): void
   postMessage(message: null): void
 }
 
@@ -79,11 +80,22 @@ function byImmediate(setImmediate: (callback: () => void) => void): (callback: (
 /** The end of a channel that all callbacks share, because creating a channel costs more than using it. */
 let port: Port | undefined
 const due: (() => void)[] = []
+let afterTurn: (() => void) | undefined
+
+/**
+ * Sets the function that is called when the promises of a turn have settled, before the host runs other code. A browser settles promises
+ * between two listeners of one message. Returns false if turns are no messages.
+ */
+export function afterEachTurn(listener: () => void): boolean {
+  afterTurn = listener
+  return afterMicrotasks === byMessageChannel
+}
 
 function byMessageChannel(callback: () => void): void {
   if (port === undefined) {
     const { port1, port2 } = new host.MessageChannel()
     port1.onmessage = () => due.shift()!()
+    port1.addEventListener('message', () => afterTurn?.())
     port = port2
   }
   due.push(callback)

@@ -89,8 +89,9 @@ export function callingPackage(): string | undefined {
   return packageIn(frames.find((frame) => !isOwn(frame) && !/node:|\(<anonymous>\)/.test(frame)) ?? '')
 }
 
+/** Returns the package of a frame. Vite serves seedbed from `node_modules/.vite`, which is none. */
 const packageIn = (frame: string): string | undefined =>
-  /.*node_modules[/\\]((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(frame)?.[1]
+  /.*node_modules[/\\](?!\.vite)((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(frame)?.[1]
 
 /** Returns the function of Node that the running hosted program has called, such as `spawn()`. */
 export function programCall(): string | undefined {

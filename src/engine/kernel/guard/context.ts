@@ -1,6 +1,7 @@
 import { counter, letAct } from '../acting.js'
+import { afterEachTurn } from '../macrotask.js'
 import { caller, isReporting } from './calling-line.js'
-import { type AsyncHooks, builtinModule, hostGlobals, startedSoFar } from './host.js'
+import { type AsyncHooks, builtinModule, hostGlobals, otherRuntime, startedSoFar } from './host.js'
 import { Ours, Started, watchAwaits, watchAwaitsLightly } from './foreign.js'
 import { realWork } from './real-work.js'
 import type { Site, Watched, WatchedLightly, WatchedStory } from './site.js'
@@ -60,22 +61,28 @@ function startedByStory(story: WatchedStory, type: string, resource: object): vo
 /** Whether this host reports which code started a promise. */
 export const tracksPromises = tracking !== undefined
 
-/**
- * Whether all code between the first turn of a batch and its end belongs to a run. In a page, clicks may come between two turns, so
- * handlers are watched only until they first wait.
- */
-export const ownsBatches = tracksPromises || hostGlobals.WorkerGlobalScope !== undefined
+/** Ends the watch until the next turn of the run. */
+function suspend(): void {
+  present.guard = present.story = null
+  spinning = null
+}
 
-// Messages to a worker may arrive between two turns. Their listeners do not belong to the run, which goes on with its next turn.
-if (hostGlobals.WorkerGlobalScope !== undefined)
-  hostGlobals.addEventListener?.('message', () => {
-    present.guard = present.story = null
-    spinning = null
-  })
+const isWorker = hostGlobals.WorkerGlobalScope !== undefined
+/** In a page, clicks and timers may come between two turns. */
+const isPage = !tracksPromises && !isWorker && otherRuntime === undefined
+
+/**
+ * Whether the watch covers the promises that settle after each turn. It does not in a page with its own `setImmediate`, where handlers are
+ * watched only until they first wait.
+ */
+export const ownsBatches = !isPage || afterEachTurn(suspend)
+
+// Messages to a worker may arrive between two turns. Their listeners do not belong to the run.
+if (isWorker) hostGlobals.addEventListener?.('message', suspend)
 
 /** Returns whether the running code may belong to the page, and not to the run. */
 export function mayBePage(): boolean {
-  return !ownsBatches && spinning === null
+  return isPage && spinning === null && present.guard === null && present.story === null
 }
 
 let endAwaits: (() => void) | null = null

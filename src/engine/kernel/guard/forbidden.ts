@@ -30,6 +30,9 @@ const table: readonly (readonly [path: string, keys: readonly string[], instead:
   ['node:crypto', ['randomBytes', 'randomInt', 'randomUUID', 'randomFillSync', 'getRandomValues'], random],
   ['node:crypto', ['randomUUIDv7'], random],
   ['', ['fetch', 'XMLHttpRequest', 'WebSocket', 'EventSource'], network],
+  ['Bun', ['sleep'], timer],
+  ['Bun', ['nanoseconds'], clock],
+  ['Bun', ['randomUUIDv7'], random],
 ]
 
 /** Returns the forbidden functions that this host has. */

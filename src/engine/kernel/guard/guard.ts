@@ -1,5 +1,5 @@
 import { enter, leave, ownsBatches, startTracking, stopTracking } from './context.js'
-import { promisesAreCounted } from './host.js'
+import { otherRuntime, promisesAreCounted } from './host.js'
 import { catchRejections, releaseRejections } from './rejections.js'
 import type { Watched } from './site.js'
 import { installTraps, removeTraps } from './traps.js'
@@ -12,7 +12,8 @@ let outlived = false
 
 /** Returns whether a light watch works in this host and is cheaper. If promises are tracked anyway, a close watch costs no more. */
 export function lightWatchWorks(): boolean {
-  return ownsBatches && holds.close === 0 && !promisesAreCounted()
+  // In Bun and Deno, the ticks of a handler would end the process under a light watch.
+  return ownsBatches && otherRuntime === undefined && holds.close === 0 && !promisesAreCounted()
 }
 
 /** Installs the traps when the first world starts. They stay until the last world ends. */

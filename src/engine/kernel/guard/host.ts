@@ -9,6 +9,10 @@ export interface Host {
   WorkerGlobalScope?: unknown
   addEventListener?: (type: string, listener: () => void) => void
   process?: {
+    versions?: Partial<Record<'node' | 'bun' | 'deno', string>>
+    on?: (event: string, listener: (...details: never[]) => void) => void
+    off?: (event: string, listener: (...details: never[]) => void) => void
+    listenerCount?: (event: string) => number
     emit?: (event: string, ...details: unknown[]) => boolean
     getBuiltinModule?: (name: string) => unknown
     /** Runs the ticks and promise jobs that are due. */
@@ -32,8 +36,17 @@ export interface AsyncHooks {
   }
 }
 
-/** Returns a built-in module of Node; undefined in a host without modules. */
+const { bun, deno } = hostGlobals.process?.versions ?? {}
+
+/**
+ * The name of a runtime that imitates Node. Its hooks and its inspector exist, but report nothing or fail later. A test of the hooks would
+ * slow down all promises of a real Node, so the name decides.
+ */
+export const otherRuntime = bun !== undefined ? 'Bun' : deno !== undefined ? 'Deno' : undefined
+
+/** Returns a built-in module of Node; undefined if the host has none that works. */
 export function builtinModule<T>(name: string): T | undefined {
+  if (otherRuntime !== undefined && name !== 'node:crypto' && name !== 'node:util') return undefined
   try {
     return hostGlobals.process?.getBuiltinModule?.(name) as T | undefined
   } catch {

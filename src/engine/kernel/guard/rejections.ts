@@ -1,9 +1,9 @@
 import { actingHost, actingTurn } from '../acting.js'
 import { CRASH_SIGNAL } from '../host-env.js'
 import { NondeterminismError } from './calling-line.js'
-import { actingStory, currentSite, originOf, present, round } from './context.js'
+import { actingStory, currentSite, originOf, present, round, tracksPromises } from './context.js'
 import type { WatchedLightly, WatchedStory } from './site.js'
-import { builtinModule, type Host, hostGlobals, runningResources } from './host.js'
+import { builtinModule, type Host, hostGlobals, otherRuntime, runningResources } from './host.js'
 import { Ours } from './foreign.js'
 
 type Emit = (event: string, ...details: unknown[]) => boolean
@@ -30,6 +30,7 @@ export function catchRejections(): void {
   inPlace = true
   before = process.emit
   process.emit = filtered
+  if (otherRuntime === 'Deno') process.on?.('unhandledRejection', rethrow)
   if (hostGlobals.queueMicrotask !== queueCaught) queueBefore = hostGlobals.queueMicrotask
   hostGlobals.queueMicrotask = queueCaught
 }
@@ -39,7 +40,13 @@ export function releaseRejections(): void {
   if (!inPlace || process?.emit !== filtered) return
   inPlace = false
   process.emit = before!
+  if (otherRuntime === 'Deno') process.off?.('unhandledRejection', rethrow)
   if (hostGlobals.queueMicrotask === queueCaught) hostGlobals.queueMicrotask = queueBefore
+}
+
+/** Deno emits a rejection only if there is a listener. This one gets those that belong to no run, and lets them end the process as usual. */
+function rethrow(reason: unknown): void {
+  if (process?.listenerCount?.('unhandledRejection') === 1) throw reason
 }
 
 /** Catches the error of a run's microtask at once. If it reached Node, Node's stack of asynchronous calls would break, which ends the process. */
@@ -104,7 +111,8 @@ function realWorkThrew(error: unknown): boolean {
 /** Passes the rejection of a promise that nobody awaits to its run. Returns false if it belongs to none. */
 function runRejected(reason: unknown, promise: Promise<unknown>): boolean {
   if (stoppedHandler(reason)) return true
-  const site = originOf(promise)
+  // Without marks on promises, a close watch lets them settle after each event.
+  const site = tracksPromises ? originOf(promise) : (currentSite() ?? undefined)
   // The host reports a rejection before it runs other code. So one during a batch belongs to that batch.
   const owner = actingStory() ?? (Ours.owner(promise) as WatchedLightly | WatchedStory | undefined)
   const guard = owner ?? present.guard

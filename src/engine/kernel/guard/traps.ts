@@ -166,7 +166,7 @@ export function removeTraps(): void {
 
 function install(holder: Record<string, unknown>, key: string, trapFor: (found: unknown) => unknown): void {
   const before = Object.getOwnPropertyDescriptor(holder, key)
-  if (before?.configurable === false) return
+  if (before?.configurable === false && !before.writable) return
   const found = holder[key]
   if (typeof found !== 'function') return
   let trap = made.get(found)

@@ -56,7 +56,7 @@ class CloseGuard implements WorldGuard, Watched {
   }
 
   spin(loop: () => boolean): boolean {
-    // A message to the worker may have ended the watch.
+    // In a browser, the watch may have ended after the last turn.
     if (this.settlesEach) enter(this)
     return this.on ? guarded(this, loop) : loop()
   }
