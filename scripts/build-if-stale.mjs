@@ -72,6 +72,8 @@ if (force || !fresh) {
     process.exit(status ?? 1)
   }
   try {
+    const { refuseOtherHosts } = await import('./needs-node.mjs')
+    refuseOtherHosts(out)
     if (isForPackage) {
       const { reduceSize } = await import('./reduce-size.mjs')
       await reduceSize(out)

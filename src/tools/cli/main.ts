@@ -1,6 +1,11 @@
 #!/usr/bin/env node
 import { url } from 'node:inspector'
 
+await import('../system/needs-node.js').catch((error: Error) => {
+  process.stderr.write(`seedbed: ${error.message}\n`)
+  process.exit(2)
+})
+
 // `list`, `check` and `real` run no simulation, so they need no thread that supervises them. Debuggers attach to the first thread:
 // with one of them, the command runs there.
 const isDebugged =

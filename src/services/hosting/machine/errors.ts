@@ -1,4 +1,4 @@
-import { getSystemErrorMap, inspect } from 'node:util'
+import util, { inspect } from 'node:util'
 import { ERROR_NUMBERS } from './linux.js'
 
 /** Returns an error with a code, like Node's own errors. */
@@ -18,7 +18,7 @@ const NUMBERS: typeof ERROR_NUMBERS = {
 
 /** The result of `util.getSystemErrorMap()` on Linux. */
 export const SYSTEM_ERRORS = new Map(
-  Array.from(getSystemErrorMap(), ([errno, entry]) => [-(NUMBERS[entry[0]] ?? -errno), entry]),
+  Array.from(util.getSystemErrorMap(), ([errno, entry]) => [-(NUMBERS[entry[0]] ?? -errno), entry]),
 )
 
 /** The number and the text of each error of the operating system, by code. */

@@ -2,7 +2,7 @@ import { registerHttp2 } from '../../../../engine/trace/message-format.js'
 import { registerWaitFinder } from '../../../runs/wait-finder.js'
 import { WaitFinder } from '../waits/wait-finder.js'
 import { http2 } from '../../http2/format.js'
-import { syncBuiltinESMExports } from 'node:module'
+import Module from 'node:module'
 import v8 from 'node:v8'
 import { InputError } from '../../../../engine/input/index.js'
 import { routeChannels } from './channels.js'
@@ -81,7 +81,7 @@ export function standIn(): void {
   routeListeners()
   routeRefusals()
   // Also updates named imports, such as `import { randomUUID } from 'node:crypto'`.
-  syncBuiltinESMExports()
+  Module.syncBuiltinESMExports()
   releaseShapes()
 }
 

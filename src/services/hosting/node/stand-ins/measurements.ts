@@ -1,11 +1,9 @@
-import perfHooks, {
-  type PerformanceEntry,
-  PerformanceMark,
-  PerformanceMeasure,
-  PerformanceObserver,
-} from 'node:perf_hooks'
+import perfHooks, { type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks'
 import { current, type Incarnation } from '../incarnation.js'
 import { later, refuse, replace, route, routeProperties } from './route.js'
+
+// Deno lacks these named exports. Importing them would fail before seedbed can say that it needs Node.
+const { PerformanceMark, PerformanceMeasure } = perfHooks
 
 type Given<K extends 'mark' | 'measure'> = Parameters<Timeline[K]>
 
