@@ -2,7 +2,7 @@ import { isLeader, stateOf } from '../../engine/kernel/member-state.js'
 import type { FairPhase, Recovery, RecoveryRequest, ServerState } from '../../checks/check/index.js'
 import type { Injector } from '../../engine/faults/index.js'
 import type { HistoryRecorder } from '../../checks/history/index.js'
-import { thrownAt } from '../../engine/input/index.js'
+import { InputError, thrownAt } from '../../engine/input/index.js'
 import { type RandomStreams, toMillis, type World } from '../../engine/kernel/index.js'
 import type { Network } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
@@ -87,6 +87,11 @@ export class FairPhaseRun {
     for (const [client, driver] of this.drivers) {
       const site = { client, random: streams.get(`plan/probes/${client}`), duration: parts.duration }
       let asked = 0
+      if (typeof parts.clients!.workload.probe !== 'function')
+        throw new InputError(
+          'clients.workload.probe',
+          'it is missing; expected a function that returns the request after the faults',
+        )
       driver.probe(() => parts.clients!.workload.probe({ ...site, asked: asked++ }))
     }
   }

@@ -7,7 +7,7 @@ import {
   type RunSummary,
   summarize,
 } from '../../runs/search/index.js'
-import { toStringMethod } from 'fast-check'
+import { pre, toStringMethod } from 'fast-check'
 import type { Plan, RunResult } from '../../runs/run/index.js'
 import { hasMethod, required } from '../../runs/run/check-options.js'
 import { run, type RunOptions } from '../../runs/run/run.js'
@@ -76,6 +76,7 @@ const aTrial = required('a trial of planFor, workloadFor or runOf', (found) => h
 async function judged(trial: Trial): Promise<Pick<RunSummary, 'verdict' | 'violations' | 'undecided'>> {
   aTrial(trial, 'trial')
   const found = await trial.run()
+  pre(found.discarded === undefined)
   if (found.verdict === 'pass') return repeated(trial, found)
   const { scenario, seed, parameters, plan } = trial
   if (found.verdict !== 'fail' || selfContained.has(scenario)) return found

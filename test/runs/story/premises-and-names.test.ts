@@ -1,6 +1,8 @@
+import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { callers, type Env, ensure, nemesis, run, scenario, type Sim, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
+import { holds, planFor } from 'seedbed/fast-check'
 import { raftKv } from 'seedbed/scenarios'
 
 class Member {
@@ -55,6 +57,12 @@ describe('sim.assume', () => {
       'undecided',
       expect.stringMatching(/discarded \d+ of 60 seeds/),
     ])
+  })
+
+  it('skips a run of fast-check', async () => {
+    const property = fc.asyncProperty(planFor(story(members, oneIn(2))), holds)
+    const { failed, numSkips } = await fc.check(property, { seed: 1, numRuns: 10 })
+    expect([failed, numSkips > 0]).toEqual([false, true])
   })
 
   it('never lets a single run pass, even if the story catches its error', async () => {

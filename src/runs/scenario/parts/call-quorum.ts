@@ -39,10 +39,10 @@ export function callQuorum<R = any, M = any>(
   options: QuorumOptions<R>,
 ): Promise<R[]>
 /** With an `EnvOf`, the request and the answers have the types of `serve`. @public */
-export function callQuorum<N, To extends string, Q extends Taken<At<N, To>, 'serve'>>(
+export function callQuorum<N, To extends string, const Q>(
   env: EnvOf<N>,
   nodes: readonly Known<To, NameOf<N>>[],
-  request: Asked<At<N, To>, Q>,
+  request: Asked<At<N, To>, Q> & Taken<At<N, To>, 'serve'>,
   options: QuorumOptions<ReplyTo<At<N, To>, Q>>,
 ): Promise<ReplyTo<At<N, To>, Q>[]>
 export function callQuorum<R>(
