@@ -55,7 +55,18 @@ const modulesOf = {
   tools: {
     // This package's own files, the paths of this machine, and the compiler.
     system: ['input', 'kernel'],
-    report: ['input', 'network', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
+    report: [
+      'input',
+      'kernel',
+      'network',
+      'faults',
+      'trace',
+      'history',
+      'check',
+      'scenario',
+      'run',
+      'search',
+    ],
     'fast-check': ['input', 'kernel', 'faults', 'scenario', 'run', 'search'],
     // Exercises for courses.
     lab: ['input', 'kernel', 'network', 'faults', 'check', 'scenario', 'run', 'search'],

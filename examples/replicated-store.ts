@@ -21,7 +21,7 @@ const timeout = 100
 class Server {
   readonly state: Durable<{ term: number; vote: string | null; log: Entry[] }>
   readonly sessions = new Sessions()
-  readonly pending = new Pending()
+  readonly pending = new Pending<unknown>()
   readonly data = new Map<string, unknown>()
   leader: string | null = null
   applied = 0

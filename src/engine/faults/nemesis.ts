@@ -169,7 +169,9 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
     return keepsQuorum ? [...withSurvivors(faults, site)] : faults
   }
   const draw: Nemesis = (site) =>
-    [...drawBuiltIn(site), ...drawCustom(options, site)].sort((a, b) => a.at - b.at)
+    [...drawBuiltIn(site), ...drawCustom(options, site), ...drawSteadyDrifts(options, site)].sort(
+      (a, b) => a.at - b.at,
+    )
   builtIn.add(draw)
   return Object.assign(draw, {
     mixes: true,
@@ -204,6 +206,19 @@ function aimed(
 export function builtInKindsOf({ only }: NemesisOptions): ReadonlySet<FaultKind> | undefined {
   const names = Array.isArray(only) ? only.filter((name) => !isDefinition(name)) : only
   return names && kindsNamed('nemesis.only', names as readonly string[])
+}
+
+/** If the model bounds the drift, half of the runs have clocks at that bound all the time. A protocol that relies on the bound is weakest there. */
+function drawSteadyDrifts(options: NemesisOptions, site: NemesisSite): Fault[] {
+  const { mostDrift, survives } = site.model
+  if (mostDrift === undefined || !survives.includes('clock-drift')) return []
+  if (options.most !== undefined || builtInKindsOf(options)?.has('clock-drift') === false) return []
+  const random = site.streamOf?.('clock-drift') ?? site.random
+  const { servers, clients } = choose(options, site)
+  return (random.chance(0.5) ? [...servers, ...clients] : []).map((node) => {
+    const rate = 1 + random.pick([-mostDrift, mostDrift])
+    return { at: 0, until: site.duration, fault: 'clock-drift', node, rate }
+  })
 }
 
 /** Draws the custom faults of a run, each kind from its own stream. Generators leave them to the nemesis. */

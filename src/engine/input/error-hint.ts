@@ -3,7 +3,7 @@ const FROZEN =
   /not extensible|read only property .* of object|Cannot (?:delete|redefine) property|(?:sealed|frozen) array elements|is read-only|non-writable length|non-configurable|readonly property|Unable to delete property/
 
 const COPY =
-  'env.send, env.call and env.disk freeze messages and records, with all arrays and objects in them. Pass them a copy, and copy what you receive or read before you change it: structuredClone(value)'
+  'env.send, env.call and env.disk freeze messages and records, with all arrays and objects in them. Pass them a copy, and copy what you receive or read before you change it: structuredClone(value). Change a Durable with its methods set and update'
 
 /**
  * Returns a sentence that names the usual cause of an uncaught error, if its own message does not.

@@ -1,6 +1,6 @@
 import { CRASH_SIGNAL } from './host-env.js'
 import { DiskError } from './disk.js'
-import type { NodeId } from './env.js'
+import type { CallOptions, NodeId } from './env.js'
 import type { WorldGuard } from './guard/index.js'
 import { isBug, reasonOf } from './reason-of.js'
 import { type Failed, refusalIn, remoteError } from './refusal.js'
@@ -52,6 +52,12 @@ export function isCallMessage(message: unknown): message is CallMessage {
   const type = (message as { type?: unknown } | null)?.type
   return type === 'seedbed/request' || type === 'seedbed/reply'
 }
+
+/** Returns the message of a call. */
+export const requestOf = (id: number, body: unknown, options: CallOptions): CallRequest =>
+  options.id === undefined
+    ? { type: 'seedbed/request', id, body }
+    : { type: 'seedbed/request', id, body, [REQUEST_ID]: options.id }
 
 /** Returns the id that `serve` gets with a request. */
 export const requestIdOf = (request: CallRequest, from: NodeId): string =>

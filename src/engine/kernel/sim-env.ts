@@ -1,5 +1,5 @@
 import { shown } from '../input/index.js'
-import { type Calls, isCallMessage, withoutStack } from './calls.js'
+import { type Calls, isCallMessage, requestOf, withoutStack } from './calls.js'
 import {
   CRASH_SIGNAL,
   type ExitOptions,
@@ -22,7 +22,7 @@ import { OpenCall, type OperatorCommand, type SimNode, type WorldListener } from
 import { EventKind, NONE } from './observer.js'
 import type { RandomStream, RandomStreams } from './random.js'
 import { forever, Remains } from './remains.js'
-import { REQUEST_ID, wrongIdIn } from './request-id.js'
+import { wrongIdIn } from './request-id.js'
 import type { Roster } from './roster.js'
 import { handedOver, handedOverByHost } from './seal.js'
 import type { SettingsOfRun, VaryingEnv } from './settings.js'
@@ -219,13 +219,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     const open = new OpenCall<R>()
     if (this.world.placesOfCalls) open.caller = new Error('called')
     this.calls.set(id, open as OpenCall)
-    const type = 'seedbed/request'
-    this.send(
-      to,
-      options.id === undefined
-        ? { type, id, body: request }
-        : { type, id, body: request, [REQUEST_ID]: options.id },
-    )
+    this.send(to, requestOf(id, request, options))
     this.world.timers.wakeAfter(this.node, this.node.clock.duration(timeout), () => {
       if (!this.calls.delete(id)) return false
       open.fail(withoutStack(() => new CallTimeoutError(to, timeout)))

@@ -1,4 +1,5 @@
 import { stateOf } from '../kernel/member-state.js'
+import { SHOWN_AS, shownAs } from '../kernel/shown-as.js'
 import type { Refusal } from '../kernel/turn.js'
 
 /** The fields of a process as plain data that never changes. Sets are lists, and maps are objects. */
@@ -147,6 +148,7 @@ export class ProcessLog {
   private copy(value: unknown, before: unknown, depth: number): unknown {
     if (--this.leftInField <= 0 || typeof value === 'function') return undefined
     if (typeof value !== 'object' || value === null || value === before) return value
+    if (SHOWN_AS in value) return this.copy(shownAs(value), before, depth)
     // Messages and records are frozen with all their parts.
     if (Object.isFrozen(value) && isPlain(value)) return value
     if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`

@@ -1,4 +1,5 @@
 import { stateOf } from '../kernel/member-state.js'
+import { SHOWN_AS, shownAs } from '../kernel/shown-as.js'
 import { isPartOfLog, type LogChange, logOf } from './log-of.js'
 import { FewValues, viewOf, viewText } from './view.js'
 
@@ -29,7 +30,7 @@ function showState(value: unknown, depth = DEEPEST): string {
     )
   }
   if (value instanceof Promise) return 'a promise'
-  return showObject(value, depth)
+  return SHOWN_AS in value ? showState(shownAs(value), depth) : showObject(value, depth)
 }
 
 /** Returns the fields that are state. The environment, its disk, functions and getters are excluded. */

@@ -6,6 +6,7 @@ import type { MessageDecisions } from '../../engine/network/index.js'
 import type { States, Trace } from '../../engine/trace/index.js'
 import type { Tally } from './further/tally.js'
 import type { Plan } from './plan.js'
+import { type RequestKinds, requestKindsOf } from './request-kinds.js'
 import type { Parameters } from '../scenario/index.js'
 import { thrownAt } from '../../engine/input/index.js'
 import { positionOf } from '../../engine/input/stack-frame.js'
@@ -146,6 +147,8 @@ export interface RunSummary {
   readonly doubts?: readonly string[]
   /** See `RunResult`. @internal */
   readonly tried?: Tally
+  /** @internal */
+  readonly requestKinds?: RequestKinds
   /** The outcomes of the clients' operations. `open` operations had not ended when the run ended. */
   readonly operations: {
     readonly ok: number
@@ -184,6 +187,7 @@ export function summarize(result: RunResult): RunSummary {
   } = result
   const operations = { ok: 0, fail: 0, info: 0, open: 0 }
   for (const { outcome } of history) operations[outcome ?? 'open']++
+  const requestKinds = requestKindsOf(history)
   return {
     seed,
     ...(strategy !== undefined && { strategy }),
@@ -207,6 +211,7 @@ export function summarize(result: RunResult): RunSummary {
     ...(result.doubts && { doubts: result.doubts }),
     ...(result.tried && { tried: result.tried }),
     ...(situations && { situations }),
+    ...(requestKinds && { requestKinds }),
     operations,
   }
 }

@@ -9,7 +9,7 @@ export interface KvWorkloadOptions {
   readonly keys?: number
   /** The number of operations of each client. Default: 50. */
   readonly operations?: number
-  /** The relative frequency of each operation. Default: get 5, put 4, append 0, cas 2, delete 1. */
+  /** The relative frequency of each operation. Those that you leave out keep their default: get 5, put 4, append 0, cas 2, delete 1. */
   readonly mix?: Partial<Record<'get' | 'put' | 'append' | 'cas' | 'delete', number>>
 }
 

@@ -8,6 +8,7 @@ import {
   type SmokeResult,
 } from '../run/run-result.js'
 import { sumOf, type Tally } from '../run/further/tally.js'
+import { addRequestKinds, type RequestKinds } from '../run/request-kinds.js'
 import { type Traffic, addTraffic } from '../run/traffic.js'
 
 /** A field that a check reads, and that no process has had. */
@@ -65,6 +66,8 @@ export interface CampaignResult {
   idleRules?: readonly string[]
   /** The doubts about checks that all runs have. @internal */
   doubts?: readonly string[]
+  /** @internal */
+  requestKinds?: RequestKinds
   /** The further faults with which a story has passed, summed over its seeds. @internal */
   tried?: Tally
   /** Groups of servers, of each of which requests must reach one. @internal */
@@ -175,6 +178,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   keepCommon(result, 'idleRules', summary)
   keepCommon(result, 'doubts', summary)
   if (summary.tried) result.tried = sumOf(result.tried, summary.tried)
+  if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
   for (const [timer, fired] of Object.entries(summary.longTimers ?? {}))

@@ -50,12 +50,17 @@ export function depthText({ runs, situations }: CampaignResult): string {
 /** The share of operations that must succeed. Checks of histories learn little from the others. */
 const ENOUGH_SUCCESS = 0.25
 
-/** Returns a warning if few operations have succeeded. If none has, a default state reports that. */
+/** Returns warnings if few operations have succeeded, or none of one kind. If none at all has, a default state reports that. */
 export function successWarnings(result: CampaignResult): string[] {
   const [{ ok }, all] = [result.operations, allOperations(result)]
-  if (result.failures.length > 0 || result.runs < ONE_ROUND || ok === 0 || ok >= ENOUGH_SUCCESS * all)
-    return []
+  if (result.failures.length > 0 || result.runs < ONE_ROUND || ok === 0) return []
+  const few = `only ${share(ok, all)} succeeded, so the checks had little to judge. Look at one run for the reason; clients may need retries or a longer timeout`
   return [
-    `only ${share(ok, all)} succeeded, so the checks had little to judge. Look at one run for the reason; clients may need retries or a longer timeout`,
+    ...(ok < ENOUGH_SUCCESS * all ? [few] : []),
+    ...Object.entries(result.requestKinds ?? {}).flatMap(([kind, [succeeded, sent]]) =>
+      succeeded === 0 && sent >= ONE_ROUND
+        ? `none of ${grouped(sent)} operations "${kind}" succeeded, so no check has seen an answer to one`
+        : [],
+    ),
   ]
 }

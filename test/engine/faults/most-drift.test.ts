@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { at, ensure, type Env, nemesis, run, scenario } from 'seedbed'
+import { at, type Env, nemesis, run, scenario } from 'seedbed'
 import { defaultFaultModel } from 'seedbed/faults'
 import { campaign } from 'seedbed/search'
 
@@ -15,7 +15,6 @@ const withClocks = (limits: object) =>
     faultModel: { ...defaultFaultModel, ...limits },
     duration: 2000,
     checks: [
-      ensure('runs', () => true),
       {
         name: 'in-time',
         monitor(view) {
@@ -42,7 +41,7 @@ it('keeps all strategies and overlapping drifts to the bound, and uses most of i
 })
 
 it('refuses a plan beyond the bound', async () => {
-  const plan = { faults: [at(1).fault('clock-drift', { node: 'n1', rate: 1.02 })], operations: [] }
+  const plan = { faults: [at(1).fault('clock-drift', { node: 'n1', rate: 1.02 }).until(9)], operations: [] }
   const of = withClocks({ mostDrift: 0.01 })
   await expect(run(of, { seed: 1, plan })).rejects.toThrow('faults[0].rate: found 1.02')
   expect((await run(of, { seed: 1, plan, outsideModel: true })).outsideModel).toEqual(['clock-drift'])

@@ -18,6 +18,7 @@ import {
   story,
 } from 'seedbed'
 import { counter, kv } from 'seedbed/check'
+import { explore, worldModel } from 'seedbed/explore'
 import { campaign } from 'seedbed/search'
 import { storyIn } from '../../../src/tools/campaign/story.js'
 
@@ -286,7 +287,7 @@ describe('Pending', () => {
     }
   }
   const outcomeOf = async (process: ProcessFactory) => {
-    const faults = [at(0).fault('duplicate', { rate: 1 })]
+    const faults = [at(0).fault('duplicate', { rate: 1 }).until(100)]
     const clients = callers('a', { count: 1, requests: 1, request: () => 0 })
     const of = scenario({
       name: 'later',
@@ -306,4 +307,24 @@ describe('Pending', () => {
     expect(await outcomeOf(waiting((pending, id) => pending.answer(id, 7)))).toEqual(['ok', 7])
     expect(await outcomeOf(waiting((pending) => pending.abandon('deposed')))).toEqual(['info', 'deposed'])
   })
+})
+
+it('a Durable can be explored, and reports show its value', async () => {
+  class Starter {
+    readonly starts: Durable<number>
+    constructor(env: Env) {
+      this.starts = new Durable(env, 'starts', 0)
+    }
+    start() {
+      this.starts.set(this.starts.value + 1)
+    }
+  }
+  const servers = { count: 1, process: Starter }
+  const of = scenario({ name: 'starts', servers, duration: 10, checks: [] })
+  const { states } = await run(of, { seed: 1, states: { from: 0, to: 10 } })
+  expect(states!.changes.at(-1)!.fields).toEqual({ starts: '{value: 1}' })
+  const once = { name: 'one start', holds: ({ nodes }: any) => (nodes[0].process?.starts.value ?? 0) <= 1 }
+  const verdictWith = (crashes: number) =>
+    explore(worldModel({ name: 'starts', servers, budgets: { crashes }, properties: [once] })).verdict
+  expect([verdictWith(0), verdictWith(1)]).toEqual(['pass', 'fail'])
 })

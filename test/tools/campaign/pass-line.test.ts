@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { callers, scenario, services } from 'seedbed'
+import { callers, kvWorkload, scenario, services } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { passLine } from '../../../src/tools/campaign/pass-line.js'
 
@@ -21,4 +21,20 @@ it('states the share of known outcomes, and warns only if few operations succeed
   )
   expect(few.warnings).toEqual([expect.stringMatching(/only 14 % of \d+ operations succeeded/)])
   expect((await judgeCampaign(answersOneIn(2), { seeds: 20 })).warnings).toEqual([])
+})
+
+it('warns of a kind of request that never succeeds', async () => {
+  const store = () => ({
+    serve: ({ f }: { f: string }) => f !== 'get' || Promise.reject(new Error('not yet')),
+  })
+  const clients = callers('store', { workload: kvWorkload({ operations: 5, mix: { cas: 0 } }) })
+  const noReads = scenario({
+    name: 'no-reads',
+    servers: services({ store }),
+    clients,
+    duration: 1000,
+    checks: [],
+  })
+  const { warnings } = await judgeCampaign(noReads, { seeds: 20 })
+  expect(warnings).toEqual([expect.stringMatching(/none of \d+ operations "get" succeeded/)])
 })

@@ -1,9 +1,8 @@
 import { assertFunction } from '../../../checks/check/answers.js'
-import type { Judge } from '../../../checks/check/function-source.js'
 import type { NodeView, Note } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
-import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
+import { InputError, shown } from '../../../engine/input/index.js'
 import {
   type Process,
   type RandomStream,
@@ -13,34 +12,12 @@ import {
 } from '../../../engine/kernel/index.js'
 import { handedOver } from '../../../engine/kernel/seal.js'
 import type { Answer, Lasting, MessageFilter, Sim, SimMessage, Truthy, Within } from '../../scenario/sim.js'
-import type { RunSite } from '../fair-phase.js'
 import { checkedTime, checkFields, checkPremise, checkText, limitIn } from './arguments.js'
 import { Call } from './call.js'
-import type { StoryFaults } from './faults.js'
-import type { Matches, Messages } from './messages.js'
+import type { Controls } from './controls.js'
+import { matcherOf } from './filters.js'
 import { NamedNodes, type Node } from './named-nodes.js'
 import { stateLines } from './node-states.js'
-import type { Spelling } from './spelling.js'
-import type { Waits } from './waits.js'
-
-/** The parts of a run through which its story acts. */
-export interface Controls {
-  readonly site: RunSite
-  readonly waits: Waits
-  readonly messages: Messages
-  readonly faults: StoryFaults
-  readonly spelling: Spelling
-  readonly notes: readonly Note[]
-  readonly nodes: readonly NodeView[]
-  /** Whether each rule that must stop a message has done so. */
-  readonly rules: Map<Call, boolean>
-  /** The functions that select messages, by their source. Each has its first call until it answers with another value than undefined. */
-  readonly filters: Map<string, Call | undefined>
-  called(method: string): Call
-  /** Ends the run without a verdict. */
-  discard(call: Call): never
-  consult<T>(call: () => Call, judge: Judge, ask: () => T): { readonly value: T; readonly isTrue: boolean }
-}
 
 interface Addressed {
   readonly server?: Node
@@ -194,10 +171,10 @@ export class DrivenSim implements Sim {
   }
 
   operate(node: Node, command: string, given?: unknown): void {
-    const { id, up, process } = this.#nodes.one(node, 'operate')
+    const { id, up, process } = this.#nodes.one(node, 'operate') as NodeView<Process>
     checkText('sim.operate', command, 'the name of a command after the node')
     if (!up) throw new Error(`sim.operate cannot give "${command}" to ${id}, which is down`)
-    if (typeof (process as Process | null)?.operate !== 'function')
+    if (typeof process?.operate !== 'function')
       throw new InputError('sim.operate', `the process of ${id} has no method operate(command, given)`)
     this.#inject('operate', at(this.now).fault('operate', { node: id, command, given }))
   }
@@ -279,7 +256,7 @@ export class DrivenSim implements Sim {
 
   messages(filter: MessageFilter = {}): SimMessage[] {
     // Conditions call this after every event, so its line is recorded only on demand.
-    return this.#run.messages.list(this.#matcher(filter, 'messages', () => new Call('messages')))
+    return this.#run.messages.list(matcherOf(this.#run, filter, 'messages', () => new Call('messages')))
   }
 
   hold(filter: MessageFilter = {}): Lasting {
@@ -301,7 +278,7 @@ export class DrivenSim implements Sim {
   #take(action: 'deliver' | 'lose', filter: MessageFilter, options: Within | undefined): Promise<SimMessage> {
     const { messages } = this.#run
     const call = this.#run.called(action)
-    const matches = this.#matcher(filter, action, () => call)
+    const matches = matcherOf(this.#run, filter, action, () => call)
     let value: SimMessage | undefined
     const look = (): { value: SimMessage } | undefined => {
       if (value !== undefined) return { value }
@@ -319,7 +296,7 @@ export class DrivenSim implements Sim {
     const call = this.#run.called(action)
     const rule = {
       action,
-      matches: this.#matcher(filter, action, () => call),
+      matches: matcherOf(this.#run, filter, action, () => call),
       applied: () => void rules.set(call, true),
     }
     if (typeof filter !== 'function' && !messages.isMessage(filter) && Object.keys(filter).length > 0)
@@ -387,33 +364,6 @@ export class DrivenSim implements Sim {
       throw call.error([`${missing()} within ${within} ms`, ...states, ...underWay].join('\n  '))
     }
     return this.#run.waits.add(call, { within, look, expire })
-  }
-
-  #matcher(filter: MessageFilter, method: string, call: () => Call): Matches {
-    if (typeof filter === 'function') {
-      const [{ filters }, source] = [this.#run, String(filter)]
-      return (message) => {
-        const { value, isTrue } = this.#run.consult(call, filter, () => filter(message))
-        if (value !== undefined || !filters.has(source))
-          filters.set(source, value === undefined ? call() : undefined)
-        return isTrue
-      }
-    }
-    if (this.#run.messages.isMessage(filter)) return (message) => message === filter
-    checkFields(method, filter, { from: true, to: true, type: true, kind: true })
-    const { type, kind } = filter
-    if (type !== undefined) checkText(`sim.${method}.type`, type, 'a text; for several types, use a function')
-    if (type !== undefined) this.#run.spelling.uses('type', type, call)
-    const kinds = ['message', 'request', 'reply']
-    if (kind !== undefined && !kinds.includes(kind)) throw unknownWord(`sim.${method}.kind`, kind, kinds)
-    const [from, to] = (['from', 'to'] as const).map((end) =>
-      end in filter ? this.#nodes.ids(filter[end]!, method) : undefined,
-    )
-    return (message) =>
-      (type ?? message.type) === message.type &&
-      (kind ?? message.kind) === message.kind &&
-      from?.includes(message.from) !== false &&
-      to?.includes(message.to) !== false
   }
 }
 

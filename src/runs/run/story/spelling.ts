@@ -31,7 +31,7 @@ export class Spelling {
     if (this.used[what].has(name) || this.seen[what].has(name)) return
     this.used[what].set(name, call())
     for (const { factory, process } of this.world.nodes) {
-      for (const part of [factory, ...Object.values(process ?? {})])
+      for (const part of [factory, ...Object.values<unknown>({ ...process })])
         if (typeof part === 'function') this.code.add(part)
       for (
         let one = process as object | null;

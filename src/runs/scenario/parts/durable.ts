@@ -1,5 +1,6 @@
 import { shown } from '../../../engine/input/index.js'
 import { type Disk, type Env, seal } from '../../../engine/kernel/index.js'
+import { SHOWN_AS } from '../../../engine/kernel/shown-as.js'
 import { executeOnce, type Table } from './sessions.js'
 
 /**
@@ -77,6 +78,11 @@ export class Durable<T> {
         this.answers = { ...this.answers, [name]: session }
       }),
     )
+  }
+
+  /** @internal */
+  [SHOWN_AS](): object {
+    return { value: this.stored }
   }
 
   private atomically<R>(change: () => R): R {

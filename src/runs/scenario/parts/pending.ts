@@ -1,4 +1,5 @@
 import { checkRequestId } from '../../../engine/kernel/request-id.js'
+import { SHOWN_AS } from '../../../engine/kernel/shown-as.js'
 
 interface Waiting<R> {
   readonly answer: Promise<R>
@@ -47,5 +48,10 @@ export class Pending<R = any> {
   abandon(reason = 'the server has given up the request'): void {
     for (const { reject } of this.waiting.values()) reject(new Error(reason))
     this.waiting.clear()
+  }
+
+  /** @internal */
+  [SHOWN_AS](): object {
+    return [...this.waiting.keys()]
   }
 }

@@ -94,10 +94,19 @@ class Rewriter {
   }
 
   private add(node: Syntax, { within, parent }: Context, wrong?: string): number {
-    const [{ file, source, switches }, { start, end }] = [this, node.loc]
+    const { file, source, switches } = this
+    const { start, end } = node.loc
     // A line may have several equal numbers.
     const shown = wrong && node.type.endsWith('Literal') && !isFunction(parent) ? parent : node
-    const one = { file, line: start.line, lastLine: end.line, before: oneLine(textOf(shown, source)), within }
+    const isChoice = wrong === undefined && parent.type === 'ConditionalExpression'
+    const context = isChoice ? ` in ${oneLine(textOf(parent, source))}` : ''
+    const one = {
+      file,
+      line: start.line,
+      lastLine: end.line,
+      before: oneLine(textOf(shown, source)) + context,
+      within,
+    }
     const after = source.slice(shown.start, node.start) + wrong + source.slice(node.end, shown.end)
     return switches.push(wrong === undefined ? one : { ...one, after: oneLine(after) }) - 1
   }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Plan, ScenarioOptions } from 'seedbed'
+import { modelNames } from 'seedbed/check'
 import { historyLines, HistoryRecorder } from 'seedbed/history'
 import { RandomStreams } from 'seedbed/kernel'
 import { type RealNode, startNode } from 'seedbed/real'
@@ -54,7 +55,8 @@ export async function runWorkload(name: string, options: RealArguments): Promise
   )
   if (exit === Exit.passed && run.kills < options.kills)
     print(`The workload has ended before all ${options.kills} kills. Give the scenario a longer duration.`)
-  const model = parts.checks.find(({ modelName }) => modelName)?.modelName ?? 'MODEL'
+  // The command knows no models of users.
+  const model = parts.checks.find(({ modelName }) => modelNames.includes(modelName!))?.modelName ?? 'MODEL'
   if (history.length > 0)
     print(`Judge the history: npx seedbed check ${quotedPath(options.history)} --model ${quoted(model)}`)
   return exit === Exit.passed && count('ok') === 0 ? Exit.undecided : exit
