@@ -1,3 +1,4 @@
+export { Sessions } from 'seedbed'
 export {
   checkLeaderTimes,
   checkWholeNumber,
@@ -6,7 +7,6 @@ export {
   redirect,
   type ReplicatedLog,
   type Session,
-  Sessions,
 } from './replicated-log.js'
 export {
   amongMembers,

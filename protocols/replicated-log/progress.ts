@@ -1,5 +1,13 @@
-import type { Check, CheckResult, MessageView, NodeView, Operation, RunView } from 'seedbed'
-import { type ReplicatedLog, Sessions } from './replicated-log.js'
+import {
+  type Check,
+  type CheckResult,
+  type MessageView,
+  type NodeView,
+  type Operation,
+  type RunView,
+  Sessions,
+} from 'seedbed'
+import type { ReplicatedLog } from './replicated-log.js'
 import { PASS } from 'seedbed/check'
 import type { NumberedRequest } from './messages.js'
 import { fieldsOf, readingInvariant } from 'seedbed/protocols/view'

@@ -1,4 +1,4 @@
-import { type Env, type NodeId, Sessions as PlainSessions } from 'seedbed'
+import type { Env, NodeId } from 'seedbed'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { ClientRequest, NotLeader } from './messages.js'
 
@@ -39,43 +39,6 @@ export interface Session {
   readonly session?: number
   /** The time of its last use, by the clock of the log. */
   readonly time?: number
-}
-
-/**
- * The sessions, which ensure that each command is applied once (Ongaro & Ousterhout, §8; dissertation §6.3): for every
- * client, the serial number and the result of its last command. They are part of the replicated state, so all servers
- * compute the same ones from the log. Unlike the `Sessions` of `seedbed`, they can expire.
- * @public
- */
-export class Sessions extends PlainSessions {
-  declare protected latest: Record<NodeId, Session>
-  /** The clock of the log: the latest time in an entry. */
-  time = 0
-
-  of(client: NodeId): Session | undefined {
-    return this.latest[client]
-  }
-
-  record(client: NodeId, session: Session): void {
-    this.latest[client] = session
-  }
-
-  /** Deletes sessions that were last used more than `timeout` ms before the latest time. */
-  expire(time: number, timeout: number): void {
-    this.time = Math.max(this.time, time)
-    for (const [client, session] of Object.entries(this.latest))
-      if ((session.time ?? 0) + timeout < this.time) delete this.latest[client]
-  }
-
-  override snapshot(): Json {
-    return { time: this.time, latest: Object.entries(this.latest) as unknown as Json }
-  }
-
-  /** Restores the result of `snapshot`. */
-  override restore(snapshot: Json): void {
-    super.restore(snapshot)
-    this.time = (snapshot as { time: number }).time
-  }
 }
 
 /** The timeouts of a log with a leader, ms. @internal */

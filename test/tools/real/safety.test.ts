@@ -37,6 +37,8 @@ it('the entry has no part of the simulator, and takes less than 50 kB', () => {
     'process',
     'random',
     'reason-of',
+    'refusal',
+    'request-id',
     'seal',
   ])
 })

@@ -4,6 +4,10 @@ import { checkRequestId, sessionOf } from '../../../engine/kernel/request-id.js'
 export interface Session {
   readonly serial: number
   readonly result: any
+  /** The number of the client's session, if sessions expire. */
+  readonly session?: number
+  /** The time of its last use, by the clock of the log. */
+  readonly time?: number
 }
 
 export type Table = Readonly<Record<string, Session>>
@@ -45,8 +49,9 @@ export function executeOnce<R>(
  * @public
  */
 export class Sessions {
-  /** @internal */
-  protected latest = Object.create(null) as Record<string, Session>
+  private latest = Object.create(null) as Record<string, Session>
+  /** The clock of a ready-made log whose sessions expire: the latest time in an entry. @internal */
+  time = 0
 
   /**
    * Returns the result of `execute`, or the earlier result for this id. For each client of `callers`, only the last answer is kept. An older
@@ -55,18 +60,36 @@ export class Sessions {
    * @param execute - must not be async. If it throws, the request counts as not executed
    */
   once<R>(id: string, execute: () => R): R {
-    return executeOnce(this.latest, id, execute, (name, session) => (this.latest[name] = session))
+    return executeOnce(this.latest, id, execute, (name, session) => this.record(name, session))
+  }
+
+  /** @internal */
+  of(client: string): Session | undefined {
+    return this.latest[client]
+  }
+
+  /** @internal */
+  record(client: string, session: Session): void {
+    this.latest[client] = session
+  }
+
+  /** Deletes sessions that were last used more than `timeout` ms before the latest time. @internal */
+  expire(time: number, timeout: number): void {
+    this.time = Math.max(this.time, time)
+    for (const [client, session] of Object.entries(this.latest))
+      if ((session.time ?? 0) + timeout < this.time) delete this.latest[client]
   }
 
   /** Returns the table as plain data, for a snapshot of the state machine. */
   snapshot(): any {
-    return { latest: Object.entries(this.latest) }
+    return { time: this.time, latest: Object.entries(this.latest) }
   }
 
   /** Replaces the table by the result of `snapshot`. */
   restore(snapshot: any): void {
-    const { latest } = snapshot as { readonly latest: [string, Session][] }
+    const { time, latest } = snapshot as { readonly time: number; readonly latest: [string, Session][] }
+    this.time = time
     this.latest = Object.create(null) as Record<string, Session>
-    for (const [name, session] of latest) this.latest[name] = session
+    for (const [name, session] of latest) this.record(name, session)
   }
 }
