@@ -16,6 +16,7 @@ import {
   Sessions,
   type Sim,
   story,
+  variant,
 } from 'seedbed'
 import { counter, kv } from 'seedbed/check'
 import { explore, worldModel } from 'seedbed/explore'
@@ -202,6 +203,16 @@ describe('the steps of a failure', () => {
   it('point to the request id if a server that takes none has carried out a request again', async () => {
     expect(await hintOf(false)).toMatch(/^store got a request of c1 at .* again at .* gets a request id/)
     expect(await hintOf(true)).toBeUndefined()
+  })
+
+  it('do so for a request that the network has copied', async () => {
+    const careless = counting(() => {
+      const own = { count: 0, serve: ({ f }: { f: string }) => (f === 'read' ? own.count : void own.count++) }
+      return own
+    })
+    const copying = variant(careless, { faults: nemesis({ only: ['duplicate'] }) })
+    const [{ seed }] = (await campaign(copying, { seeds: 20, bail: true })).failures
+    expect(storyIn(await run(copying, { seed, trace: true })).hint?.[1]).toContain('request id')
   })
 })
 

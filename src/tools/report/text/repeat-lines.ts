@@ -1,14 +1,16 @@
 import { isCallMessage, requestIdOf } from '../../../engine/kernel/calls.js'
 import { sameData } from '../../../engine/trace/same-data.js'
 import type { RunResult } from '../../../runs/run/index.js'
+import { CHECKS_OF_ALL_RUNS } from '../../../runs/run/violations.js'
 import { explain } from '../causes/explanation.js'
 import type { Step } from '../causes/steps.js'
 
-/** Returns a hint if operations contradict each other, and a server that takes no request id has treated a repeated request as a new one. */
+/** Returns a hint if a server that takes no request id has treated a repeated request as a new one before a violation. */
 export function repeatLines(result: RunResult): string[] {
   const ignoreIds = result.trace?.processes.ignoreIds
   const explanation = ignoreIds?.size ? explain(result) : undefined
-  if (explanation === undefined || explanation.past.named.size === 0 || explanation.isStuck) return []
+  if (explanation === undefined || explanation.isStuck) return []
+  if (CHECKS_OF_ALL_RUNS.includes(explanation.violation.check)) return []
   const { run, past } = explanation
   const firstSteps = new Map<string, Step>()
   for (const step of run.all) {
