@@ -54,6 +54,10 @@ export async function explorableNamed(name: string): Promise<Explorable | undefi
   return named(await beginningOf(name, models)?.(), name)
 }
 
+/** Returns the name of the protocol or system that has a scenario of the package. */
+export const familyNameOf = (scenario: string): string =>
+  names[scenario as keyof typeof names].replace(/.*\//, '')
+
 async function familyOf(scenario: string): Promise<Family | undefined> {
   const folder = Object.hasOwn(names, scenario) ? names[scenario as keyof typeof names] : undefined
   return folder === undefined ? undefined : (await families[folder]()).family

@@ -95,6 +95,12 @@ describe('instructions to install seedbed', () => {
     expect(found(byName)).toEqual([])
   })
 
+  it('come with notes for this version, which name no commit', () => {
+    const { version } = JSON.parse(textOf('package.json')) as { version: string }
+    expect(/^## (\d.*)$/m.exec(textOf('CHANGELOG.md'))![1]).toBe(version)
+    expect(textOf('CHANGELOG.md') + textOf('docs/reference/upgrading.md')).not.toMatch(/`[\da-f]{7,8}`/)
+  })
+
   it('name the tarball of this version', () => {
     const { version } = JSON.parse(textOf('package.json')) as { version: string }
     expect(new Set(found(/seedbed-\d[\d.]*\.tgz/g))).toEqual(new Set([`seedbed-${version}.tgz`]))

@@ -61,9 +61,11 @@ async function without(example: string, words: string): Promise<Scenario> {
 describe('the examples', () => {
   it('show what a payment service without its check of old charges comes to', async () => {
     const careless = await without('orders', 'without this line')
-    const { message, plan, story } = await toldOf(careless, 0)
-    for (const line of [message, plan[0], ...story].map((part) => part.trim().replace(/\s+/g, ' ')))
-      expect(words('README.md')).toContain(line)
+    const { message, story } = await toldOf(careless, 0)
+    expect([message, story.join()]).toEqual([
+      expect.stringContaining('was recorded twice in "charges"'),
+      expect.stringContaining('answers paid (lost: cut off)'),
+    ])
   })
 
   it('find a chair that nobody gets, where a cancelled order releases none', async () => {

@@ -8,12 +8,15 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
 it('finds a stale read of an isolated leader, and draws it', async () => {
   const { code, stdout } = await warm(['demo', '--report', 'demo.html'], cwd)
-  expect(stdout).toContain('20 of 20 runs pass')
+  expect(stdout).toContain('no violation in 100 runs')
   // The story that the text tells: the partition lasts while the client reads.
-  const plan = stdout.replace(/\s+/g, ' ')
-  expect(plan).toMatch(
-    /1 fault, 2 operations .* partition n\d \| n\d n\d n\d n\d at \d+ ms the faults end at \d+ ms c\d: put .* c\d: get "k0"/,
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(
+    /1 fault, 2 operations .* partition (n\d) \| n\d n\d n\d n\d .* asks: put .* asks: get "k0" ⇒ sends clientRequest to \1 .*cut off/,
   )
+  // npm adds four lines.
+  expect([stdout.trimEnd().split('\n').length <= 36, /.{101}/.test(stdout)]).toEqual([true, false])
+  const replayed = await warm(['replay', /seedbed replay (\S+)/.exec(stdout)![1]], cwd)
+  expect(replayed.stdout).toContain('reproduced: same digest, same violation')
   expect(text(cwd, 'demo.html')).toMatch(/How it happened.*role candidate → leader.*class="on-chain"/)
   expect(code).toBe(0)
 })

@@ -12,6 +12,7 @@ describe('help', () => {
       const { code, stdout, stderr } = await seedbed([...command, '--help'], cwd)
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
       expect(stdout).toContain(`Usage: seedbed ${command.join('')}`.trim())
+      if (['', 'run'].includes(command.join(''))) expect(stdout).not.toMatch(/.{101}/)
       if (command.length > 0) expect(stdout).toMatch(/Examples:\n {2}seedbed /)
     },
   )
@@ -23,7 +24,7 @@ describe('help', () => {
   })
 
   it.concurrent('prints the version', async () => {
-    expect((await seedbed(['--version'], cwd)).stdout).toMatch(/^\d+\.\d+\.\d+\n$/)
+    expect((await seedbed(['--version'], cwd)).stdout).toMatch(/^\d+\.\d+\.\d+\+[\da-f]{8}\n$/)
   })
 })
 
@@ -31,10 +32,9 @@ describe('list', () => {
   it.concurrent('lists scenarios and models, and counts mutants by family', async () => {
     const { code, stdout } = await seedbed(['list'], cwd)
     expect(code).toBe(0)
-    expect(stdout).toMatch(/^ {2}raft-kv +a key-value store on five Raft servers/m)
-    expect(stdout).toMatch(/^ {2}two-phase-spec +/m)
-    expect(stdout).toMatch(/^ {2}raft +\d+$/m)
-    expect(Math.max(...stdout.split('\n').map((line) => line.length))).toBeLessThanOrEqual(80)
+    expect(stdout).toMatch(/^Begin with these.*\n {2}paxos \(\d+\) +paxos-/)
+    expect(stdout).toMatch(/^ {2}raft \(\d+\) +raft-kv raft-plain /m)
+    expect(stdout).not.toMatch(/.{101}/)
   })
 
   it.concurrent('describes the named items', async () => {
@@ -61,9 +61,7 @@ describe('list', () => {
     const raft = lines.find(({ family }) => family === 'raft')
     expect(raft.mutants).toContain('votes-twice')
     const { stdout } = await seedbed(['list'], cwd)
-    const names = [...stdout.matchAll(/^ {2}(\S+)/gm)].map(([, name]) => name)
-    expect(names.filter((name) => name !== 'protocol')).toEqual(
-      lines.map(({ scenario, model, family }) => scenario ?? model ?? family),
-    )
+    const names = lines.map(({ scenario, model, family }) => scenario ?? model ?? family)
+    expect(stdout.split(/\s+/)).toEqual(expect.arrayContaining(names))
   })
 })

@@ -66,6 +66,6 @@ it('the test at the top of the README finds its fault', async () => {
     /```typescript\n(.*?)```/s.exec(readFileSync(`${root}README.md`, 'utf8'))![1],
   )
   const { text } = await project.shell('node_modules/.bin/vitest run readme')
-  expect(text).toContain('election violates one-leader')
-  expect(text).toMatch(/plan +at .*\n +every latency/)
+  const shown = /```text\n(.*?)```/s.exec(readFileSync(`${root}README.md`, 'utf8'))![1]
+  for (const part of shown.split('…')) expect(text).toContain(part.trim())
 })

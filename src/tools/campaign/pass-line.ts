@@ -54,7 +54,7 @@ const ENOUGH_SUCCESS = 0.25
 export function successWarnings(result: CampaignResult): string[] {
   const [{ ok }, all] = [result.operations, allOperations(result)]
   if (result.failures.length > 0 || result.runs < ONE_ROUND || ok === 0) return []
-  const few = `only ${share(ok, all)} succeeded, so the checks had little to judge. Look at one run for the reason; clients may need retries or a longer timeout`
+  const few = `only ${share(ok, all)} succeeded, so the checks had little to judge. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`
   return [
     ...(ok < ENOUGH_SUCCESS * all ? [few] : []),
     ...Object.entries(result.requestKinds ?? {}).flatMap(([kind, [succeeded, sent]]) =>

@@ -20,8 +20,10 @@ import { forgetStarted } from '../load/left-open.js'
 import { printRaw } from './output/print.js'
 import { sentence } from './sentence.js'
 import { forgetKnown, unprintedFailure } from './supervised/known.js'
-import { version } from '../system/own-package.js'
+import { buildName } from '../system/own-package.js'
 import { extension } from './extension.js'
+
+const HELP_WIDTH = 100
 
 const exitCodes = `
 Exit codes:
@@ -30,7 +32,8 @@ Exit codes:
   2  wrong usage or input
   3  undecided
 
-Every command has --help with examples. Most have --json for programs.`
+Every command has --help with examples. Most have --json.
+In tests, simTest of seedbed/vitest and assertPasses of seedbed/test do the work of \`run\`.`
 
 /** Runs the command with these arguments; returns its exit code. */
 export async function main(args: readonly string[]): Promise<Exit> {
@@ -41,8 +44,12 @@ export async function main(args: readonly string[]): Promise<Exit> {
     exit = code
   }
   const program = new Command('seedbed')
-    .description('A deterministic test bed for distributed systems: the seed determines the whole run.')
-    .version(version(), '-V, --version', 'print the version')
+    .description('A deterministic test bed for distributed systems: one seed determines a whole run.')
+    .option('-V, --version', 'print the version, with a hash of this build')
+    .on('option:version', () => {
+      printRaw(buildName())
+      throw new CommanderError(0, 'commander.version', '')
+    })
     .helpCommand(false)
     .addHelpText('after', exitCodes)
   const { services = [], courses = [] } = extension()?.commands(done) ?? {}
@@ -69,6 +76,10 @@ export async function main(args: readonly string[]): Promise<Exit> {
     for (const command of commands) program.commandsGroup(heading).addCommand(command)
   for (const command of [program, ...program.commands.flatMap((one) => [one, ...one.commands])]) {
     command.exitOverride().configureOutput({ outputError: () => undefined })
+    command.configureHelp({
+      helpWidth: Math.min(HELP_WIDTH, process.stdout.columns ?? HELP_WIDTH),
+      minWidthToWrap: 20,
+    })
     command.helpOption('-h, --help', 'print this help')
   }
   try {

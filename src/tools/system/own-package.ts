@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
@@ -15,6 +16,19 @@ function manifest(): Manifest {
 
 export function version(): string {
   return manifest().version
+}
+
+let build: string | undefined
+
+/** Returns the version with a hash of the built code, such as `1.1.0+3f9a1c2e`. Builds of different commits may share a version. */
+export function buildName(): string {
+  if (build !== undefined) return build
+  const hashOf = (data: string | Uint8Array): string => createHash('sha256').update(data).digest('hex')
+  const files = readdirSync(builtFile(''), { recursive: true, encoding: 'utf8' })
+  const hashes = files
+    .filter((name) => name.endsWith('.js'))
+    .map((name) => hashOf(readFileSync(builtFile(name))))
+  return (build = `${version()}+${hashOf(hashes.sort().join()).slice(0, 8)}`)
 }
 
 /** Returns the public entries of this package: `seedbed`, `seedbed/check`, … */

@@ -1,4 +1,5 @@
 import { Command } from 'commander'
+import { FAILURES } from '../../files/reference.js'
 import type { Exit } from '../exit-code.js'
 import type { DemoArguments } from './demonstrate.js'
 
@@ -9,12 +10,13 @@ Examples:
 
 Exit codes:
   0  the demonstration found the expected failure
-  2  the report cannot be written`
+  2  the report or the failure file cannot be written`
 
 export function demoCommand(done: (exit: Exit) => void): Command {
   return new Command('demo')
-    .description('find a stale read in a faulty Raft, shrink it and open a report, in ten seconds')
+    .description('find, shrink and draw a bug in Raft')
     .option('--report <file>', 'the file for the report', 'seedbed-demo.html')
+    .option('--out <dir>', 'the folder for the failure file', FAILURES)
     .option('--no-open', 'do not open the browser')
     .addHelpText('after', help)
     .action(async (options: DemoArguments) => {

@@ -10,7 +10,7 @@ Examples:
 
 export function listCommand(done: (exit: Exit) => void): Command {
   return new Command('list')
-    .description('list the scenarios, models and mutants of the package, or describe some of them')
+    .description('list or describe the ready-made scenarios')
     .argument('[names...]', 'scenarios, models, and protocols with mutants')
     .option('--json', 'print one line with a JSON object for each scenario, model and family of mutants')
     .addHelpText('after', help)

@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { colour, print } from '../output/print.js'
-import { table, wrapped } from '../output/table.js'
+import { wrapped } from '../output/table.js'
 
 /** The contents of the package in short. */
 export interface Overview {
-  readonly scenarios: readonly (readonly [name: string, summary: string])[]
-  readonly models: readonly (readonly [name: string, summary: string])[]
-  readonly families: readonly (readonly [name: string, mutants: number])[]
+  /** The names of the scenarios of each protocol or system, and the number of its mutants. */
+  readonly families: readonly (readonly [name: string, scenarios: readonly string[], mutants: number])[]
+  readonly models: readonly string[]
 }
 
 /** The overview that the build has stored, because loading all scenarios takes several times longer than the rest of the command. */
@@ -15,45 +15,55 @@ const stored = new URL('overview.json', import.meta.url)
 /** Loads all scenarios, models and mutants, and returns their overview. */
 export async function collectOverview(): Promise<Overview> {
   const { explorables, mutants, scenarios } = await import('seedbed/scenarios')
-  const families = new Map<string, number>()
-  for (const { family } of mutants) families.set(family, (families.get(family) ?? 0) + 1)
+  const { familyNameOf } = await import('../../../../scenarios/by-name.js')
+  const names = scenarios.map(({ name }) => name)
+  const families = new Set([...names.map(familyNameOf), ...mutants.map(({ family }) => family)])
   return {
-    scenarios: scenarios.map(({ name, summary }) => [name, summary]),
-    models: explorables.map(({ name, summary }) => [name, summary]),
-    families: [...families],
+    families: [...families].map((family) => {
+      const own = names.filter((name) => familyNameOf(name) === family)
+      const known = mutants.filter((mutant) => mutant.family === family)
+      // A part such as the circuit breaker is tested in the scenarios of others.
+      return [
+        family,
+        own.length > 0 ? own : [...new Set(known.map(({ scenario }) => scenario))],
+        known.length,
+      ]
+    }),
+    models: explorables.map(({ name }) => name),
   }
 }
 
-const WIDTH = 80
-const NAMES = 23
+const FIRST = ['paxos', 'raft', 'two-phase-commit', 'circuit-breaker']
+const WIDTH = 100
+const NAMES = 26
 
-/** Prints one or two lines for each item. */
+/** Prints the names of all scenarios by their protocols, the four best known first. */
 export async function printOverview(): Promise<void> {
-  const { scenarios, models, families } = existsSync(stored)
+  const { families, models } = existsSync(stored)
     ? (JSON.parse(readFileSync(stored, 'utf8')) as Overview)
     : await collectOverview()
-  section('Scenarios', 'seedbed run NAME')
-  printNames(scenarios)
-  section('Models to explore', 'seedbed explore NAME')
-  printNames(models)
-  section('Mutants', 'seedbed mutants --family NAME')
-  print(table(['protocol', 'mutants'], families))
-  print()
-  print('Parameters, checks, required states, mutants: seedbed list NAME')
+  const rows = families.map(([name, scenarios, mutants]) => ({
+    name,
+    head: `${name} (${mutants})`,
+    scenarios,
+  }))
+  const first = FIRST.flatMap((wanted) => rows.filter(({ name }) => name === wanted))
+  heading('Begin with these', 'seedbed run SCENARIO', '')
+  for (const { head, scenarios } of first) row(head, scenarios)
+  heading('Further protocols and systems', 'seedbed run SCENARIO')
+  for (const one of rows) if (!first.includes(one)) row(one.head, one.scenarios)
+  heading('Small models', 'seedbed explore MODEL')
+  row('every state', models)
+  print('\nIn brackets: the number of known mistakes (mutants). seedbed mutants --family raft runs them.')
+  print('seedbed list raft-kv describes a scenario, and seedbed list raft the mutants of a protocol.')
 }
 
-function section(title: string, command: string): void {
-  print(`${colour.bold(title)} · ${command}`)
-  print()
+function heading(title: string, command: string, before = '\n'): void {
+  print(`${before}${colour.bold(title)} · ${command}`)
 }
 
-/** Prints names with summaries. A name that is too long for its column gets its own line. */
-function printNames(entries: Overview['scenarios']): void {
-  for (const [name, summary] of entries) {
-    if (name.length + 2 > NAMES) print(`  ${name}`)
-    wrapped(summary.split(' '), WIDTH - 2 - NAMES).forEach((line, i) =>
-      print(`  ${(i === 0 && name.length + 2 <= NAMES ? name : '').padEnd(NAMES)}${line}`),
-    )
-  }
-  print()
+function row(head: string, names: readonly string[]): void {
+  const lines = wrapped(names, WIDTH - 2 - NAMES)
+  for (const [i, line] of (lines.length > 0 ? lines : ['']).entries())
+    print(`  ${(i === 0 ? head : '').padEnd(NAMES)}${line}`.trimEnd())
 }

@@ -1,14 +1,12 @@
-import { readdirSync } from 'node:fs'
-import { isAbsolute, join } from 'node:path'
+import { isAbsolute } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
-import { builtFile, version } from '../../system/own-package.js'
+import { buildName } from '../../system/own-package.js'
 import type { NotedSummary } from '../../campaign/runs.js'
 import { parseReference, writeReference } from '../../files/reference.js'
 import {
   difference,
   type FileState,
   hashOf,
-  hashOfFile,
   keyOf,
   relativePath,
   localState,
@@ -51,7 +49,7 @@ export async function orderOf(subject: Subject, from: number, seeds: number): Pr
     )
   const first = await sampleOf(subject, from)
   const scenario = writeReference(reference, process.cwd())
-  const campaign = { scenario, ...settings, from, seeds, seedbed: ownBuild() }
+  const campaign = { scenario, ...settings, from, seeds, seedbed: buildName() }
   // The name of a missing module may contain the folder of this machine.
   const files = first.files.filter(({ kind }) => kind !== 'not found').map(keyOf)
   const id = hashOf(JSON.stringify([campaign, first.digest, files.sort()])).slice(0, 12)
@@ -74,8 +72,8 @@ export function subjectOf({ scenario, parameters, strategy, mutant }: Order): Su
 export function otherCode(order: Order): string | undefined {
   const { node } = process.versions
   if (order.node !== node) return `the campaign needs Node ${order.node}, and this is Node ${node}`
-  if (order.seedbed !== ownBuild())
-    return `the campaign needs seedbed ${order.seedbed}, and this is seedbed ${ownBuild()}`
+  if (order.seedbed !== buildName())
+    return `the campaign needs seedbed ${order.seedbed}, and this is seedbed ${buildName()}`
   const { file } = subjectOf(order).reference
   const files = order.samples.flatMap((sample) => sample.files).filter(({ kind }) => kind === 'project')
   if (
@@ -112,19 +110,6 @@ export async function otherResult(order: Order): Promise<string | undefined> {
 function isInWorkingDirectory(path: string): boolean {
   const steps = relativePath(path)
   return !steps.startsWith('../') && !isAbsolute(steps)
-}
-
-let build: string | undefined
-
-/** Returns the version of this package with a hash of its code, because builds from git share a version. */
-function ownBuild(): string {
-  if (build !== undefined) return build
-  const folder = builtFile('')
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    name.endsWith('.js'),
-  )
-  const hashes = files.map((name) => hashOfFile(join(folder, name))).sort()
-  return (build = `${version()} (${hashOf(hashes.join()).slice(0, 8)})`)
 }
 
 /** Runs a seed in a new thread, and returns its result and the files that it has used. @throws InputError when it cannot be run */

@@ -143,7 +143,8 @@ const MOST_LISTED = 20
 export function campaignText(job: Job, shown: Shown): string {
   const { result, smoke, ended, verdict } = shown
   const hasViolation = result.failed > 0 || ofKind(shown, 'outage').length > 0
-  const hasStatistics = job.stats || !hasViolation
+  // The answers by route show whether the requests of programs work at all.
+  const hasStatistics = job.stats || (job.hasPrograms && !hasViolation)
   const lines =
     ended === 'smoke-test'
       ? [
@@ -154,7 +155,8 @@ export function campaignText(job: Job, shown: Shown): string {
           `${colour.bold(result.scenario)} · ${verdictWord(verdict)} · the smoke test without faults did not pass, so no seed was run`,
         ]
       : [
-          ...(hasStatistics ? statisticLines(job, shown) : []),
+          ...(hasStatistics ? tableLines(job, shown) : []),
+          ...(hasStatistics || !hasViolation ? summaryLines(job, shown) : []),
           ...violationsOf(job, shown),
           '',
           ...(hasStatistics ? [] : outageLines(shown.outages.filter((one) => one.verdict !== 'pass'))),
@@ -168,7 +170,7 @@ export function campaignText(job: Job, shown: Shown): string {
 
 const outageLines = (outages: readonly KeptOutage[]): string[] => extension()?.outageLines(outages) ?? []
 
-function statisticLines(job: Job, { result, outages, verdict, addition }: Shown): string[] {
+function tableLines(job: Job, { result, outages }: Shown): string[] {
   const states = Object.entries(result.reached)
   const isSample = !job.hasPrograms && result.from + result.runs > FIRST_SAMPLED
   return [
@@ -179,6 +181,11 @@ function statisticLines(job: Job, { result, outages, verdict, addition }: Shown)
     ...strategyLines(result),
     ...(extension()?.answerLines(result.traffic) ?? []),
     '',
+  ]
+}
+
+function summaryLines(job: Job, { result, verdict, addition }: Shown): string[] {
+  return [
     ...operationsLines(result.operations, result.traffic),
     `${label('digests')}${result.digests}`,
     ...(verdict === 'pass' ? depthLines(job, result) : []),

@@ -27,54 +27,48 @@ const LARGEST_SEED = Number.MAX_SAFE_INTEGER
 
 const help = `
 Examples:
-  seedbed run raft-kv                        seeds from 0 on, until one fails or a fixed amount of work is done
+  seedbed run raft-kv                        as many seeds as a fixed amount of work allows
   seedbed run raft-kv --seed 7               one seed, with full details
   seedbed run raft-kv --seed 7 --trace       its events as text, even if it passes
-  seedbed run raft-kv --seeds 3000 --workers 4
-  seedbed run raft-kv --budget 5m --resume nightly.journal
-  seedbed run raft-kv --seeds 10000 --shard 2/5
-  seedbed run raft-kv --seeds 1000000 --queue redis://localhost:6379
-  seedbed run ./shop.ts --seeds 1000 --causes
-  seedbed run shop.scenario.mjs --accept     later campaigns of these programs fail only for new causes
-  seedbed run raft-kv --seeds 10 --verify    checks that each run depends only on its seed
+  seedbed run ./store.ts --seeds 500 --report report.html --junit junit.xml
+  seedbed run ./several.ts#crashes           one of several scenarios of a file
   seedbed run raft-kv --set servers=3 --set seconds=10
   seedbed run raft-kv --mutant votes-twice   a protocol with a known mistake
-  seedbed run ./my-scenario.ts --seeds 500 --report report.html --junit junit.xml
-  seedbed run raft-kv --seed 7 --history history.edn
-  seedbed run shop --seed 7 --metrics shop.om --traces shop.json
-  seedbed run raft-kv --export failure.mmd   a sequence diagram of the first failure
-  seedbed run ./several.ts#crashes --seed 1 --json
+  seedbed run raft-kv --seeds 10000 --shard 2/5
+  seedbed run raft-kv --budget 5m --resume nightly.journal
+  seedbed run shop.scenario.mjs --accept     later campaigns fail only for new causes
 
-Each failure is written to a file as soon as it is found. \`seedbed replay <file>\` runs it again. The first failure of
-each kind is also shrunk, into a second file. A campaign of programs lists each distinct cause once, the worst first.`
+Each failure is written to a file as soon as it is found. \`seedbed replay <file>\` runs it again.
+The first failure of each kind is also shrunk, into a second file.`
 
 export function runCommand(done: (exit: Exit) => void): Command {
   const command = new Command('run')
     .description('run a scenario with one or many seeds')
     .argument('<scenario>', 'the name of a scenario, or the path of a .ts or .js file that exports one')
+    .optionsGroup('Which runs:')
     .option('--seed <n>', 'run only this seed', wholeNumber('--seed', 0, LARGEST_SEED))
     .addOption(campaignOption('seeds'))
     .addOption(campaignOption('from').argParser(wholeNumber('--from', 0, LARGEST_SEED - 1e9)))
-    .addOption(campaignOption('workers'))
-    .option('--strategy <name>', 'strategy that generates faults and message order', 'portfolio')
-    .option('--shard <i/n>', 'run only one of n parts of the seeds and outages, such as 2/5')
-    .option('--budget <time>', 'time limit, such as 30s or 5m', budget('--budget'))
-    .option('--resume <path>', 'keep a journal in this file or folder, and skip the runs that it already has')
-    .option(
-      '--queue [url]',
-      `let \`seedbed worker\` run the seeds on other machines, through this Redis server (without a value: ${QUEUE_VARIABLE})`,
-    )
     .option('--set <key=value>', 'set a parameter of the scenario; may be given several times', pair('--set'))
     .option('--mutant <name>', 'run a mutant instead of the correct protocol')
-    .option('--out <dir>', 'the folder for failure files', FAILURES)
-    .option('--report <file>', 'write a report as one HTML file')
-    .addOption(junitOption())
+    .option('--strategy <name>', 'strategy that generates faults and message order', 'portfolio')
+    .option('--bail', 'stop after the first seed that does not pass')
+    .optionsGroup('Output:')
     .addOption(statsOption())
     .option(
-      '--around <ms>',
-      'time in a long run that the report of one seed shows (default: the time of the violation)',
-      wholeNumber('--around', 0, LARGEST_SEED),
+      '--lines',
+      'after a pass, repeat the runs and list the lines of your processes that none has reached',
     )
+    .option(
+      '--trace [n]',
+      `list the last n events of one run as text (default: ${LISTED})`,
+      wholeNumber('--trace', 1, 10_000_000),
+    )
+    .option('--report <file>', 'write a report as one HTML file')
+    .option('--out <dir>', 'the folder for failure files', FAILURES)
+    .addOption(junitOption())
+    .option('--json', 'print one JSON object')
+    .optionsGroup('Files for other tools:')
     .option(
       '--history <file>',
       'write the operations of the clients for `seedbed check` and Jepsen (JSON for .json files, else EDN); of many seeds, those of the first failure or the first seed',
@@ -90,22 +84,28 @@ export function runCommand(done: (exit: Exit) => void): Command {
       exportFile('--export'),
     )
     .option(
-      '--trace [n]',
-      `list the last n events of one run as text (default: ${LISTED})`,
-      wholeNumber('--trace', 1, 10_000_000),
+      '--around <ms>',
+      'time in a long run that the report of one seed shows (default: the time of the violation)',
+      wholeNumber('--around', 0, LARGEST_SEED),
     )
+    .optionsGroup('Long campaigns:')
+    .addOption(campaignOption('workers'))
+    .option('--budget <time>', 'time limit, such as 30s or 5m', budget('--budget'))
+    .option('--shard <i/n>', 'run only one of n parts of the seeds and outages, such as 2/5')
+    .option('--resume <path>', 'keep a journal in this file or folder, and skip the runs that it already has')
+    .option(
+      '--queue [url]',
+      `let \`seedbed worker\` run the seeds on other machines, through this Redis server (without a value: ${QUEUE_VARIABLE})`,
+    )
+    .optionsGroup('Programs:')
     .addOption(campaignOption('outages'))
-  return withSettings(command)
-    .option('--causes', 'repeat the runs to group the failures by the code that probably causes them')
     .addOption(campaignOption('accepted'))
     .option('--accept', 'add the causes of this campaign to that file')
-    .option(
-      '--lines',
-      'after a pass, repeat the runs and list the lines of your processes that none has reached',
-    )
-    .option('--bail', 'stop after the first seed that does not pass')
+    .optionsGroup('Failures:')
+    .option('--causes', 'repeat the runs to group the failures by the code that probably causes them')
     .option('--verify', 'run each seed twice and report differences')
-    .option('--json', 'print one JSON object')
+  return withSettings(command)
+    .optionsGroup('Help:')
     .addHelpText('after', help)
     .action(async (scenario: string, given: GivenToRun) => done(await runScenario(scenario, given)))
 }
