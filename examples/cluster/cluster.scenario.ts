@@ -1,4 +1,5 @@
-import { callers, kv, kvWorkload, linearizable, nemesis, scenario, seconds } from 'seedbed'
+import { callers, kvWorkload, linearizable, nemesis, scenario, seconds } from 'seedbed'
+import { kv } from 'seedbed/check'
 import { cluster, memberClient } from 'seedbed/node'
 import { electionSafety } from 'seedbed/protocols/raft'
 
