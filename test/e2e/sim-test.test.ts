@@ -97,9 +97,11 @@ describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () =>
     const green = await project.shell('node_modules/.bin/vitest run register', { SEEDBED_SEEDS: '2' })
     expect(green.text).toMatch(/Tests +1 passed/)
     expect(green.code).toBe(0)
-    expect(green.text).toMatch(/occurred again, and passes .* similar plans.*. To test a fix deeply, once: /)
+    expect(green.text).toMatch(
+      /occurred again, and your code passes .* similar plans.*. To test a fix deeply, once: /,
+    )
     const { code, text } = await project.shell(quickReplayOf(found))
-    expect(text).toContain('"linearizable" failed then; now all checks pass')
+    expect(text).toContain('"linearizable" failed before; now all checks pass')
     expect(code).toBe(0)
     expect(await project.shell('node_modules/.bin/seedbed replay released.test.ts.seedbed.json')).toEqual({
       code: 0,

@@ -43,8 +43,8 @@ interface SeedSelection extends Pick<JudgeOptions, 'from' | 'seeds' | 'shard' | 
 }
 
 /**
- * Applies the environment variables `SEEDBED_SEED` (run only this seed), `SEEDBED_SEEDS` (number of seeds, or `auto`), `SEEDBED_SHARD` (`2/5`: the
- * second of five parts) and `SEEDBED_REPLAY` (a failure file).
+ * Applies the environment variables `SEEDBED_SEED` (run only this seed), `SEEDBED_SEEDS` (number of seeds, or `auto`), `SEEDBED_FROM` (first seed),
+ * `SEEDBED_SHARD` (`2/5`: the second of five parts) and `SEEDBED_REPLAY` (a failure file).
  *
  * @throws InputError when one of them is invalid
  */
@@ -53,15 +53,20 @@ export function asked(
   env: Readonly<Record<string, string | undefined>>,
 ): SeedSelection {
   const { SEEDBED_SEED: seed, SEEDBED_SEEDS: seeds, SEEDBED_SHARD: shard, SEEDBED_REPLAY: replay } = env
+  const { SEEDBED_FROM: from } = env
   if (replay) return { ...given, replay }
-  if (seed && (seeds || shard))
+  if (seed && (seeds || shard || from))
     throw new InputError(
       'SEEDBED_SEED',
-      'it selects one seed and cannot be used with SEEDBED_SEEDS or SEEDBED_SHARD',
+      'it selects one seed and cannot be used with SEEDBED_SEEDS, SEEDBED_FROM or SEEDBED_SHARD',
     )
   if (seed)
     return { from: wholeNumber('SEEDBED_SEED', seed, 0, Number.MAX_SAFE_INTEGER), seeds: 1, outages: false }
-  const all = { ...given, ...(seeds && { seeds: seedsIn('SEEDBED_SEEDS', seeds) }) }
+  const all = {
+    ...given,
+    ...(seeds && { seeds: seedsIn('SEEDBED_SEEDS', seeds) }),
+    ...(from && { from: wholeNumber('SEEDBED_FROM', from, 0, Number.MAX_SAFE_INTEGER) }),
+  }
   return shard ? { ...all, shard: withSeeds(parseShard(shard, 'SEEDBED_SHARD'), all.seeds) } : all
 }
 
@@ -78,7 +83,7 @@ export interface AssertPassesOptions<G = Parameters> extends Omit<
 > {
   /** The number of seeds. `'auto'` does the work of a plain `seedbed run`. Default: 100, or 3 for a story with further faults. `SEEDBED_SEEDS` replaces it, and `SEEDBED_SHARD=2/5` runs one of five parts. */
   readonly seeds?: number | 'auto'
-  /** The first seed. Default: 0. `SEEDBED_SEED` runs only one seed. */
+  /** The first seed. Default: 0. `SEEDBED_FROM` replaces it, and `SEEDBED_SEED` runs only one seed. */
   readonly from?: number
   /** Whether a failure gets an HTML report beside its failure file, or the path of that report. Default: true. */
   readonly report?: boolean | string

@@ -11,6 +11,7 @@ import type { Kept } from '../campaign/kept.js'
 import type { GivenJob } from '../campaign/options.js'
 import { withStates } from '../campaign/with-states.js'
 import { quotedPath, replayCommand } from '../files/quoted.js'
+import { regressionsFile } from '../files/regressions.js'
 import { writeWhole } from '../files/write-whole.js'
 import { failureMessage, type Notes } from './failure-message.js'
 import type { TestFiles } from './test-files.js'
@@ -85,6 +86,7 @@ async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Pr
     notes: {
       report: result && writePage(result, file, place),
       ...notes,
+      ...(isStored && notes.known === undefined && !process.env.CI && storage(files)),
       ...(!(isLeftOut && isInStory(failure)) && adoption(file, isLeftOut)),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
@@ -101,6 +103,10 @@ function writePage(
   const page = report === true ? file?.replace(/\.json$/, '.html') : report
   return page && files.attempt(page, () => writeWhole(page, runReport(result))) ? page : undefined
 }
+
+const storage = ({ testFile }: TestFiles): Notes => ({
+  commit: `${regressionsFile(testFile)}: it has this failure, which now runs first`,
+})
 
 /** Returns the note on how to store a failure, if the test has not, or if its files are lost with the machine. */
 function adoption(file: string | undefined, isLeftOut: boolean): Notes {

@@ -14,6 +14,7 @@ describe('the environment variables of a test', () => {
   it('select one seed, a number of seeds, a part of them, or a replay', () => {
     expect(asked(given, { SEEDBED_SEED: '7' })).toEqual({ from: 7, seeds: 1, outages: false })
     expect(asked(given, { SEEDBED_SEEDS: '40' })).toEqual({ from: 10, seeds: 40 })
+    expect(asked(given, { SEEDBED_FROM: '0', SEEDBED_SEEDS: '40' })).toEqual({ from: 0, seeds: 40 })
     expect(asked(given, { SEEDBED_SHARD: '2/4' })).toEqual({ ...given, shard: { index: 2, count: 4 } })
     expect(asked(given, { SEEDBED_SEEDS: 'auto' })).toEqual({ from: 10, seeds: 'auto' })
     expect(asked(given, { SEEDBED_REPLAY: 'x.json' })).toMatchObject({ replay: 'x.json' })
@@ -22,6 +23,7 @@ describe('the environment variables of a test', () => {
   it.each([
     [{ SEEDBED_SEEDS: 'many' }, 'SEEDBED_SEEDS: "many" is not a whole number from 1 to 1000000000'],
     [{ SEEDBED_SEED: '-1' }, 'SEEDBED_SEED: "-1" is not a whole number from 0'],
+    [{ SEEDBED_FROM: 'today' }, 'SEEDBED_FROM: "today" is not a whole number from 0'],
     [{ SEEDBED_SEED: '1.5' }, 'SEEDBED_SEED: "1.5" is not a whole number from 0'],
     [{ SEEDBED_SEED: '1e3' }, 'SEEDBED_SEED: "1e3" is not a whole number from 0'],
     [{ SEEDBED_SEEDS: '0' }, 'SEEDBED_SEEDS: "0" is not a whole number from 1'],
@@ -29,7 +31,7 @@ describe('the environment variables of a test', () => {
     [{ SEEDBED_SHARD: '3/2' }, 'SEEDBED_SHARD: "3/2" is no shard, such as 2/5'],
     [
       { SEEDBED_SEED: '1', SEEDBED_SHARD: '1/3' },
-      'SEEDBED_SEED: it selects one seed and cannot be used with SEEDBED_SEEDS or SEEDBED_SHARD',
+      'SEEDBED_SEED: it selects one seed and cannot be used with SEEDBED_SEEDS, SEEDBED_FROM or SEEDBED_SHARD',
     ],
   ])('is refused where it makes no sense: %j', (env, sentence) => {
     expect(() => asked(given, env)).toThrow(sentence)

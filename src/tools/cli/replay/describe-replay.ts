@@ -64,7 +64,7 @@ export function printReplay(file: string, failure: Failure, again: Replay, witho
   )
   print(`  ${outcome(failure, again, withoutMutant)}`)
   print()
-  print(`${label('digest')}${result.digest}${again.sameDigest ? '' : `, then ${failure.digest}`}`)
+  print(`${label('digest')}${result.digest}${again.sameDigest ? '' : ` (was ${failure.digest})`}`)
   for (const line of softwareLines(result.plan.software)) print(line)
   for (const { nodes, before } of changedSoftware(failure, result))
     print(`${label('changed')}${nodes.join(' ')} ran ${before} when the failure was found`)
@@ -94,18 +94,18 @@ function outcome(
   const { check } = failure.violation
   if (failure.verdict === 'undecided') return undecidedOutcome(result.verdict, sameDigest)
   const then = `"${check}" failed`
-  if (result.skippedRules?.includes(check)) return `${then} then; now this conformance rule is skipped`
+  if (result.skippedRules?.includes(check)) return `${then} before; now this conformance rule is skipped`
   if (result.verdict === 'pass') {
     return withoutMutant
       ? `${then} with the mutant; without it, all checks pass`
-      : `${then} then; now all checks pass`
+      : `${then} before; now all checks pass`
   }
-  if (result.verdict === 'undecided') return `${then} then; now the run is undecided`
+  if (result.verdict === 'undecided') return `${then} before; now the run is undecided`
   if (later !== undefined)
     return `"${check}" fails again if the run goes on, but another check now fails first`
   if (reproduced && sameDigest) return 'reproduced: same digest, same violation'
   if (reproduced) return `"${check}" fails again, but after different events`
-  return `${then} then; now it fails differently`
+  return `${then} before; now it fails differently`
 }
 
 function undecidedOutcome(verdict: RunVerdict, sameDigest: boolean): string {
