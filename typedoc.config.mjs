@@ -6,7 +6,7 @@ export default {
     .map(({ source }) => source)
     .filter((source) => /^(src|servers)\//.test(source)),
   tsconfig: 'tsconfig.json',
-  plugin: ['typedoc-plugin-markdown', './scripts/api-names.mjs'],
+  plugin: ['typedoc-plugin-markdown', './scripts/api-names.mjs', './scripts/api-pages.mjs'],
   out: 'docs/api',
   router: 'module',
   readme: 'none',
@@ -14,6 +14,19 @@ export default {
   excludeInternal: true,
   excludePrivate: true,
   excludeProtected: false,
+  // Leaves out what types inherit from `Error` and other libraries.
+  excludeExternals: true,
+  groupOrder: [
+    'Functions',
+    'Variables',
+    'Classes',
+    'Interfaces',
+    'Type Aliases',
+    'Constructors',
+    'Properties',
+    '*',
+    'References',
+  ],
   disableSources: true,
   hideGenerator: true,
   // oxlint and tsc report mistakes in the sources.
@@ -22,6 +35,10 @@ export default {
   hidePageHeader: true,
   hideBreadcrumbs: true,
   useCodeBlocks: true,
+  // scripts/api-pages.mjs replaces these anchors with those of the headings.
+  useHTMLAnchors: true,
+  tableColumnSettings: { hideDefaults: true },
+  classPropertiesFormat: 'table',
   parametersFormat: 'table',
   interfacePropertiesFormat: 'table',
   typeDeclarationFormat: 'table',
