@@ -24,6 +24,9 @@ export interface Given {
 
 export const given = JSON.parse(document.getElementById('given')?.textContent ?? '{}') as Given
 
+/** Whether another page shows this one in a frame, with `?embedded`. A lesson then starts by itself, and fits the frame. */
+export const isEmbedded = new URLSearchParams(location.search).has('embedded')
+
 export function isLive(): boolean {
   const { hash } = location
   return hash.length > 1

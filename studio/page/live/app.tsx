@@ -2,8 +2,8 @@
 import { type JSX, render } from 'preact'
 import type { Source } from '../../engine/live/film.js'
 import type { Answers } from '../../engine/requests.js'
-import { EXPLORE, given, handOver, type Kept, lessonAddress, wantedPlay } from '../address.js'
-import { Player } from './player.js'
+import { EXPLORE, given, handOver, isEmbedded, type Kept, lessonAddress, wantedPlay } from '../address.js'
+import { Player, prefersStillness } from './player.js'
 import { Screen } from './screen.js'
 import style from './style.css'
 
@@ -66,9 +66,14 @@ function App(): JSX.Element {
   )
 }
 
+/** The view is made for 1280 × 720, and grows with the window. In a very small window it scrolls, but in a frame it shrinks. */
+const zoom = (): number =>
+  isEmbedded
+    ? innerWidth / parseFloat(getComputedStyle(root).getPropertyValue('--width'))
+    : Math.max(0.8, Math.min(innerWidth / 1280, innerHeight / 720))
+
 function draw(): void {
-  // The view is made for 1280 × 720, and grows with the window. In a very small window it scrolls.
-  root.style.setProperty('zoom', String(Math.max(0.8, Math.min(innerWidth / 1280, innerHeight / 720))))
+  root.style.setProperty('zoom', String(zoom()))
   root.ariaBusy = String(player.busy > 0)
   render(<App />, root)
 }
@@ -124,9 +129,11 @@ async function start(): Promise<void> {
   if (code !== '' && code !== codeIn(given.play?.source ?? given)) return void (unconfirmed = play)
   if (given.watch && code !== '') watch(given.watch)
   await player.open(play)
+  if (isEmbedded && player.film !== undefined && !prefersStillness()) player.toggle()
 }
 
 for (const sheet of document.querySelectorAll('style')) sheet.textContent = sheet.id === 'style' ? style : ''
+if (isEmbedded) Object.assign(root, { className: 'embedded', ariaLabel: 'lesson' })
 document.querySelector('main')!.replaceWith(root)
 player.onChange = draw
 addEventListener('resize', draw)

@@ -1,6 +1,6 @@
 import type { Caption, Film, Frame, Play, Source } from '../../engine/live/film.js'
 import type { Move } from '../../engine/live/moves.js'
-import type { Kept } from '../address.js'
+import { isEmbedded, type Kept } from '../address.js'
 import { Engine, Stopped } from '../engine.js'
 
 /** The real times of a usual message, of the shortest step and of the longest one, ms at normal speed. */
@@ -161,6 +161,7 @@ export class Player {
   }
 
   toggle(): void {
+    if (isEmbedded && this.film!.driver === 'lesson' && this.position >= this.last) this.jump(0)
     if (this.goal === undefined) this.run(Infinity)
     else this.pause()
   }
@@ -187,7 +188,8 @@ export class Player {
       this.show(this.position + 1)
       const caption = driver === 'lesson' ? captions.find(({ frame }) => frame === this.position) : undefined
       if (caption) resumed += READING / this.speed
-      if (caption?.question ?? broken.some(({ frame }) => frame === this.position)) this.pause()
+      const asks = caption?.question !== undefined && !isEmbedded
+      if (asks || broken.some(({ frame }) => frame === this.position)) this.pause()
     }
     tick(resumed)
   }

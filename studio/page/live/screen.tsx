@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Caption } from '../../engine/live/film.js'
+import { isEmbedded } from '../address.js'
 import { Diagram } from './diagram.js'
 import { Menu, moveText } from './menu.js'
 import type { Player } from './player.js'
@@ -50,7 +51,7 @@ function Heading({ player, pick }: Props): JSX.Element {
   const fits = [...broken, ...holding].join('').length <= OF_CHECKS / (lab ? 2 : 1)
   return (
     <div class="bar">
-      <a href="#/lessons">‹ lessons</a>
+      {!isEmbedded && <a href="#/lessons">‹ lessons</a>}
       <h1>{title}</h1>
       {lab && (
         <select
@@ -100,7 +101,7 @@ function Words({ player }: Pick<Props, 'player'>): JSX.Element {
       : driver === 'grader'
         ? `${VERDICTS[lab!.verdict]}. ${lab!.text}`
         : ofViewer
-  const question = driver === 'lesson' && caption!.frame === position && caption!.question
+  const question = driver === 'lesson' && !isEmbedded && caption!.frame === position && caption!.question
   const remark = error || notice || (driver !== 'lesson' && broken?.message)
   return (
     <div class="words" aria-live="polite">
@@ -193,7 +194,7 @@ function Controls({ player, pick }: Props): JSX.Element {
           )}
         </>
       )}
-      <button onClick={() => pick({ list: 'keep' })}>keep</button>
+      {!isEmbedded && <button onClick={() => pick({ list: 'keep' })}>keep</button>}
     </div>
   )
 }
