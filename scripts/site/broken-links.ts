@@ -17,7 +17,9 @@ export function brokenLinks(folder: string): string[] {
     ]),
   )
   const isFound = (file: string, link: string): boolean => {
-    const [path, id = ''] = decodeURI(unescaped(link)).split('#')
+    const [path, id = ''] = decodeURI(unescaped(link))
+      .replace(/\?[^#]*/, '')
+      .split('#')
     const target = path === '' ? file : join(dirname(file), path)
     return existsSync(target) && (id === '' || (anchors.get(target)?.has(id) ?? true))
   }

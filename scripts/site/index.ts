@@ -1,30 +1,28 @@
 // Writes the documentation site to build/site/: `npm run site`.
-import { Application, TSConfigReader } from 'typedoc'
-import api from '../../typedoc.config.mjs'
-import { load as nameModules } from '../api-names.mjs'
+import { Application } from 'typedoc'
 import { root } from '../entries.mjs'
 import { writeStudioFile, writeStudioFolder } from '../studio.mjs'
 import { brokenLinks } from './broken-links.js'
 import { documents } from './documents.js'
-import { codeInHeadings, SITE, studioLinks } from './markdown.js'
+import { codeInHeadings, studioLinks } from './markdown.js'
 import { siteTheme } from './theme.js'
 
 const folder = `${root}build/site`
-const { entryPoints, tsconfig, excludeInternal, excludePrivate, disableSources, skipErrorChecking } = api
 const addLinks = await studioLinks()
 const app = await Application.bootstrap(
   {
-    ...{ entryPoints, tsconfig, excludeInternal, excludePrivate, disableSources, skipErrorChecking },
     name: 'seedbed',
-    readme: 'README.md',
-    projectDocuments: ['docs/api/README.md', ...documents()],
+    // The site shows the pages of docs/api/, so it need not compile the sources.
+    entryPoints: [],
+    includeHierarchySummary: false,
+    readme: 'none',
+    projectDocuments: ['README.md', 'docs/api/*.md', ...documents()],
     theme: 'site',
     router: 'site',
     customCss: 'scripts/site/site.css',
-    headings: { readme: false, document: false },
+    lightHighlightTheme: 'github-light-high-contrast',
+    darkHighlightTheme: 'github-dark-default',
     searchInDocuments: true,
-    hideGenerator: true,
-    navigationLinks: { Studio: `${SITE}studio/index.html` },
     highlightLanguages: [
       ...['typescript', 'javascript', 'json', 'jsonc', 'sh', 'shellscript'],
       ...['sql', 'yaml', 'html', 'console', 'toml', 'diff'],
@@ -35,9 +33,8 @@ const app = await Application.bootstrap(
     },
     logLevel: 'Error',
   },
-  [new TSConfigReader()],
+  [],
 )
-nameModules(app)
 siteTheme(app)
 const project = await app.convert()
 if (project === undefined) process.exit(1)
@@ -51,4 +48,4 @@ if (broken.length > 0) {
   console.error(`These links lead nowhere:\n  ${broken.join('\n  ')}`)
   process.exit(1)
 }
-console.log('build/site/index.html')
+console.log('build/site/index.html: no link is broken, and no page loads anything from another host')

@@ -30,7 +30,7 @@ interface Link {
 /** The beginning of an address from the root of the site. The theme replaces it on each page. */
 export const SITE = 'site:'
 
-const escaped = (text: string): string =>
+export const escaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;')
 
 const anchor = ({ address, outcome }: Link, text: string): string =>

@@ -5,68 +5,65 @@ import {
   Converter,
   DefaultTheme,
   DocumentReflection,
+  IndexEvent,
+  JSX,
   KindRouter,
-  type NavigationElement,
-  type NormalizedPath,
   PageEvent,
   type ProjectReflection,
   type Reflection,
+  Slugger,
 } from 'typedoc'
 import { root } from '../entries.mjs'
+import { layout, sourceOf } from './layout.js'
 import { SITE } from './markdown.js'
 
-/** Returns the path of the file or folder that a page shows, relative to the root. */
-function sourceOf(page: Reflection): string | undefined {
-  const path = page.isDocument() ? page.project.files.getReflectionPath(page) : undefined
-  return path && relative(root, path)
-}
-
-/** Gives each page the path of its file: `docs/faults.html`, `protocols/raft.html`. */
+/** Gives each page the path of its file: `docs/reference/faults.html`, `protocols/raft.html`. */
 class Router extends KindRouter {
   protected override getIdealBaseName(page: Reflection): string {
-    const source = sourceOf(page)
+    // Some hosts would confuse `docs/api/index.html` with `docs/api.html`.
+    const source = sourceOf(page)?.replace('api/index', 'api/seedbed')
     return source?.replace(/(\/README)?\.md$/, '') ?? super.getIdealBaseName(page)
+  }
+
+  override getFullUrl(target: Reflection): string {
+    return target instanceof Section
+      ? `${super.getFullUrl(target.parent!)}#${target.anchor}`
+      : super.getFullUrl(target)
   }
 }
 
 class Theme extends DefaultTheme {
-  /** Lists the pages in the order of docs/README.md, then all others by folder. */
-  override buildNavigation(project: ProjectReflection): NavigationElement[] {
-    const pages = (project.documents ?? []).map((page) => ({ page, source: sourceOf(page)! }))
-    const element = (page: Reflection): NavigationElement => ({
-      text: page.name,
-      path: this.router.getFullUrl(page),
-    })
-    const inFolder = (text: string, pattern: RegExp): NavigationElement => ({
-      text,
-      children: pages
-        .filter(({ source }) => pattern.test(source))
-        .map(({ page }) => element(page))
-        .sort((a, b) => (a.text < b.text ? -1 : 1)),
-    })
-    const parts = partsOfIndex().map(({ title, files }) => ({
-      text: title,
-      children: files.flatMap((file) =>
-        pages.flatMap(({ page, source }) => (source === file ? [element(page)] : [])),
-      ),
-    }))
-    return [
-      ...parts,
-      inFolder('Protocols', /^protocols\//),
-      inFolder('Whole systems', /^scenarios\//),
-      inFolder('Examples', /^examples\//),
-      { text: 'API reference', children: (project.children ?? []).map(element) },
-    ]
-  }
+  override defaultLayoutTemplate = (page: PageEvent<Reflection>) =>
+    JSX.createElement(JSX.Raw, { html: layout(this.getRenderContext(page), page) })
 }
 
-/** Returns the sections of docs/README.md that are lists of pages, with the files that they link to. */
-function partsOfIndex(): { title: string; files: string[] }[] {
-  const lists = readFileSync(`${root}docs/README.md`, 'utf8').matchAll(/^## (.+)\n\n((?:- .*\n)+)/gm)
-  return Array.from(lists, ([, title, list]) => ({
-    title,
-    files: Array.from(list.matchAll(/\]\(([^)#]+\.md)\)/g), ([, file]) => join('docs', file)),
-  }))
+/** A heading and its text, as a result of the search. */
+class Section extends DocumentReflection {
+  anchor = ''
+}
+
+/** Splits a page at its headings, so that the search leads to the right place. */
+function sectionsOf(page: DocumentReflection): Section[] {
+  // The short sections of the reference would otherwise precede every guide.
+  const relevanceBoost = /^docs\/(?!api)/.test(sourceOf(page)!) ? 1 : 0.4
+  const slugger = new Slugger({ lowercase: true })
+  const texts = page.content
+    .map(({ text }) => text)
+    .join('')
+    .replace(/^```[^]*?^```$/gm, (code) => code.replace(/^#/gm, ''))
+    .replace(/\]\(.*?\)|<a id.*?a>/g, ']')
+    .split(/^#+ /m)
+  return texts.slice(1).map((text) => {
+    const title = text.split('\n', 1)[0].replace(/[`[\]\\]/g, '')
+    // lunr splits words only at spaces and hyphens.
+    const section = new Section(
+      title,
+      page,
+      [{ kind: 'text', text: text.replace(/[^\p{L}\p{N}_.]+/gu, ' ') }],
+      {},
+    )
+    return Object.assign(section, { anchor: slugger.slug(title), relevanceBoost })
+  })
 }
 
 /** Shows the files of a program that the documentation links to, and those that it names. */
@@ -97,15 +94,11 @@ function filesOf(path: string): string[] {
   return [...new Set([path, ...named.filter((file) => existsSync(file))])]
 }
 
-/** Titles, addresses and navigation of the site, as a plugin of TypeDoc. */
+/** Titles, addresses, layout and search of the site, as a plugin of TypeDoc. */
 export function siteTheme(app: Application): void {
   app.renderer.defineRouter('site', Router)
   app.renderer.defineTheme('site', Theme)
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
-    for (const entry of project.children ?? []) {
-      project.files.registerReflectionPath(`${root}docs/api/${entry.name}.md` as NormalizedPath, entry)
-      entry.name = entry.name === 'index' ? 'seedbed' : `seedbed/${entry.name}`
-    }
     for (const page of project.documents ?? []) {
       const title = /^# (.+)$/m.exec(page.content.map(({ text }) => text).join(''))
       if (title !== null) page.name = title[1].replaceAll('`', '')
@@ -113,6 +106,11 @@ export function siteTheme(app: Application): void {
       if (sourceOf(page) === 'CHANGELOG.md') page.name = 'Changelog'
     }
     addSources(project)
+  })
+  app.renderer.on(IndexEvent.PREPARE_INDEX, (index) => {
+    index.searchResults = index.searchResults.flatMap((page) =>
+      page.isDocument() && sourceOf(page)!.endsWith('.md') ? sectionsOf(page) : [],
+    )
   })
   app.renderer.on(PageEvent.END, (page) => {
     const up = '../'.repeat(page.url.split('/').length - 1)

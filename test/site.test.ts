@@ -1,0 +1,90 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { root } from '../scripts/entries.mjs'
+import { brokenLinks } from '../scripts/site/broken-links.js'
+import { sectionsIn } from '../scripts/site/layout.js'
+
+const read = (file: string): string => readFileSync(root + file, 'utf8')
+const reference = read('docs/api/index.md')
+
+/** Returns the names in the headings of a page of the reference, by their anchors on GitHub. */
+function headingsOf(page: string): Map<string, string> {
+  const names = new Map<string, string>()
+  const text = read(`docs/api/${page}`).replace(/^```[^]*?^```$/gm, '')
+  for (const [, title] of text.matchAll(/^#+ (.+)/gm)) {
+    const slug = title
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-')
+    let anchor = slug
+    for (let i = 1; names.has(anchor); i++) anchor = `${slug}-${i}`
+    names.set(anchor, title.replace(/`abstract` |[()?~\\]/g, ''))
+  }
+  return names
+}
+
+it('the reference of the root entry begins with the main names', () => {
+  const names = Array.from(reference.matchAll(/^### (\w+)/gm), ([, name]) => name)
+  expect(names.slice(0, 16).join(' ')).toBe(
+    'scenario services callers nemesis ensure linearizable invariant seconds run story Env Durable Sessions Pending Refusal callQuorum',
+  )
+  expect(reference).not.toMatch(/captureStackTrace|Inherited from/)
+})
+
+it('the reference lists each deprecated name once, folded, with its entry', () => {
+  const [open, folded] = reference.split('<details>')
+  const names = Array.from(folded.matchAll(/`(\w+)`.* \| `seedbed\/\w+` \|$/gm), ([, name]) => name)
+  expect(names).toHaveLength(read('src/deprecated.ts').match(/@deprecated/g)!.length)
+  expect(names.filter((name) => new RegExp(`^### ${name}\\b`, 'm').test(open))).toEqual([])
+})
+
+it('each link to a name in the reference leads to the heading of that name', () => {
+  const headings = new Map(readdirSync(`${root}docs/api`).map((page) => [page, headingsOf(page)]))
+  const links = [...headings.keys()].flatMap((page) =>
+    Array.from(
+      read(`docs/api/${page}`).matchAll(/\[`?(\w+)`?\]\(([\w-]+\.md)?#(?!property-)(.+?)\)/g),
+      ([, name, target = page, anchor]) => ({
+        page,
+        name,
+        heading: headings.get(target)?.get(anchor),
+      }),
+    ),
+  )
+  expect(links.length).toBeGreaterThan(500)
+  expect(links.filter(({ name, heading }) => name !== heading)).toEqual([])
+})
+
+it('the navigation has the sections of the index that list pages', () => {
+  const index = `# Documentation
+
+## Teach
+
+See [this](guides/other.md).
+
+- [Lessons](guides/lessons.md), [a part](guides/studio.md#keys) and
+  [servers](../servers/README.md)
+- [Lessons again](guides/lessons.md), [elsewhere](https://example.com/a.md)
+
+## Status
+
+No [list](guides/none.md).
+`
+  expect(sectionsIn(index)).toEqual([
+    { title: 'Teach', files: ['docs/guides/lessons.md', 'servers/README.md'] },
+  ])
+})
+
+it('the check of links reports missing files and headings, and files of other hosts', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'seedbed-site-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const links = ['a.html?embedded#here', 'https://example.com/', 'a.html#gone', 'b.html']
+  const html = `<p id="here">${links.map((link) => `<a href="${link}">`).join('')}<img src="https://example.com/a.png">`
+  writeFileSync(join(folder, 'a.html'), html)
+  expect(brokenLinks(folder)).toEqual([
+    'a.html: a.html#gone',
+    'a.html: b.html',
+    'a.html: https://example.com/a.png',
+  ])
+})
