@@ -1,0 +1,111 @@
+// Checks build/site/ in Chromium, served from a subfolder: `npm run site:check`.
+//   --all           checks every page, and long pages to their end. This takes minutes
+//   --shots FOLDER  saves a screenshot of each view
+import { readdirSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
+import { createRequire } from 'node:module'
+import type { AddressInfo } from 'node:net'
+import { extname, join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { installed, startBrowser } from '../../test/chromium.js'
+import { root } from '../entries.mjs'
+
+const { all, shots } = parseArgs({ options: { all: { type: 'boolean' }, shots: { type: 'string' } } }).values
+if (installed === undefined) {
+  console.log('SKIPPED: the check of the site needs Chromium on the PATH')
+  process.exit(0)
+}
+
+const folder = `${root}build/site`
+const PREFIX = '/any/subfolder/'
+const TYPES: Record<string, string> = {
+  '.html': 'text/html',
+  '.js': 'text/javascript',
+  '.css': 'text/css',
+  '.svg': 'image/svg+xml',
+}
+const server = createServer(({ url = '' }, response) => {
+  const { pathname } = new URL(url, 'http://localhost')
+  readFile(pathname.startsWith(PREFIX) ? join(folder, pathname.slice(PREFIX.length)) : '').then(
+    (file) => response.setHeader('content-type', TYPES[extname(pathname)] ?? '').end(file),
+    () => response.writeHead(404).end(),
+  )
+})
+await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+const site = `http://127.0.0.1:${(server.address() as AddressInfo).port}${PREFIX}`
+
+const browser = await startBrowser()
+const page = await browser.newPage()
+page.setDefaultTimeout(120_000)
+const problems: string[] = []
+page.on('pageerror', ({ message }) => problems.push(`${page.url()}: ${message}`))
+page.on(
+  'request',
+  (request) => request.url().startsWith(site) || problems.push(`a request for ${request.url()}`),
+)
+page.on('response', (response) => response.ok() || problems.push(`${response.url()} is missing`))
+await page.addInitScript({ path: createRequire(import.meta.url).resolve('axe-core/axe.min.js') })
+
+/** Runs in the page. The first blocks of a long page are enough, because axe takes seconds for each hundred. */
+const flaws = (rules?: string[]): string => `(async () => {
+  ${all ? '' : "for (const block of document.querySelectorAll('main > :nth-child(n + 25):not(details)')) block.remove()"}
+  const { violations } = await axe.run(${JSON.stringify({ resultTypes: ['violations'], runOnly: rules })})
+  const isCut = (element) => element.scrollWidth > element.clientWidth + 1
+  const cut = [...document.querySelectorAll('html, pre code:not(.scrolls)')].filter(isCut)
+  return [
+    ...violations.map(({ id, nodes }) => id + ' ' + nodes[0].html.slice(0, 200)),
+    ...cut.map((element) => 'too wide: ' + element.outerHTML.slice(0, 100)),
+  ]
+})()`
+
+let views = 0
+async function inspect(name: string, widths = [1280, 390]): Promise<void> {
+  const looks = widths.flatMap((width) =>
+    (['light', 'dark'] as const).map((colorScheme) => ({ width, colorScheme })),
+  )
+  for (const { width, colorScheme } of looks) {
+    await page.setViewportSize({ width, height: 844 })
+    await page.emulateMedia({ colorScheme })
+    const view = `${name}-${width}-${colorScheme}`
+    if (shots) await page.screenshot({ path: join(shots, `${view}.png`) })
+    // The dark theme changes only colours.
+    const rules = colorScheme === 'dark' ? ['color-contrast', 'link-in-text-block'] : undefined
+    problems.push(...(await page.evaluate<string[]>(flaws(rules))).map((flaw) => `${view}: ${flaw}`))
+    views++
+  }
+}
+
+await page.goto(`${site}index.html`)
+const lesson = page.frameLocator('iframe')
+// This button exists only while the lesson runs.
+await lesson.getByRole('button', { name: 'pause' }).click()
+await page.evaluate('scrollTo(0, 0)')
+await inspect('home')
+await page.getByRole('link', { name: 'Get started' }).click()
+await page.waitForURL(/tutorials\/protocol/)
+await inspect('tutorial')
+await page.getByRole('button', { name: 'Menu' }).click()
+await inspect('menu', [390])
+await page.goto(`${site}docs/guides/lessons.html#play`)
+await inspect('guide')
+await page.getByRole('button', { name: 'Search' }).click()
+await page.keyboard.insertText('callQuorum')
+await page.locator('#tsd-search-results li').first().waitFor()
+await inspect('search')
+await page.keyboard.press('ArrowDown')
+await page.keyboard.press('Enter')
+await page.waitForURL(`${site}docs/api/seedbed.html#callquorum`)
+await page.evaluate('scrollTo(0, 0)')
+await inspect('reference')
+for (const file of all ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : []) {
+  if (!/^(?!studio|index|media).*\.html$/.test(file)) continue
+  await page.goto(site + file)
+  await inspect(file.replaceAll('/', '-'))
+}
+await browser.close()
+server.close()
+console.log(
+  [...problems, `${views} views under ${PREFIX}, with axe-core: ${problems.length} problems`].join('\n'),
+)
+process.exitCode = problems.length > 0 ? 1 : 0
