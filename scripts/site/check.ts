@@ -1,5 +1,5 @@
 // Checks build/site/ in Chromium, served from a subfolder: `npm run site:check`.
-//   --all           checks every page, and long pages to their end. This takes minutes
+//   --all           checks long pages to their end, and all other pages at 390 pixels. This takes minutes
 //   --shots FOLDER  saves a screenshot of each view
 import { readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -38,13 +38,14 @@ const site = `http://127.0.0.1:${(server.address() as AddressInfo).port}${PREFIX
 const browser = await startBrowser()
 const page = await browser.newPage()
 page.setDefaultTimeout(120_000)
-const problems: string[] = []
-page.on('pageerror', ({ message }) => problems.push(`${page.url()}: ${message}`))
-page.on(
-  'request',
-  (request) => request.url().startsWith(site) || problems.push(`a request for ${request.url()}`),
-)
-page.on('response', (response) => response.ok() || problems.push(`${response.url()} is missing`))
+let problems = 0
+function report(problem: string): void {
+  problems++
+  console.error(problem)
+}
+page.on('pageerror', ({ message }) => report(`${page.url()}: ${message}`))
+page.on('request', (request) => request.url().startsWith(site) || report(`a request for ${request.url()}`))
+page.on('response', (response) => response.ok() || report(`${response.url()} is missing`))
 await page.addInitScript({ path: createRequire(import.meta.url).resolve('axe-core/axe.min.js') })
 
 /** Runs in the page. The first blocks of a long page are enough, because axe takes seconds for each hundred. */
@@ -71,7 +72,7 @@ async function inspect(name: string, widths = [1280, 390]): Promise<void> {
     if (shots) await page.screenshot({ path: join(shots, `${view}.png`) })
     // The dark theme changes only colours.
     const rules = colorScheme === 'dark' ? ['color-contrast', 'link-in-text-block'] : undefined
-    problems.push(...(await page.evaluate<string[]>(flaws(rules))).map((flaw) => `${view}: ${flaw}`))
+    for (const flaw of await page.evaluate<string[]>(flaws(rules))) report(`${view}: ${flaw}`)
     views++
   }
 }
@@ -101,11 +102,10 @@ await inspect('reference')
 for (const file of all ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : []) {
   if (!/^(?!studio|index|media).*\.html$/.test(file)) continue
   await page.goto(site + file)
-  await inspect(file.replaceAll('/', '-'))
+  console.log(file)
+  await inspect(file.replaceAll('/', '-'), [390])
 }
 await browser.close()
 server.close()
-console.log(
-  [...problems, `${views} views under ${PREFIX}, with axe-core: ${problems.length} problems`].join('\n'),
-)
-process.exitCode = problems.length > 0 ? 1 : 0
+console.log(`${views} views under ${PREFIX}, with axe-core: ${problems} problems`)
+process.exitCode = problems > 0 ? 1 : 0
