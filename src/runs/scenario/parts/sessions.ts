@@ -1,9 +1,11 @@
 import { checkRequestId, sessionOf } from '../../../engine/kernel/request-id.js'
 
+type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
+
 /** The number and the answer of the last request in a session. */
 export interface Session {
   readonly serial: number
-  readonly result: any
+  readonly result: Json
   /** The number of the client's session, if sessions expire. */
   readonly session?: number
   /** The time of its last use, by the clock of the log. */
@@ -30,7 +32,7 @@ export function executeOnce<R>(
     throw new TypeError(
       'once: its function has returned a promise; expected the answer. Wait before or after once, or use Pending',
     )
-  keep(name, { serial, result })
+  keep(name, { serial, result: result as Json })
   return result
 }
 
@@ -50,7 +52,7 @@ export function executeOnce<R>(
  */
 export class Sessions {
   private latest = Object.create(null) as Record<string, Session>
-  /** The clock of a ready-made log whose sessions expire: the latest time in an entry. @internal */
+  /** The clock of a ready-made log whose sessions expire: the latest time in an entry. */
   time = 0
 
   /**
@@ -63,17 +65,17 @@ export class Sessions {
     return executeOnce(this.latest, id, execute, (name, session) => this.record(name, session))
   }
 
-  /** @internal */
+  /** Returns the last request of a client. Only ready-made logs need this method, `record` and `expire`. */
   of(client: string): Session | undefined {
     return this.latest[client]
   }
 
-  /** @internal */
+  /** Stores the last request of a client. */
   record(client: string, session: Session): void {
     this.latest[client] = session
   }
 
-  /** Deletes sessions that were last used more than `timeout` ms before the latest time. @internal */
+  /** Deletes sessions that were last used more than `timeout` ms before the latest time. */
   expire(time: number, timeout: number): void {
     this.time = Math.max(this.time, time)
     for (const [client, session] of Object.entries(this.latest))
@@ -81,13 +83,13 @@ export class Sessions {
   }
 
   /** Returns the table as plain data, for a snapshot of the state machine. */
-  snapshot(): any {
-    return { time: this.time, latest: Object.entries(this.latest) }
+  snapshot(): Json {
+    return { time: this.time, latest: Object.entries(this.latest) as unknown as Json }
   }
 
   /** Replaces the table by the result of `snapshot`. */
-  restore(snapshot: any): void {
-    const { time, latest } = snapshot as { readonly time: number; readonly latest: [string, Session][] }
+  restore(snapshot: Json): void {
+    const { time, latest } = snapshot as unknown as { readonly time: number; readonly latest: [string, Session][] }
     this.time = time
     this.latest = Object.create(null) as Record<string, Session>
     for (const [name, session] of latest) this.record(name, session)
