@@ -12,7 +12,7 @@ import { createProcess } from 'seedbed/kernel'
 import { lab, type Part, type Property } from 'seedbed/lab'
 import { bursts, storeClients } from '../common/clients'
 import { storm } from '../common/faults'
-import { innocent, suspects } from './staff/suspects'
+import { innocent, suspects } from './grader/suspects'
 
 /** Returns a function that shows the messages between servers to a new check of the student. */
 function watcher(check: ProcessFactory): (message: MessageView) => string | undefined {

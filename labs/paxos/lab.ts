@@ -16,7 +16,7 @@ import {
   SILENCES,
   type Sent,
 } from '../common/talk'
-import { paxosRules } from './staff/rules'
+import { paxosRules } from './grader/rules'
 
 /** The longest time until a proposer tries again, ms. */
 const RETRY = 2000

@@ -20,7 +20,7 @@ import {
   type Asked,
   type Sent,
 } from '../common/talk'
-import { STORES, withViews } from './staff/views'
+import { STORES, withViews } from './grader/views'
 
 /** The longest time until a message is sent again, ms. A primary may send only when its timer runs out. */
 const RETRY = 500

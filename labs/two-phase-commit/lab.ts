@@ -19,7 +19,7 @@ import {
   type Listener,
   type Sent,
 } from '../common/talk'
-import { atomicity } from './staff/rules'
+import { atomicity } from './grader/rules'
 
 /** The longest time until a server repeats a message or gives up, ms. It may need several timers for that. */
 const PATIENCE = 3000
