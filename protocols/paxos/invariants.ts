@@ -1,5 +1,5 @@
 import { isMember } from '../common/nodes.js'
-import { readingInvariant } from 'seedbed/protocols/view'
+import { readingInvariant, readingMonitor } from 'seedbed/protocols/view'
 import {
   type Accepted,
   type Chosen,
@@ -8,7 +8,8 @@ import {
   type Proposal,
   showBallot,
 } from './messages.js'
-import { ballotKey, registersOn, sameProposal, show } from './paxos-view.js'
+import { Choices } from './choices.js'
+import { ballotKey, ONLY_REGISTER, registersOn, sameProposal, show } from './paxos-view.js'
 import type { Check, MessageView } from 'seedbed'
 import { settles } from 'seedbed/protocols/journal'
 import type { RegisterRequest } from 'seedbed/protocols/register'
@@ -31,24 +32,38 @@ export function learnedOther(one: Learned, other: Learned): string | undefined {
   return `${one.node} has learned ${show(one.chosen)} and ${other.node} ${show(other.chosen)}`
 }
 
-/** Checks that only a single value is chosen in every register. @internal */
-export const agreement = guarantee(
-  readingInvariant('agreement', () => {
+/**
+ * Checks that only a single value is chosen in every register. A value is chosen when a majority has accepted it in one ballot, even if no
+ * server learns that ("Paxos Made Simple", §2.2). All servers that learn a value must learn the same one.
+ * @internal
+ */
+export const agreement: Check = guarantee({
+  name: 'agreement',
+  monitor(run) {
     const judged = new WeakSet<Proposal>()
     const learned = new Map<string, Learned>()
-    return (node): string | void => {
-      for (const [register, { chosen }] of registersOn(node)) {
-        if (chosen === null || judged.has(chosen)) continue
-        judged.add(chosen)
-        const now = { node: node.id, chosen }
-        const first = learned.get(register) ?? now
-        learned.set(register, first)
-        const found = learnedOther(first, now)
-        if (found !== undefined) return `of ${register}, ${found}`
-      }
+    const choices = new Choices(run.nodes.filter(isMember).length)
+    function learns(node: string, register: string, chosen: Proposal | null): string | undefined {
+      if (chosen === null || judged.has(chosen)) return undefined
+      judged.add(chosen)
+      const first = learned.get(register) ?? { node, chosen }
+      learned.set(register, first)
+      return learnedOther(first, { node, chosen })
     }
-  }),
-)
+    return readingMonitor(run, {
+      sent: (message) => choices.sent(message),
+      changed(node) {
+        const registers = registersOn(node)
+        choices.dropLostVotes(node, registers)
+        for (const [register, { accepted, chosen }] of registers) {
+          const found = choices.add(node.id, register, accepted) ?? learns(node.id, register, chosen)
+          if (found !== undefined) return register === ONLY_REGISTER ? found : `of ${register}, ${found}`
+        }
+        return undefined
+      },
+    })
+  },
+})
 
 type Ballots = PromiseMessage | Accepted | Chosen
 

@@ -2,12 +2,15 @@ import { isMember } from '../common/nodes.js'
 import type { NodeView } from 'seedbed'
 import { sameValue } from 'seedbed/check'
 import { type Expected, fieldsOf, ProcessReader } from 'seedbed/protocols/view'
-import type { AcceptorState } from './acceptor.js'
+import { Acceptor, type AcceptorState } from './acceptor.js'
 import type { AnyBallot } from './as-paxos.js'
 import { type Acceptance, type Ballot, LOWEST, type Proposal } from './messages.js'
 
 /** The registers of a server by name, with the state that every correct acceptor and learner must have. @internal */
 export type RegistersView = ReadonlyMap<string, AcceptorState>
+
+/** The name of the register of a server that has only one. */
+export const ONLY_REGISTER = 'the register'
 
 const NONE: RegistersView = new Map()
 
@@ -20,14 +23,15 @@ export function registersOn(node: NodeView): RegistersView {
   const process = isMember(node) ? (node.process as { registers?: unknown } | null) : null
   if (process === null) return NONE
   if (isTable(process.registers) && fieldsOf(process) === undefined) return process.registers
-  return new Map([['the register', stateOf(node, process)]])
+  const isOwn = process instanceof Acceptor && fieldsOf(process) === undefined
+  return new Map([[ONLY_REGISTER, isOwn ? process : stateOf(node, process)]])
 }
 
 /** Returns whether a value is a table of registers: any object with the methods of a Map. */
 const isTable = (value: unknown): value is RegistersView =>
   typeof (value as Partial<RegistersView> | null | undefined)?.entries === 'function'
 
-const isBallot = (value: unknown): boolean =>
+export const isBallot = (value: unknown): boolean =>
   Number.isFinite(value) || Number.isFinite((value as Partial<Ballot> | null | undefined)?.round)
 
 const ballotIn = (vote: { readonly ballot?: unknown } | undefined): unknown => vote?.ballot
@@ -71,7 +75,7 @@ function stateOf(node: NodeView, process: object): AcceptorState {
   }
 }
 
-const ballotOf = (ballot: AnyBallot | null): Ballot =>
+export const ballotOf = (ballot: AnyBallot | null): Ballot =>
   ballot === null ? LOWEST : typeof ballot === 'number' ? { round: ballot, node: '' } : { ...ballot }
 
 /** Makes a proposal of a value, because servers by other authors need not name the client. */

@@ -28,6 +28,9 @@ class Ballots {
   private readonly servers: Map<string, Server>
   private readonly ballots = new Map<number, Ballot>()
   private readonly majority: number
+  /** The servers that have told of their acceptance, by ballot and value. */
+  private readonly acceptors = new Map<string, Set<string>>()
+  private chosen: { readonly ballot: number; readonly value: string } | undefined
 
   constructor(ids: readonly string[]) {
     this.servers = new Map(ids.map((id) => [id, new Server()]))
@@ -56,11 +59,25 @@ class Ballots {
     else if (type === 'accepted') server.accepted.add(ballot)
     else return undefined
     const hidden = [...server.accepted].find((one) => server.promiseAgainst(one) !== undefined)
-    if (hidden === undefined) return undefined
+    if (hidden === undefined)
+      return type === 'accepted' && this.accepts(from, ballot, JSON.stringify(body.value))
     const promised = server.promiseAgainst(hidden)
     return type === 'promise'
       ? `${from} has accepted a proposal with ballot ${hidden}, and promises ballot ${promised} without it`
       : `${from} has promised ballot ${promised}, and accepts a proposal with ballot ${hidden}`
+  }
+
+  /** A value is chosen when a majority has accepted it with one ballot, even if no server learns that. */
+  private accepts(id: string, ballot: number, value: string): Finding {
+    const key = `${ballot} ${value}`
+    const acceptors = (this.acceptors.get(key) ?? new Set<string>()).add(id)
+    this.acceptors.set(key, acceptors)
+    if (acceptors.size < this.majority) return undefined
+    const first = (this.chosen ??= { ballot, value })
+    return (
+      first.value !== value &&
+      `two values are chosen: a majority has accepted ${first.value} with ballot ${first.ballot}, and a majority ${value} with ballot ${ballot}`
+    )
   }
 
   private uses(id: string, ballot: number): Finding {

@@ -17,7 +17,7 @@ export const acceptorMutants: readonly Mutant[] = [
       name: 'forgets-promises',
       summary: 'an acceptor does not record its promises: it still accepts lower ballots',
       source: 'Lamport, "Paxos Made Simple", §2.2, P1a',
-      caughtBy: 'votes-safe',
+      caughtBy: 'agreement',
       difficulty: 'd1',
     },
     class extends Paxos {

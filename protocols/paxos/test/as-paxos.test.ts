@@ -1,4 +1,4 @@
-import { run, scenario, type Env, type ProcessFactory } from 'seedbed'
+import { at, run, scenario, type Env, type ProcessFactory } from 'seedbed'
 import { asPaxos, paxosInvariants } from 'seedbed/protocols/paxos'
 import { agreement } from 'seedbed/protocols/replicated-log'
 import { expect, it } from 'vitest'
@@ -37,9 +37,7 @@ const only = (name: string) => paxosInvariants.filter((check) => check.name === 
 
 it('the checks of Paxos judge a server through its own fields, by value', async () => {
   expect(await judged(asPaxos(Hermit, fields), only('agreement'))).toEqual([
-    expect.stringMatching(
-      /^agreement: of the register, n\d has learned \{"of":"n\d"\} and n\d \{"of":"n\d"\}$/,
-    ),
+    expect.stringMatching(/^agreement: n\d has learned \{"of":"n\d"\} and n\d \{"of":"n\d"\}$/),
   ])
   expect(await judged(asPaxos(Hermit, fields), only('one-value-per-ballot'))).toHaveLength(1)
   class Same extends Hermit {
@@ -49,6 +47,57 @@ it('the checks of Paxos judge a server through its own fields, by value', async 
   }
   expect(await judged(asPaxos(Same, fields), only('agreement'))).toEqual([])
 })
+
+/** Accepts the planned proposals at their times, and learns nothing. Its votes are only in memory. */
+const voting = (plan: Record<string, [at: number, ballot: number][]>, reports: boolean) => (env: Env) => ({
+  promised: 0,
+  accepted: null as object | null,
+  chosen: null,
+  start() {
+    for (const [time, ballot] of plan[env.id])
+      if (time > env.now()) env.setTimer(String(ballot), time - env.now())
+  },
+  timeout(name: string) {
+    const ballot = Number(name)
+    this.accepted = { ballot, value: ballot === 1 ? 'A' : 'B' }
+    if (reports) env.send(env.peers[0], { type: 'accepted', ballot })
+  },
+  receive: () => undefined,
+})
+
+const TWO =
+  'two values are chosen: n1 and n2 have accepted "A" in ballot 1, and n2 and n3 have accepted "B" in ballot 2'
+
+it.each([
+  { crashes: false, reports: false, found: [{ message: TWO, at: 60 }] },
+  { crashes: true, reports: true, found: [{ message: TWO }] },
+  { crashes: true, reports: false, found: [] },
+])(
+  'a majority chooses a value, unless a crash loses an unreported vote: %j',
+  async ({ crashes, reports, found }) => {
+    const process = voting(
+      {
+        n1: [[10, 1]],
+        n2: [
+          [10, 1],
+          [50, 2],
+        ],
+        n3: [[60, 2]],
+      },
+      reports,
+    )
+    const faults = crashes ? [at(20).crash('n2', { restartAfter: 5 })] : []
+    const votes = scenario({
+      name: 'votes',
+      servers: { count: 3, process },
+      faults,
+      duration: 100,
+      schedules: false,
+      checks: only('agreement'),
+    })
+    expect((await run(votes, { seed: 1, strategy: 'random' })).violations).toMatchObject(found)
+  },
+)
 
 it('a field that is missing fails the run', async () => {
   expect(await judged(Hermit)).toEqual([

@@ -1,0 +1,86 @@
+import type { MessageView, NodeView } from 'seedbed'
+import type { AnyBallot } from './as-paxos.js'
+import { type Acceptance, compareBallots } from './messages.js'
+import {
+  ballotKey,
+  ballotOf,
+  isBallot,
+  ONLY_REGISTER,
+  type RegistersView,
+  sameProposal,
+  show,
+} from './paxos-view.js'
+
+/** A proposal in one ballot, and the servers that have accepted it. */
+interface Tally extends Acceptance {
+  readonly voters: Set<string>
+}
+
+/** A message in which an acceptor may report a vote. */
+interface Report {
+  readonly type?: string
+  readonly register?: string
+  readonly ballot?: AnyBallot
+}
+
+function describe({ voters, proposal, ballot: { round, node } }: Tally): string {
+  const names = [...voters].sort()
+  const who =
+    names.length > 1 ? `${names.slice(0, -1).join(', ')} and ${names.at(-1)} have` : `${names[0]} has`
+  return `${who} accepted ${show(proposal)} in ballot ${round}${node === '' ? '' : `.${node}`}`
+}
+
+/**
+ * Finds the values that a majority has accepted. A vote counts as soon as an acceptor has it in memory. If a crash loses it before the
+ * acceptor has reported it, it no longer counts: an acceptor may write its votes later.
+ */
+export class Choices {
+  private readonly tallies = new Map<string, Tally[]>()
+  private readonly reported = new Set<string>()
+  private readonly incarnations = new Map<string, number>()
+  private counted = new WeakSet<Acceptance>()
+  private readonly majority: number
+
+  constructor(servers: number) {
+    this.majority = Math.floor(servers / 2) + 1
+  }
+
+  sent({ from, body }: MessageView<Report | undefined>): undefined {
+    if (body?.type === 'accepted' && isBallot(body.ballot))
+      this.reported.add(`${from} ${body.register ?? ONLY_REGISTER} ${ballotKey(ballotOf(body.ballot!))}`)
+  }
+
+  /** Removes the unreported votes that a restarted server no longer has. */
+  dropLostVotes({ id, incarnation, process }: NodeView, registers: RegistersView): void {
+    if (process === null || this.incarnations.get(id) === incarnation) return
+    this.incarnations.set(id, incarnation)
+    this.counted = new WeakSet()
+    for (const [register, tallies] of this.tallies) {
+      const kept = registers.get(register)?.accepted
+      for (const { ballot, voters } of tallies) {
+        if (kept && compareBallots(kept.ballot, ballot) >= 0) continue
+        if (!this.reported.has(`${id} ${register} ${ballotKey(ballot)}`)) voters.delete(id)
+      }
+    }
+  }
+
+  /** Counts a vote. Returns an error message if two values are chosen with it. */
+  add(node: string, register: string, vote: Acceptance | null): string | undefined {
+    if (vote === null || this.counted.has(vote)) return undefined
+    this.counted.add(vote)
+    const { ballot, proposal } = vote
+    // Round 0 is the fast round of Fast Paxos, in which a majority is not enough.
+    if (ballot.round === 0 && proposal.client !== '') return undefined
+    const tallies = this.tallies.get(register) ?? []
+    this.tallies.set(register, tallies)
+    let tally = tallies.find(
+      (one) => compareBallots(one.ballot, ballot) === 0 && sameProposal(one.proposal, proposal),
+    )
+    if (tally === undefined) tallies.push((tally = { ballot, proposal, voters: new Set() }))
+    if (tally.voters.add(node).size < this.majority) return undefined
+    const other = tallies.find(
+      (one) => one.voters.size >= this.majority && !sameProposal(one.proposal, proposal),
+    )
+    return other && `two values are chosen: ${describe(other)}, and ${describe(tally)}`
+  }
+}
