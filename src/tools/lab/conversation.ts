@@ -14,6 +14,7 @@ import {
 import { constant } from '../../engine/network/index.js'
 import { Watched } from '../../runs/run/story/call.js'
 import { scenario, type Scenario } from '../../runs/scenario/index.js'
+import { Names, shiftOf } from './names.js'
 import { type Order, Puppet, type Said } from './puppet.js'
 
 /** The actions of a conversation. The server under test is `n1`; the script speaks for all other nodes. @public */
@@ -64,6 +65,11 @@ export interface ConversationOptions {
   readonly crash?: number
   /** The time after which a conversation that has not ended is undecided, ms. Default: 10,000. */
   readonly longest?: number
+  /**
+   * Whether `judge` also gives the server under test the other names. The script still calls it n1: the names in messages, requests, answers
+   * and the text of `broken` are translated. Default: false.
+   */
+  readonly anyName?: boolean
 }
 
 /** The time for which n1 is down, ms. */
@@ -86,6 +92,8 @@ export interface Line {
 
 /** The messages of a conversation. */
 export interface Heard {
+  /** The name of the server under test in `lines`. */
+  readonly tested: NodeId
   /** The event that n1 has handled wrongly, if the script names it. */
   readonly handling?: string | undefined
   readonly lines: readonly Line[]
@@ -104,13 +112,18 @@ interface CrashPoint extends Steps {
 
 /** The record of the last run of a conversation. A check can only return text. */
 interface Transcript {
+  readonly tested: NodeId
   handling?: string | undefined
   lines: Line[]
+  /** The lines of the server under test, with the names of the script. */
+  said: Line[]
   /** The time at which n1 has crashed. */
   crashed?: number | undefined
   steps?: Steps | undefined
   /** Returns the same conversation with a crash. */
   readonly withCrash: (point: CrashPoint) => Test
+  /** Returns the same conversation with the names for this run; undefined if they are those of the script. */
+  readonly withNames: (index: number, seed: number) => Test | undefined
 }
 
 type Test = (server: ProcessFactory) => Scenario
@@ -134,6 +147,10 @@ export function crashingAfter(of: Scenario, effects: number): Test | undefined {
   const { steps, withCrash } = transcripts.get(of) ?? {}
   return steps && withCrash?.({ ...steps, effects })
 }
+
+/** Returns the same conversation with the names for the run with this index; undefined if the server under test is n1 in it. */
+export const renamed = (of: Scenario, index: number, seed: number): Test | undefined =>
+  transcripts.get(of)?.withNames(index, seed)
 
 /** Returns whether the crash of the last run has interrupted the steps of `crashDuring`. */
 export function wasInterrupted(of: Scenario): boolean {
@@ -162,7 +179,7 @@ export function conversation(
   options: ConversationOptions = {},
 ): (server: ProcessFactory) => Scenario {
   assertFunction('conversation', script, 'async ({ ask, broken }) => { … }')
-  refuseUnknownFields('conversation', options, { servers: true, crash: true, longest: true })
+  refuseUnknownFields('conversation', options, { servers: true, crash: true, longest: true, anyName: true })
   return (server) => talkTo(server, script, options)
 }
 
@@ -170,47 +187,57 @@ function talkTo(
   server: ProcessFactory,
   script: Script,
   options: ConversationOptions,
+  shift = 0,
   point?: CrashPoint,
 ): Scenario {
-  const { servers = 3, crash, longest = 10_000 } = options
+  const { servers = 3, crash, longest = 10_000, anyName = false } = options
+  const names = new Names(servers, shift)
+  const { tested } = names
   const restart = point === undefined ? (crash ?? 0) + DOWN : point.until + DOWN_AFTER_STEPS
   const transcript: Transcript = {
+    tested,
     lines: [],
-    withCrash: (next) => (other) => talkTo(other, script, options, next),
+    said: [],
+    withCrash: (next) => (other) => talkTo(other, script, options, shift, next),
+    withNames(index, seed) {
+      const next = anyName ? shiftOf(servers, index, seed) : 0
+      return next === 0 ? undefined : (other) => talkTo(other, script, options, next)
+    },
   }
   const talking = scenario({
     name: CONVERSATION,
     servers: {
       count: servers,
       quorum: servers,
-      process: (env: Env) => (env.id === 'n1' ? createProcess(server, env) : new Puppet(env)),
+      process: (env: Env) => (env.id === tested ? createProcess(server, env) : new Puppet(env, tested)),
     },
     clients: {
       count: 1,
-      process: (env: ClientEnv) => new Director(env, script, transcript, { crash, point, restart, longest }),
+      process: (env: ClientEnv) =>
+        new Director(env, script, transcript, names, { crash, point, restart, longest }),
       workload: { draw: () => [{ at: 0, input: 'talk' }], probe: () => 'end' },
     },
     network: { latency: constant(1) },
-    faults: point === undefined ? crashAt(crash) : crashAtPoint(point, restart),
+    faults: point === undefined ? crashAt(tested, crash) : crashAtPoint(tested, point, restart),
     // The script continues in the fair phase, which ends with it.
     duration: restart + PAUSE,
     schedules: false,
-    grader: ['c1', ...Array.from({ length: servers - 1 }, (_, i) => `n${i + 2}`)],
-    checks: [keepsTheRule(transcript, longest)],
+    grader: ['c1', ...Array.from({ length: servers - 1 }, (_, i) => names.inRun(`n${i + 2}`))],
+    checks: [keepsTheRule(transcript, names, longest)],
     defaultChecks: false,
   })
   transcripts.set(talking, transcript)
   return talking
 }
 
-const crashAt = (time: number | undefined): FaultSource[] =>
-  time === undefined ? [] : [at(time).crash('n1', { restartAfter: DOWN })]
+const crashAt = (node: NodeId, time: number | undefined): FaultSource[] =>
+  time === undefined ? [] : [at(time).crash(node, { restartAfter: DOWN })]
 
 /** The second crash keeps n1 down after the first one, or strikes if the steps have fewer effects. */
-function crashAtPoint({ from, until, effects }: CrashPoint, restart: number): FaultSource[] {
-  const afterSteps = at(until).crash('n1').until(restart)
+function crashAtPoint(node: NodeId, { from, until, effects }: CrashPoint, restart: number): FaultSource[] {
+  const afterSteps = at(until).crash(node).until(restart)
   if (effects === Infinity) return [afterSteps]
-  const between = at(from).fault('crash', { node: 'n1', afterEffects: effects })
+  const between = at(from).fault('crash', { node, afterEffects: effects })
   return [between.until(until + 1), afterSteps]
 }
 
@@ -259,6 +286,7 @@ class Director implements Talk {
     private readonly env: ClientEnv,
     private readonly script: Script,
     private readonly transcript: Transcript,
+    private readonly names: Names,
     private readonly timing: Timing,
   ) {
     this.others = env.nodes('server').slice(1)
@@ -275,7 +303,7 @@ class Director implements Talk {
     } catch (error) {
       if (error instanceof Interruption) return this.env.ok()
       if (!(error instanceof BrokenRule)) throw error
-      this.env.note(BROKEN, { what: error.what, handling: error.handling })
+      this.env.note(BROKEN, { what: this.names.inRun(error.what), handling: error.handling })
     }
   }
 
@@ -289,13 +317,15 @@ class Director implements Talk {
   }
 
   async send(from: NodeId, message: object): Promise<void> {
-    await this.order(from, { say: message })
+    await this.order(from, { say: this.names.inRun(message) })
     // Until n1 has handled the message.
     await this.sleep(PAUSE)
   }
 
   next(to: NodeId, type: string | readonly string[], within = 1000): Promise<Said | undefined> {
-    const said = this.order(to, { next: [type].flat(), within }).then((found) => found ?? undefined)
+    const said = this.order(to, { next: [type].flat(), within }).then(
+      (found) => this.names.inScript(found) ?? undefined,
+    )
     this.unawaited.add(said)
     return new Watched(() => (this.unawaited.delete(said), said))
   }
@@ -305,11 +335,15 @@ class Director implements Talk {
   }
 
   said(): readonly Line[] {
-    return this.transcript.lines.filter(({ from, to }) => from === 'n1' && to !== undefined)
+    return [...this.transcript.said]
   }
 
   async ask(request: object, within = 1000): Promise<any> {
-    return this.env.call('n1', request, { timeout: within }).catch(() => undefined)
+    const { names } = this
+    return this.env.call(names.tested, names.inRun(request), { timeout: within }).then(
+      (answer) => names.inScript(answer),
+      () => undefined,
+    )
   }
 
   async sleep(ms: number): Promise<void> {
@@ -354,7 +388,7 @@ class Director implements Talk {
 
   private async order(to: NodeId, order: Order): Promise<Said | null> {
     this.endStepsAtCrash()
-    return this.env.call(to, order, { timeout: this.timing.longest })
+    return this.env.call(this.names.inRun(to), order, { timeout: this.timing.longest })
   }
 
   private endStepsAtCrash(): void {
@@ -369,19 +403,24 @@ class Director implements Talk {
 const BROKEN = 'rule-broken'
 
 /** Fails when the script says that the rule is broken, and keeps the messages to and from n1 until then. */
-const keepsTheRule = (transcript: Transcript, longest: number): Check => ({
-  name: 'keeps-the-rule',
+const keepsTheRule = (transcript: Transcript, names: Names, longest: number): Check => ({
+  name: 'the rule of the task',
   needsClients: true,
   fairPhase: longest,
   monitor(run) {
     const lines: Line[] = []
-    Object.assign(transcript, { lines, handling: undefined, crashed: undefined, steps: undefined })
+    const said: Line[] = []
+    Object.assign(transcript, { lines, said, handling: undefined, crashed: undefined, steps: undefined })
     const add = ({ from, to, body }: MessageView): undefined => {
       lines.push({ at: run.now(), from, to, body })
     }
     return {
-      sent: (message) => (message.from === 'n1' ? add(message) : undefined),
-      received: (message) => (message.to === 'n1' ? add(message) : undefined),
+      sent(message): undefined {
+        if (message.from !== names.tested) return
+        add(message)
+        said.push(names.inScript(lines.at(-1)!))
+      },
+      received: (message) => (message.to === names.tested ? add(message) : undefined),
       changed({ id, up }): undefined {
         if (up) return
         transcript.crashed ??= run.now()

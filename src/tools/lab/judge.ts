@@ -4,7 +4,8 @@ import { run, type RunOptions, type RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import { shrink } from '../../runs/search/index.js'
-import { crashingAfter, heard, type Heard, isConversation, wasInterrupted } from './conversation.js'
+import { crashingAfter, heard, type Heard, isConversation, renamed, wasInterrupted } from './conversation.js'
+import { FieldWatch } from './fields.js'
 import { checkProperty, type Property } from './lab.js'
 import { Witness } from './witness.js'
 
@@ -27,6 +28,8 @@ export interface Judgement {
   readonly change?: string
   /** The messages to and from the server under test, if the test was a conversation. */
   readonly heard?: Heard['lines']
+  /** The name of that server. It is n1 unless the conversation has `anyName` and fails only with another name. */
+  readonly tested?: string
   /** The failing run. It has a trace unless the test was a conversation. */
   readonly result?: RunResult
   readonly scenario?: Scenario
@@ -88,24 +91,36 @@ async function judgeRuns(
   checkScenario(scenario, `${property.name}.test`)
   // Conversations happen without delays, which would change the meaning of their messages. Public seeds must keep their plans.
   const strategy = (isConversation(scenario) || publicSeeds) && { strategy: 'random' }
+  const runOf = (index: number): RunOptions => ({ ...strategy, seed: seedOf(index), quiet: true })
   const reached = new Set<string>()
-  for (let index = 0; index < seeds; index++) {
-    const seed = seedOf(index)
+
+  /** Returns the first run of a seed that does not pass. */
+  async function lostRun(first: Trial, index: number): Promise<Lost | undefined> {
     // The effects of a solution do not depend on the values that the seed determines.
-    for (const trial of trialsOf({ test, scenario }, server, index === 0 ? CRASH_POINTS : 0)) {
-      const result = await run(trial.scenario, { ...strategy, seed, quiet: true })
-      if (seeks !== undefined && result.reached.includes(seeks)) return { property, verdict: 'pass' }
-      if (seeks !== undefined) continue
-      if (result.verdict === 'fail') return failure(property, trial, server, result, options)
-      if (result.verdict === 'undecided')
-        return { property, verdict: 'undecided', seed, message: result.undecided.join('; ') }
+    for (const trial of trialsOf(first, server, index === 0 ? CRASH_POINTS : 0)) {
+      const result = await run(trial.scenario, runOf(index))
       for (const state of result.reached) reached.add(state)
+      if (seeks !== undefined) continue
+      if (result.verdict === 'fail' || result.verdict === 'undecided') return { trial, result }
     }
+    return undefined
   }
-  await assertUsesSolution(property, test, { ...strategy, seed: seedOf(0), quiet: true })
+
+  const plain = { test, scenario }
+  for (let index = 0; index < seeds; index++) {
+    const other = renamed(scenario, index, seedOf(index))
+    const lost = await lostRun(other ? { test: other, scenario: other(server) } : plain, index)
+    if (seeks !== undefined && reached.has(seeks)) return { property, verdict: 'pass' }
+    if (lost === undefined) continue
+    // A mistake that does not depend on the name is explained with the name n1.
+    return loss(property, (other && (await lostRun(plain, index))) ?? lost, server, options)
+  }
+  await assertUsesSolution(property, test, runOf(0))
   if (options.output === true) await run(scenario, { ...strategy, seed: seedOf(0) })
   if (reaches === undefined || reached.has(reaches)) return { property, verdict: 'pass' }
-  return { property, verdict: 'undecided', message: `no run reached this state: ${reaches}` }
+  const message = `no run reached this state: ${reaches}`
+  const field = options.explain !== false && (await missingField(property, test, server, runOf(0)))
+  return { property, verdict: 'undecided', message, ...field }
 }
 
 /** Runs a test with a solution that throws at its first use. @throws InputError if the test never uses it, so that every solution would pass */
@@ -140,6 +155,60 @@ function* trialsOf(first: Trial, server: ProcessFactory, points: number): Genera
     const scenario = test(server)
     yield { test, scenario }
     if (!wasInterrupted(scenario)) return
+  }
+}
+
+interface Lost {
+  readonly trial: Trial
+  readonly result: RunResult
+}
+
+/** Explains a run that has failed or is undecided. */
+async function loss(
+  property: Property,
+  { trial, result }: Lost,
+  server: ProcessFactory,
+  options: JudgeOptions,
+): Promise<Judgement> {
+  const { seed, plan } = result
+  let judgement: Judgement =
+    result.verdict === 'fail'
+      ? await failure(property, trial, server, result, options)
+      : { property, verdict: 'undecided', seed, message: result.undecided.join('; ') }
+  const field =
+    options.explain !== false &&
+    (await missingField(property, trial.test, server, { seed, plan, quiet: true }))
+  if (field) {
+    const { method: _method, helpers: _helpers, thrown: _thrown, change: _change, ...facts } = judgement
+    judgement = { ...facts, ...field }
+  }
+  const tested = heard(trial.scenario)?.tested ?? 'n1'
+  if (tested === 'n1') return judgement
+  return { ...judgement, message: `${judgement.message}; your server is ${tested} in this run` }
+}
+
+/** Repeats a run, and explains the first field of the task that the solution lacks in it; undefined if there is none. */
+async function missingField(
+  property: Property,
+  test: Test,
+  server: ProcessFactory,
+  options: RunOptions,
+): Promise<Partial<Judgement> | undefined> {
+  if (property.fields === undefined) return undefined
+  const witness = new Witness(server)
+  const watch = new FieldWatch(property.fields, (node) => witness.runningIn(node))
+  const scenario = test(watch.watching(witness.watched))
+  await run(scenario, options)
+  const missing = watch.missing(!isConversation(scenario))
+  if (missing === undefined) return undefined
+  const { message, rule, method, body } = missing
+  const lines = heard(scenario)?.lines
+  const end = lines?.findIndex((line) => line.to !== undefined && line.body === body) ?? -1
+  return {
+    property: { ...property, rule },
+    message,
+    ...(method !== undefined && { method }),
+    ...(end >= 0 && { heard: lines!.slice(0, end + 1) }),
   }
 }
 
@@ -183,7 +252,7 @@ async function explain(
   if (result.verdict !== 'fail') return {}
   const said = heard(scenario)
   const { message, node: acting, stack } = causeOf(result)
-  const node = said === undefined ? acting : 'n1'
+  const node = said?.tested ?? acting
   // No single event is responsible for a violation at the end of a run.
   const handling = node === undefined ? undefined : witness.handlerOf(node, said?.handling)
   const change = witness.lastChange(node ?? /\bn\d+\b/.exec(message)?.[0])
@@ -194,6 +263,6 @@ async function explain(
     ...handling,
     ...(stack !== undefined && { thrown: stack }),
     ...(change !== undefined && { change }),
-    ...(said !== undefined && { heard: said.lines }),
+    ...(said !== undefined && { heard: said.lines, tested: said.tested }),
   }
 }

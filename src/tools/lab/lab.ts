@@ -25,6 +25,8 @@ export interface Property {
   readonly seeks?: string
   /** Returns the part of a server that a violation concerns, as text. The result then names the method that changed it last. */
   readonly shows?: (server: any) => string
+  /** The fields that the task names. Default: those of the lab. */
+  readonly fields?: Lab['fields']
 }
 
 /** One of several tests of a property. Missing fields are those of the property. @public */
@@ -69,6 +71,15 @@ export interface Lab {
   readonly imports?: readonly string[]
   /** The types of messages that conversations know. If a solution loses one and has sent another type, the result says so. Default: any type. */
   readonly messages?: readonly string[]
+  /** The fields that the task names. If a solution loses a property and lacks one of them, the result names that field instead of the rule. */
+  readonly fields?: {
+    /** The fields of messages, by their `type`. `entries.term` is a field of `entries`, or of each of its elements, unless that is null. */
+    readonly messages?: Readonly<Record<string, readonly string[]>>
+    /** Returns the forms of the answer to a request, such as `[['result'], ['notLeader']]`. An empty list allows any answer. */
+    readonly answers?: (request: any) => readonly (readonly string[])[]
+    /** The fields of the class that checks read. */
+    readonly server?: readonly string[]
+  }
   /** Loads the solution and the mistakes of the staff. */
   readonly staff?: () => Promise<Staff>
 }
@@ -81,6 +92,7 @@ const known: Record<keyof Lab, true> = {
   stages: true,
   imports: true,
   messages: true,
+  fields: true,
   staff: true,
 }
 
@@ -110,7 +122,14 @@ export function lab(definition: Lab): Lab {
         `${shown(property.points)} is not a whole number above 0`,
       )
   }
-  return definition
+  const { fields } = definition
+  if (fields === undefined) return definition
+  refuseUnknownFields('lab.fields', fields, { messages: true, answers: true, server: true })
+  const withFields = (stage: Stage): Stage => ({
+    ...stage,
+    properties: stage.properties.map((property) => ({ fields, ...property })),
+  })
+  return { ...definition, stages: stages.map(withFields) }
 }
 
 const fieldsOfProperty: Record<keyof Property, true> = {
@@ -123,6 +142,7 @@ const fieldsOfProperty: Record<keyof Property, true> = {
   reaches: true,
   seeks: true,
   shows: true,
+  fields: true,
 }
 
 /** @throws InputError for an unknown field, or if the property would give its points without a run */

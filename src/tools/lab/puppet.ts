@@ -18,10 +18,13 @@ export class Puppet {
     { types: readonly string[]; answer: (said: Said | null) => void }
   >()
   private calls = 0
-  /** Whether n1 has used `env.call`, which gets no answer. */
+  /** Whether the server under test has used `env.call`, which gets no answer. */
   private isCalled = false
 
-  constructor(private readonly env: Env) {}
+  constructor(
+    private readonly env: Env,
+    private readonly tested: NodeId,
+  ) {}
 
   receive(message: Said | null): void {
     this.arrived.push(message ?? {})
@@ -37,13 +40,13 @@ export class Puppet {
   }
 
   serve(order: Order, from: NodeId): unknown {
-    this.isCalled ||= from === 'n1'
+    this.isCalled ||= from === this.tested
     // A script that waits for no message leaves the form of messages to the solution.
-    if (this.isCalled && (this.waiting.size > 0 || (from !== 'n1' && 'next' in order)))
+    if (this.isCalled && (this.waiting.size > 0 || (from !== this.tested && 'next' in order)))
       throw new TypeError('the lab expects messages that are sent with env.send, not with env.call')
-    if (from === 'n1') return new Promise(() => undefined)
+    if (from === this.tested) return new Promise(() => undefined)
     if ('next' in order) return this.take(order.next) ?? this.wait(order.next, order.within)
-    if ('say' in order) this.env.send('n1', order.say)
+    if ('say' in order) this.env.send(this.tested, order.say)
     else this.arrived = []
     return null
   }

@@ -15,6 +15,7 @@ export class Witness {
   private readonly handled = new Map<string, Map<string, Handling>>()
   /** By node: the last change of the part that `shows` returns. */
   private readonly changes = new Map<string, string>()
+  private readonly watches = new Map<string, ServerWatch>()
 
   constructor(
     private readonly server: ProcessFactory,
@@ -25,6 +26,7 @@ export class Witness {
   readonly watched: ProcessFactory = (env: Env) => {
     const process = createProcess(this.server, env)
     const watch = new ServerWatch(process as Process & Record<string, unknown>, this.shows)
+    this.watches.set(env.id, watch)
     watch.onHandled = (event, handling) => {
       const events = this.handled.get(env.id) ?? new Map<string, Handling>()
       this.handled.set(env.id, events.set(event, handling).set('', handling))
@@ -40,6 +42,11 @@ export class Witness {
     return events?.get(event) ?? events?.get('')
   }
 
+  /** Returns the innermost method that a node is running. */
+  runningIn(node: string): string | undefined {
+    return this.watches.get(node)?.running.at(-1)
+  }
+
   /** Describes the last change of the shown part, and names the method. */
   lastChange(node: string | undefined): string | undefined {
     return node === undefined ? undefined : this.changes.get(node)
@@ -50,7 +57,7 @@ class ServerWatch {
   onHandled: (event: string, handling: Handling) => void = () => undefined
   onChange: (method: string, from: string, to: string) => void = () => undefined
   /** The methods that are running, the innermost last. */
-  private readonly running: string[] = []
+  readonly running: string[] = []
   /** The first argument of the outermost method: a message, a request or the name of a timer. */
   private event: unknown
   /** The method to which the handler has passed its event. */
