@@ -69,10 +69,12 @@ export async function judge(
   options: JudgeOptions = {},
 ): Promise<Judgement> {
   checkProperty(property)
-  const { name, points, test } = property
+  const { name, points, test, fields } = property
   if (typeof test === 'function') return judgeRuns(property, test, server, options)
+  // A part may be a property of an earlier lab, whose task names fewer fields.
+  const own = { name, points, ...(fields && { fields }) }
   for (const part of test) {
-    const judgement = await judge({ ...property, ...part, name, points }, server, options)
+    const judgement = await judge({ ...property, ...part, ...own }, server, options)
     if (judgement.verdict !== 'pass') return judgement
   }
   return { property, verdict: 'pass' }
