@@ -12,19 +12,19 @@ import {
   type Scenario,
 } from 'seedbed'
 import type { FaultSource } from 'seedbed/faults'
-import { conversation, lab, type Part, type Property } from 'seedbed/lab'
+import { lab, type Part, type Property } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../common/clients'
 import { allComeBack, storm } from '../common/faults'
-import { ever, LONG, PROMPT } from '../common/talk'
+import { conversation, ever, LONG, PROMPT } from '../common/talk'
 
 type Request = (n: number, client: string, random: RandomStream) => object
 
 const five = (process: ProcessFactory) => ({ count: 5, process, quorum: 5 })
 
-/** Five clients, each of which asks one server. After the faults they only read, because a new value could carry the lost ones with it. */
-function neighbours(request: Request): Clients {
+/** One client for each server, which asks only that one. After the faults they only read, because a new value could carry the lost ones with it. */
+function neighbours(request: Request, count = 5): Clients {
   const clients = callers(Neighbour as never, {
-    count: 5,
+    count,
     requests: 6,
     request: ({ client, n, random }) => request(n, client, random),
   })
@@ -32,12 +32,12 @@ function neighbours(request: Request): Clients {
 }
 
 const cluster =
-  (name: string, request: Request, check: Check, faults: readonly FaultSource[] = []) =>
+  (name: string, request: Request, check: Check, faults: readonly FaultSource[] = [], count = 5) =>
   (server: ProcessFactory): Scenario =>
     scenario({
       name,
-      servers: five(server),
-      clients: neighbours(request),
+      servers: { count, process: server, quorum: count },
+      clients: neighbours(request, count),
       faults,
       faultModel: allComeBack,
       duration: seconds(3),
@@ -46,6 +46,10 @@ const cluster =
       checks: [answered(faults === restarts ? 10 : 0), check],
       defaultChecks: false,
     })
+
+/** Runs five, three and seven servers without faults. */
+const clusters = (name: string, request: Request, check: Check): Part[] =>
+  [5, 3, 7].map((count) => ({ seeds: count === 5 ? 3 : 1, test: cluster(name, request, check, [], count) }))
 
 const storms = (request: Request, check: Check): Part => ({
   seeds: 30,
@@ -302,11 +306,21 @@ const property = (
 const showsValues = ({ values: known }: any) => `${known.length} values`
 const showsTotal = ({ total }: any) => `a total of ${total}`
 
+const ANSWERS: Record<string, string[][]> = {
+  broadcast: [['stored']],
+  add: [['added']],
+  read: [['values', 'total']],
+}
+
 export default lab({
   name: 'broadcast',
-  summary: 'unique ids, a broadcast and a counter on five servers without a leader',
+  summary: 'unique ids, a broadcast and a counter on servers without a leader',
   file: 'broadcast.ts',
   solution: 'Server',
+  fields: {
+    answers: ({ f }) => ANSWERS[f] ?? [],
+    server: ['values', 'total'],
+  },
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     {
@@ -316,7 +330,7 @@ export default lab({
           'unique ids',
           10,
           'No two requests get the same id, whichever servers they ask.',
-          cluster('ids', ids, uniqueIds),
+          clusters('ids', ids, uniqueIds),
         ),
         property(
           'ids without the others',
@@ -345,7 +359,7 @@ export default lab({
           'all values arrive',
           10,
           'Each value reaches all servers, once.',
-          cluster('values', values, allValues),
+          clusters('values', values, allValues),
           showsValues,
         ),
         property(
@@ -377,7 +391,7 @@ export default lab({
           'the whole sum',
           10,
           'All servers know the sum of all amounts.',
-          cluster('sums', amounts, wholeSum),
+          clusters('sums', amounts, wholeSum),
           showsTotal,
         ),
         property(

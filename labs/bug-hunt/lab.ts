@@ -91,8 +91,14 @@ const acquits: Part[] = [
   { rule, seeds: 2, test: (check) => withBlackouts(innocent, accusing(check)) },
 ]
 
-function convicts([name, suspect]: [string, ProcessFactory]): Property {
-  const reaches = `a message of suspect ${name} that your check reports`
+/** A check must report messages of both groups, so that it cannot watch only one server. */
+const GROUPS = [
+  ['n1', 'n2'],
+  ['n3', 'n4', 'n5'],
+]
+
+function reports(name: string, suspect: ProcessFactory, senders: readonly string[]): Part {
+  const reaches = `a message of suspect ${name} that your check reports, from ${senders.join(' or ')}`
   const reporting = (check: ProcessFactory): Watching => ({
     checks: [],
     sometimes: [
@@ -100,26 +106,25 @@ function convicts([name, suspect]: [string, ProcessFactory]): Property {
         name: reaches,
         monitor() {
           const watch = watcher(check)
-          return { sent: (message) => watch(message) !== undefined }
+          return { sent: (message) => watch(message) !== undefined && senders.includes(message.from) }
         },
       },
     ],
   })
   return {
-    name: `convicts suspect ${name}`,
-    points: 20,
-    rule: 'Each suspect breaks one rule of Figure 2, in a way that its messages show.',
-    test: [
-      ...acquits,
-      {
-        test: (check) => withBlackouts(suspect, reporting(check)),
-        seeks: reaches,
-        seeds: 200,
-        publicSeeds: true,
-      },
-    ],
+    test: (check) => withBlackouts(suspect, reporting(check)),
+    seeks: reaches,
+    seeds: 200,
+    publicSeeds: true,
   }
 }
+
+const convicts = ([name, suspect]: [string, ProcessFactory]): Property => ({
+  name: `convicts suspect ${name}`,
+  points: 20,
+  rule: 'Each suspect breaks one rule of Figure 2 on all its servers, in a way that their messages show.',
+  test: [...acquits, ...GROUPS.map((senders) => reports(name, suspect, senders))],
+})
 
 export default lab({
   name: 'bug-hunt',

@@ -1,4 +1,5 @@
-import { conversation, type Part, type Said, type Talk } from 'seedbed/lab'
+import { at, scenario, seconds, type Check } from 'seedbed'
+import { type Part, type Said, type Talk } from 'seedbed/lab'
 import {
   appended,
   askForVote,
@@ -13,7 +14,7 @@ import {
   requestVote,
   vote,
 } from './raft'
-import { answering, asking, fromNow, LONG, PATIENT, type Sent } from './talk'
+import { answering, asking, conversation, fromNow, LONG, PATIENT, type Sent } from './talk'
 
 const ELECTIONS =
   'A server that hears no leader starts an election after each timeout, whatever happened before (§5.2).'
@@ -24,8 +25,59 @@ const goesOn = (rule: string, script: (talk: Talk) => Promise<unknown>): Part =>
   test: conversation(async (talk) => void (await script(talk)), PATIENT),
 })
 
-/** Tests that a server never stops its elections and heartbeats. */
+/** The time for which each minority is down, ms. It allows several split votes with the longest timeouts. */
+const OUTAGE = seconds(6)
+
+/** Checks that some server leads in each outage. */
+const someLeader = (outages: readonly (readonly string[])[]): Check => ({
+  name: 'a-new-leader',
+  monitor(run) {
+    const led = new Set<number>()
+    return {
+      sent({ body }): undefined {
+        if (body?.type === 'appendEntries') led.add(Math.floor(run.now() / OUTAGE) - 1)
+      },
+      end() {
+        const down = outages.find((_, i) => !led.has(i))
+        if (down === undefined) return { verdict: 'pass' }
+        const message = `${down.join(' and ')} ${down.length > 1 ? 'are' : 'is'} down for ${OUTAGE / 1000} s, and the other servers elect no leader`
+        return { verdict: 'fail', message }
+      },
+    }
+  },
+})
+
+/** Takes each server down in turn, together with as many others as a majority can do without. */
+function replacesAnyLeader(count: number): Part {
+  const outages = Array.from({ length: count }, (_, first) =>
+    Array.from({ length: (count - 1) / 2 }, (__, i) => `n${((first + i) % count) + 1}`),
+  )
+  return {
+    rule: 'Any majority of the servers elects a leader, whichever servers are down (§5.2).',
+    seeds: 1,
+    publicSeeds: true,
+    test: (process) =>
+      scenario({
+        name: 'outages',
+        servers: { count, process },
+        faults: outages.flatMap((down, i) =>
+          down.map((node) =>
+            at((i + 1) * OUTAGE)
+              .crash(node)
+              .lasting(OUTAGE - 1),
+          ),
+        ),
+        duration: (count + 1) * OUTAGE,
+        schedules: false,
+        checks: [someLeader(outages)],
+        defaultChecks: false,
+      }),
+  }
+}
+
+/** Tests that a server never stops its elections and heartbeats, and that each leader can be replaced. */
 export const electionsGoOn: Part[] = [
+  ...[3, 5].map(replacesAnyLeader),
   goesOn(ELECTIONS, async (talk) => {
     await talk.sleep(LONG)
     await candidacy(talk)

@@ -78,6 +78,24 @@ export const electionRules: Check = {
 /** The types of the messages of Raft. */
 export const MESSAGES = ['requestVote', 'vote', 'appendEntries', 'appended', 'installSnapshot']
 
+/** The fields of the messages and answers in the labs with a log. */
+export const FIELDS = {
+  messages: {
+    requestVote: ['term', 'lastLogIndex', 'lastLogTerm'],
+    vote: ['term', 'granted'],
+    appendEntries: ['term', 'prevLogIndex', 'prevLogTerm', 'entries.term', 'entries.command', 'leaderCommit'],
+    appended: ['term', 'success', 'matchIndex'],
+    installSnapshot: [
+      'term',
+      'snapshot.lastIncludedIndex',
+      'snapshot.lastIncludedTerm',
+      'snapshot.values',
+      'snapshot.sessions',
+    ],
+  },
+  answers: () => [['result'], ['notLeader']],
+}
+
 const TYPES = new Set(MESSAGES)
 
 /** The state of one leader, as its messages show it. */

@@ -1,5 +1,15 @@
-import { conversation, type Lab, type Part, type Said, type Talk } from 'seedbed/lab'
-import { asking, ever, fromNow, reaction, type Asked, type Listener, type Sent } from './talk'
+import { type Lab, type Part, type Said, type Talk } from 'seedbed/lab'
+import {
+  asking,
+  conversation,
+  ever,
+  fromNow,
+  PROMPT,
+  reaction,
+  type Asked,
+  type Listener,
+  type Sent,
+} from './talk'
 
 /** The longest time until an election, and between two heartbeats, ms. The tasks allow 1000 and 200. */
 export const ELECTION = 1200
@@ -29,10 +39,14 @@ export const heartbeat = (term: number) => ({
 /** Draws a term that n1 has not reached itself. */
 export const laterTerm = ({ random }: Talk): number => random.int(20, 90)
 
-/** Asks n1 for a vote and returns its answer. */
+/** Asks n1 for a vote and returns its answer. A server may ignore candidates while it hears a leader (§6), so the request is repeated then. */
 export async function askForVote(talk: Talk, from: string, request: object): Promise<Said> {
-  const answer = await reaction(talk, from, request, { type: 'vote', to: from })
-  return answer ?? talk.broken('n1 does not answer a request for a vote', 'requestVote')
+  const end = talk.now() + ELECTION + PROMPT
+  do {
+    const answer = await reaction(talk, from, request, { type: 'vote', to: from })
+    if (answer !== undefined) return answer
+  } while (talk.now() < end && ever(talk).has({ type: 'appended' }))
+  return talk.broken('n1 does not answer a request for a vote', 'requestVote')
 }
 
 /** Accepts the requests for votes of a new election. A candidate may repeat those of an earlier one. */

@@ -1,4 +1,7 @@
-import type { Said, Talk } from 'seedbed/lab'
+import { conversation as withN1, type Said, type Talk } from 'seedbed/lab'
+
+/** Creates a conversation in which the server under test has varying names. The script calls it n1. */
+export const conversation: typeof withN1 = (script, options) => withN1(script, { anyName: true, ...options })
 
 /** The time within which a server must react, ms. It may collect writes and messages, and handle them together. */
 export const PROMPT = 150

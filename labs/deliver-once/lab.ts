@@ -1,8 +1,19 @@
 import { at, callers, recovers, scenario, seconds, type Check, type ProcessFactory } from 'seedbed'
-import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
-import { answerTo, asking, ever, fromNow, MANY, PROMPT, reaction, SETTLED, type Sent } from '../common/talk'
+import {
+  answerTo,
+  asking,
+  conversation,
+  ever,
+  fromNow,
+  MANY,
+  PROMPT,
+  reaction,
+  SETTLED,
+  type Sent,
+} from '../common/talk'
 
 /** The longest time until a text is sent for the first time, and until it is sent again, ms. A sender may wait for its next timer. */
 const FIRST = 1000
@@ -290,6 +301,31 @@ const stoppedClocks: Part = {
     }),
 }
 
+/** n1 sends texts to two servers, and gets texts from both. */
+const threeServers: Part = {
+  rule: 'A server may get texts from several others. Their ids must not be confused, so put the name of the sender into each id.',
+  seeds: 1,
+  publicSeeds: true,
+  test: (process) =>
+    scenario({
+      name: 'three-servers',
+      servers: { count: 3, process, quorum: 3 },
+      clients: callers(Neighbour as never, {
+        count: 3,
+        requests: 6,
+        request: ({ client, n }) => ({
+          f: 'send',
+          to: client === 'c1' ? `n${2 + (n % 2)}` : 'n1',
+          text: `greeting ${n} of ${client}`,
+        }),
+      }),
+      duration: seconds(3),
+      schedules: false,
+      checks: [deliveredOnce],
+      defaultChecks: false,
+    }),
+}
+
 const together: Property[] = [
   {
     name: 'all texts arrive once',
@@ -299,6 +335,7 @@ const together: Property[] = [
     test: [
       { seeds: 60, publicSeeds: true, test: (server) => storm(both(server)) },
       stoppedClocks,
+      threeServers,
       {
         seeds: 20,
         reaches: 'a client that was answered',
@@ -315,6 +352,11 @@ export default lab({
   file: 'deliver.ts',
   solution: 'Server',
   messages: ['ping', 'pong', 'deliver', 'delivered'],
+  fields: {
+    messages: { pong: ['text'], deliver: ['id', 'text'], delivered: ['id'] },
+    answers: ({ f }) => (f === 'send' ? [['delivered']] : []),
+    server: ['inbox'],
+  },
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'receivers', properties: receivers },

@@ -1,11 +1,12 @@
 import { callers, recovers, scenario, seconds, type ProcessFactory, type Workload } from 'seedbed'
-import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
 import {
   allAnswered,
   answering,
   asking,
+  conversation,
   ever,
   fromNow,
   LONG,
@@ -518,6 +519,15 @@ export default lab({
   file: 'paxos.ts',
   solution: 'Paxos',
   messages: ['prepare', 'promise', 'accept', 'accepted'],
+  fields: {
+    messages: {
+      prepare: ['ballot'],
+      promise: ['ballot', 'accepted.ballot', 'accepted.value'],
+      accept: ['ballot', 'value'],
+      accepted: ['ballot', 'value'],
+    },
+    answers: () => [['chosen']],
+  },
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'acceptors', properties: acceptors },

@@ -1,6 +1,6 @@
 import { at, linearizable, recovers, scenario, seconds } from 'seedbed'
 import { kv } from 'seedbed/check'
-import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { storeClients } from '../common/clients'
 import { storm } from '../common/faults'
 import {
@@ -8,6 +8,7 @@ import {
   answering,
   answerTo,
   asking,
+  conversation,
   ever,
   fromNow,
   LONG,
@@ -444,6 +445,15 @@ export default lab({
   file: 'store.ts',
   solution: 'Store',
   messages: ['forward', 'copy', 'confirmed', 'refused'],
+  fields: {
+    messages: {
+      forward: ['view', 'request.id'],
+      copy: ['view', 'data'],
+      confirmed: ['view', 'id'],
+      refused: ['view', 'id'],
+    },
+    answers: () => [['result'], ['notPrimary']],
+  },
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'the primary', properties: primaries },

@@ -1,5 +1,5 @@
 import { scenario, seconds, type Check, type ProcessFactory, type Sometimes } from 'seedbed'
-import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { lab, type Property, type Talk } from 'seedbed/lab'
 import { mostComeBack, randomFaults, storm } from '../common/faults'
 import {
   appended,
@@ -19,7 +19,7 @@ import {
 } from '../common/raft'
 import { electionsGoOn } from '../common/raft-progress'
 import { electionRules, MESSAGES } from '../common/raft-rules'
-import { ever, fromNow, SETTLED, type Sent } from '../common/talk'
+import { conversation, ever, fromNow, SETTLED, type Sent } from '../common/talk'
 
 /** Ends the conversation if n1 leads with these votes. */
 async function mustNotLead(talk: Talk, votes: string): Promise<void> {
@@ -262,14 +262,19 @@ const voters: Property[] = [
     name: 'refuses old terms',
     points: 4,
     rule: 'A server refuses requests with an older term, and answers with its own term (Figure 2, RequestVote RPC, 1).',
-    test: conversation(async (talk) => {
-      const term = laterTerm(talk)
-      await talk.send('n2', heartbeat(term))
-      const answer = await askForVote(talk, 'n3', requestVote(term - 1))
-      if (answer.granted) talk.broken(`n1 is in term ${term} and votes in term ${term - 1}`, 'requestVote')
-      if (answer.term !== term)
-        talk.broken(`n1 is in term ${term} and answers with term ${answer.term}`, 'requestVote')
-    }),
+    test: [NEWS.appendEntries, NEWS.vote].map((news) => ({
+      test: conversation(async (talk) => {
+        const term = laterTerm(talk)
+        await talk.send('n2', news(term))
+        const answer = await askForVote(talk, 'n3', requestVote(term - 1))
+        if (answer.granted) talk.broken(`n1 is in term ${term} and votes in term ${term - 1}`, 'requestVote')
+        // A server that ignores candidates while it hears a leader may have started an election before it answers.
+        const isOwn =
+          answer.term > term && (await ever(talk).first({ type: 'requestVote', term: answer.term }))
+        if (answer.term !== term && !isOwn)
+          talk.broken(`n1 is in term ${term} and answers with term ${answer.term}`, 'requestVote')
+      }),
+    })),
   },
   {
     name: 'remembers its vote',
@@ -388,7 +393,10 @@ const leaders: Property[] = [
         const term = await election(talk)
         await talk.send('n2', news(term + 5))
         await talk.sleep(SETTLED)
-        if (await leads(fromNow(talk), BEAT))
+        // A leader may ignore a candidate (§6), but then it neither votes nor takes the term.
+        const isIgnored =
+          type === 'requestVote' && !ever(talk).has((sent) => sent.term > term || sent.granted)
+        if (!isIgnored && (await leads(fromNow(talk), BEAT)))
           talk.broken(`n1 leads term ${term}, hears of term ${term + 5}, and still sends heartbeats`, type)
         await follow(talk, 'n3', heartbeat(term + 19))
         const listener = fromNow(talk)
@@ -515,6 +523,14 @@ export default lab({
   file: 'raft.ts',
   solution: 'Raft',
   messages: MESSAGES.filter((type) => type !== 'installSnapshot'),
+  fields: {
+    messages: {
+      requestVote: ['term'],
+      vote: ['term', 'granted'],
+      appendEntries: ['term'],
+      appended: ['term', 'success'],
+    },
+  },
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'candidates', properties: candidates },

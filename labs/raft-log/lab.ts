@@ -1,5 +1,5 @@
 import { recovers, scenario, seconds, type ProcessFactory, type Sometimes } from 'seedbed'
-import { conversation, lab, type Property, type Talk } from 'seedbed/lab'
+import { lab, type Property, type Talk } from 'seedbed/lab'
 import {
   asRaft,
   committedOnQuorum,
@@ -33,8 +33,8 @@ import {
   standsDuring,
 } from '../common/raft'
 import { electionsGoOn, replicationGoesOn } from '../common/raft-progress'
-import { electionRules, logRules } from '../common/raft-rules'
-import { answerTo, ever, fromNow, PROMPT, SETTLED, until } from '../common/talk'
+import { electionRules, FIELDS, logRules } from '../common/raft-rules'
+import { answerTo, conversation, ever, fromNow, PROMPT, SETTLED, until } from '../common/talk'
 
 /** Ends the conversation if n1 confirms an entry that it cannot have. */
 async function neverSent(talk: Talk, term: number, log: readonly Entry[]): Promise<void> {
@@ -274,6 +274,8 @@ const voters: Property[] = [
     test: conversation(async (talk) => {
       const last = laterTerm(talk)
       await follow(talk, 'n2', append(last, entriesOf(talk, last - 1, last), 0))
+      // A server may ignore candidates while it hears a leader (§6).
+      await candidacy(talk)
       const cases = [
         { index: 1, term: last, granted: false, what: 'whose log is shorter' },
         {
@@ -606,6 +608,7 @@ export default lab({
   file: 'raft.ts',
   solution: 'Raft',
   messages: elections.messages!,
+  fields: { ...FIELDS, server: ['state', 'currentTerm', 'log', 'commitIndex', 'lastApplied'] },
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'elections', properties: before },

@@ -1,6 +1,6 @@
 import { at, linearizable, scenario, seconds, type Sometimes } from 'seedbed'
 import { kv } from 'seedbed/check'
-import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import store from '../raft-store/lab'
 import { oneStore, storeClients } from '../common/clients'
 import {
@@ -22,8 +22,8 @@ import {
   rulesOf,
   type Entry,
 } from '../common/raft'
-import { MESSAGES } from '../common/raft-rules'
-import { ever, fromNow, reaction, SETTLED } from '../common/talk'
+import { FIELDS, MESSAGES } from '../common/raft-rules'
+import { conversation, ever, fromNow, reaction, SETTLED } from '../common/talk'
 import type { Snapshot } from './raft'
 
 const CLIENT = 'c7'
@@ -399,6 +399,7 @@ export default lab({
   file: 'raft.ts',
   solution: 'Raft',
   messages: MESSAGES,
+  fields: FIELDS,
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'leaders', properties: leaders },

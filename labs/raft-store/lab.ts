@@ -1,4 +1,4 @@
-import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import log from '../raft-log/lab'
 import { oneStore } from '../common/clients'
 import {
@@ -18,7 +18,8 @@ import {
   replacedCommands,
   rulesOf,
 } from '../common/raft'
-import { answerTo, asking, ever, fromNow, MANY, SETTLED } from '../common/talk'
+import { FIELDS } from '../common/raft-rules'
+import { answerTo, asking, conversation, ever, fromNow, MANY, SETTLED } from '../common/talk'
 
 const operation = (talk: Talk, f: string, more: object = {}) => ({ ...command(talk, f), ...more })
 
@@ -232,6 +233,7 @@ export default lab({
   file: 'raft.ts',
   solution: 'Raft',
   messages: log.messages!,
+  fields: FIELDS,
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'commands', properties: commands },

@@ -15,6 +15,7 @@ import { allComeBack, randomFaults, storm } from '../common/faults'
 import {
   answering,
   asking,
+  conversation as withAnyName,
   ever,
   fromNow,
   MANY,
@@ -87,10 +88,11 @@ async function arrives(talk: Talk, message: object, when = ''): Promise<void> {
     talk.broken(`n1 gets version 2 of shard 0${when}, and does not confirm it`, 'handover')
 }
 
-/** Moves shard 0 to n2, and back to n1 with one append. Returns that request and the handover. */
-async function comesBack(talk: Talk, isConfirmed = true) {
-  await leaves(talk, 1)
-  if (isConfirmed) await received(talk, 1)
+/** Gives n1 shard 0 with one append. The first owner hands it to n2 before, and other servers ignore that move. Returns the request and the handover. */
+async function comesBack(talk: Talk) {
+  await move(talk, 1)
+  if (await ever(talk).first({ type: 'handover', to: 'n2', shard: 0, version: 1 }, RETRY))
+    await received(talk, 1)
   const second = secondVersion(talk)
   await arrives(talk, second.message)
   return second
@@ -157,7 +159,7 @@ const owners: Property[] = [
     name: 'sends a shard until it is received',
     points: 10,
     rule: 'A handover may be lost. The old owner sends it again until the new owner confirms this version.',
-    test: conversation(async (talk) => {
+    test: withAnyName(async (talk) => {
       await comesBack(talk)
       await leaves(talk, 3)
       await received(talk, 1)
@@ -218,7 +220,7 @@ const remembersAShard: Part = {
 }
 
 const remembersAnAppend: Part = {
-  test: conversation(async (talk) => {
+  test: withAnyName(async (talk) => {
     const { request } = await comesBack(talk)
     const later = append(talk)
     const result = request.value + later.value
@@ -233,7 +235,9 @@ const remembersAnAppend: Part = {
 const keepsAShardThatReturns: Part = {
   rule: 'A shard may come back before its earlier handover is confirmed. That confirmation must not delete it.',
   test: conversation(async (talk) => {
-    const { request } = await comesBack(talk, false)
+    await leaves(talk, 1)
+    const { request, message } = secondVersion(talk)
+    await arrives(talk, message)
     const when = 'n1 gets a shard back, then the confirmation of its earlier handover'
     await talk.crashDuring(async () => {
       await received(talk, 1)
@@ -268,7 +272,7 @@ const successors: Property[] = [
     name: 'takes a shard over',
     points: 10,
     rule: 'The ids move with a shard, because a client may repeat its request to the new owner.',
-    test: conversation(async (talk) => {
+    test: withAnyName(async (talk) => {
       const { request } = await comesBack(talk)
       await talk.ask(request, PROMPT)
       await reads(
@@ -283,7 +287,7 @@ const successors: Property[] = [
     name: 'ignores old handovers',
     points: 10,
     rule: 'A handover may arrive twice. One whose version is not above the known one is confirmed, and changes nothing.',
-    test: conversation(async (talk) => {
+    test: withAnyName(async (talk) => {
       const { request, message } = await comesBack(talk)
       const later = append(talk)
       await talk.ask(later, PROMPT)
@@ -304,7 +308,7 @@ const successors: Property[] = [
     name: 'ignores old moves',
     points: 6,
     rule: 'The controller repeats its moves. Only one for the next version of an owned shard counts.',
-    test: conversation(async (talk) => {
+    test: withAnyName(async (talk) => {
       const { request } = await comesBack(talk)
       await move(talk, 1)
       await reads(
@@ -423,6 +427,13 @@ export default lab({
   file: 'shards.ts',
   solution: 'Server',
   messages: ['handover', 'received'],
+  fields: {
+    messages: {
+      handover: ['shard', 'version', 'contents.values', 'contents.done'],
+      received: ['shard', 'version'],
+    },
+    answers: () => [['result'], ['wrongServer']],
+  },
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'the old owner', properties: owners },

@@ -1,5 +1,5 @@
 import { at, callers, recovers, scenario, seconds, type ProcessFactory, type Sometimes } from 'seedbed'
-import { conversation, lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
 import {
@@ -7,6 +7,7 @@ import {
   answering,
   answerTo,
   asking,
+  conversation,
   ever,
   fromNow,
   PATIENT,
@@ -111,16 +112,20 @@ const participants: Property[] = [
   },
 ]
 
-/** A transaction of n2 and n3 that n1 coordinates. It may ask and tell them together, or one after the other in any order. */
+/** A transaction that n1 coordinates. It may ask and tell the participants together, or one after the other in any order. */
 class Coordinated {
   readonly id: string
   readonly asked: Asked
   /** The participants that have not voted. */
-  readonly silent = ['n2', 'n3']
+  readonly silent: string[]
 
-  constructor(private readonly talk: Talk) {
+  constructor(
+    private readonly talk: Talk,
+    participants: readonly string[] = ['n2', 'n3'],
+  ) {
+    this.silent = [...participants]
     this.id = newId(talk)
-    this.asked = asking(talk, { id: this.id, participants: ['n2', 'n3'] }, 3 * PATIENCE)
+    this.asked = asking(talk, { id: this.id, participants }, 3 * PATIENCE)
   }
 
   /** Waits until n1 has asked a participant that has not voted, and returns it. */
@@ -202,21 +207,44 @@ class Coordinated {
 
 const otherThan = (participant: string): string => (participant === 'n2' ? 'n3' : 'n2')
 
+/** Some of five servers take part. The others answer nothing. */
+const onlyWith = (participants: readonly string[]): Part => ({
+  rule: 'The coordinator needs the votes of all servers in the list participants, however many they are, and of no others.',
+  test: conversation(
+    async (talk) => {
+      const transaction = new Coordinated(talk, participants)
+      while (transaction.silent.length > 0) {
+        if (transaction.told().length > 0)
+          talk.broken(`${transaction.silent[0]} has not voted, and n1 decides`, 'vote')
+        await transaction.votes()
+      }
+      await transaction.decides(true, `the participants are ${participants.join(', ')}, all have voted yes`)
+    },
+    { servers: 5 },
+  ),
+})
+
 const coordinators: Property[] = [
   {
     name: 'commits if all vote yes',
     points: 10,
     rule: 'The coordinator decides to commit when all participants have voted yes, and not before.',
-    test: conversation(async (talk) => {
-      const transaction = new Coordinated(talk)
-      const first = await transaction.votes()
-      await talk.send(first, vote(transaction.id))
-      await talk.sleep(20)
-      if (transaction.told().length > 0) talk.broken(`only ${first} has voted, and n1 decides`, 'vote')
-      await transaction.votes()
-      await transaction.decides(true, 'all have voted yes')
-      await transaction.answersItsClient(true)
-    }),
+    test: [
+      {
+        test: conversation(async (talk) => {
+          const transaction = new Coordinated(talk)
+          const first = await transaction.votes()
+          await talk.send(first, vote(transaction.id))
+          await talk.sleep(20)
+          if (transaction.told().length > 0) talk.broken(`only ${first} has voted, and n1 decides`, 'vote')
+          await transaction.votes()
+          await transaction.decides(true, 'all have voted yes')
+          await transaction.answersItsClient(true)
+        }),
+      },
+      onlyWith(['n4']),
+      onlyWith(['n2', 'n3', 'n5']),
+    ],
   },
   {
     name: 'aborts if one votes no',
@@ -487,6 +515,17 @@ export default lab({
   file: 'two-phase-commit.ts',
   solution: 'Server',
   messages: ['prepare', 'vote', 'decision', 'done', 'inquiry'],
+  fields: {
+    messages: {
+      prepare: ['id', 'participants'],
+      vote: ['id', 'yes'],
+      decision: ['id', 'commit'],
+      done: ['id'],
+      inquiry: ['id'],
+    },
+    answers: () => [['committed']],
+    server: ['decisions'],
+  },
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'participants', properties: participants },

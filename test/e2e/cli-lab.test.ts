@@ -70,12 +70,12 @@ describe('lab', () => {
           await new Promise((wake) => (this.wake = wake))
           for (let ticks = 0; ; ticks++) {
             for (let work = 0; work < 100; work++);
-            if (ticks % 20 === 0) for (const message of this.open.values()) this.env.send('n2', message)
+            if (ticks % 20 === 0) for (const [to, message] of this.open.values()) this.env.send(to, message)
             await this.env.sleep(10)
           }
         }
-        serve({ text }) {
-          this.open.set(text, { type: 'deliver', id: text, text })
+        serve({ to, text }) {
+          this.open.set(text, [to, { type: 'deliver', id: text, text }])
           this.wake()
           return new Promise(() => {})
         }
