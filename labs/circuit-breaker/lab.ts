@@ -1,0 +1,360 @@
+import { seconds } from 'seedbed'
+import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import {
+  answerTo,
+  asking,
+  conversation,
+  ever,
+  fromNow,
+  PROMPT,
+  SETTLED,
+  until,
+  type Asked,
+} from '../common/talk'
+
+/** The times of the task, ms. */
+const TIMEOUT = 300
+const PAUSE = 2000
+
+/** The distance that tests keep from these times, ms. A shop may look at its clock only every 50 ms. */
+const MARGIN = 100
+
+const BANK = 'n2'
+
+/** The outcome for the client, by the way in which its call ends. */
+const OUTCOMES = { charged: 'paid', declined: 'declined', error: 'error', timeout: 'timeout' }
+
+type Ending = keyof typeof OUTCOMES
+
+const FAILURES: readonly Ending[] = ['error', 'timeout']
+const SUCCESSES: readonly Ending[] = ['charged', 'declined']
+
+interface Payment extends Asked {
+  readonly id: string
+  readonly amount: number
+}
+
+const withBank = (script: (talk: Talk) => Promise<unknown>): Part => ({
+  test: conversation(async (talk) => void (await script(talk)), { servers: 2, longest: seconds(30) }),
+})
+
+function pay(talk: Talk): Payment {
+  const request = { id: `p${talk.random.int(1, 1e9)}`, amount: talk.random.int(1, 500) }
+  return Object.assign(asking(talk, request), request)
+}
+
+const sleepUntil = (talk: Talk, time: number): Promise<void> => talk.sleep(Math.max(0, time - talk.now()))
+
+/** Ends the conversation unless the client gets this outcome. */
+async function gets(
+  talk: Talk,
+  payment: Payment,
+  outcome: string,
+  when: string,
+  handling?: string,
+  within = PROMPT,
+): Promise<void> {
+  const answer = await answerTo(talk, payment, within)
+  if (answer?.outcome === outcome) return
+  const instead = answer === undefined ? 'gives its client no answer' : `answers "${answer?.outcome}"`
+  talk.broken(`${when}, and n1 ${instead} instead of "${outcome}"`, handling)
+}
+
+/** Begins a payment, for which n1 must call the bank. */
+async function calls(talk: Talk, when = 'the breaker is closed'): Promise<Payment> {
+  const payment = pay(talk)
+  const charge = await ever(talk).first({ type: 'charge', to: BANK, id: payment.id })
+  if (charge === undefined)
+    return talk.broken(`${when}, and n1 does not call the bank for a new payment`, 'serve')
+  if (charge.amount !== payment.amount)
+    talk.broken(`a client pays ${payment.amount}, and n1 charges ${charge.amount}`, 'serve')
+  return payment
+}
+
+/** Begins a payment, which n1 must reject. */
+async function rejects(talk: Talk, when: string): Promise<void> {
+  const payment = pay(talk)
+  await answerTo(talk, payment, SETTLED)
+  if (ever(talk).has({ type: 'charge', id: payment.id }))
+    talk.broken(`${when}, and n1 calls the bank for a new payment`, 'serve')
+  await gets(talk, payment, 'rejected', `${when}, a client pays`, 'serve')
+}
+
+/** Lets the bank answer a call, or be silent. The client must get the outcome. */
+async function ends(talk: Talk, payment: Payment, type: Ending): Promise<void> {
+  const { id } = payment
+  if (type === 'timeout')
+    return gets(talk, payment, type, `the bank does not answer ${id}`, 'serve', TIMEOUT + MARGIN)
+  await talk.send(BANK, { type, id })
+  return gets(talk, payment, OUTCOMES[type], `the bank answers ${id} with "${type}"`, type)
+}
+
+/** Makes one call after the other. The breaker must stay closed until the last one has ended. */
+async function series(
+  talk: Talk,
+  endings: readonly Ending[],
+  before = 'the breaker is closed',
+): Promise<void> {
+  for (const [i, ending] of endings.entries()) {
+    const earlier = endings.slice(0, i).map((one) => `"${OUTCOMES[one]}"`)
+    await ends(
+      talk,
+      await calls(talk, i === 0 ? before : `${before}, calls end with ${earlier.join(', ')}`),
+      ending,
+    )
+  }
+}
+
+/** Opens the breaker, and returns the time. */
+async function opens(talk: Talk): Promise<number> {
+  await series(talk, ['error', 'error', 'error'])
+  return talk.now()
+}
+
+/** Tests both ends of the pause that began at this time, and returns the probe. */
+async function pauses(talk: Talk, since: number, cause: string): Promise<Payment> {
+  for (const time of [0, PAUSE / 2, PAUSE - 1.5 * MARGIN]) {
+    await sleepUntil(talk, since + time)
+    await rejects(talk, `${cause} ${Math.round(talk.now() - since)} ms ago`)
+  }
+  await sleepUntil(talk, since + PAUSE + MARGIN)
+  return calls(talk, `${cause} ${PAUSE + MARGIN} ms ago`)
+}
+
+/** Opens the breaker, and returns its probe. A half-open breaker waits for a payment, however late that comes. */
+async function probes(talk: Talk): Promise<Payment> {
+  await opens(talk)
+  await rejects(talk, 'three calls have failed')
+  const time = PAUSE + talk.random.pick([MARGIN, 3000])
+  await talk.sleep(time)
+  return calls(talk, `the breaker opened more than ${time} ms ago`)
+}
+
+const timeouts: Property[] = [
+  {
+    name: 'passes a payment on',
+    points: 5,
+    rule: 'The shop sends the id and the amount to the bank, and tells its client what the bank has answered.',
+    test: [withBank((talk) => series(talk, ['charged', 'error', 'declined']))],
+  },
+  {
+    name: 'answers each client',
+    points: 5,
+    rule: 'Several calls may wait at once. The id tells to which of them an answer of the bank belongs.',
+    test: [
+      withBank(async (talk) => {
+        const payments = [pay(talk), pay(talk), await calls(talk)]
+        await ends(talk, payments[1], 'declined')
+        await talk.send(BANK, { type: 'declined', id: payments[1].id })
+        await ends(talk, payments[2], 'error')
+        await ends(talk, payments[0], 'charged')
+      }),
+    ],
+  },
+  {
+    name: 'gives up after 300 ms',
+    points: 10,
+    rule: 'Each call has a timer of its own, and ends with "timeout" after 300 ms. The shop does not repeat it, because the bank may have charged the client.',
+    test: [
+      withBank(async (talk) => {
+        const slow = await calls(talk)
+        await talk.sleep(TIMEOUT - MARGIN)
+        if (slow.answer !== undefined)
+          talk.broken('the bank has been silent for only 200 ms, and n1 answers its client')
+        await ends(talk, slow, 'charged')
+        const first = await calls(talk)
+        await talk.sleep(TIMEOUT - MARGIN)
+        const second = await calls(talk)
+        await gets(
+          talk,
+          first,
+          'timeout',
+          `the bank does not answer ${first.id} for 400 ms`,
+          'serve',
+          2 * MARGIN,
+        )
+        if (second.answer !== undefined)
+          talk.broken(`${first.id} has timed out, and n1 ends the later call ${second.id}, too`)
+        await ends(talk, second, 'timeout')
+        await talk.sleep(TIMEOUT)
+        if (ever(talk).all({ type: 'charge' }).length > 3)
+          talk.broken('n1 calls the bank twice for one payment')
+      }),
+    ],
+  },
+]
+
+const opening: Property[] = [
+  {
+    name: 'opens after three failures',
+    points: 15,
+    rule: 'Errors and timeouts are failures. The third one in a row opens the breaker, and then the shop rejects payments without a call.',
+    test: (
+      [
+        ['error', 'error', 'error'],
+        ['timeout', 'timeout', 'timeout'],
+        ['charged', 'error', 'timeout', 'error'],
+      ] as const
+    ).map((endings) =>
+      withBank(async (talk) => {
+        await series(talk, endings)
+        await rejects(talk, 'three calls in a row have failed')
+      }),
+    ),
+  },
+  {
+    name: 'counts only failures in a row',
+    points: 10,
+    rule: 'A success sets the count of failures back to 0. A declined payment is a success, because the bank works.',
+    test: SUCCESSES.map((success) =>
+      withBank(async (talk) => {
+        await series(talk, ['error', 'error', success, 'error', 'error', success, 'error', 'error', 'error'])
+        await rejects(talk, 'three calls in a row have failed')
+      }),
+    ),
+  },
+  {
+    name: 'counts each call once',
+    points: 5,
+    rule: 'The first answer or the timeout ends a call. Whatever follows for this call is neither a failure nor a success.',
+    test: FAILURES.map((failure) =>
+      withBank(async (talk) => {
+        const first = await calls(talk)
+        await ends(talk, first, failure)
+        for (let times = 0; times < 2; times++) await talk.send(BANK, { type: 'error', id: first.id })
+        await talk.sleep(TIMEOUT + MARGIN)
+        const second = await calls(talk, 'only one call has failed, its error has arrived again')
+        await ends(talk, second, 'timeout')
+        await talk.send(BANK, { type: 'charged', id: second.id })
+        await ends(talk, await calls(talk, 'only two calls have failed'), 'error')
+        await rejects(talk, 'three calls have failed, one of them with "charged" after its timeout')
+      }),
+    ),
+  },
+  {
+    name: 'stays open for 2000 ms',
+    points: 10,
+    rule: 'The breaker is open for 2000 ms, however many payments it rejects. The next payment after that is the probe.',
+    test: [withBank(async (talk) => pauses(talk, await opens(talk), 'the third call in a row failed'))],
+  },
+]
+
+const probing: Property[] = [
+  {
+    name: 'closes after a successful probe',
+    points: 10,
+    rule: 'A successful probe closes the breaker: calls may wait together again, and it takes three new failures to open it.',
+    test: SUCCESSES.map((success) =>
+      withBank(async (talk) => {
+        await ends(talk, await probes(talk), success)
+        const when = `the probe has ended with "${OUTCOMES[success]}"`
+        for (const payment of [await calls(talk, when), await calls(talk, `${when}, one call waits`)])
+          await ends(talk, payment, 'error')
+        await ends(talk, await calls(talk, `${when}, only two calls have failed since`), 'error')
+        await rejects(talk, `${when}, three calls have failed since`)
+      }),
+    ),
+  },
+  {
+    name: 'one probe at a time',
+    points: 10,
+    rule: 'While the probe waits, the shop rejects all other payments. Only the answer to the probe ends that.',
+    test: [
+      withBank(async (talk) => {
+        const probe = await probes(talk)
+        await rejects(talk, 'the probe still waits')
+        const [old] = ever(talk).all({ type: 'charge' })
+        await talk.send(BANK, { type: 'error', id: old.id })
+        await rejects(talk, 'the probe still waits, an old error has arrived again')
+        await ends(talk, probe, 'charged')
+        await calls(talk, 'the probe has ended with "paid"')
+      }),
+    ],
+  },
+  {
+    name: 'opens again after a failed probe',
+    points: 10,
+    rule: 'One failed probe opens the breaker for another 2000 ms. Then the next payment is a probe again.',
+    test: [
+      withBank(async (talk) => {
+        let probe = await probes(talk)
+        for (const failure of [...FAILURES, ...FAILURES]) {
+          await ends(talk, probe, failure)
+          probe = await pauses(talk, talk.now(), `the probe ended with "${failure}"`)
+        }
+      }),
+    ],
+  },
+  {
+    name: 'ignores calls from before it opened',
+    points: 5,
+    rule: 'A call that still waits when the breaker opens gets its answer. It neither closes the breaker nor restarts the 2000 ms.',
+    test: (['charged', 'timeout'] as const).map((ending) =>
+      withBank(async (talk) => {
+        await series(talk, ['error', 'error'])
+        const [third, ...older] = [pay(talk), pay(talk), pay(talk), await calls(talk)]
+        await ends(talk, third, 'error')
+        const since = talk.now()
+        for (const payment of older) await ends(talk, payment, ending)
+        await pauses(talk, since, `older calls have ended with "${OUTCOMES[ending]}", the breaker opened`)
+      }),
+    ),
+  },
+]
+
+/** The time between two payments, ms. */
+const GAP = 50
+
+/** Lets clients pay for some time, and returns their payments. The bank charges them, or is silent. */
+async function traffic(talk: Talk, time: number, isBankUp: boolean): Promise<Payment[]> {
+  const payments: Payment[] = []
+  for (const end = talk.now() + time; talk.now() < end;) {
+    const listener = fromNow(talk)
+    payments.push(pay(talk))
+    await talk.sleep(GAP)
+    if (isBankUp)
+      for (const { id } of listener.all({ type: 'charge' })) void talk.send(BANK, { type: 'charged', id })
+  }
+  return payments
+}
+
+const outage: Property = {
+  name: 'spares the bank in an outage',
+  points: 5,
+  rule: 'A bank that is down gets one probe after each pause. Each client gets an answer soon, and payments succeed again when the bank is back.',
+  test: [
+    withBank(async (talk) => {
+      const payments = await traffic(talk, 1000, false)
+      const listener = fromNow(talk)
+      const time = 500 * talk.random.int(8, 12)
+      payments.push(...(await traffic(talk, time, false)))
+      const count = listener.all({ type: 'charge' }).length
+      if (count > Math.ceil(time / PAUSE))
+        talk.broken(
+          `the bank has been silent for 1 s, and n1 calls it ${count} times in the next ${time / 1000} s`,
+          'serve',
+        )
+      payments.push(...(await traffic(talk, PAUSE + TIMEOUT + 5 * MARGIN, true)))
+      await series(talk, ['charged'], 'the bank has been back for more than 2.5 s')
+      const waiting = () => payments.find(({ answer }) => answer === undefined)
+      if (!(await until(talk, () => waiting() === undefined, TIMEOUT + MARGIN)))
+        talk.broken(`n1 never answers the payment ${waiting()!.id}`, 'serve')
+    }),
+  ],
+}
+
+export default lab({
+  name: 'circuit-breaker',
+  summary: 'a shop stops calling a bank that fails, and tries again later',
+  file: 'shop.ts',
+  solution: 'Shop',
+  messages: ['charge'],
+  fields: { messages: { charge: ['id', 'amount'] }, answers: () => [['outcome']] },
+  staff: async () => (await import('./staff/mistakes')).default,
+  stages: [
+    { name: 'calls', properties: timeouts },
+    { name: 'closed and open', properties: opening },
+    { name: 'half-open', properties: probing },
+    { name: 'all together', properties: [outage] },
+  ],
+})
