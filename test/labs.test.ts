@@ -1,8 +1,11 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import type { ProcessFactory } from 'seedbed'
 import { judge, propertiesOf, type Lab, type Part, type Property } from 'seedbed/lab'
 import { describe, expect, it } from 'vitest'
 import elections from '../labs/raft-elections/lab.js'
 import broadcast from '../labs/broadcast/lab.js'
+import breaker from '../labs/circuit-breaker/lab.js'
 import commit from '../labs/two-phase-commit/lab.js'
 import deliver from '../labs/deliver-once/lab.js'
 import backup from '../labs/primary-backup/lab.js'
@@ -30,11 +33,44 @@ const once = <P extends Part>(part: P): P => ({
 const verdictOf = async (property: Property, server: ProcessFactory) =>
   (await judge(once(property), server, { explain: false })).verdict
 
-const labs = [deliver, broadcast, backup, paxos, elections, log, store, snapshots, commit, shards]
+const labs = [deliver, breaker, broadcast, backup, paxos, elections, log, store, snapshots, commit, shards]
 
 it.each([...labs, hunt])('the lab $name has 100 points', (lab) => {
   expect(propertiesOf(lab).reduce((sum, { points }) => sum + points, 0)).toBe(100)
 })
+
+const folder = join(import.meta.dirname, '../labs')
+
+/** Returns a file and all that it imports statically. Packages have their names. */
+function reachedFrom(file: string, reached = new Set<string>()): Set<string> {
+  if (reached.has(file)) return reached
+  reached.add(file)
+  for (const [, name] of readFileSync(file, 'utf8').matchAll(
+    /^(?:import|(?:import|export|\}).* from) '(.+)'$/gm,
+  ))
+    if (name.startsWith('.')) reachedFrom(join(file, '..', `${name}.ts`), reached)
+    else reached.add(name)
+  return reached
+}
+
+it.each(readdirSync(folder).filter((name) => name !== 'common' && name !== 'GUIDE.md'))(
+  'a web page can publish the lab %s',
+  (name) => {
+    const reached = [...reachedFrom(join(folder, name, 'lab.ts'))]
+    const files = reached
+      .filter((one) => one.startsWith(folder))
+      .map((one) => relative(folder, one).replaceAll('\\', '/'))
+    expect(reached.filter((one) => !one.startsWith(folder) && !one.startsWith('seedbed'))).toEqual([])
+    // The first solution of a Raft lab solves the earlier ones. The bug hunt runs one as its correct Raft.
+    const solutions = files.filter((file) => /\/staff\/|^raft-.*\/raft\.ts$/.test(file))
+    expect(solutions).toEqual(['bug-hunt', 'raft-snapshots'].includes(name) ? ['raft-snapshots/raft.ts'] : [])
+    for (const page of [`${name}/README.md`, 'GUIDE.md']) {
+      const [task, terminal] = readFileSync(join(folder, page), 'utf8').split('\n## In a terminal\n')
+      expect(task).not.toMatch(/npx |`--\w/)
+      expect(terminal).not.toMatch(/^#/m)
+    }
+  },
+)
 
 describe.each(labs)('the lab $name', (lab) => {
   const quick = quickOf(lab)

@@ -1,5 +1,6 @@
-import { at, run, scenario, type Env, type ProcessFactory } from 'seedbed'
-import { asPaxos, paxosInvariants } from 'seedbed/protocols/paxos'
+import { at, constant, run, scenario, type Env, type ProcessFactory } from 'seedbed'
+import { asPaxos, Paxos, paxosInvariants } from 'seedbed/protocols/paxos'
+import { registerClient } from 'seedbed/protocols/register'
 import { agreement } from 'seedbed/protocols/replicated-log'
 import { expect, it } from 'vitest'
 
@@ -98,6 +99,38 @@ it.each([
     expect((await run(votes, { seed: 1, strategy: 'random' })).violations).toMatchObject(found)
   },
 )
+
+it('agreement names the values of two majorities before a server learns the second one', async () => {
+  class IgnoresAccepted extends Paxos {
+    protected override chooseValue() {
+      return this.firstWish()
+    }
+
+    protected override majorityAccepted() {}
+  }
+  const workload = {
+    probe: () => ({ f: 'read' }),
+    draw: ({ client }: { client: string }) => [
+      { at: client === 'c1' ? 0 : 100, input: { f: 'write', value: client === 'c1' ? 'A' : 'B' } },
+    ],
+  }
+  const twoWrites = scenario({
+    name: 'two-writes',
+    servers: {
+      count: 3,
+      process: (env: Env) => new IgnoresAccepted(env, { retry: [1000, 2000], longestRetry: 1 }),
+    },
+    clients: { count: 2, process: registerClient({ retry: null, timeout: 500 }), workload },
+    network: { latency: constant(10) },
+    duration: 300,
+    checks: only('agreement'),
+    defaultChecks: false,
+  })
+  const { violations } = await run(twoWrites, { seed: 1, strategy: 'random' })
+  expect(violations[0].message).toMatch(
+    /^two values are chosen: n1, n2 and n3 have accepted "A" \(request 1 of c1\) in ballot 1\.n1, and n\d and n\d have accepted "B" /,
+  )
+})
 
 it('a field that is missing fails the run', async () => {
   expect(await judged(Hermit)).toEqual([

@@ -3,6 +3,7 @@ import type { Env, MessageView, Process, ProcessFactory } from 'seedbed'
 import { judge, propertiesOf, type Lab, type Part } from 'seedbed/lab'
 import { expect, it } from 'vitest'
 import broadcast from '../../../labs/broadcast/lab.js'
+import breaker from '../../../labs/circuit-breaker/lab.js'
 import deliver from '../../../labs/deliver-once/lab.js'
 import paxos from '../../../labs/paxos/lab.js'
 import backup from '../../../labs/primary-backup/lab.js'
@@ -74,6 +75,38 @@ it.each([
   },
 )
 
+it('the rules of Paxos report two values that majorities have accepted, without a learner', () => {
+  const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, role: 'server' }))
+  const monitor = paxosRules.monitor({ nodes } as never)
+  const accepts = (from: string, ballot: number, value: string) =>
+    monitor.sent!({ from, to: 'n1', body: { type: 'accepted', ballot, value } } as MessageView)
+  expect([accepts('n1', 1, 'A'), accepts('n2', 1, 'A'), accepts('n2', 2, 'B')].filter(Boolean)).toEqual([])
+  expect(accepts('n3', 2, 'B')).toMatch(/^two values are chosen/)
+})
+
+/** Returns a Raft that ignores or refuses candidates while it leads, and for 150 ms after a message of its leader (§6). */
+const loyal = (refuses: boolean) =>
+  class extends Snapshots {
+    private heard = -Infinity
+
+    override receive(message: Parameters<Snapshots['receive']>[0], from: string) {
+      const { env, currentTerm: term } = this
+      if (message.type === 'appendEntries' && message.term >= term) this.heard = env.uptime()
+      const hasLeader = this.state === 'leader' || env.uptime() < this.heard + 150
+      if (message.type !== 'requestVote' || !hasLeader) super.receive(message, from)
+      else if (refuses) env.send(from, { type: 'vote', term, granted: false })
+    }
+  }
+
+it.each([false, true])(
+  'a Raft may disregard candidates while it hears a leader; it answers them: %s',
+  async (refuses) => {
+    const voters = log.stages.filter(({ name }) => name === 'voters')
+    const stages = [...elections.stages.filter(({ name }) => name !== 'all servers'), ...voters]
+    expect(await lostBy(loyal(refuses), { ...log, stages }, 1)).toEqual([])
+  },
+)
+
 class ConfirmsWhileItLeads extends Snapshots {
   override apply(index: number) {
     const client = this.waiting.get(index)
@@ -138,7 +171,7 @@ const inBatches =
 
 const REQUESTS = ['requestVote', 'prepare', 'accept', 'decision', 'deliver', 'handover']
 
-const labs = [deliver, broadcast, backup, paxos, elections, log, store, snapshots, commit, shards]
+const labs = [deliver, breaker, broadcast, backup, paxos, elections, log, store, snapshots, commit, shards]
 
 it.each(labs)('the lab $name accepts a solution that works in batches', { tags: 'long' }, async (lab) => {
   const { solution } = await lab.staff!()
