@@ -37,9 +37,13 @@ export class Records implements Resource<RecordsWork, Amounts, Amounts> {
   }
 
   toView(): View {
+    const changes = [...this.changes.values()].flatMap((amounts) => Object.entries(amounts))
     return {
       data: [...this.values].map((record) => record.join(' = ')).join(', ') || null,
-      locked: [...this.locks.keys()].map((text) => ({ text })),
+      change:
+        changes.map(([name, by]) => `${name} ${by < 0 ? '−' : '+'} ${Math.abs(by)}`).join(', ') || undefined,
+      locked: [...this.locks.keys()],
+      onDisk: ['data'],
     }
   }
 

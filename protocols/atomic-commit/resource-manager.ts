@@ -84,18 +84,25 @@ export abstract class ResourceManager<M extends { readonly type: string } = any>
     else this.handle(message as M, from)
   }
 
-  /** Handles a timer, whose name contains the transaction. */
   /** Shows a branch that waits for its decision, or else the last one. */
   toView(): View {
     const all = [...this.branches.values()]
     const branch = all.find(isInDoubt) ?? all.at(-1)
-    return { role: branch?.status ?? 'participant', ...this.resource.toView?.() }
+    const { onDisk = [], ...resource } = this.resource.toView?.() ?? {}
+    const vote = branch && isInDoubt(branch) ? 'yes' : undefined
+    return {
+      role: branch?.status ?? 'participant',
+      ...resource,
+      vote,
+      onDisk: [...onDisk, ...(vote ? ['change', 'vote'] : [])],
+    }
   }
 
   toLabel({ type }: { readonly type: string }): string | undefined {
     return type === 'inquiry' ? 'decided?' : undefined
   }
 
+  /** Handles a timer, whose name contains the transaction. */
   timeout(name: string): void {
     const branch = this.branches.get(name.slice(TIMER.length))
     if (branch?.status === 'working') this.abandon(branch)

@@ -70,15 +70,17 @@ export abstract class TransactionManager<
     else this.handle(message as M, from)
   }
 
-  /** Handles a timer, whose name contains the transaction. */
   /** Shows the last transaction. */
   toView(): View {
-    const { status = 'idle', votes = [], outcome = null } = [...this.transactions.values()].at(-1) ?? {}
+    const last = [...this.transactions.values()].at(-1)
+    const of = last?.branches.map(({ participant }) => participant) ?? []
+    const has = of.filter((id) => (last!.votes.get(id) ?? 'no') !== 'no')
     return {
       role: 'coordinator',
-      phase: status,
-      votes: [...votes].map((vote) => ({ text: vote.join(' ') })),
-      decision: outcome && [{ text: outcome, isFinal: true }],
+      'yes votes':
+        last?.votes.size || last?.status === 'preparing' ? { has, of, needs: of.length } : undefined,
+      decision: last?.outcome ?? undefined,
+      onDisk: last?.outcome === 'commit' ? ['decision'] : [],
     }
   }
 
@@ -86,6 +88,7 @@ export abstract class TransactionManager<
     return vote ?? outcome ?? ''
   }
 
+  /** Handles a timer, whose name contains the transaction. */
   timeout(name: string): void {
     const transaction = this.transactions.get(name.slice(TIMER.length))
     if (transaction !== undefined) this.waited(transaction)

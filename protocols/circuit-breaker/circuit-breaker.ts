@@ -76,7 +76,11 @@ export class CircuitBreaker {
 
   /** Returns the state for the method `toView` of its process. */
   toView(): View {
-    return { role: `breaker ${this.state.name}` }
+    const { name: state } = this.state
+    return {
+      role: `breaker ${state}`,
+      breaker: { state, of: [...new Set(['closed', 'open', 'half-open', state])] },
+    }
   }
 
   private moveByHand(type: 'force-open' | 'disable' | 'reset'): void {

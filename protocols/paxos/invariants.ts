@@ -51,7 +51,7 @@ export const agreement: Check = guarantee({
       return learnedOther(first, { node, chosen })
     }
     return readingMonitor(run, {
-      sent: (message) => choices.sent(message),
+      sent: (message: Parameters<Choices['sent']>[0]) => choices.sent(message),
       changed(node) {
         const registers = registersOn(node)
         choices.dropLostVotes(node, registers)

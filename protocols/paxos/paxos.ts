@@ -48,13 +48,20 @@ export class Synod extends Proposer implements Process<PaxosMessage> {
 
   toView(): View {
     const { promised, accepted, chosen } = this
-    const phase = this.promises.size < this.quorum ? 'leads phase 1' : 'leads phase 2'
+    const phase = this.promises.size < this.quorum ? 'phase 1' : 'phase 2'
     const proposes = this.leads(promised) && promised.node === this.env.id
+    const among = (has: Iterable<NodeId>): View[string] => ({
+      has: [...has],
+      of: this.env.nodes('server'),
+      needs: this.quorum,
+    })
     return {
       role: chosen !== null ? 'has learned' : proposes ? phase : 'acceptor',
       promised: promised.round === 0 ? null : `ballot ${ballotText(promised)}`,
       accepted: accepted && `${valueText(accepted.proposal)} in ${ballotText(accepted.ballot)}`,
-      chosen: chosen && [{ text: valueText(chosen), isFinal: true }],
+      chosen: chosen ? [{ text: valueText(chosen), isFinal: true }] : undefined,
+      ...(proposes && { promises: among(this.promises.keys()), acceptances: among(this.acceptances) }),
+      onDisk: ['promised', 'accepted', 'chosen'],
     }
   }
 

@@ -69,7 +69,8 @@ export class PlainRaft extends RaftClients implements Process<RaftMessage> {
   }
 
   toView(): View {
-    return viewOf(this)
+    const { env, votes } = this
+    return viewOf(this, { id: env.id, votes, configuration: { voters: env.nodes('server') } })
   }
 
   toLabel(message: RaftMessage): string | undefined {

@@ -18,7 +18,8 @@ export class Raft extends RaftSessionExpiry implements Process<RaftMessage> {
   }
 
   toView(): View {
-    return viewOf(this)
+    const { env, votes, configuration = { voters: env.nodes('server') } } = this
+    return viewOf(this, { id: env.id, votes, configuration })
   }
 
   toLabel(message: RaftMessage): string | undefined {

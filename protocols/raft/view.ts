@@ -1,21 +1,57 @@
 /** The state and the labels of Raft in the studio and in reports. */
-import type { View } from 'seedbed'
+import type { NodeId, View } from 'seedbed'
 import type { Figure2 } from './core/figure-2.js'
+import type { LogEntry } from './core/log.js'
+import type { Configuration } from './extensions/configuration.js'
 import type { RaftMessage } from './messages.js'
 
 /** The number of last entries that are shown. */
 const SHOWN = 12
 
-export function viewOf({ role, currentTerm, votedFor, log, commitIndex }: Figure2): View {
+/** What a server knows about the others. */
+interface Cluster {
+  readonly id: NodeId
+  readonly votes: readonly NodeId[]
+  readonly configuration: Pick<Configuration, 'voters' | 'outgoing'>
+}
+
+export function viewOf(server: Figure2, cluster: Cluster): View {
+  const { role, currentTerm, votedFor, log, commitIndex } = server
   return {
     role,
     term: currentTerm,
     'voted for': votedFor,
-    log: log.entries.slice(-SHOWN).map(({ index, term, command }) => ({
-      text: `t${term} ${commandText(command && 'input' in command && command.input)}`.trim(),
-      isFinal: index <= commitIndex,
+    log: log.entries.slice(-SHOWN).map((entry) => ({
+      text: entryText(entry),
+      index: entry.index,
+      term: entry.term,
+      isFinal: entry.index <= commitIndex,
     })),
+    ...(role !== 'follower' && quorumsOf(server, cluster)),
+    onDisk: ['term', 'voted for', 'log'],
   }
+}
+
+/** A candidate counts its votes. A leader counts the copies of its last entry. A joint configuration needs two majorities. */
+function quorumsOf({ role, currentTerm, log, matchIndex }: Figure2, cluster: Cluster): View {
+  const { voters, outgoing } = cluster.configuration
+  const countsCopies = role === 'leader' && log.lastIndex > 0
+  const name = countsCopies ? `copies of entry ${log.lastIndex}` : `votes in term ${currentTerm}`
+  const isCounted = (id: NodeId): boolean =>
+    countsCopies ? id === cluster.id || matchIndex[id] >= log.lastIndex : cluster.votes.includes(id)
+  const among = (of: readonly NodeId[]): View[string] => ({
+    has: of.filter(isCounted),
+    of,
+    needs: Math.floor(of.length / 2) + 1,
+  })
+  return outgoing
+    ? { [`${name}, old`]: among(outgoing), [`${name}, new`]: among(voters) }
+    : { [name]: among(voters) }
+}
+
+function entryText({ command, configuration }: LogEntry): string {
+  if (configuration) return configuration.outgoing ? 'old+new' : `${configuration.voters.length} members`
+  return command === null ? 'empty' : commandText('input' in command && command.input)
 }
 
 export function labelOf(message: RaftMessage): string | undefined {
@@ -26,8 +62,13 @@ export function labelOf(message: RaftMessage): string | undefined {
   const term = `term ${message.term}`
   if ('voteGranted' in message) return `${term}, ${message.voteGranted ? 'yes' : 'no'}`
   if ('success' in message) return `${term}, ${message.success ? 'ok' : 'refused'}`
-  const count = 'entries' in message ? message.entries.length : 0
-  return count === 0 ? term : `${term}, ${count} ${count === 1 ? 'entry' : 'entries'}`
+  if (!('entries' in message) || message.entries.length === 0) return term
+  const { entries, prevLogIndex, prevLogTerm } = message
+  const which =
+    entries.length === 1
+      ? `entry ${prevLogIndex + 1}`
+      : `entries ${prevLogIndex + 1}–${prevLogIndex + entries.length}`
+  return `${term}, ${which}${prevLogIndex > 0 ? ` after t${prevLogTerm}` : ''}`
 }
 
 function commandText(input: unknown): string {

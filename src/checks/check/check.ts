@@ -2,6 +2,7 @@ import type { ErrorOrigin } from '../../engine/input/index.js'
 import type { Operation } from '../history/index.js'
 import { Origin } from './origin.js'
 import type { OpenCall } from './open-call.js'
+import type { LinearizabilityResult } from './linearizability/result.js'
 
 /** A node, as checks see it. Checks may read its process, but must not change it. @public */
 export interface NodeView<P = any> {
@@ -234,6 +235,8 @@ export interface Check {
   readonly needsClients?: boolean
   /** Whether its `end` can also judge the history of a run that goes on. @internal */
   readonly judgesEarly?: boolean
+  /** Returns a valid order of a history, or its conflict, for a picture. @internal */
+  readonly linearize?: (history: RunEnd['history']) => LinearizabilityResult | undefined
   /** Whether it gives nodes to a function of the user. @internal */
   readonly readsNodes?: boolean
   /** Whether it also watches the smoke test, which has no fair phase. @internal */

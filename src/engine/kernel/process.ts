@@ -48,18 +48,45 @@ export interface Process<M = any, R = M> {
   toLabel?(message: any): string | undefined
 }
 
-/** The state of a process for people: a role, and a few named values. A list is drawn as boxes. @public */
+/**
+ * The state of a process for people: a role, and a few named values. The form of a value decides how it is drawn.
+ *
+ * @example
+ * ```ts
+ * import type { View } from 'seedbed'
+ * const view: View = {
+ *   role: 'leader',
+ *   log: [{ text: 'x=1', index: 1, term: 2, isFinal: true }], // logs, aligned by index and coloured by term
+ *   votes: { has: ['n1', 'n2'], of: ['n1', 'n2', 'n3'], needs: 2 }, // a quorum
+ *   lease: { until: 5000 }, // a time on its own clock, `env.now()`
+ *   breaker: { state: 'open', of: ['closed', 'open', 'half-open'] }, // one of a few states
+ *   onDisk: ['log'],
+ * }
+ * ```
+ * @public
+ */
 export interface View {
   /** Such as `leader`. Diagrams show it as a bar on the line of the node. */
   readonly role?: string | undefined
-  /** A box with `isFinal` is filled, as for a committed entry. A value that is undefined is left out. */
+  /** The names of the values that it keeps on its disk. A crash erases the others. Default: its files are shown. */
+  readonly onDisk?: readonly string[] | undefined
+  /** A list of objects is drawn as boxes. A box with `isFinal` is marked, as for a committed entry. A value that is undefined is left out. */
   readonly [name: string]:
     | string
     | number
     | boolean
     | null
     | undefined
-    | readonly { readonly text: string; readonly isFinal?: boolean }[]
+    | readonly string[]
+    | readonly {
+        readonly text: string
+        readonly isFinal?: boolean
+        readonly index?: number
+        readonly term?: number
+      }[]
+    | { readonly has: readonly string[]; readonly of: readonly string[]; readonly needs: number }
+    | { readonly until: number }
+    | { readonly state: string; readonly of: readonly string[] }
 }
 
 /** A process that carries out a client's operations, one at a time, and reports how each ended (see `ClientEnv`). @public */

@@ -1,7 +1,8 @@
 import { stateOf } from '../kernel/member-state.js'
+import type { View } from '../kernel/process.js'
 import { SHOWN_AS, shownAs } from '../kernel/shown-as.js'
 import { isPartOfLog, type LogChange, logOf } from './log-of.js'
-import { FewValues, viewOf, viewText } from './view.js'
+import { copyOf, FewValues, isQuorum, type ViewCopy, viewOf, viewText } from './view.js'
 
 const DEEPEST = 3
 const MOST_PARTS = 4
@@ -114,6 +115,16 @@ export interface States {
   readonly roles: readonly RoleChange[]
   /** The logs of servers, such as those of Raft, within the window. */
   readonly logs?: readonly LogChange[]
+  /** The last view of each process that declares one. @internal */
+  readonly views?: readonly LastView[]
+}
+
+/** The view of a process at the end of a run, or before its crash. @internal */
+export interface LastView extends ViewCopy {
+  readonly id: string
+  readonly isDown: boolean
+  /** The reading of its clock at the end, ms. */
+  readonly clock: number
 }
 
 /** The parts of a node that the log uses. */
@@ -122,6 +133,7 @@ interface ObservedNode {
   readonly process: object | null
   readonly role?: string
   readonly env?: { readonly host?: unknown } | null
+  readonly clock?: { read(micros: number): number }
 }
 
 const named = ['role', 'state', 'status', 'phase', 'mode'] as const
@@ -134,6 +146,9 @@ export class StateLog implements States {
   readonly changes: StateChange[] = []
   readonly roles: RoleChange[] = []
   readonly logs: LogChange[] = []
+  /** @internal */
+  readonly views: LastView[] = []
+  private readonly lastView = new Map<string, View>()
   private readonly lastRole = new Map<string, string | undefined>()
   private readonly last = new Map<
     string,
@@ -158,8 +173,12 @@ export class StateLog implements States {
     this.recordFields(node, at)
   }
 
-  /** Gives each server without a role the values of one of its fields instead. @internal */
-  end(): void {
+  /** Keeps the last views, and gives each server without a role the values of one of its fields instead. @internal */
+  end(micros: number): void {
+    for (const { id, process, clock } of this.nodes) {
+      const view = this.lastView.get(id)
+      if (view) this.views.push({ ...copyOf(view), id, isDown: !process, clock: clock?.read(micros) ?? 0 })
+    }
     for (const [node, { best }] of this.unnamed)
       if (!this.lastRole.has(node))
         for (const [at, role] of best) this.roles.push({ at, node, ...(role && { role }) })
@@ -168,7 +187,9 @@ export class StateLog implements States {
   private recordRole(node: ObservedNode, at: number): void {
     const [{ id, env, role: kind }, process] = [node, stateOf(node)]
     const fields = process as Readonly<Record<string, unknown>> | null
-    const role = fields === null ? undefined : (viewOf(process)?.role ?? roleOf(fields))
+    const view = viewOf(process)
+    if (view) this.lastView.set(id, view)
+    const role = fields === null ? undefined : (view?.role ?? roleOf(fields))
     if (!this.lastRole.has(id) && !env?.host && kind !== 'client') {
       if (!this.unnamed.has(id)) this.unnamed.set(id, new FewValues())
       this.unnamed.get(id)!.look(at, process === null ? undefined : stateFields(process))
@@ -187,8 +208,11 @@ export class StateLog implements States {
       this.last.set(id, (known = { process: node.process!, fields: new Map() }))
     const changed: Record<string, string> = {}
     const view = viewOf(process) ?? {}
-    for (const [name, value] of Object.entries(view)) {
-      const text = viewText(value ?? null)
+    const { role, values } = copyOf(view)
+    for (const [name, value] of Object.entries({ ...(role !== undefined && { role }), ...values })) {
+      // A quorum is named after its subject, such as "votes in term 3", so it would stay in the list for ever.
+      if (isQuorum(value)) continue
+      const text = viewText(value)
       if (known.fields.get(name) !== text) known.fields.set(name, (changed[name] = text))
     }
     for (const [name, value] of stateFields(process)) {

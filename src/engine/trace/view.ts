@@ -11,15 +11,79 @@ export function viewOf(process: Process | null): View | undefined {
   }
 }
 
+export type Box = Extract<View[string], readonly object[]>[number]
+export type Quorum = Extract<View[string], { readonly needs: number }>
+export type Lease = Extract<View[string], { readonly until: number }>
+export type Choice = Extract<View[string], { readonly state: string }>
+
+/** A value of a view, as plain data of a known form. */
+export type Shown = string | readonly Box[] | Quorum | Lease | Choice
+
+/** The view of a process at one moment. It shares nothing with the process. */
+export interface ViewCopy {
+  readonly role: string | undefined
+  readonly values: Readonly<Record<string, Shown>>
+  readonly onDisk: readonly string[] | undefined
+}
+
+export const isBoxes = (value: Shown): value is readonly Box[] => Array.isArray(value)
+export const isQuorum = (value: Shown): value is Quorum => typeof value === 'object' && 'needs' in value
+export const isLease = (value: Shown): value is Lease => typeof value === 'object' && 'until' in value
+export const isChoice = (value: Shown): value is Choice => typeof value === 'object' && 'state' in value
+
+export function copyOf({ role, onDisk, ...rest }: View): ViewCopy {
+  const values = Object.entries(rest).flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, shownOf(value)] as const],
+  )
+  return {
+    role: role === undefined ? role : textOf(role),
+    values: Object.fromEntries(values),
+    onDisk: onDisk && texts(onDisk),
+  }
+}
+
+function textOf(value: unknown): string {
+  if (typeof value === 'boolean') return value ? 'yes' : 'no'
+  if (typeof value === 'number') return String(Math.round(value * 1000) / 1000)
+  return typeof value === 'string' ? value : value === null || value === undefined ? '–' : '…'
+}
+
+const texts = (list: unknown): string[] => (Array.isArray(list) ? list.map(textOf) : [])
+
+/** Views are also written in JavaScript, so a value may have any form. */
+function shownOf(value: unknown): Shown {
+  if (Array.isArray(value))
+    return value.every((one) => typeof one === 'string') ? value.join(', ') || '–' : value.map(boxOf)
+  const { has, of, needs, until, state } = Object(value) as Record<string, unknown>
+  if (typeof needs === 'number') return { has: texts(has), of: texts(of), needs }
+  if (typeof until === 'number') return { until }
+  return typeof state === 'string' ? { state, of: texts(of) } : textOf(value)
+}
+
+function boxOf(value: unknown): Box {
+  const { text = value, isFinal, index, term } = Object(value) as Record<string, unknown>
+  return {
+    text: textOf(text),
+    ...(isFinal === true && { isFinal }),
+    ...(Number.isSafeInteger(index) && { index: index as number }),
+    ...(Number.isSafeInteger(term) && { term: term as number }),
+  }
+}
+
 const MOST_BOXES = 6
 
 /** Returns a value of a view as text. */
-export function viewText(value: View[string]): string {
-  if (typeof value !== 'object') return typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value)
-  if (!Array.isArray(value) || value.length === 0) return '–'
-  const boxes = (value as NonNullable<Extract<View[string], object>>)
+export function viewText(value: Shown): string {
+  if (typeof value === 'string') return value
+  if (isQuorum(value)) return `${value.has.join(' ') || '–'} (needs ${value.needs})`
+  if (isLease(value)) return `until ${textOf(value.until)} ms`
+  if (isChoice(value)) return value.state
+  const boxes = value
     .slice(-MOST_BOXES)
-    .map(({ text, isFinal }) => `[${text}${isFinal ? ' ✓' : ''}]`)
+    .map(
+      ({ text, isFinal, term }) =>
+        `[${`${term === undefined ? '' : `t${term}`} ${text}`.trim()}${isFinal ? ' ✓' : ''}]`,
+    )
   return `${value.length > MOST_BOXES ? '… ' : ''}${boxes.join(' ')}`
 }
 

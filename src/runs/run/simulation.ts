@@ -186,7 +186,7 @@ export class Simulation implements WorldListener {
   async run(): Promise<Outcome> {
     this.options.observe?.(this.site(), this.recorder.trace)
     await this.guard.attend(() => this.drive())
-    this.states?.end()
+    this.states?.end(this.world.now)
     const observations = this.programs?.end(this.site(), this.recovery)
     const { hasRealServers, doubted } = realServersOf(this.world.nodes)
     const ofStory = this.story?.conclude()

@@ -1,5 +1,5 @@
 /** Writes results as JUnit XML, which CI services show. */
-import { escape } from './html/page.js'
+import { escape } from './html/escape.js'
 import { visible } from './text/safe-text.js'
 
 export interface TestCase {

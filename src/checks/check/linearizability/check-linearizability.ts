@@ -186,6 +186,10 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
     needsClients: true,
     judgesEarly: true,
     modelName: model.name,
+    linearize(history) {
+      const result = judge(history)
+      return 'partitions' in result ? result : undefined
+    },
     monitor: () => {
       let judged: RunEnd['history'] = []
       return {

@@ -1,4 +1,5 @@
-import { counted, escape, page, tile, verdictBadge } from '../../../tools/report/html/page.js'
+import { escape } from '../../../tools/report/html/escape.js'
+import { counted, page, tile, verdictBadge } from '../../../tools/report/html/page.js'
 import { visible } from '../../../tools/report/text/safe-text.js'
 import type { RaceFinding, RacesResult } from '../result.js'
 import { compared, nameOfRequest } from './compared.js'

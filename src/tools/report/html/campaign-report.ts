@@ -3,9 +3,9 @@ import type { Parameters } from '../../../runs/scenario/index.js'
 import type { CampaignResult, RunSummary } from '../../../runs/search/index.js'
 import { type Reason, reasonsOf, verdictOf } from '../../../runs/search/verdict.js'
 import { brief } from '../values.js'
+import { escape } from './escape.js'
 import {
   counted,
-  escape,
   faultsTable,
   grouped,
   page,

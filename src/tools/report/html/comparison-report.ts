@@ -8,7 +8,8 @@ import {
 } from '../../../runs/search/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { plain } from '../values.js'
-import { counted, escape, page } from './page.js'
+import { escape } from './escape.js'
+import { counted, page } from './page.js'
 
 /** A compared property, with its value on each side. @public */
 export interface Measure {

@@ -1,21 +1,10 @@
 import type { FaultCounts } from '../../../engine/faults/index.js'
 import type { RunVerdict } from '../../../runs/run/index.js'
 import { pictureStyle } from '../picture/style.js'
+import { viewsStyle } from '../views/style.js'
+import { escape } from './escape.js'
 
 declare const PICTURE_SCRIPT: string
-
-const entities: Record<string, string> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-}
-
-/** Escapes text for HTML and its attributes. */
-export function escape(text: string): string {
-  return text.replace(/[&<>"']/g, (character) => entities[character])
-}
 
 /** The style of reports, in light and dark mode. */
 export const style = `
@@ -69,7 +58,7 @@ button:hover { border-color: var(--accent); color: var(--accent) }
 .controls label::before { content: ''; width: 14px; height: 3px; border-radius: 2px; background: var(--swatch) }
 .legend span { margin-right: 14px; white-space: nowrap } .legend i { display: inline-block; width: 12px; height: 10px; border-radius: 3px; margin-right: 5px }
 .legend i.dot { width: 9px; height: 9px; border-radius: 50% } .legend i.sign { height: auto; color: var(--bad); font-style: normal; font-weight: 700; text-align: center }
-${pictureStyle}
+${pictureStyle}${viewsStyle}
 @media (max-width: 700px) {
   .race th, .race td:empty { display: none } .race td[data-who]::before { content: attr(data-who); font-weight: 650; margin-right: 6px } .race .second { padding-left: 22px; color: var(--accent) }
   main { padding: 16px 10px 40px } .columns { grid-template-columns: 1fr } .card { padding: 10px 12px }

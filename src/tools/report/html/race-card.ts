@@ -1,5 +1,6 @@
 import type { RunResult } from '../../../runs/run/index.js'
-import { escape, time } from './page.js'
+import { escape } from './escape.js'
+import { time } from './page.js'
 import { raceOf } from '../trace-reader.js'
 
 /** Returns the race between two database transactions that explains the violation, side by side. */

@@ -1,21 +1,12 @@
 import { describeEffect } from '../../../engine/faults/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import {
-  counted,
-  embedded,
-  escape,
-  faultsTable,
-  grouped,
-  page,
-  script,
-  tile,
-  time,
-  verdictBadge,
-} from './page.js'
+import { escape } from './escape.js'
+import { counted, embedded, faultsTable, grouped, page, script, tile, time, verdictBadge } from './page.js'
 import { raceCard } from './race-card.js'
 import { leadsTo, stepsCard } from './steps-card.js'
 import { storyOf } from './story.js'
 import type { Story } from './story-data.js'
+import { viewsCard } from './views-card.js'
 import { nearest } from '../values.js'
 
 /** Returns the picture of one run, and its plan. The script of the page draws the picture. */
@@ -29,6 +20,7 @@ ${studio === undefined ? '' : studioLink(result, studio)}
 <div id="picture" class="card"></div>
 ${stepsCard(story)}
 </div>
+${viewsCard(result)}
 <div id="moment"></div>
 <h2>Operations</h2>
 ${operationsTable(story)}

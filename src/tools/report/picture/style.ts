@@ -60,9 +60,8 @@ i.number { display: inline-block; min-width: 17px; padding: 0 5px; margin-right:
 .steps .on-chain { border-left-color: var(--chain) } .steps .violated { border-left-color: var(--bad) } .steps .violated b, .steps .violated td + td { color: var(--bad) }
 .legend i.number { float: none; min-width: 0; width: auto; height: auto }
 .types summary { color: var(--soft); font-size: 13px; margin-bottom: 6px }
-.logs:empty { display: none } .logs { margin-bottom: 14px } .logs div { display: flex; align-items: center; gap: 2px; height: 26px } .logs b { width: 42px; overflow: hidden }
-.logs i { flex: none; width: 24px; text-align: center; font: 600 12px/20px ui-monospace, monospace; color: var(--on-fault); background: var(--c); border-bottom: 3px solid transparent }
-.logs i.committed { border-color: var(--ink) } .logs .sub { margin: 0 4px 0 0; font-size: 12px }
+.logs:empty { display: none } .logs { margin-bottom: 14px; font-size: 12px } .logs .view { padding: 0; border: 0 }
+.views { display: flex; flex-wrap: wrap; gap: 10px; align-items: start; font-size: 16px } .views .view { flex: 1 1 auto; min-width: 0 }
 .explained { display: grid; gap: 0 16px; margin-top: 16px }
 .steps h2 { margin: 0 0 6px } .picture .controls { gap: 6px 8px } .picture .shown { margin-left: 6px }
 @media (min-width: 1100px) {

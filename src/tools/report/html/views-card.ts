@@ -1,0 +1,37 @@
+import type { Counterexample } from '../../../checks/check/linearizability/index.js'
+import { describeCall } from '../../../checks/check/model.js'
+import type { RunResult } from '../../../runs/run/index.js'
+import { brief } from '../values.js'
+import { drawViews, hasView, type ViewName } from '../views/draw.js'
+import { historyShown } from '../views/history.js'
+import { Partitions } from '../views/partitions.js'
+import type { Scene } from '../views/scene.js'
+
+/** The logs are beside the picture, where they follow the selected time. */
+const OF_MOMENT: readonly ViewName[] = ['state', 'quorums', 'states', 'clocks', 'groups']
+
+/** Returns the views of a failure: its operations without a valid order, or else the servers at the moment of the violation. */
+export function viewsCard(result: RunResult): string {
+  const violation = result.violations.at(0)
+  const counterexample = violation?.details as Counterexample | undefined
+  if (violation?.check === 'linearizable' && counterexample?.blocked) {
+    const history = historyShown(result.history, { counterexample }, ({ input, output, outcome }) =>
+      brief(describeCall(input, outcome === 'ok' ? output : undefined), 40),
+    )
+    return card('The conflict', { servers: [], cuts: [], history }, ['history'])
+  }
+  const { views = [] } = result.states ?? {}
+  if (violation?.at === undefined || violation.at < result.virtualMs || views.length === 0) return ''
+  const partitions = new Partitions()
+  for (const { kind, payload } of result.trace ?? []) if (kind === 'fault') partitions.follow(payload)
+  const servers = views.map((view) => ({ ...view, values: { role: view.role ?? '–', ...view.values } }))
+  const scene = { servers, cuts: partitions.cuts }
+  return card(
+    'At the violation',
+    scene,
+    OF_MOMENT.filter((name) => hasView(scene, name)),
+  )
+}
+
+const card = (title: string, scene: Scene, names: readonly ViewName[]): string =>
+  `<h2>${title}</h2><div class="views">${drawViews(scene, names)}</div>`

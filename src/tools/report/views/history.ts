@@ -1,0 +1,103 @@
+/** Draws operations as bars from their request to their answer, with a valid order or the conflict. */
+import type { Counterexample, LinearizabilityResult } from '../../../checks/check/linearizability/index.js'
+import type { Operation } from '../../../checks/history/index.js'
+import { escape } from '../html/escape.js'
+
+interface Bar {
+  readonly client: string
+  readonly text: string
+  /** Columns. Each request, each answer and each moment of effect has one. */
+  readonly from: number
+  to?: number
+  /** The moment at which it takes effect in a valid order, and its position in that order. */
+  point?: { readonly column: number; readonly number: number }
+  readonly isInConflict: boolean
+}
+
+export interface HistoryShown {
+  readonly bars: readonly Bar[]
+  readonly columns: number
+  /** The number of operations that are left out. */
+  readonly more: number
+}
+
+/** The number of last operations that are shown if there is no conflict, and the largest conflict that is drawn. */
+const MOST = { last: 6, inConflict: 12 }
+
+/** What a checker has found: a valid order for each key, or operations without one. */
+interface Judged {
+  readonly orders?: readonly (readonly Operation[])[] | undefined
+  readonly counterexample?: Counterexample | undefined
+}
+
+export const judgedOf = (result: LinearizabilityResult | undefined): Judged =>
+  result?.verdict === 'ok'
+    ? { orders: result.partitions.map((partition) => partition.order()) }
+    : { counterexample: result?.counterexample }
+
+export function historyShown(
+  all: readonly Operation[],
+  { orders = [], counterexample }: Judged,
+  textOf: (operation: Operation) => string,
+): HistoryShown {
+  const conflict = new Set(counterexample?.operations.slice(-MOST.inConflict).map(({ id }) => id))
+  const shown =
+    conflict.size > 0 && all.length > MOST.last
+      ? all.filter(({ id }) => conflict.has(id))
+      : all.slice(-MOST.last)
+  const hasEnded = ({ outcome }: Operation): boolean => outcome === 'ok' || outcome === 'fail'
+  const events = [
+    ...shown.map((operation) => ({ at: operation.invoked, operation })),
+    ...shown.filter(hasEnded).map((operation) => ({ at: operation.completed!, operation })),
+  ].sort((a, b) => a.at - b.at)
+  const waiting = orders.map((order) => order.filter(({ id }) => shown.some((one) => one.id === id)))
+  const bars = new Map<number, Bar>()
+  let [column, number] = [0, 0]
+  for (const { operation } of events) {
+    const { id, process } = operation
+    const bar = bars.get(id)
+    if (bar === undefined) {
+      const client = String(process).replace(/\.\d+$/, '')
+      bars.set(id, { client, text: textOf(operation), from: ++column, isInConflict: conflict.has(id) })
+      continue
+    }
+    // An operation takes effect just before its answer, and so do all that precede it in the order and have no moment yet.
+    for (const order of waiting)
+      for (const one of order.splice(0, order.findIndex((other) => other.id === id) + 1))
+        bars.get(one.id)!.point = { column: ++column, number: ++number }
+    bar.to = ++column
+  }
+  return { bars: [...bars.values()], columns: column + 1, more: all.length - shown.length }
+}
+
+export function historyView({ bars, columns, more }: HistoryShown): { hint: string; body: string } {
+  const clients = [...new Set(bars.map(({ client }) => client))].sort()
+  // The operations of a client overlap if it has given up on one of them.
+  const lanes: Bar[][] = []
+  for (const client of clients)
+    for (const bar of bars.filter((one) => one.client === client)) {
+      const isFree = (lane: Bar[]): boolean =>
+        lane[0].client === client && (lane.at(-1)!.to ?? Infinity) < bar.from
+      if (!lanes.find(isFree)?.push(bar)) lanes.push([bar])
+    }
+  const cells = lanes.flatMap((lane, row) => {
+    const at = (from: number, to = from): string => `style="grid-area:${row + 1}/${from + 1}/auto/${to + 2}"`
+    return [
+      `<b class="client" ${at(0)}>${escape(lane[0].client)}</b>`,
+      ...lane.flatMap(({ text, from, to, point, isInConflict }) => [
+        `<span class="operation${to ? '' : ' open'}${isInConflict ? ' conflict' : ''}" ${at(from, to ?? columns)}>${isInConflict ? '✕ ' : ''}${escape(text)}</span>`,
+        point ? `<i class="point" ${at(point.column)}>${point.number}</i>` : '',
+      ]),
+    ]
+  })
+  const ordered = bars.filter(({ point }) => point).sort((a, b) => a.point!.number - b.point!.number)
+  const verdict = bars.some(({ isInConflict }) => isInConflict)
+    ? '<p class="conflict">No order of the operations with ✕ explains their answers.</p>'
+    : ordered.length < 2
+      ? ''
+      : `<p>A valid order: ${ordered.map(({ text, point }) => `<span class="item"><i class="point">${point!.number}</i> ${escape(text)}</span>`).join(' ')}</p>`
+  return {
+    hint: `A bar lasts from request to answer${more > 0 ? `; ${more} more are left out` : ''}.`,
+    body: `<div class="bars" style="grid-template-columns:auto repeat(${columns},minmax(min-content,auto))">${cells.join('')}</div>${verdict}`,
+  }
+}

@@ -1,0 +1,54 @@
+/** Draws the logs of servers: a column for each index, and a colour for each term. */
+import { type Box, isBoxes, type Shown } from '../../../engine/trace/view.js'
+import { escape } from '../html/escape.js'
+import type { Server } from './scene.js'
+
+const COLOURS = 6
+
+export const isLog = (value: Shown): value is readonly Box[] => isBoxes(value) && value[0].index !== undefined
+
+const entriesOf = (values: Server['values'] = {}): readonly Box[] => Object.values(values).find(isLog) ?? []
+
+/** @param most - the number of indexes that fit */
+export function logsView(servers: readonly Server[], most: number): { hint: string; body: string } {
+  const last = Math.max(3, ...servers.map(({ values }) => entriesOf(values).at(-1)?.index ?? 0))
+  const indexes = Array.from({ length: Math.min(most, last) }, (_, i) => last - i).reverse()
+  const rows = servers.map(({ id, role = '', isDown, values, before }) => {
+    const [entries, earlier] = [entriesOf(values), entriesOf(before)]
+    const at = (list: readonly Box[], index: number): Box | undefined =>
+      list.find((one) => one.index === index)
+    const isSame = (a: Box | undefined, b: Box | undefined): boolean =>
+      a?.term === b?.term && a?.text === b?.text
+    const cells = indexes.map((index) => {
+      const entry = at(entries, index)
+      // Entries before the first one are in a snapshot.
+      if (entry === undefined) return `<td>${index < (entries.at(0)?.index ?? 0) ? '…' : ''}</td>`
+      const old = at(earlier, index)
+      const isChanged = before !== undefined && !(isSame(entry, old) && entry.isFinal === old!.isFinal)
+      return `<td${isChanged ? ' class="changed"' : ''}>${entryBox(entry)}</td>`
+    })
+    const deleted = earlier.filter(
+      (old) => old.index! >= (entries.at(0)?.index ?? 0) && !isSame(old, at(entries, old.index!)),
+    )
+    const end = entries.at(-1)?.index ?? Infinity
+    const remark =
+      deleted.length > 0
+        ? `deleted <del>${entryBox({ ...deleted[0], isFinal: false })}</del>`
+        : end < indexes[0]
+          ? `ends at ${end}`
+          : ''
+    const mark = isDown ? 'crashed' : /^(lead|primary)/.test(role) ? role : ''
+    return `<tr${isDown ? ' class="down"' : ''}><th scope="row">${escape(id)} <span>${escape(mark)}</span></th>${cells.join('')}<td class="remark">${remark}</td></tr>`
+  })
+  const head = indexes.map((index) => `<th scope="col">${index}</th>`).join('')
+  return {
+    hint: 'Colour and t1: the term. ✓: known to be committed.',
+    body: `<table class="entries"><tr><th scope="col">index</th>${head}<td></td></tr>${rows.join('')}</table>`,
+  }
+}
+
+export function entryBox({ text, term, isFinal }: Box): string {
+  const colour = term === undefined ? '' : ` term-${Math.abs(term) % COLOURS}`
+  const words = [term === undefined ? '' : `t${term}`, text && `<b>${escape(text)}</b>`, isFinal ? '✓' : '']
+  return `<span class="box${colour}${isFinal ? ' final' : ''}">${words.filter(Boolean).join(' ')}</span>`
+}
