@@ -317,7 +317,8 @@ const forbidden = [
         ...[
           '^studio/',
           '^src/tools/report/',
-          '^src/tools/lab/lab-files\\.ts$',
+          '^src/tools/lab/(page-data|steps|advice)\\.ts$',
+          '^src/engine/trace/view\\.ts$',
           '^src/runs/search/failure\\.ts$',
           '^scenarios/(by-name\\.ts|names\\.json)$',
         ],

@@ -22,6 +22,7 @@ const rules = ['test/architecture.test.ts', 'test/exports.test.ts', 'test/short-
 const inBrowser = [
   'studio/test/studio.test.ts',
   'studio/test/live.test.ts',
+  'studio/test/course.test.ts',
   'test/services/races/chromium.test.ts',
 ]
 

@@ -53,7 +53,7 @@ function reachedFrom(file: string, reached = new Set<string>()): Set<string> {
   return reached
 }
 
-it.each(readdirSync(folder).filter((name) => name !== 'common' && name !== 'GUIDE.md'))(
+it.each(readdirSync(folder).filter((name) => name !== 'common' && !name.endsWith('.md')))(
   'a web page can publish the lab %s',
   (name) => {
     const reached = [...reachedFrom(join(folder, name, 'lab.ts'))]

@@ -5,12 +5,13 @@ import { transitions } from 'seedbed/protocols/circuit-breaker'
 import { Paxos, paxos, paxosMutants, type Proposal } from 'seedbed/protocols/paxos'
 import { raftMutants } from 'seedbed/protocols/raft'
 import { twoPhaseMutants } from 'seedbed/protocols/two-phase-commit'
-import { named, paxosOfThree, raftWith, Shop, shopAndBank, twoBanks } from './systems.js'
+import { twoCopies } from './first-systems.js'
+import { named, ONE_LEADER, paxosOfThree, raftWith, Shop, shopAndBank, twoBanks } from './systems.js'
 
 const challenge = (
   title: string,
-  system: Pick<Lesson, 'scenario' | 'requests'>,
-  mutant: Mutant,
+  system: Omit<Lesson, 'title' | 'play'>,
+  mutant: Mutant | undefined,
   task: string,
 ): Lesson =>
   lesson({ title, ...system, mutant, isChallenge: true }, (sim, say) =>
@@ -41,28 +42,40 @@ const admitsAll: Mutant = {
 }
 
 export const challenges = {
+  'break-copies': challenge(
+    'Break the copies',
+    { ...twoCopies(), views: ['history', 'state', 'groups'] },
+    undefined,
+    'Turn the check red. Click a client, a message or a server to act. "next" runs one event: a message arrives, or a timer runs out. "heal" ends a partition, and "hint" helps.',
+  ),
+  'break-log': challenge(
+    'Break the log',
+    raftWith(3, 1),
+    named(raftMutants, 'votes-for-any-log'),
+    'These servers vote without comparing logs. Let an entry be committed, and then elect a leader that lacks it.',
+  ),
   'break-raft': challenge(
     'Break Raft',
-    raftWith(3, 1),
+    { ...raftWith(3, 1), views: ['state', 'quorums'], checks: ONE_LEADER },
     named(raftMutants, 'votes-twice'),
-    'These servers may vote more than once in a term. Make two of them lead the same term.',
+    'These servers may vote more than once in a term. Make two of them lead the same term. Click a server to let its timer run out.',
   ),
   'break-paxos': challenge(
     'Break Paxos',
     paxosOfThree,
     { ...named(paxosMutants, 'ignores-accepted'), server: paxos.with(IgnoresAccepted) },
-    'These proposers ignore the values that promises report. Make two servers learn different proposals.',
+    'These proposers ignore the values that promises report. Get a majority to accept A, and later a majority to accept B.',
   ),
   'break-commit': challenge(
     'Break two-phase commit',
     twoBanks,
     named(twoPhaseMutants, 'prepared-times-out-and-aborts'),
-    'A prepared participant aborts when its timer runs out. Make one server commit and another abort.',
+    'Here, a prepared participant aborts when its timer runs out. Make one server commit and another abort.',
   ),
   'break-breaker': challenge(
     'Break the breaker',
     shopAndBank,
     admitsAll,
-    'Two failures open this breaker for a second. It does not count its probes. Make it send two at once.',
+    'Two failures open this breaker. The first call after a second makes it half-open. It does not count its probes, so make it send two at once.',
   ),
 }

@@ -1,45 +1,42 @@
 import { lesson } from 'seedbed/lab'
-import type { Process } from 'seedbed'
-import { HOP, transfer, twoBanks } from './systems.js'
+import { HOP, rolesOf, transfer, twoBanks } from './systems.js'
 
 export default lesson({ title: 'Two-phase commit: blocked', ...twoBanks }, async (sim, say) => {
-  const roles = (): string =>
-    sim.servers
-      .slice(1)
-      .map(({ process }) => (process as Process).toView!().role)
-      .join(' ')
   sim.request('c1', transfer(3))
   await sim.advance(6 * HOP)
   await say(
-    'Both participants have locked their records, and vote yes.',
-    () => roles() === 'prepared prepared',
+    'Once more, both participants have locked their data, and vote yes.',
+    () => rolesOf(sim) === 'prepared prepared',
   )
   await sim.advance(HOP)
-  await say('The coordinator decides to commit.', () => sim.messages({ type: 'decision' }).length === 2)
+  await say(
+    'The coordinator saves its decision to commit, and announces it.',
+    () => sim.messages({ type: 'decision' }).length === 2,
+  )
   for (const message of sim.messages({ type: 'decision' })) await sim.lose(message)
   sim.crash('n1')
   await sim.advance(HOP)
   await say(
-    'It crashes. Only the client gets the decision.',
-    () => roles() === 'prepared prepared' && sim.history[0].outcome === 'ok',
+    'The decisions for n2 and n3 are lost, and the coordinator crashes. Only the client has got its answer.',
+    () => rolesOf(sim) === 'prepared prepared' && sim.history[0].outcome === 'ok',
     { text: 'What do n2 and n3 do?', choices: ['commit', 'abort', 'wait'], answer: 'wait' },
   )
   await sim.nextTimer('n3')
   await say(
-    'The prepared participants ask the coordinator. Its decision could be commit or abort.',
+    'They must wait, because the decision could be commit or abort. When their timers run out, they ask the coordinator with an "inquiry".',
     () => sim.messages({ type: 'inquiry' }).length === 2,
   )
   await sim.advance(1200)
   await say(
-    'They are blocked. Their records stay locked for as long as the coordinator is down.',
-    () => roles() === 'prepared prepared',
+    'No answer comes, and they are blocked: their data stays locked for as long as the coordinator is down. This is the weakness of two-phase commit.',
+    () => rolesOf(sim) === 'prepared prepared',
   )
   sim.restart('n1')
   await sim.until(() => sim.messages({ type: 'decision' }).length === 2)
   await say(
-    'The coordinator returns, reads its decision from the disk, and answers.',
-    () => sim.node('n1').up && roles() === 'prepared prepared',
+    'The coordinator restarts, reads its decision from the disk, and answers their next inquiries.',
+    () => sim.node('n1').up && rolesOf(sim) === 'prepared prepared',
   )
   await sim.advance(HOP)
-  await say('Only now do they commit and release their locks.', () => roles() === 'committed committed')
+  await say('Only now do they commit and release their locks.', () => rolesOf(sim) === 'committed committed')
 })

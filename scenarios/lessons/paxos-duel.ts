@@ -14,13 +14,13 @@ export default lesson({ title: 'Paxos: duelling proposers', ...paxosOfThree }, a
   sim.request('c1', write('A'))
   await sim.advance(2 * HOP)
   await say(
-    'n1 and n2 cannot reach each other, so each needs n3. n3 promises the ballot of n1.',
+    'n1 and n2 cannot reach each other, so each needs n3 for a majority. c1 proposes A, and n3 promises the ballot of n1.',
     () => n3.process?.promised.node === 'n1',
   )
   sim.request('c2', write('B'))
   await sim.advance(HOP)
   await say(
-    'n1 asks n3 to accept A. But n2 prepares a higher ballot, and its message is faster.',
+    'n1 asks n3 to accept A. But c2 has proposed B, and n2 prepares a higher ballot: 1.n2 beats 1.n1. Suppose that its message arrives first.',
     () => sim.messages({ to: n3 }).length === 2,
     { text: 'Does n3 accept A?', choices: ['yes', 'no'], answer: 'no' },
   )
@@ -33,18 +33,18 @@ export default lesson({ title: 'Paxos: duelling proposers', ...paxosOfThree }, a
     () => n1.process?.promised.round === 2,
   )
   await overtake(n1, n2)
-  await say('Now n3 refuses B.', () => isRefused(n2))
+  await say('n3 promises the new ballot of n1 first, so now it refuses B.', () => isRefused(n2))
   await sim.advance(HOP)
   await sim.expire(n2, 'retry')
   await overtake(n2, n1)
   await say('n2 tries again, and n3 refuses A again. This can go on for ever.', () => isRefused(n1), {
-    text: 'What does the duel prevent?',
-    choices: ['agreement', 'progress'],
-    answer: 'progress',
+    text: 'What is the danger?',
+    choices: ['two values are chosen', 'none is chosen'],
+    answer: 'none is chosen',
   })
   await sim.advance(4 * HOP)
   await say(
-    'This time n1 waits, and B is chosen. So proposers wait for a random time, or elect a leader.',
+    'A duel never chooses two values, but it delays the choice. This time n1 waits, and B is chosen. So each proposer waits for a random time before it tries again.',
     () => n3.process?.chosen?.value === 'B',
   )
 })

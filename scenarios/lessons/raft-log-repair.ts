@@ -1,52 +1,47 @@
 import { lesson } from 'seedbed/lab'
-import { HOP, put, raftWith } from './systems.js'
+import { HOP, put, raftWith, termsOf } from './systems.js'
 
 export default lesson({ title: 'Raft: a log is repaired', ...raftWith(3, 2) }, async (sim, say) => {
   const [n1, n2, n3] = sim.servers
-  const terms = (node: typeof n1): string | undefined =>
-    node.process?.log.entries.map(({ term }) => term).join(' ')
   await sim.expire(n1, 'election')
   await sim.advance(4 * HOP)
   sim.request('c1', put(1))
   await sim.advance(HOP)
   await say(
-    'n1 leads term 1. It appends x=1 to its log, and sends the entry to the others.',
-    () => terms(n1) === '1' && terms(n2) === '',
+    'n1 leads term 1. It adds x=1 to its log, and sends the entry to the others.',
+    () => termsOf(n1) === '1' && termsOf(n2) === '',
   )
   await sim.advance(2 * HOP)
-  await say(
-    'A majority has the entry, so n1 commits it: its box is filled.',
-    () => n1.process?.commitIndex === 1,
-  )
+  await say('A majority has the entry, so n1 commits it.', () => n1.process?.commitIndex === 1)
   await sim.advance(HOP)
   sim.isolate(n1)
   sim.request('c1', put(2))
   await sim.advance(HOP)
   await say(
-    'n1 is cut off. It appends x=2, but cannot commit it.',
-    () => terms(n1) === '1 1' && n1.process?.commitIndex === 1,
+    'A partition cuts n1 off. It adds x=2 for c1, but reaches no majority, so it cannot commit this entry.',
+    () => termsOf(n1) === '1 1' && n1.process?.commitIndex === 1,
   )
   await sim.expire(n2, 'election')
   await sim.advance(4 * HOP)
   await say(
-    'n2 wins term 2. n1 does not know this, and still leads term 1.',
+    'We let the timer of n2 run out, and it wins term 2. n1 does not know this, and still leads term 1.',
     () => n1.process?.role === 'leader' && n2.process?.role === 'leader',
   )
   await sim.ask('c2', put(3))
   await say(
-    'n2 commits x=3. The logs now differ in their second entry.',
-    () => terms(n3) === '1 2' && n2.process?.commitIndex === 2,
+    'c2 writes x=3, and n2 commits it with the help of n3. The logs now differ at index 2: n1 has an entry of term 1, and the others have one of term 2.',
+    () => termsOf(n3) === '1 2' && n2.process?.commitIndex === 2,
     { text: 'What happens to x=2?', choices: ['it follows x=3', 'it is deleted'], answer: 'it is deleted' },
   )
   sim.heal()
   await sim.expire(n2, 'heartbeat')
   await say(
-    'The network heals. n2 sends n1 the entry that n1 has not confirmed.',
+    'The partition ends. n2 sends entry 2 to n1, and names the term of the entry before it: t1. A server takes entries only if it has that one. If not, the leader goes further back.',
     () => sim.messages({ to: n1, type: 'appendEntries' }).length === 1,
   )
   await sim.advance(HOP)
   await say(
-    'n1 sees the higher term, follows, and replaces x=2. No client was told that x=2 was stored.',
-    () => terms(n1) === '1 2' && n1.process?.role === 'follower' && sim.history[1].outcome === undefined,
+    'n1 sees the higher term, and becomes a follower. Its entry 2 conflicts with that of the leader, so it deletes x=2. That is safe: c1 was never told that x=2 was stored.',
+    () => termsOf(n1) === '1 2' && n1.process?.role === 'follower' && sim.history[1].outcome === undefined,
   )
 })

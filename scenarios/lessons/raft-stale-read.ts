@@ -1,23 +1,29 @@
 import { lesson } from 'seedbed/lab'
 import { raftMutants } from 'seedbed/protocols/raft'
-import { get, HOP, named, put, raftWith } from './systems.js'
+import { get, HOP, LINEARIZABLE, named, put, raftWith } from './systems.js'
 
 export default lesson(
-  { title: 'Raft: a stale read', ...raftWith(3, 2), mutant: named(raftMutants, 'reads-from-memory') },
+  {
+    title: 'Raft: a stale read',
+    ...raftWith(3, 2),
+    views: ['logs', 'history'],
+    checks: LINEARIZABLE,
+    mutant: named(raftMutants, 'reads-from-memory'),
+  },
   async (sim, say) => {
     const [n1, n2] = sim.servers
     await sim.expire(n1, 'election')
     await sim.advance(4 * HOP)
     await sim.ask('c1', put(1))
     await say(
-      'n1 leads, and x=1 is committed. This Raft has a mistake: a leader answers reads from its memory.',
+      'n1 leads, and x=1 is committed. This Raft has a mistake: a leader answers a read at once, without asking any other server.',
       () => n1.process?.commitIndex === 1,
     )
     sim.isolate(n1)
     await sim.expire(n2, 'election')
     await sim.advance(4 * HOP)
     await say(
-      'n1 is cut off, and n2 wins term 2. Both believe that they lead.',
+      'n1 is cut off from the other servers, but not from clients. n2 wins the next election. Now both believe that they lead.',
       () => n1.process?.role === 'leader' && n2.process?.role === 'leader',
     )
     await sim.ask('c2', put(2))

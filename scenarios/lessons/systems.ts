@@ -7,6 +7,7 @@ import {
   kvWorkload,
   linearizable,
   type Mutant,
+  type Process,
   scenario,
   services,
   type View,
@@ -21,7 +22,7 @@ import {
 } from 'seedbed/protocols/atomic-commit'
 import { CircuitBreaker, standard, transitions, type Transitions } from 'seedbed/protocols/circuit-breaker'
 import { agreement, paxos } from 'seedbed/protocols/paxos'
-import { electionSafety, leaderCompleteness, logMatching, raft } from 'seedbed/protocols/raft'
+import { electionSafety, leaderCompleteness, logMatching, type Raft, raft } from 'seedbed/protocols/raft'
 import { registerClient } from 'seedbed/protocols/register'
 import { LogClient } from 'seedbed/protocols/replicated-log'
 import { Context, failure, success } from 'seedbed/protocols/service'
@@ -31,7 +32,7 @@ import { twoPhaseCommit } from 'seedbed/protocols/two-phase-commit'
 /** The time that a message takes, ms. */
 export const HOP = 10
 
-const common = { network: { latency: constant(HOP) }, duration: 5000, defaultChecks: false }
+export const common = { network: { latency: constant(HOP) }, duration: 5000, defaultChecks: false }
 
 export const named = (mutants: readonly Mutant[], name: string): Mutant =>
   mutants.find((mutant) => mutant.name === name)!
@@ -45,29 +46,43 @@ const nearClient = (env: ConstructorParameters<typeof LogClient>[0]): LogClient 
     target: env.id.replace('c', 'n'),
   })
 
+export const ONE_LEADER = { 'election-safety': 'one leader in a term' }
+export const LINEARIZABLE = { linearizable: 'linearizable' }
+export const ENTRIES_STAY = { 'leader-completeness': 'confirmed writes stay' }
+
+export const RAFT = {
+  stateMachine: kv,
+  electionTimeout: [1000, 2000],
+  heartbeat: 300,
+  preVote: false,
+  checkQuorum: false,
+} as const
+
 export const raftWith = (servers: number, clients: number) => ({
+  views: ['logs', 'state'] as const,
+  checks: { ...ONE_LEADER, ...ENTRIES_STAY },
   requests: { 'write x=1': put(1), 'write x=2': put(2), 'write x=3': put(3), 'read x': get },
   scenario: scenario({
     ...common,
     name: 'raft-lesson',
     servers: {
       count: servers,
-      process: raft({
-        stateMachine: kv,
-        electionTimeout: [1000, 2000],
-        heartbeat: 300,
-        preVote: false,
-        checkQuorum: false,
-      }),
+      process: raft(RAFT),
     },
     clients: { count: clients, process: nearClient, workload: kvWorkload() },
     checks: [electionSafety, logMatching, leaderCompleteness, linearizable(kvModel())],
   }),
 })
 
+/** Returns the terms of the entries in the log of a server, such as `1 1 2`. */
+export const termsOf = ({ process }: { readonly process: Raft | null }): string | undefined =>
+  process?.log.entries.map(({ term }) => term).join(' ')
+
 export const write = (value: string) => ({ f: 'write', value })
 
 export const paxosOfThree = {
+  views: ['state', 'quorums'] as const,
+  checks: { agreement: 'only one value is chosen' },
   requests: { 'propose A': write('A'), 'propose B': write('B') },
   scenario: scenario({
     ...common,
@@ -88,9 +103,22 @@ export const transfer = (amount: number) =>
     { participant: 'n3', work: { add: { cash: amount } } },
   ] as const
 
+/** Returns the states of the two participants, such as `prepared prepared`. */
+export const rolesOf = ({
+  servers,
+}: {
+  readonly servers: readonly { readonly process: unknown }[]
+}): string =>
+  servers
+    .slice(1)
+    .map(({ process }) => (process as Process | null)?.toView!().role)
+    .join(' ')
+
 const account = (node: string): Records => new Records(node === 'n2' ? { savings: 10 } : { cash: 0 })
 
 export const twoBanks = {
+  views: ['state', 'quorums'] as const,
+  checks: { 'deciders-agree': 'all commit or all abort' },
   requests: { 'move 3': transfer(3), 'move 50': transfer(50) },
   scenario: scenario({
     ...common,
@@ -137,10 +165,10 @@ export class Shop {
 
   toView(): View {
     return {
-      // "breaker half-open" does not fit beside the name.
-      role: this.breaker.state.name.replace(/^(open|closed)$/, 'breaker $1'),
-      'last calls': this.results.slice(-2).map((text) => ({ text })),
-      probes: this.probes,
+      ...this.breaker.toView(),
+      role: undefined,
+      'last calls': this.results.slice(-2),
+      'test calls': this.probes,
     }
   }
 
@@ -172,6 +200,8 @@ class Bank {
 export const buy = { type: 'buy' }
 
 export const shopAndBank = {
+  views: ['states', 'state'] as const,
+  checks: { 'one-probe-at-a-time': 'one test call at a time' },
   requests: { buy },
   scenario: scenario({
     ...common,

@@ -1,7 +1,8 @@
 // Writes the documentation site to build/site/: `npm run site`.
+import { execFileSync } from 'node:child_process'
 import { Application } from 'typedoc'
 import { root } from '../entries.mjs'
-import { writeStudioFile, writeStudioFolder } from '../studio.mjs'
+import { writeStudioFolder } from '../studio.mjs'
 import { brokenLinks } from './broken-links.js'
 import { documents } from './documents.js'
 import { codeInHeadings, studioLinks } from './markdown.js'
@@ -41,8 +42,14 @@ if (project === undefined) process.exit(1)
 await app.generateDocs(project, folder)
 if (app.logger.hasErrors()) process.exit(1)
 await writeStudioFolder(`${folder}/studio`)
-// Only the studio in one file can save itself as an offline page.
-await writeStudioFile(`${folder}/studio/studio.html`)
+// The studio in one file has the course, and can save itself as an offline page.
+execFileSync(process.execPath, [
+  `${root}dist/cli/main.js`,
+  'studio',
+  '--no-open',
+  '--out',
+  `${folder}/studio/studio.html`,
+])
 const broken = brokenLinks(folder)
 if (broken.length > 0) {
   console.error(`These links lead nowhere:\n  ${broken.join('\n  ')}`)

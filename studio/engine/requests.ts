@@ -1,4 +1,5 @@
 import type { Parameters } from 'seedbed'
+import type { LabFiles, LessonItem } from '../../src/tools/lab/page-data.js'
 import type { StatesShown } from '../../src/tools/report/html/states.js'
 import type { Subject } from '../../src/tools/report/picture/link.js'
 import type { Story } from '../../src/tools/report/html/story-data.js'
@@ -20,6 +21,8 @@ export type Request =
   | { readonly kind: 'search'; readonly subject: Subject; readonly seeds: number }
   | { readonly kind: 'open'; readonly text: string }
   | { readonly kind: 'lessons' }
+  | { readonly kind: 'load'; readonly lab: LabFiles }
+  | { readonly kind: 'grade'; readonly lab: LabFiles; readonly property: string }
   | { readonly kind: 'film'; readonly play: Play; readonly around?: number | undefined }
   | { readonly kind: 'hint'; readonly play: Play }
   | { readonly kind: 'test'; readonly play: Play }
@@ -39,11 +42,9 @@ export interface Answers {
     readonly parameters: Parameters
     readonly mutants: readonly { readonly name: string; readonly summary: string }[]
   }
-  readonly lessons: readonly {
-    readonly name: string
-    readonly title: string
-    readonly isChallenge: boolean
-  }[]
+  readonly lessons: readonly LessonItem[]
+  readonly load: undefined
+  readonly grade: Grade
   readonly film: Film
   readonly hint: readonly Move[] | undefined
   readonly test: string
@@ -52,6 +53,16 @@ export interface Answers {
   readonly search: Found
   /** The subject of a failure file, and the digest of its run. */
   readonly open: { readonly subject: Subject; readonly digest: string }
+}
+
+/** The result of one property of a lab. */
+export interface Grade {
+  readonly verdict: 'pass' | 'fail' | 'undecided'
+  readonly message?: string | undefined
+  readonly rule?: string
+  readonly method?: string | undefined
+  /** Whether there is a run that shows the failure. */
+  readonly hasRun?: boolean
 }
 
 export interface Ran {

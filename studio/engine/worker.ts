@@ -6,7 +6,7 @@ import { storyOf } from '../../src/tools/report/html/story.js'
 import { changed, type Change } from './changes.js'
 import { compareRuns } from './parting.js'
 import type { Subject } from '../../src/tools/report/picture/link.js'
-import type { Answers, Found, Ran, Request } from './requests.js'
+import type { Answers, Found, Grade, Ran, Request } from './requests.js'
 
 type RequestOf<Kind extends Request['kind']> = Extract<Request, { readonly kind: Kind }>
 
@@ -168,16 +168,28 @@ async function describe({ scenario: name }: RequestOf<'describe'>): Promise<Answ
   return { summary, parameters, mutants }
 }
 
+async function grade(request: RequestOf<'load' | 'grade'>): Promise<Grade | undefined> {
+  if (!EDITOR) return undefined
+  const { gradedOf, judged } = await import('./grade.js')
+  const graded = await gradedOf(request.lab)
+  if (request.kind === 'load') return undefined
+  const { verdict, message, property, method, result } = await judged(graded, request.property)
+  return { verdict, message, method, rule: property.rule, hasRun: result !== undefined }
+}
+
 async function answer(request: Request): Promise<Answers[Request['kind']]> {
   switch (request.kind) {
     case 'lessons': {
       const { lessons } = await import('seedbed/scenarios/lessons')
-      return Object.entries(lessons).map(([name, { title, isChallenge = false }]) => ({
+      return Object.entries(lessons).map(([name, { title, isChallenge }]) => ({
+        kind: isChallenge ? 'challenge' : 'lesson',
         name,
         title,
-        isChallenge,
       }))
     }
+    case 'load':
+    case 'grade':
+      return grade(request)
     case 'film':
       return (await import('./live/shoot.js')).shoot(request.play, request.around)
     case 'hint':

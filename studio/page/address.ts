@@ -1,10 +1,12 @@
 /** Says what the page opens. Addresses of the live view begin with `#/`, and no released link does. */
 import { packedText, unpacked } from '../../src/tools/report/picture/link.js'
+import type { Course } from '../../src/tools/lab/page-data.js'
 import type { Play } from '../engine/live/film.js'
 
 export const EXPLORE = '#/explore'
 const PLAY = '#/play/'
 const LESSON = '#/lessons/'
+const LAB = '#/labs/'
 const FORMAT = 1
 
 /** A play, and its frame. */
@@ -17,6 +19,7 @@ export interface Given {
   /** The texts of a failure file, and of a module with a scenario. */
   readonly failure?: string
   readonly code?: string
+  readonly course?: Course
   readonly play?: Kept
   /** The script beside the page that has the newest version of the files, and the number that allows it. */
   readonly watch?: { readonly script: string; readonly nonce: string }
@@ -34,7 +37,16 @@ export function isLive(): boolean {
     : (given.code ?? given.failure) === undefined
 }
 
-export const lessonAddress = (name: string): string => LESSON + name
+export type Item = Course['weeks'][number]['items'][number]
+
+/** The lessons, challenges and labs of the page's course, in order. */
+export const items: readonly Item[] = given.course?.weeks.flatMap((week) => week.items) ?? []
+
+export const itemAddress = ({ kind, name }: Pick<Item, 'kind' | 'name'>): string =>
+  (kind === 'lab' ? LAB : LESSON) + encodeURIComponent(name)
+
+/** Returns the item of the course that the address names. */
+export const wantedItem = (): Item | undefined => items.find((item) => itemAddress(item) === location.hash)
 
 export const addressOf = async (kept: Kept): Promise<string> =>
   PLAY + (await packedText({ format: FORMAT, ...kept }))
@@ -47,7 +59,10 @@ export async function handOver(play: Play): Promise<void> {
 /** Returns the play of the address, or else that of the page. @throws (rejects) Error for an invalid link */
 export async function wantedPlay(): Promise<Kept | undefined> {
   const { hash } = location
+  const item = wantedItem()
+  if (item !== undefined && item.kind !== 'lab') return { source: { lesson: item.name, module: item.module } }
   if (hash.startsWith(LESSON)) return { source: { lesson: hash.slice(LESSON.length) } }
+  if (hash.startsWith(LAB)) throw new Error(`This page has no lab "${hash.slice(LAB.length)}".`)
   if (!hash.startsWith(PLAY)) return hash.length > 1 ? undefined : given.play
   const { format, ...kept } = await unpacked<Kept & { readonly format: unknown }>(hash.slice(PLAY.length))
   if (format !== FORMAT)

@@ -29,10 +29,10 @@ export class Engine {
   }
 
   /** Ends the current request, and also a run that never ends. */
-  stop(): void {
+  stop(reason: Error = new Stopped()): void {
     this.worker?.terminate()
     this.worker = undefined
-    this.cancel?.(new Stopped())
+    this.cancel?.(reason)
   }
 
   private start(): Worker {
@@ -42,9 +42,15 @@ export class Engine {
   }
 
   private send(request: Request): Promise<unknown> {
-    const { code, lab }: Source =
-      'play' in request ? request.play.source : 'subject' in request ? request.subject : {}
-    const needsCode = (code ?? lab) !== undefined
+    const { code, lab, module }: Source =
+      'play' in request
+        ? request.play.source
+        : 'subject' in request
+          ? request.subject
+          : 'lab' in request
+            ? request
+            : {}
+    const needsCode = (code ?? lab ?? module) !== undefined
     if (needsCode && !this.runsCode) this.worker = void this.worker?.terminate()
     this.runsCode ||= needsCode
     const worker = (this.worker ??= this.start())

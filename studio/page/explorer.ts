@@ -126,7 +126,7 @@ async function toggleEditor(text?: string): Promise<void> {
   const code = element('code')
   if (editor === undefined) {
     const { addEditor } = await import('./editor.js')
-    editor = addEditor(code, text ?? runs.subject?.code ?? example)
+    editor = addEditor(code, text ?? runs.subject?.code ?? example, 'code of the scenario')
   } else if (text !== undefined) editor.set(text)
   code.hidden = text === undefined && !code.hidden
   element('edit').setAttribute('aria-expanded', String(!code.hidden))

@@ -4,6 +4,8 @@ import { findHint } from '../engine/live/hint.js'
 import { shoot } from '../engine/live/shoot.js'
 
 it.each([
+  ['break-copies', 'linearizable'],
+  ['break-log', 'leader-completeness'],
   ['break-raft', 'election-safety'],
   ['break-paxos', 'agreement'],
   ['break-commit', 'deciders-agree'],

@@ -55,19 +55,56 @@ async function watch(...args: string[]) {
 /** Lists what a class could not read. It runs in the page. */
 function flaws() {
   const { scrollWidth, scrollHeight } = document.documentElement
-  const found = scrollWidth > innerWidth || scrollHeight > innerHeight ? ['the page scrolls'] : []
-  if (/\{"|\[object|undefined/.test(document.querySelector('main')!.textContent)) found.push('raw data')
-  for (const one of document.querySelectorAll('main *'))
-    if (one.textContent !== '' && parseFloat(getComputedStyle(one).fontSize) < 14)
+  const isProjector = innerWidth > 1000
+  const found =
+    scrollWidth > innerWidth || (isProjector && scrollHeight > innerHeight) ? ['the page scrolls'] : []
+  if (/\{"|\[object|undefined|NaN/.test(document.querySelector('main')!.textContent)) found.push('raw data')
+  for (const one of document.querySelectorAll('.node *, .message *, .view :is(table, .bars, p) *'))
+    if (one.textContent !== '' && parseFloat(getComputedStyle(one).fontSize) < (isProjector ? 20 : 15))
       found.push(`small: ${one.textContent}`)
-  const boxes = [...document.querySelectorAll('.stage > button, .words > p, .bar > *')]
-  for (const [i, one] of boxes.entries())
-    for (const other of boxes.slice(0, i)) {
-      const [a, b] = [one.getBoundingClientRect(), other.getBoundingClientRect()]
-      if (a.left + 1 < b.right && b.left + 1 < a.right && a.top + 1 < b.bottom && b.top + 1 < a.bottom)
-        found.push(`${one.textContent} covers ${other.textContent}`)
-    }
+  for (const one of document.querySelectorAll(
+    `.words, .stage, .messages, .views, .node > span${isProjector ? ', .view, .message, .bar' : ''}`,
+  ))
+    if (one.scrollWidth > one.clientWidth + 1 || one.scrollHeight > one.clientHeight + 3)
+      found.push(`cut off: ${one.textContent}`)
+  const nodes = [...document.querySelectorAll<HTMLElement>('.node')]
+  const letters = [...document.querySelectorAll<SVGGElement>('.letter')].map(
+    (one) => one.transform.baseVal[0].matrix,
+  )
+  for (const [i, way] of document.querySelectorAll<SVGPathElement>('.way').entries()) {
+    const length = way.getTotalLength()
+    const points = Array.from({ length: 49 }, (_, step) => way.getPointAtLength((length * (step + 1)) / 50))
+    const isUnder = ({
+      offsetLeft: left,
+      offsetTop: top,
+      offsetWidth: width,
+      offsetHeight: height,
+    }: HTMLElement) =>
+      points.some(({ x, y }) => x > left + 2 && x < left + width - 2 && y > top + 2 && y < top + height - 2)
+    if (nodes.some(isUnder)) found.push(`a node hides arrow ${i}`)
+    if (
+      isProjector &&
+      letters.some(
+        ({ e, f }, other) => other !== i && points.some(({ x, y }) => Math.hypot(x - e, y - f) < 12),
+      )
+    )
+      found.push(`a letter hides arrow ${i}`)
+  }
   return found
+}
+
+async function violationsOfAxe() {
+  await page.evaluate(axe.source)
+  const { violations } = await page.evaluate(() => (globalThis as unknown as { axe: typeof axe }).axe.run())
+  return violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)
+}
+
+/** The check that each lesson violates on purpose. */
+const BROKEN: Record<string, string[]> = {
+  'one-order': ['✕ acts like one copy'],
+  timeouts: ['✕ one charge for each order'],
+  leases: ['✕ one works at a time'],
+  'raft-stale-read': ['✕ linearizable'],
 }
 
 const names = Object.keys(lessons).filter((name) => !lessons[name].isChallenge)
@@ -82,7 +119,10 @@ describe.skipIf(installed === undefined)('the live view in a browser', () => {
     page.setDefaultTimeout(120_000)
     page.on('pageerror', ({ message }) => errors.push(message))
   })
-  afterEach(() => expect(errors.splice(0)).toEqual([]))
+  afterEach(async () => {
+    await page.setViewportSize({ width: 1280, height: 720 })
+    expect(errors.splice(0)).toEqual([])
+  })
   afterAll(async () => {
     await browser?.close()
     rmSync(folder, { recursive: true })
@@ -94,22 +134,40 @@ describe.skipIf(installed === undefined)('the live view in a browser', () => {
     const text = await page.innerText('main')
     const steps = Number(/step 1 of (\d+)/.exec(text)?.[1])
     expect(steps, text).toBeLessThanOrEqual(25)
-    for (let step = 1; step <= steps; step++) {
-      await page.locator('#place', { hasText: `step ${step} of` }).waitFor()
-      expect(await page.evaluate(flaws), `step ${step}`).toEqual([])
-      await page.keyboard.press('ArrowRight')
+    const found: string[] = []
+    for (const key of ['ArrowRight', 'ArrowLeft']) {
+      for (let step = 1; step <= steps; step++) {
+        await page
+          .locator('#place', { hasText: `step ${key === 'ArrowRight' ? step : steps + 1 - step} of` })
+          .waitFor()
+        found.push(...(await page.evaluate(flaws)).map((flaw) => `${key} ${step}: ${flaw}`))
+        await page.keyboard.press(key)
+      }
+      // The way back is on a phone.
+      if (key === 'ArrowLeft') break
+      expect(await page.locator('.check.broken').allInnerTexts()).toEqual(BROKEN[name] ?? [])
+      await page.setViewportSize({ width: 390, height: 750 })
+      await page.waitForSelector('main.narrow')
     }
-    const broken = await page.locator('.check.broken').allInnerTexts()
-    expect(broken).toEqual(name === 'raft-stale-read' ? ['✕ linearizable'] : [])
+    expect(found).toEqual([])
+  })
+
+  it.each(['light', 'dark'] as const)('has no violation in axe-core in the %s theme', async (colorScheme) => {
+    await page.emulateMedia({ colorScheme })
+    await open(`${studio}#/lessons/raft-stale-read`)
+    await page.locator('[aria-label=time]').fill('33')
+    await choose('button:text-is("views")', 'close')
+    expect(await page.innerText('.view-history')).toContain('No order')
+    expect(await violationsOfAxe()).toEqual([])
   })
 
   it('lets a viewer take over, draw a partition, play on, and heal it', async () => {
     await open(`${studio}#/lessons/raft-election`)
     await page.click('text=take over')
     await idle()
-    await page.mouse.move(100, 340)
+    await page.mouse.move(40, 226)
     await page.mouse.down()
-    await page.mouse.move(750, 340)
+    await page.mouse.move(580, 226)
     await page.mouse.up()
     await page.locator('.cut').nth(1).waitFor()
     await choose('[data-node=n2]', 'election timer')
@@ -127,12 +185,10 @@ describe.skipIf(installed === undefined)('the live view in a browser', () => {
     await page.click('button:text-is("hint")')
     await page.getByText(/^Hint: /).waitFor()
     for (const node of ['n1', 'n2']) await choose(`[data-node=${node}]`, 'election timer')
-    for (const way of ['n1→n3', 'n2→n3', 'n3→n1', 'n3→n2'])
-      await choose(`.message:has-text("${way}")`, 'deliver')
-    expect(await page.innerText('.check.broken')).toBe('✕ election-safety')
-    await page.evaluate(axe.source)
-    const { violations } = await page.evaluate(() => (globalThis as unknown as { axe: typeof axe }).axe.run())
-    expect.soft(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`)).toEqual([])
+    for (const [from, to] of ['n1 n3', 'n2 n3', 'n3 n1', 'n3 n2'].map((way) => way.split(' ')))
+      await choose(`.message:text-matches("${from}→[n0-9,]*${to}")`, `from ${from} to ${to}`)
+    expect(await page.innerText('.check.broken')).toBe('✕ one leader in a term')
+    expect.soft(await violationsOfAxe()).toEqual([])
 
     const test = readFileSync(await save('as a test', 'flawed.test.ts'), 'utf8')
     const offline = await save('offline page', 'play.html')

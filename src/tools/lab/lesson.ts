@@ -1,8 +1,12 @@
 import { assertFunction, refusal, requirementOf } from '../../checks/check/answers.js'
 import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
-import type { Mutant, Scenario, Sim } from '../../runs/scenario/index.js'
+import { clientIds, type Mutant, type Scenario, serverIds, type Sim } from '../../runs/scenario/index.js'
+import { subjectOf } from '../../runs/run/subject.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import { Origin } from '../../checks/check/origin.js'
+
+const VIEWS = ['state', 'logs', 'quorums', 'states', 'clocks', 'groups', 'history', 'events'] as const
+const COLOURS = ['grey', 'yellow', 'blue', 'green', 'red', 'purple'] as const
 
 /** A question about the next step. */
 interface Question {
@@ -28,6 +32,14 @@ interface LessonOptions<S> {
   readonly requests?: Readonly<Record<string, unknown>>
   /** Whether the viewer takes over after the last step, and must violate a check. Default: false. */
   readonly isChallenge?: boolean
+  /** The views beside the network, from top to bottom. Default: all that have something to show. */
+  readonly views?: readonly (typeof VIEWS)[number][]
+  /** The places of nodes, in percent from the left and from the top, such as `{ n1: [50, 0] }`. Default: a ring. */
+  readonly places?: Readonly<Record<string, readonly [left: number, top: number]>>
+  /** The colours of roles, such as `{ backup: 'purple' }`. Default: a leader is yellow. */
+  readonly colours?: Readonly<Record<string, (typeof COLOURS)[number]>>
+  /** The checks to show, each in plain words, such as `{ 'election-safety': 'one leader in a term' }`. A violated check is always shown. Default: all, by name. */
+  readonly checks?: Readonly<Record<string, string>>
 }
 
 /** A story with a caption for each step. The studio runs it with seed 0. @public */
@@ -67,10 +79,15 @@ export function lesson<S extends Scenario>(
     mutant: true,
     requests: true,
     isChallenge: true,
+    views: true,
+    places: true,
+    colours: true,
+    checks: true,
   })
   if (typeof options.title !== 'string')
     throw new InputError('lesson.title', `found ${shown(options.title)}; expected a text`)
   checkScenario(options.scenario, 'lesson.scenario')
+  checkLook(options)
   assertFunction('lesson', script, 'async (sim, say) => { … }')
   const play: Lesson['play'] = (sim, steps = Infinity, onStep) =>
     new Promise((resolve, reject) => {
@@ -89,6 +106,39 @@ export function lesson<S extends Scenario>(
       script(sim as unknown as Sim<S>, say).then(resolve, reject)
     })
   return { ...options, play }
+}
+
+function checkLook({
+  scenario,
+  views = [],
+  places = {},
+  colours = {},
+  checks = {},
+}: LessonOptions<Scenario>): void {
+  const among = (field: string, found: unknown, all: readonly string[], what: string): void => {
+    if (!all.includes(found as string)) throw unknownWord(`lesson.${field}`, String(found), all, what)
+  }
+  if (!Array.isArray(views))
+    throw new InputError('lesson.views', `found ${shown(views)}; expected a list of ${VIEWS.join(', ')}`)
+  for (const view of views) among('views', view, VIEWS, 'a view')
+  for (const colour of Object.values(colours)) among('colours', colour, COLOURS, 'a colour')
+  if (Object.keys({ ...places, ...checks }).length === 0) return
+  const { parts } = subjectOf(scenario, {})
+  for (const name of Object.keys(checks))
+    among(
+      'checks',
+      name,
+      parts.checks.map((one) => one.name),
+      'a check of its scenario',
+    )
+  for (const [node, place] of Object.entries(places)) {
+    among('places', node, [...serverIds(parts), ...clientIds(parts)], 'a node')
+    if (!(Array.isArray(place) && place.length === 2 && place.every((part) => part >= 0 && part <= 100)))
+      throw new InputError(
+        `lesson.places.${node}`,
+        `found ${shown(place)}; expected two numbers from 0 to 100, such as [50, 0]`,
+      )
+  }
 }
 
 function isTrue(fact: () => unknown, step: number, origin: Origin): boolean {

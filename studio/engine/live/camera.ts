@@ -1,15 +1,21 @@
-import type { Fault, Trace, TraceEvent } from 'seedbed'
-import { cutsOf } from 'seedbed/network'
+import type { Check, Fault, Trace, TraceEvent } from 'seedbed'
+import type { Operation } from 'seedbed/history'
 import { describeEffect } from '../../../src/engine/faults/describe-fault.js'
 import { outsideHandlers } from '../../../src/engine/kernel/guard/index.js'
 import { type SimNode, toMillis } from '../../../src/engine/kernel/index.js'
 import { labelOf as typeOf } from '../../../src/engine/kernel/label.js'
+import type { SimulatedDisk } from '../../../src/engine/storage/index.js'
 import { ProcessLog } from '../../../src/engine/trace/process-log.js'
 import type { RunSite } from '../../../src/runs/run/fair-phase.js'
 import { messageOf } from '../../../src/runs/run/node-view.js'
 import { isOfGrader, messageContent, messageName } from '../../../src/tools/report/messages.js'
-import { labelOf, stateOf, words } from './cards.js'
+import { historyShown, judgedOf } from '../../../src/tools/report/views/history.js'
+import { Partitions } from '../../../src/tools/report/views/partitions.js'
+import { filesOf, labelOf, stateOf, words } from './cards.js'
 import type { Card, FilmMessage, Frame } from './film.js'
+
+/** The largest number of operations for which each frame has a valid order or a conflict. */
+const MOST_ORDERED = 60
 
 /** Takes a frame after each event of a run. It counts all frames, and keeps those of a window. */
 export class Camera {
@@ -26,17 +32,21 @@ export class Camera {
   private progress = 0
   private time = 0
   private cards: Card[] = []
-  private cuts: Frame['cuts'] = []
+  private history: Frame['history']
   private readonly frameOfEvent: number[] = []
-  private readonly partitions = new Set<Extract<Fault, { fault: 'partition' }>>()
+  private readonly partitions = new Partitions()
   private readonly operations = new Map<string | undefined, Card['operation']>()
 
-  /** @param requestText - returns the label of a client's request */
+  /**
+   * @param requestText - returns the label of a client's request
+   * @param linearize - orders the history, if a check requires that it has an order
+   */
   constructor(
     readonly site: RunSite,
     private readonly trace: Trace,
     readonly window: { readonly from: number; readonly to: number },
     private readonly requestText: (input: unknown) => string,
+    private readonly linearize: Check['linearize'],
   ) {
     const { turn, scheduler } = site.world
     site.world.onRest = () => {
@@ -85,6 +95,8 @@ export class Camera {
     this.cards = site.world.nodes.map((node, i) =>
       this.cards[i] && !changed.has(node.id) ? this.cards[i] : this.cardOf(node, this.cards[i]),
     )
+    if (this.frames.length === 0 || isAnswer || events.some(({ kind }) => kind === 'invoke'))
+      this.followHistory()
     const texts = events.flatMap((event) => this.textOf(event) ?? [])
     const main = events.find(({ node }) => node !== undefined)
     this.frames.push({
@@ -93,7 +105,9 @@ export class Camera {
       text: isAnswer ? texts.at(-1)! : texts.join(', '),
       cause: this.frameOfEvent[main?.cause ?? -1],
       cards: this.cards,
-      cuts: this.cuts,
+      clocks: site.world.nodes.map(({ clock }) => clock.read(this.time)),
+      cuts: this.partitions.cuts,
+      history: this.history,
       place: moves === undefined ? undefined : { moves, events: this.events },
     })
   }
@@ -124,14 +138,20 @@ export class Camera {
     else if (kind === 'complete') {
       this.operations.set(node, { request: this.operations.get(node)!.request, answer: answerText(payload) })
     } else if (kind === 'crash') this.operations.delete(node)
-    else if (kind === 'fault') this.followFault(payload as Fault & { readonly ended?: Fault })
+    else if (kind === 'fault') this.partitions.follow(payload)
   }
 
-  private followFault(given: Fault & { readonly ended?: Fault }): void {
-    const fault = given.ended ?? given
-    if (fault.fault !== 'partition') return
-    this.partitions[given.ended ? 'delete' : 'add'](fault)
-    this.cuts = [...this.partitions].flatMap(({ groups, oneWay }) => cutsOf(groups, oneWay))
+  private followHistory(): void {
+    const all = this.site.history.operations()
+    const textOf = (operation: Operation): string => {
+      const answer = operation.outcome === undefined ? 'ok' : answerText(operation)
+      return `${this.requestText(operation.input)}${answer === 'ok' ? '' : ` → ${answer}`}`
+    }
+    this.history = historyShown(
+      all,
+      judgedOf(all.length <= MOST_ORDERED ? this.linearize?.(all) : undefined),
+      textOf,
+    )
   }
 
   private textOf({ kind, node, cause = -1, payload }: TraceEvent): string | undefined {
@@ -164,23 +184,33 @@ export class Camera {
 
   private cardOf(node: SimNode, before: Card | undefined): Card {
     const { id, process, pauses } = node
-    if (this.site.parts.grader?.includes(id)) return { status: 'up', role: undefined, rows: [], timers: [] }
+    const empty = { role: undefined, values: {}, onDisk: [], timers: [] }
+    if (this.site.parts.grader?.includes(id)) return { status: 'up', ...empty }
+    const files = (): Card['files'] => filesOf(node.disk as SimulatedDisk)
     if (process === null)
-      return { rows: [], ...before, status: 'down', role: undefined, timers: [], operation: undefined }
+      return {
+        ...empty,
+        ...before,
+        status: 'down',
+        role: undefined,
+        timers: [],
+        operation: undefined,
+        files: before?.files && files(),
+      }
     const timers = [...node.timers.values()]
       .flatMap(({ armed, name, cause, deadline }) =>
         armed ? { name, set: this.trace.get(cause).at, due: toMillis(deadline) } : [],
       )
       .sort((a, b) => a.due - b.due)
     const status = pauses.length > 0 ? 'paused' : 'up'
-    if (node.role === 'client')
-      return { status, timers, role: undefined, rows: [], operation: this.operations.get(id) }
+    if (node.role === 'client') return { ...empty, status, timers, operation: this.operations.get(id) }
     const fields = (): NonNullable<Card['fields']> => {
       const log = new ProcessLog()
       log.look(node, 0)
       return log.snapshots[0].fields
     }
-    return { status, timers, ...stateOf(process, fields) }
+    const { onDisk, ...state } = stateOf(process, fields)
+    return { status, timers, ...state, onDisk: onDisk ?? [], files: onDisk ? undefined : files() }
   }
 }
 

@@ -1,14 +1,16 @@
 /** Turns processes and messages into the few words that fit a projector. */
-import type { Process, View } from 'seedbed'
+import type { Process } from 'seedbed'
+import type { SimulatedDisk } from '../../../src/engine/storage/index.js'
 import { logOf } from '../../../src/engine/trace/log-of.js'
 import { roleOf } from '../../../src/engine/trace/state-log.js'
-import { FewValues, viewOf, viewText } from '../../../src/engine/trace/view.js'
-import type { Card, Row } from './film.js'
+import { copyOf, FewValues, type Shown, viewOf } from '../../../src/engine/trace/view.js'
+import type { Card } from './film.js'
 
 /** Writes a value without brackets and quotes. Only the outer fields have names. */
 export function words(value: unknown, depth = 0): string {
   if (typeof value === 'number') return String(Math.round(value * 1000) / 1000)
-  if (typeof value !== 'object' || value === null) return viewText((value ?? null) as string).slice(0, 80)
+  if (typeof value === 'boolean') return value ? 'yes' : 'no'
+  if (typeof value !== 'object' || value === null) return String((value as string | null) ?? '–').slice(0, 80)
   const parts = Object.entries(value)
   if (parts.length === 0 || depth > 2) return parts.length === 0 ? '–' : '…'
   const isNamed = (name: string): boolean =>
@@ -36,32 +38,31 @@ export function labelOf(body: unknown, content: unknown, ends: readonly (Process
 export function stateOf(
   process: Process,
   fields: () => NonNullable<Card['fields']>,
-): Pick<Card, 'role' | 'rows' | 'fields'> {
+): Pick<Card, 'role' | 'values' | 'fields'> & { readonly onDisk?: readonly string[] | undefined } {
   const view = viewOf(process)
-  if (view === undefined) {
-    const copy = fields()
-    return { role: roleOf(copy), rows: [], fields: copy }
-  }
-  const { role, ...rest } = view
-  return {
-    role,
-    rows: Object.entries(rest).flatMap(([name, value]) => (value === undefined ? [] : rowOf(name, value))),
-  }
+  if (view !== undefined) return copyOf(view)
+  const copy = fields()
+  return { role: roleOf(copy), values: {}, fields: copy }
 }
 
-function rowOf(name: string, value: View[string]): Row {
-  if (!Array.isArray(value) || value.length === 0) return { name, text: words(value) }
-  const boxes = (value as NonNullable<Row['boxes']>).map((box) => ({
-    text: words(box?.text ?? box, 1),
-    isFinal: box?.isFinal === true,
-  }))
-  return { name, text: viewText(boxes), boxes }
-}
+const MOST_FILES = 3
 
-const MOST_ROWS = 4
+/** Describes each file by its last record. */
+export const filesOf = (disk: SimulatedDisk): Card['files'] =>
+  Object.fromEntries(
+    [...disk.contents()]
+      .filter(([, records]) => records.length > 0)
+      .slice(0, MOST_FILES)
+      .map(([file, records]) => [
+        `file ${file}`,
+        `${records.length > 1 ? '… ' : ''}${words(records.at(-1))}`,
+      ]),
+  )
+
+const MOST_VALUES = 4
 
 /**
- * Gives the cards of processes without a view a role and rows. Fields that change come first, and among them single values.
+ * Gives the cards of processes without a view a role and values. Fields that change come first, and among them single values.
  *
  * @param nodes - the cards of each node, in the order of time
  */
@@ -92,18 +93,24 @@ export function completeCards(nodes: readonly (readonly Card[])[]): void {
     const shown = names
       .map((name) => ({ name, rank: rank(name) }))
       .sort((a, b) => a.rank - b.rank)
-      .slice(0, MOST_ROWS)
+      .slice(0, MOST_VALUES)
     for (const card of cards)
-      if (card.fields) card.rows = shown.map(({ name }) => fieldRow(name, card.fields!))
+      if (card.fields)
+        card.values = Object.fromEntries(shown.map(({ name }) => [name, fieldValue(name, card.fields!)]))
   }
 }
 
-function fieldRow(name: string, fields: NonNullable<Card['fields']>): Row {
-  const log = name === 'log' ? logOf(fields) : undefined
-  if (log === undefined) return rowOf(name, fields[name] as View[string])
-  const terms = log.terms.flatMap(([term, count]) => Array<number>(count).fill(term))
-  return rowOf(
-    name,
-    terms.map((term, i) => ({ text: `t${term}`, isFinal: log.first + i <= (log.committed ?? 0) })),
-  )
+function fieldValue(name: string, fields: NonNullable<Card['fields']>): Shown {
+  const [value, log] = [fields[name], name === 'log' ? logOf(fields) : undefined]
+  if (!Array.isArray(value) && log === undefined) return words(value)
+  const boxes = log?.terms
+    .flatMap(([term, count]) => Array<number>(count).fill(term))
+    .map((term, i) => ({
+      text: '',
+      term,
+      index: log.first + i,
+      isFinal: log.first + i <= (log.committed ?? 0),
+    }))
+  const list = boxes ?? (value as unknown[]).map((one) => ({ text: words(one, 1) }))
+  return list.length === 0 ? '–' : list
 }

@@ -1,6 +1,10 @@
 /** The data of the live view. The engine records a part of a run as a film. The page moves through it without asking the engine. */
 import type { Parameters } from 'seedbed'
-import type { LabFiles } from '../../../src/tools/lab/lab-files.js'
+import type { Lesson } from 'seedbed/lab'
+import type { Shown } from '../../../src/engine/trace/view.js'
+import type { LabFiles, LessonFiles } from '../../../src/tools/lab/page-data.js'
+import type { HistoryShown } from '../../../src/tools/report/views/history.js'
+import type { Cut } from '../../../src/tools/report/views/scene.js'
 import type { Move } from './moves.js'
 
 /** The subject of a play: a lesson or a scenario of the package, a module that exports one, or the solution of a lab. */
@@ -8,8 +12,9 @@ export interface Source {
   readonly lesson?: string
   readonly scenario?: string
   readonly code?: string
+  readonly module?: LessonFiles | undefined
   readonly lab?: LabFiles
-  readonly property?: string
+  readonly property?: string | undefined
   readonly mutant?: string
   readonly parameters?: Parameters
   readonly seed?: number
@@ -23,17 +28,15 @@ export interface Play {
   readonly moves?: readonly Move[] | undefined
 }
 
-export interface Row {
-  readonly name: string
-  readonly text: string
-  readonly boxes?: readonly { readonly text: string; readonly isFinal?: boolean }[]
-}
-
-/** The state of a node. One that is down keeps its last rows. */
+/** The state of a node. One that is down keeps its last values. */
 export interface Card {
   readonly status: 'up' | 'down' | 'paused'
   role: string | undefined
-  rows: readonly Row[]
+  values: Readonly<Record<string, Shown>>
+  /** The names of the values that are on its disk. */
+  readonly onDisk: readonly string[]
+  /** The last record of each of its files, if its view does not say what is on its disk. */
+  readonly files?: Readonly<Record<string, string>> | undefined
   /** All fields, if the process declares no view. */
   readonly fields?: Readonly<Record<string, unknown>>
   /** The next timer comes first. Times are in ms. */
@@ -65,8 +68,10 @@ export interface Frame {
   readonly cause: number | undefined
   /** In the order of the film's nodes. */
   readonly cards: readonly Card[]
-  /** The pairs of nodes whose link is cut. */
-  readonly cuts: readonly (readonly [string, string])[]
+  /** The reading of the clock of each node, ms. */
+  readonly clocks: readonly number[]
+  readonly cuts: readonly Cut[]
+  readonly history: HistoryShown | undefined
   /** The way to this frame: a number of the viewer's moves, and then a number of events. */
   place: { readonly moves: number; readonly events: number } | undefined
 }
@@ -90,6 +95,8 @@ export interface Film {
   /** The source of the actions: a lesson, the grader of a lab, or the viewer. */
   readonly driver: 'lesson' | 'grader' | 'viewer'
   readonly isChallenge: boolean
+  /** The choices of the lesson's author. */
+  readonly look: Pick<Lesson, 'views' | 'places' | 'colours' | 'checks'>
   readonly nodes: readonly { readonly id: string; readonly isClient: boolean; readonly isOfGrader: boolean }[]
   /** The number of the first of `frames` in the run. */
   readonly first: number
@@ -109,7 +116,8 @@ export interface Film {
   readonly latency: number
   readonly lab?:
     | {
-        readonly properties: readonly string[]
+        /** A property has no verdict until it is judged. */
+        readonly properties: readonly { readonly name: string; readonly verdict: string | undefined }[]
         readonly property: string
         readonly verdict: string
         readonly text: string

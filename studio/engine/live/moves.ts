@@ -46,7 +46,10 @@ export async function make(move: Move, sim: Sim): Promise<unknown> {
     case 'deliver':
     case 'lose': {
       const { from, to, type, nth } = move
-      const message = sim.messages({ from, to, type }).at(nth)
+      const message = sim
+        .messages({ from, to })
+        .filter((one) => one.type === type)
+        .at(nth)
       return message && sim[move.kind](message)
     }
     case 'request':

@@ -1,8 +1,9 @@
 /** Runs a play, and returns a part of it as a film. */
-import { type Check, type Monitor, type Scenario, type Sim, story, variant } from 'seedbed'
+import { type Check, type Monitor, type Sim, story } from 'seedbed'
 import { usualLatency } from '../../../src/runs/run/live-faults.js'
 import { drawPlan } from '../../../src/runs/run/plan.js'
 import { simulate } from '../../../src/runs/run/simulate.js'
+import { NO_PLAN, withLiveChecks } from '../../../src/tools/lab/live-checks.js'
 import { Camera } from './camera.js'
 import { completeCards, words } from './cards.js'
 import type { Broken, Caption, Film, Play } from './film.js'
@@ -14,29 +15,6 @@ import { subjectOf } from '../../../src/runs/run/subject.js'
 const REACH = 300
 /** The largest number of events of a lesson. Its film is whole. */
 const OF_LESSON = 20_000
-
-export const NO_PLAN = { faults: [], operations: [] }
-
-/** Returns a scenario with the checks that can judge a run while it goes on. A viewer may delay anything for ever, so progress is not judged. */
-export function withLiveChecks(
-  given: Scenario,
-  change: (check: Check) => Check = (check) => check,
-): Scenario {
-  const scenario = variant(given, { conformance: false })
-  return {
-    ...scenario,
-    options(parameters) {
-      const parts = scenario.options(parameters)
-      const checks = parts.checks.filter(({ fairPhase, baseline }) => (fairPhase ?? baseline) === undefined)
-      return {
-        ...parts,
-        story: undefined,
-        checks: checks.map(change),
-        limits: { ...parts.limits, virtualMs: Infinity },
-      }
-    },
-  }
-}
 
 /** Returns the requests that each client can send. Those of a workload are sent only once, because checks may rely on unique values. */
 export function requestsOf(
@@ -113,12 +91,13 @@ class Shooting {
           (sim) => this.direct(sim, moves),
         )
     const subject = subjectOf(scenario, { mutant: stage.mutant, parameters: play.source.parameters })
+    const linearize = subject.parts.checks.find((check) => check.linearize)?.linearize
     const { violations, undecided } = await simulate(subject, isGraded ? stage.plan! : NO_PLAN, stage.seed, {
       events: true,
       quiet: true,
       outsideModel: true,
       observe: (site, trace) =>
-        this.begin(new Camera(site, trace!, window, (input) => this.requestText(input))),
+        this.begin(new Camera(site, trace!, window, (input) => this.requestText(input), linearize)),
     })
     const { frames, count, messages, site } = this.camera
     const hasMore = count > window.to
@@ -132,7 +111,14 @@ class Shooting {
     const { grader = [], checks } = subject.parts
     completeCards(nodes.map((_, i) => [...new Set(frames.map(({ cards }) => cards[i]))]))
     const start = Math.min(this.start ?? nodes.length - grader.length - 1, count - 1)
+    const { views, places, colours, checks: labels } = stage.lesson ?? {}
     return {
+      look: {
+        ...(views && { views }),
+        ...(places && { places }),
+        ...(colours && { colours }),
+        ...(labels && { checks: labels }),
+      },
       ...{ title: stage.title, lab: stage.lab, driver, isChallenge: stage.lesson?.isChallenge === true },
       ...{
         frames,
@@ -211,7 +197,7 @@ class Shooting {
         waits: () => false,
       }
     }
-    return { name, monitor }
+    return { name, monitor, ...(check.linearize && { linearize: check.linearize }) }
   }
 
   private report(check: string, message: string): undefined {

@@ -1,7 +1,8 @@
-import { type Mutant, type Plan, type ProcessFactory, run, type Scenario } from 'seedbed'
-import { judge, type Lab, type Lesson, type Property, propertiesOf } from 'seedbed/lab'
+import { type Mutant, type Plan, run, type Scenario } from 'seedbed'
+import { type Lesson, type Property, propertiesOf } from 'seedbed/lab'
 import { mutantNamed, scenarioNamed } from '../../../scenarios/by-name.js'
 import { crashingAfter } from '../../../src/tools/lab/conversation.js'
+import type { LabFiles } from '../../../src/tools/lab/page-data.js'
 import type { Film, Source } from './film.js'
 
 /** A source, loaded. */
@@ -29,14 +30,15 @@ const ofLesson = (lesson: Lesson): Staged => ({ ...lesson, lesson, seed: 0 })
 
 async function load(source: Source): Promise<Staged> {
   const { lesson: name, code, seed = 0 } = source
-  if (name !== undefined) {
+  if (name !== undefined && source.module === undefined) {
     const { lessons } = await import('seedbed/scenarios/lessons')
     if (Object.hasOwn(lessons, name)) return ofLesson(lessons[name])
     throw new Error(`There is no lesson "${name}". These exist: ${Object.keys(lessons).join(', ')}.`)
   }
   // A build without the editor contains no code of these branches.
-  if (EDITOR && source.lab !== undefined)
-    return graded(await (await import('../code.js')).compileLab(source.lab), source.property)
+  if (EDITOR && source.module !== undefined)
+    return ofLesson(await (await import('../code.js')).compileLesson(source.module))
+  if (EDITOR && source.lab !== undefined) return ofSolution(source.lab, source.property)
   if (EDITOR && code !== undefined) {
     const { scenario, lesson } = await (await import('../code.js')).compile(code)
     return lesson ? ofLesson(lesson) : { title: scenario.name, scenario, seed }
@@ -48,25 +50,26 @@ async function load(source: Source): Promise<Staged> {
   return { title: scenario.name, scenario, seed, mutant }
 }
 
-/** Judges one property of a solution. Returns its failing run, or else its first one. */
-async function graded(
-  { lab, server }: { readonly lab: Lab; readonly server: ProcessFactory },
-  name: string | undefined,
-): Promise<Staged> {
-  const all = propertiesOf(lab)
-  const chosen = all.find((one) => one.name === name) ?? all[0]
-  const {
-    verdict,
-    property,
-    message,
-    scenario: failed,
-    result,
-  } = await judge(chosen, server, { shrink: true })
-  const text = verdict === 'undecided' ? message! : property.rule
-  const facts = {
-    title: lab.name,
-    lab: { properties: all.map((one) => one.name), property: chosen.name, verdict, text },
+/**
+ * Returns the failing run of a property, or else its first one.
+ *
+ * @param name - default: the first property that the solution loses
+ */
+async function ofSolution(files: LabFiles, name: string | undefined): Promise<Staged> {
+  const { gradedOf, judged } = await import('../grade.js')
+  const graded = await gradedOf(files)
+  const { lab, server, results } = graded
+  const names = propertiesOf(lab).map((one) => one.name)
+  const wanted = names.find((one) => one === name)
+  for (const one of wanted === undefined ? names : []) {
+    postMessage({ progress: `grading: ${one}` })
+    await judged(graded, one)
   }
+  const chosen = wanted ?? names.find((one) => results.get(one)!.verdict !== 'pass') ?? names[0]
+  const { verdict, property, message, scenario: failed, result } = await judged(graded, chosen, true)
+  const text = verdict === 'undecided' ? message! : property.rule
+  const properties = names.map((one) => ({ name: one, verdict: results.get(one)?.verdict }))
+  const facts = { title: lab.name, lab: { properties, property: chosen, verdict, text } }
   if (failed && result) return { ...facts, scenario: failed, seed: result.seed, plan: result.plan }
   let test: Property['test'] = property.test
   while (typeof test !== 'function') test = test[0].test

@@ -43,6 +43,11 @@ simTest(${literal(title)}, variant(scenario, { conformance: false }), options, a
 /** Returns the lines that define `scenario`, `mutant` and `lesson`. */
 function headOf({ source }: Play, { lesson, mutant, lab }: Staged): string {
   const ofLesson = `const { scenario${mutant ? ', mutant' : ''} } = lesson`
+  if (source.module !== undefined) {
+    const { files, exported } = source.module
+    const path = literal(`./${files[0].name.replace(/ts$/, 'js')}`)
+    return `import * as lessons from ${path}\n\nconst lesson = lessons[${literal(exported)}]\n${ofLesson}`
+  }
   if (source.lesson !== undefined)
     return `import { lessons } from "seedbed/scenarios/lessons"\n\nconst lesson = lessons[${literal(source.lesson)}]\n${ofLesson}`
   if (lab !== undefined)

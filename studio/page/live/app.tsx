@@ -1,51 +1,43 @@
-/** Starts the live view: the list of lessons, or a play. */
+/** Starts the live view: the index of a course, a lab, or a play. */
 import { type JSX, render } from 'preact'
+import type { Course, LabFiles, LessonFiles } from '../../../src/tools/lab/page-data.js'
+import { viewsStyle } from '../../../src/tools/report/views/style.js'
 import type { Source } from '../../engine/live/film.js'
-import type { Answers } from '../../engine/requests.js'
-import { EXPLORE, given, handOver, isEmbedded, type Kept, lessonAddress, wantedPlay } from '../address.js'
+import { given, isEmbedded, items, type Kept, wantedItem, wantedPlay } from '../address.js'
+import { Grader } from './grader.js'
+import { Home } from './home.js'
+import { isNarrow } from './layout.js'
 import { Player, prefersStillness } from './player.js'
 import { Screen } from './screen.js'
+import { applyTheme } from './stored.js'
 import style from './style.css'
 
 const player = new Player()
 const root = document.createElement('main')
-let lessons: Answers['lessons'] | undefined
+let course: Course | undefined
+let lab: { readonly grader: Grader; readonly page: () => JSX.Element } | undefined
 /** The play of a link whose code has not been confirmed. */
 let unconfirmed: Kept | undefined
 
-function Home({ all }: { readonly all: Answers['lessons'] }): JSX.Element {
-  const links = (wanted: boolean): JSX.Element[] =>
-    all
-      .filter(({ isChallenge }) => isChallenge === wanted)
-      .map(({ name, title }) => <a href={lessonAddress(name)}>{title}</a>)
-  return (
-    <div class="home">
-      <h1>seedbed studio</h1>
-      <h2>Watch a lesson</h2>
-      <div>{links(false)}</div>
-      <h2>Break it yourself: one rule is missing</h2>
-      <div>{links(true)}</div>
-      <h2>Go further</h2>
-      <div>
-        <button
-          onClick={() => void handOver({ source: { scenario: 'raft-kv', parameters: { clients: 2 } } })}
-        >
-          Play five Raft servers
-        </button>
-        <a href={EXPLORE}>Explore any scenario or failure</a>
-      </div>
-    </div>
-  )
-}
-
-const codeIn = ({ code, lab }: Source): string =>
-  [code === undefined ? [] : `${code}\n`, lab?.files.map(({ name, text }) => `// ${name}\n${text}`) ?? []]
+const codeIn = ({ code, lab: solved, module }: Source): string =>
+  [
+    code === undefined ? [] : `${code}\n`,
+    [solved, module].flatMap((one) => one?.files.map(({ name, text }) => `// ${name}\n${text}`) ?? []),
+  ]
     .flat()
     .join('\n')
 
 function App(): JSX.Element {
-  if (player.film !== undefined) return <Screen player={player} />
-  if (lessons !== undefined) return <Home all={lessons} />
+  const screen = player.film && <Screen player={player} onLeave={lab && (() => player.close())} />
+  // The page of a lab stays while it shows a run, so that the editor keeps its place.
+  if (lab ?? screen)
+    return (
+      <>
+        {lab?.page()}
+        {screen}
+      </>
+    )
+  if (course !== undefined) return <Home course={course} />
   return (
     <div class="home">
       <h1>seedbed studio</h1>
@@ -60,21 +52,20 @@ function App(): JSX.Element {
       ) : (
         unconfirmed && <button onClick={() => void player.open(unconfirmed!)}>run this code</button>
       )}{' '}
-      <a href="#/lessons">lessons</a>
+      <a href="#/lessons">course</a>
       {unconfirmed && <pre tabIndex={0}>{codeIn(unconfirmed.source)}</pre>}
     </div>
   )
 }
 
-/** The view is made for 1280 × 720, and grows with the window. In a very small window it scrolls, but in a frame it shrinks. */
-const zoom = (): number =>
-  isEmbedded
-    ? innerWidth / parseFloat(getComputedStyle(root).getPropertyValue('--width'))
-    : Math.max(0.8, Math.min(innerWidth / 1280, innerHeight / 720))
-
 function draw(): void {
-  root.style.setProperty('zoom', String(zoom()))
-  root.ariaBusy = String(player.busy > 0)
+  // A play is made for 1280 × 720, and grows with the window. In a narrow window, its parts are stacked instead.
+  const zoom = isEmbedded ? innerWidth / 1280 : Math.max(0.7, Math.min(innerWidth / 1280, innerHeight / 720))
+  root.style.setProperty('zoom', String(player.film === undefined || isNarrow() ? 1 : zoom))
+  root.className = [player.film && 'play', isNarrow() && 'narrow', isEmbedded && 'embedded']
+    .filter(Boolean)
+    .join(' ')
+  root.ariaBusy = String(player.busy > 0 || lab?.grader.current !== undefined)
   render(<App />, root)
 }
 
@@ -103,12 +94,16 @@ function onKey(event: KeyboardEvent): void {
 }
 
 /** Loads the script that `seedbed studio` rewrites after each change. A page from the disk cannot fetch a file. */
-function watch({ script, nonce }: NonNullable<typeof given.watch>): void {
-  let known = JSON.stringify(given.play!.source)
-  Reflect.set(globalThis, 'seedbedSource', (source: Source) => {
-    if (JSON.stringify(source) === known) return
-    known = JSON.stringify(source)
-    void player.reload(source)
+function watch({ script, nonce }: NonNullable<typeof given.watch>, first: Kept): void {
+  const { module, lab: solved } = given.play!.source
+  let known = JSON.stringify(solved ?? { files: module!.files })
+  Reflect.set(globalThis, 'seedbedSource', (files: LabFiles | Pick<LessonFiles, 'files'>) => {
+    const { source } = (player.film === undefined ? undefined : player.play) ?? first
+    if (JSON.stringify(files) === known) return
+    known = JSON.stringify(files)
+    void player.reload(
+      'lab' in files ? { ...source, lab: files } : { ...source, module: { ...source.module!, ...files } },
+    )
   })
   setInterval(() => {
     const remove = (): void => element.remove()
@@ -122,18 +117,33 @@ function watch({ script, nonce }: NonNullable<typeof given.watch>): void {
   }, 400)
 }
 
+/** A page without a course lists the lessons of the package. */
+async function readyLessons(): Promise<Course> {
+  const all = await player.engine.ask({ kind: 'lessons' })
+  return { title: 'seedbed studio', text: '', weeks: [{ title: '', text: '', items: all }] }
+}
+
 async function start(): Promise<void> {
+  const item = wantedItem()
+  if (item?.kind === 'lab') {
+    const [{ LabPage }, grader] = [await import('./lab.js'), new Grader(item, draw)]
+    return void (lab = { grader, page: () => <LabPage item={item} grader={grader} player={player} /> })
+  }
   const play = await wantedPlay()
-  if (play === undefined) return void (lessons = await player.engine.ask({ kind: 'lessons' }))
+  if (play === undefined) return void (course = given.course ?? (await readyLessons()))
   const code = codeIn(play.source)
-  if (code !== '' && code !== codeIn(given.play?.source ?? given)) return void (unconfirmed = play)
-  if (given.watch && code !== '') watch(given.watch)
+  const own = [given.play?.source ?? given, ...items.filter((one) => one.kind !== 'lab')]
+  if (code !== '' && !own.some((source) => codeIn(source) === code)) return void (unconfirmed = play)
+  if (given.watch && code !== '') watch(given.watch, play)
   await player.open(play)
   if (isEmbedded && player.film !== undefined && !prefersStillness()) player.toggle()
 }
 
-for (const sheet of document.querySelectorAll('style')) sheet.textContent = sheet.id === 'style' ? style : ''
-if (isEmbedded) Object.assign(root, { className: 'embedded', ariaLabel: 'lesson' })
+for (const sheet of document.querySelectorAll('style'))
+  sheet.textContent = sheet.id === 'style' ? style + viewsStyle : ''
+// In a frame, the other page decides the theme.
+if (isEmbedded) root.ariaLabel = 'lesson'
+else applyTheme()
 document.querySelector('main')!.replaceWith(root)
 player.onChange = draw
 addEventListener('resize', draw)

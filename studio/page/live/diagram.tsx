@@ -1,13 +1,19 @@
 import type { JSX } from 'preact'
-import type { Card } from '../../engine/live/film.js'
+import type { Card, Film } from '../../engine/live/film.js'
 import type { Player } from './player.js'
 import { frameBefore, shownNodes, toneOf } from './stage.js'
 
-const [WIDTH, HEIGHT, TOP, ROW] = [416, 500, 28, 22]
-const ROWS = Math.floor((HEIGHT - TOP) / ROW)
+const [TOP, ROW, ROWS] = [28, 24, 10]
+const HEIGHT = TOP + ROWS * ROW
 
-const barOf = ({ status, role, operation }: Card): string =>
-  status !== 'up' ? 'off' : operation ? (operation.answer === undefined ? 'other' : 'usual') : toneOf(role)
+const barOf = ({ status, role, operation }: Card, look: Film['look']): string =>
+  status !== 'up'
+    ? 'down'
+    : operation
+      ? operation.answer === undefined
+        ? 'blue'
+        : 'grey'
+      : toneOf(role, look)
 
 /**
  * The last events, from top to bottom. Each has a row, so simultaneous ones stay apart. The events of a lesson's step stand out, or else the chain
@@ -38,11 +44,8 @@ export function Diagram({ player }: { readonly player: Player }): JSX.Element {
     ({ end }) => end !== undefined && end.frame >= rows[0] && end.frame <= position,
   )
   return (
-    <section class="diagram" aria-label="diagram of time">
-      <svg width={WIDTH} height={HEIGHT} aria-hidden="true">
-        <marker id="head" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="5" markerHeight="5" orient="auto">
-          <path d="M0 0L8 4L0 8Z" />
-        </marker>
+    <section class="diagram" aria-label="the last events, from top to bottom">
+      <svg width={nodes.length * pitch} height={HEIGHT} aria-hidden="true">
         {nodes.map((node) => [
           <text x={x(node.id)} y={18}>
             {node.id.slice(0, Math.max(1, Math.floor(pitch / 9)))}
@@ -50,7 +53,7 @@ export function Diagram({ player }: { readonly player: Player }): JSX.Element {
           <path class="lane" d={`M${x(node.id)} ${TOP}V${HEIGHT}`} />,
           rows.map((row) => (
             <rect
-              class={barOf(player.frameAt(row)!.cards[film.nodes.indexOf(node)])}
+              class={barOf(player.frameAt(row)!.cards[film.nodes.indexOf(node)], film.look)}
               x={x(node.id) - 5}
               y={y(row)}
               width={10}

@@ -1,11 +1,11 @@
 /** Keeps a play as a link, as an offline page, or as a test. */
-import { addressOf } from '../address.js'
+import { addressOf, given } from '../address.js'
 import type { Player } from './player.js'
 
 /** The page before the live view has changed it. */
 const original = document.documentElement.cloneNode(true) as HTMLElement
 
-function download(name: string, text: string): void {
+export function download(name: string, text: string): void {
   const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }))
   Object.assign(document.createElement('a'), { href, download: name }).click()
 }
@@ -23,7 +23,7 @@ export async function savePage({ kept: play }: Player): Promise<void> {
   // A website loads the studio in parts. Its version in one file can save itself.
   if (original.querySelector('#worker') === null)
     return location.assign(`studio.html${await addressOf(play)}`)
-  const textContent = JSON.stringify({ play }).replaceAll('<', '\\u003c')
+  const textContent = JSON.stringify({ play, course: given.course }).replaceAll('<', '\\u003c')
   original.querySelector('#given')?.remove()
   original
     .querySelector('main')!

@@ -1,10 +1,14 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { viewText } from '../../../src/engine/trace/view.js'
+import { hasView } from '../../../src/tools/report/views/draw.js'
 import type { FilmMessage } from '../../engine/live/film.js'
 import type { Move } from '../../engine/live/moves.js'
 import { copyLink, savePage, saveTest } from './keep.js'
 import type { Player } from './player.js'
-import { type Picked, RowView, underWay } from './stage.js'
+import { type Picked, underWay } from './stage.js'
+import { switchTheme } from './stored.js'
+import { ALL_VIEWS, sceneOf, timerName, usualViews } from './views.js'
 
 interface Props {
   readonly player: Player
@@ -17,7 +21,7 @@ export function moveText(move: Move, player: Player): string {
     case 'lose':
       return `${move.kind} ${alike(move, player)[move.nth]?.name ?? move.type} from ${move.from} to ${move.to}`
     case 'expire':
-      return `let the ${move.timer} timer of ${move.node} run out`
+      return `let the ${timerName(move.timer)} of ${move.node} run out`
     case 'request':
       return `let ${move.node} ask: ${player.film!.requests[move.node].find(({ input }) => JSON.stringify(input) === JSON.stringify(move.input))?.label}`
     case 'advance':
@@ -60,21 +64,19 @@ export function Menu({
 
 function contentOf(picked: Picked, player: Player): ComponentChildren {
   if ('node' in picked) return <NodeMenu player={player} id={picked.node} />
-  if ('message' in picked) {
-    const { name, from, to, content } = picked.message
+  if ('messages' in picked) {
+    const [{ name, from, content }] = picked.messages
     return [
       <h2>
-        {name} from {from} to {to}
+        {name} from {from}
       </h2>,
-      <Moves player={player} moves={movesFor(picked.message, player)} />,
+      <Moves player={player} moves={picked.messages.flatMap((message) => movesFor(message, player))} />,
       <Tree value={content} />,
     ]
   }
   switch (picked.list) {
-    case 'messages':
-      return (
-        <Moves player={player} moves={underWay(player).flatMap((message) => movesFor(message, player))} />
-      )
+    case 'views':
+      return <ViewsMenu player={player} />
     case 'partition':
       return <PartitionMenu player={player} />
     case 'checks':
@@ -105,7 +107,8 @@ function Moves({ player, moves }: Props & { readonly moves: readonly Move[] }): 
 
 function NodeMenu({ player, id: node }: Props & { readonly id: string }): JSX.Element {
   const { nodes, requests } = player.film!
-  const { status, role, timers, rows, fields } = player.frame.cards[nodes.findIndex(({ id }) => id === node)]
+  const { status, role, timers, values, fields } =
+    player.frame.cards[nodes.findIndex(({ id }) => id === node)]
   const moves: Move[] = [
     ...(Object.hasOwn(requests, node) ? requests[node] : []).map(({ input }) => ({
       kind: 'request' as const,
@@ -121,7 +124,11 @@ function NodeMenu({ player, id: node }: Props & { readonly id: string }): JSX.El
         {node} {role}
       </h2>
       <Moves player={player} moves={[...(status === 'down' ? [] : moves), { kind: 'restart', node }]} />
-      {fields ? <Tree value={fields} /> : rows.map((row) => <RowView row={row} />)}
+      <Tree
+        value={
+          fields ?? Object.fromEntries(Object.entries(values).map(([name, one]) => [name, viewText(one)]))
+        }
+      />
     </>
   )
 }
@@ -154,13 +161,44 @@ function PartitionMenu({ player }: Props): JSX.Element {
   )
 }
 
+function ViewsMenu({ player }: Props): JSX.Element {
+  const [views, scene] = [player.views ?? usualViews(player), sceneOf(player)]
+  const offered = ALL_VIEWS.filter(
+    (name) => name === 'events' || name === 'clocks' || views.includes(name) || hasView(scene, name),
+  )
+  return (
+    <>
+      <h2>Views</h2>
+      {offered.map((name) => (
+        <label>
+          <input
+            type="checkbox"
+            checked={views.includes(name)}
+            onChange={({ currentTarget }) => {
+              player.views = currentTarget.checked ? [...views, name] : views.filter((one) => one !== name)
+              player.onChange()
+            }}
+          />{' '}
+          {name}
+        </label>
+      ))}
+      <button onClick={switchTheme}>light or dark</button>
+    </>
+  )
+}
+
 function Checks({ player: { film, position } }: Props): JSX.Element {
   const broken = film!.broken.filter(({ frame }) => frame <= position)
   return (
     <>
       {broken.map(({ check, message }) => [<h2>✕ {check}</h2>, <p>{message}</p>])}
       {film!.checks.map(
-        (name) => broken.every(({ check }) => check !== name) && <p>✓ {name} holds so far</p>,
+        (name) =>
+          broken.every(({ check }) => check !== name) && (
+            <p>
+              ✓ {name} holds so far{film!.look.checks?.[name] && `: ${film!.look.checks[name]}`}
+            </p>
+          ),
       )}
     </>
   )

@@ -20,6 +20,8 @@ export class Player {
   /** The part of the way to the next frame that has passed. */
   private part = 0
   speed = 1
+  /** The views that the viewer has chosen. */
+  views: Film['look']['views']
   /** The frame up to which it plays; undefined while it is paused. */
   goal: number | undefined
   /** The number of requests that the engine has not answered. */
@@ -95,8 +97,12 @@ export class Player {
   /** Shows the same play with newer code. */
   reload(source: Source): Promise<void> {
     this.engine.stop()
-    const property = this.film?.lab?.property ?? source.property
-    return this.open({ ...this.play, source: { ...source, property } })
+    return this.open({ ...this.play, source })
+  }
+
+  close(): void {
+    this.film = undefined
+    this.pause()
   }
 
   /** Returns the play that ends at the present. Later moves are forgotten. */
@@ -215,7 +221,7 @@ export class Player {
       .ask({ kind: 'film', play, around: position })
       .then(
         (film) => {
-          if (this.play === play && film.frames[this.position - film.first]) this.film = film
+          if (this.play === play && this.film && film.frames[this.position - film.first]) this.film = film
         },
         (error: Error) => this.tell(error.message),
       )

@@ -1,11 +1,13 @@
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import type { Caption } from '../../engine/live/film.js'
-import { isEmbedded } from '../address.js'
-import { Diagram } from './diagram.js'
+import { items } from '../address.js'
+import { Onward } from './home.js'
 import { Menu, moveText } from './menu.js'
 import type { Player } from './player.js'
 import { type Picked, Stage } from './stage.js'
+import { keyOf, store } from './stored.js'
+import { usualViews, ViewsPanel } from './views.js'
 
 interface Props {
   readonly player: Player
@@ -16,8 +18,13 @@ const SPEEDS = [0.25, 0.5, 1, 2, 4, 16]
 /** The number of characters of the names of checks that fit into the heading. */
 const OF_CHECKS = 64
 
+interface Leaving {
+  /** Returns to the page of a lab. */
+  readonly onLeave: (() => void) | undefined
+}
+
 /** The whole live view of a play. */
-export function Screen({ player }: Pick<Props, 'player'>): JSX.Element {
+export function Screen({ player, onLeave }: Pick<Props, 'player'> & Leaving): JSX.Element {
   const [picked, setPicked] = useState<Picked>()
   const pick = (next: Picked): void => {
     player.hold()
@@ -25,12 +32,13 @@ export function Screen({ player }: Pick<Props, 'player'>): JSX.Element {
   }
   return (
     <>
-      <Heading player={player} pick={pick} />
+      <Heading player={player} pick={pick} onLeave={onLeave} />
       <Words player={player} />
       <div class="middle">
         <Stage player={player} pick={pick} />
-        <Diagram player={player} />
+        <ViewsPanel player={player} views={player.views ?? usualViews(player)} />
       </div>
+      <Legend />
       <Controls player={player} pick={pick} />
       {picked && (
         <Menu
@@ -44,14 +52,42 @@ export function Screen({ player }: Pick<Props, 'player'>): JSX.Element {
   )
 }
 
-function Heading({ player, pick }: Props): JSX.Element {
-  const { title, checks, broken: all, lab } = player.film!
-  const broken = all.flatMap(({ frame, check }) => (frame <= player.position ? check : []))
+const Legend = (): JSX.Element => (
+  <p class="legend">
+    <span>
+      <i class="sign">a</i> a message under way
+    </span>
+    <span>
+      <i class="sign lost">✕</i> a lost message
+    </span>
+    <span>
+      <i class="wall" /> no message passes between servers
+    </span>
+    <span>
+      <span class="rest">
+        <span />
+      </span>{' '}
+      the rest of a timer
+    </span>
+    <span>
+      <mark>marked</mark> values have just changed
+    </span>
+  </p>
+)
+
+const MARKS: Readonly<Partial<Record<string, string>>> = { pass: '✓ ', fail: '✕ ', undecided: '? ' }
+
+function Heading({ player, pick, onLeave }: Props & Leaving): JSX.Element {
+  const { title, checks: names, broken: all, lab, look } = player.film!
+  const labelOf = (name: string): string =>
+    look.checks && Object.hasOwn(look.checks, name) ? look.checks[name] : name
+  const checks = look.checks ? Object.values(look.checks) : names
+  const broken = all.flatMap(({ frame, check }) => (frame <= player.position ? labelOf(check) : []))
   const holding = checks.filter((name) => !broken.includes(name))
   const fits = [...broken, ...holding].join('').length <= OF_CHECKS / (lab ? 2 : 1)
   return (
-    <div class="bar">
-      {!isEmbedded && <a href="#/lessons">‹ lessons</a>}
+    <div class="bar heading">
+      {onLeave ? <button onClick={onLeave}>‹ lab</button> : <a href="#/lessons">‹ course</a>}
       <h1>{title}</h1>
       {lab && (
         <select
@@ -61,16 +97,23 @@ function Heading({ player, pick }: Props): JSX.Element {
             void player.open({ source: { ...player.play.source, property: currentTarget.value } })
           }
         >
-          {lab.properties.map((name) => (
-            <option>{name}</option>
+          {lab.properties.map(({ name, verdict = '' }) => (
+            <option value={name}>
+              {MARKS[verdict]}
+              {name}
+            </option>
           ))}
         </select>
       )}
-      <button class="checks" onClick={() => pick({ list: 'checks' })}>
+      <button
+        class="checks"
+        hidden={broken.length + holding.length === 0}
+        onClick={() => pick({ list: 'checks' })}
+      >
         {broken.slice(0, 3).map((name) => (
           <span class="check broken">✕ {name}</span>
         ))}
-        {(fits && checks.length > 0 ? holding : [`${holding.length} checks`]).map((name) => (
+        {(fits ? holding : [`${holding.length} checks`]).map((name) => (
           <span class="check">✓ {name}</span>
         ))}
       </button>
@@ -92,7 +135,7 @@ function Words({ player }: Pick<Props, 'player'>): JSX.Element {
   const broken = all.find(({ frame }) => frame <= position)
   const ofViewer = isChallenge
     ? broken
-      ? 'Solved: you have violated the guarantee.'
+      ? 'Solved: the check has turned red. Click it to read why.'
       : caption?.text
     : 'You decide what happens. Click a node or a message, or draw a line between servers.'
   const text =
@@ -101,10 +144,13 @@ function Words({ player }: Pick<Props, 'player'>): JSX.Element {
       : driver === 'grader'
         ? `${VERDICTS[lab!.verdict]}. ${lab!.text}`
         : ofViewer
-  const question = driver === 'lesson' && !isEmbedded && caption!.frame === position && caption!.question
-  const remark = error || notice || (driver !== 'lesson' && broken?.message)
+  const question = driver === 'lesson' && caption!.frame === position && caption!.question
+  const item = items.find(({ kind, name }) => kind !== 'lab' && name === player.play.source.lesson)
+  const isDone = isChallenge ? broken !== undefined : driver === 'lesson' && position === player.last
+  useEffect(() => void (item && isDone && store(keyOf('progress', item), '✓')), [item, isDone])
+  const remark = error || notice || (driver !== 'lesson' && !isChallenge && broken?.message)
   return (
-    <div class="words" aria-live="polite">
+    <div class="words" aria-live="polite" tabIndex={0}>
       <p class={`caption ${driver}`}>{text}</p>
       {remark ? (
         <p class={`remark ${remark === notice ? '' : 'broken'}`} title={remark}>
@@ -113,6 +159,7 @@ function Words({ player }: Pick<Props, 'player'>): JSX.Element {
       ) : (
         question && <Question key={position} {...question} />
       )}
+      {item && !remark && (isDone || isChallenge) && <Onward item={item} />}
     </div>
   )
 }
@@ -146,55 +193,70 @@ function Controls({ player, pick }: Props): JSX.Element {
       )
   }
   return (
-    <div class="bar">
-      <button id="back" aria-disabled={player.position <= start} onClick={() => player.move(-1)}>
-        ← back
-      </button>
-      <button id="toggle" onClick={() => player.toggle()}>
-        {player.goal === undefined ? '▶ play' : '❚❚ pause'}
-      </button>
-      <button id="next" aria-disabled={player.position >= player.last} onClick={() => player.move(1)}>
-        next →
-      </button>
-      <select
-        aria-label="speed"
-        value={player.speed}
-        onChange={({ currentTarget }) => (player.speed = Number(currentTarget.value))}
-      >
-        {SPEEDS.map((speed) => (
-          <option value={speed}>{speed}×</option>
-        ))}
-      </select>
-      <span id="place">
-        {driver === 'lesson'
-          ? `step ${player.step.number} of ${captions.length}`
-          : `event ${player.position - start}`}{' '}
-        · {Math.floor(player.now)} ms
-      </span>
-      {player.busy > 0 && <button onClick={() => player.engine.stop()}>stop</button>}
-      {driver === 'viewer' ? (
-        <>
-          <button onClick={() => void player.act({ kind: 'advance', ms: 1000 })}>wait 1 s</button>
-          <button onClick={() => pick({ list: 'partition' })}>partition</button>
-          <button onClick={() => void player.act({ kind: 'heal' })}>heal</button>
-          <button onClick={() => void hint()}>hint</button>
-          <button
-            onClick={() =>
-              void player.open({ source, ...(player.play.after !== undefined && { frame: start }) })
-            }
-          >
-            {lab ? 'to the grader' : player.play.after === undefined ? 'start again' : 'to the lesson'}
-          </button>
-        </>
-      ) : (
-        <>
-          {lab && <button onClick={() => void player.open({ source, frame: start })}>from the start</button>}
-          {nodes.every(({ isOfGrader }) => !isOfGrader) && (
-            <button onClick={() => void player.act()}>{lab ? 'play it by hand' : 'take over'}</button>
-          )}
-        </>
-      )}
-      {!isEmbedded && <button onClick={() => pick({ list: 'keep' })}>keep</button>}
+    <div class="controls">
+      <div class="bar steps">
+        <button id="back" aria-disabled={player.position <= start} onClick={() => player.move(-1)}>
+          ← back
+        </button>
+        <button id="toggle" onClick={() => player.toggle()}>
+          {player.goal === undefined ? '▶ play' : '❚❚ pause'}
+        </button>
+        <button id="next" aria-disabled={player.position >= player.last} onClick={() => player.move(1)}>
+          next →
+        </button>
+        <input
+          type="range"
+          aria-label="time"
+          min={Math.max(start, player.film!.first)}
+          max={player.last}
+          value={player.position}
+          onInput={({ currentTarget }) => player.jump(currentTarget.valueAsNumber)}
+        />
+        <span id="place">
+          {driver === 'lesson'
+            ? `step ${player.step.number} of ${captions.length}`
+            : `event ${player.position - start}`}{' '}
+          · {Math.floor(player.now)} ms
+        </span>
+      </div>
+      <div class="bar">
+        <select
+          aria-label="speed"
+          value={player.speed}
+          onChange={({ currentTarget }) => (player.speed = Number(currentTarget.value))}
+        >
+          {SPEEDS.map((speed) => (
+            <option value={speed}>{speed}×</option>
+          ))}
+        </select>
+        {player.busy > 0 && <button onClick={() => player.engine.stop()}>stop</button>}
+        {driver === 'viewer' ? (
+          <>
+            <button onClick={() => void player.act({ kind: 'advance', ms: 1000 })}>wait 1 s</button>
+            <button onClick={() => pick({ list: 'partition' })}>partition</button>
+            <button onClick={() => void player.act({ kind: 'heal' })}>heal</button>
+            <button onClick={() => void hint()}>hint</button>
+            <button
+              onClick={() =>
+                void player.open({ source, ...(player.play.after !== undefined && { frame: start }) })
+              }
+            >
+              {lab ? 'to the grader' : player.play.after === undefined ? 'start again' : 'to the lesson'}
+            </button>
+          </>
+        ) : (
+          <>
+            {lab && (
+              <button onClick={() => void player.open({ source, frame: start })}>from the start</button>
+            )}
+            {nodes.every(({ isOfGrader }) => !isOfGrader) && (
+              <button onClick={() => void player.act()}>{lab ? 'play it by hand' : 'take over'}</button>
+            )}
+          </>
+        )}
+        <button onClick={() => pick({ list: 'views' })}>views</button>
+        <button onClick={() => pick({ list: 'keep' })}>keep</button>
+      </div>
     </div>
   )
 }

@@ -1,13 +1,14 @@
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
-import type { Card, Film, FilmMessage, Row } from '../../engine/live/film.js'
-import { between, type Box, centreOf, labelNear, type Point, type Seat, seatsOf, STAGE } from './layout.js'
+import { groupsOf } from '../../../src/tools/report/views/scene.js'
+import type { Card, Film, FilmMessage } from '../../engine/live/film.js'
+import { between, centreOf, type Layout, layoutOf, type Point, spread, wallsOf, Way } from './layout.js'
 import type { Player } from './player.js'
 
 export type Picked =
   | { readonly node: string }
-  | { readonly message: FilmMessage }
-  | { readonly list: 'messages' | 'partition' | 'keep' | 'checks' }
+  | { readonly messages: readonly FilmMessage[] }
+  | { readonly list: 'partition' | 'keep' | 'checks' | 'views' }
 
 interface Props {
   readonly player: Player
@@ -28,128 +29,177 @@ export const shownNodes = ({ nodes, messages }: Film): Film['nodes'] =>
   )
 
 /** Returns the class that colours a role. Its text says the same. */
-export function toneOf(role: string | undefined): string {
-  if (role === undefined || /^(follower|acceptor|participant|not )|closed$/.test(role)) return 'usual'
-  if (/^(lead|primary|coordinat)|half-open/.test(role)) return 'leads'
-  return /committed|learned/.test(role) ? 'done' : /aborted|open$/.test(role) ? 'stopped' : 'other'
+export function toneOf(role: string | undefined, { colours = {} }: Film['look']): string {
+  if (role !== undefined && Object.hasOwn(colours, role)) return colours[role]
+  if (role === undefined || /^(follower|acceptor|participant|not )|closed$/.test(role)) return 'grey'
+  if (/^(lead|primary|coordinat|phase)|half-open/.test(role)) return 'yellow'
+  return /committed|learned/.test(role) ? 'green' : /aborted|open$/.test(role) ? 'red' : 'blue'
 }
 
-const styleOf = ({ x, y, width, height }: Box): JSX.CSSProperties => ({ left: x, top: y, width, height })
+/** Equal messages of one sender. They share a letter, which their arrows carry instead of a label. */
+interface Batch {
+  readonly letter: string
+  readonly isLost: boolean
+  readonly messages: FilmMessage[]
+}
 
-/** The nodes with their state, and the messages between them. A line that is drawn across it makes a partition. */
+const MOST_LOST = 4
+
+function batchesOf(player: Player): Batch[] {
+  const { frame, position, film } = player
+  const since = frameBefore(player)
+  const lost = film!.messages.filter(
+    ({ end }) =>
+      end?.isLost && end.frame > since && end.frame <= position && frame.at - end.at <= film!.latency,
+  )
+  const batches = new Map<string, Batch>()
+  for (const message of [...underWay(player), ...lost.slice(-MOST_LOST)]) {
+    const isLost = lost.includes(message)
+    const key = JSON.stringify([message.from, message.name, isLost || message.label])
+    const letter = isLost ? '✕' : String.fromCodePoint(97 + (batches.size % 26))
+    if (!batches.get(key)?.messages.push(message)) batches.set(key, { letter, isLost, messages: [message] })
+  }
+  return [...batches.values()]
+}
+
+/** The nodes, the messages between them, and the list of these. A line that is drawn across it makes a partition. */
 export function Stage({ player, pick }: Props): JSX.Element {
-  const { frame, position, now } = player
+  const { frame, now } = player
   const film = player.film!
   const nodes = shownNodes(film)
-  const seats = seatsOf(
-    ...([false, true].map((wanted) =>
-      nodes.flatMap(({ id, isClient }) => (isClient === wanted ? id : [])),
-    ) as [string[], string[]]),
-  )
-  const since = frameBefore(player)
-  const lost = film.messages.filter(
-    ({ end }) =>
-      end?.isLost && end.frame > since && end.frame <= position && frame.at - end.at <= film.latency,
-  )
-  const messages = [...underWay(player), ...lost.slice(-3)]
-  const labels = useLabels(messages, seats)
-  const drawing = useDrawing(player, seats)
-  const cuts = frame.cuts.filter(
-    ([a, b]) => seats.has(a) && seats.has(b) && (a < b || !frame.cuts.some(([c, d]) => c === b && d === a)),
-  )
+  const layout = layoutOf(nodes, film.look.places)
+  const batches = batchesOf(player)
+  const drawing = useDrawing(player, layout)
   return (
     <section class="stage" aria-label="nodes and messages">
-      <svg {...STAGE} {...drawing.handlers} aria-hidden="true">
-        {cuts.map(([a, b]) => (
-          <Cut from={centreOf(seats.get(a)!)} to={centreOf(seats.get(b)!)} />
-        ))}
-        {messages.map((message) => {
-          const [from, to] = [seats.get(message.from)!.port, seats.get(message.to)!.port]
-          const via = labels.has(message.id) ? centreOf(labels.get(message.id)!) : between(from, to)
-          const length = Math.max(film.latency, (message.end?.at ?? 0) - message.sent.at) || 1
-          const part = 0.06 + 0.8 * Math.min(1, (now - message.sent.at) / length)
-          const dot = part < 0.5 ? between(from, via, 2 * part) : between(via, to, 2 * part - 1)
-          if (lost.includes(message))
-            return <path class="way lost" d={`M${from.x} ${from.y}L${via.x} ${via.y}`} />
-          return [
-            <path
-              class="way"
-              d={`M${from.x} ${from.y}L${via.x} ${via.y}L${to.x} ${to.y}`}
-              marker-end="url(#head)"
-            />,
-            <circle class="dot" cx={dot.x} cy={dot.y} r={7} />,
-          ]
-        })}
-        {drawing.line && <Cut {...drawing.line} />}
-      </svg>
-      {nodes.map((node) => {
-        const [i, seat] = [film.nodes.indexOf(node), seats.get(node.id)!]
-        return (
-          <button
-            key={node.id}
-            data-node={node.id}
-            class={`node ${frame.cards[i].status}`}
-            style={styleOf(seat)}
-            onClick={() => pick({ node: node.id })}
+      <div class="network" style={{ width: layout.width, height: layout.height }}>
+        <svg width={layout.width} height={layout.height} {...drawing.handlers} aria-hidden="true">
+          <marker
+            id="head"
+            viewBox="0 0 8 8"
+            refX="8"
+            refY="4"
+            markerWidth="5"
+            markerHeight="5"
+            orient="auto"
           >
-            <NodeCard
-              node={node}
-              card={frame.cards[i]}
-              before={player.frameAt(since)?.cards[i]}
-              now={now}
-              lines={Math.floor((seat.height - 40) / 24)}
-            />
-          </button>
-        )
-      })}
-      {messages.map(
-        (message) =>
-          labels.has(message.id) && (
+            <path d="M0 0L8 4L0 8Z" />
+          </marker>
+          <Cuts player={player} layout={layout} />
+          <Arrows player={player} pick={pick} layout={layout} batches={batches} />
+          {drawing.line && <path class="cut" d={lineOf(drawing.line)} />}
+        </svg>
+        {nodes.map((node) => {
+          const [card, { x, y, width, height }] = [
+            frame.cards[film.nodes.indexOf(node)],
+            layout.seats.get(node.id)!,
+          ]
+          const tone =
+            card.status !== 'up'
+              ? card.status
+              : node.isClient || node.isOfGrader
+                ? 'plain'
+                : toneOf(card.role, film.look)
+          return (
             <button
-              key={message.id}
-              class={`message ${lost.includes(message) ? 'lost' : ''}`}
-              style={styleOf(labels.get(message.id)!)}
-              onClick={() => pick({ message })}
+              key={node.id}
+              data-node={node.id}
+              class={`node ${tone}`}
+              style={{ left: x, top: y, width, height }}
+              onClick={() => pick({ node: node.id })}
             >
-              <b>
-                {lost.includes(message) && '✕ '}
-                {message.name}
-              </b>
-              <span>
-                {message.from}→{message.to} {lost.includes(message) ? 'is lost' : message.label}
-              </span>
+              <NodeCard node={node} card={card} now={now} />
             </button>
-          ),
-      )}
-      {labels.size < messages.length && (
-        <button class="more" onClick={() => pick({ list: 'messages' })}>
-          {messages.length - labels.size} more messages
-        </button>
-      )}
+          )
+        })}
+      </div>
+      <div class="messages">
+        {batches.map(({ letter, isLost, messages }) => (
+          <button
+            key={messages[0].id}
+            class={`message ${isLost ? 'lost' : ''}`}
+            onClick={() => pick({ messages })}
+          >
+            <i>{letter}</i> {messages[0].from}→{[...new Set(messages.map(({ to }) => to))].join(',')}{' '}
+            <b>{messages[0].name}</b> {isLost ? 'is lost' : messages[0].label}
+          </button>
+        ))}
+      </div>
     </section>
   )
 }
 
-/** Gives each message a box for its label, which it keeps. */
-function useLabels(
-  messages: readonly FilmMessage[],
-  seats: ReadonlyMap<string, Seat>,
-): ReadonlyMap<number, Box> {
-  const known = useRef(new Map<string, Box>())
-  const keyOf = ({ id, from, to }: FilmMessage): string => `${seats.size} ${id} ${from} ${to}`
-  const keys = new Set(messages.map(keyOf))
-  const boxes = (known.current = new Map([...known.current].filter(([key]) => keys.has(key))))
-  for (const message of messages.filter((one) => !boxes.has(keyOf(one)))) {
-    const box = labelNear(
-      between(seats.get(message.from)!.port, seats.get(message.to)!.port),
-      [...seats.values()],
-      [...boxes.values()],
-    )
-    if (box === undefined) break
-    boxes.set(keyOf(message), box)
-  }
-  return new Map(
-    messages.flatMap((one) => (boxes.has(keyOf(one)) ? [[one.id, boxes.get(keyOf(one))!] as const] : [])),
+function Arrows({
+  player,
+  pick,
+  layout,
+  batches,
+}: Props & { readonly layout: Layout; readonly batches: readonly Batch[] }): JSX.Element {
+  const { latency } = player.film!
+  const all = batches.flatMap(({ letter, isLost, messages }) =>
+    messages.map((message) => ({ letter, isLost, message })),
+  )
+  const arrows = all.map(({ letter, isLost, message }, i) => {
+    const [from, to] = [message.from, message.to].map((id) => layout.seats.get(id)!.port)
+    const lane = all
+      .slice(0, i)
+      .filter((one) => one.message.from === message.from && one.message.to === message.to).length
+    const length = Math.max(latency, (message.end?.at ?? 0) - message.sent.at) || 1
+    const part = isLost ? 0.4 : 0.3 + 0.45 * Math.min(1, (player.now - message.sent.at) / length)
+    return { letter, isLost, message, way: new Way(from, to, layout.centre, lane), part }
+  })
+  if (player.goal === undefined) spread(arrows)
+  return (
+    <>
+      {arrows.map(({ isLost, way, part }) =>
+        isLost ? (
+          <path class="way lost" d={way.path(part)} />
+        ) : (
+          <path class="way" d={way.path(1)} marker-end="url(#head)" />
+        ),
+      )}
+      {arrows.map(({ letter, isLost, message, way, part }) => (
+        <g
+          class={`letter ${isLost ? 'lost' : ''}`}
+          transform={`translate(${way.at(part).x} ${way.at(part).y})`}
+          onClick={() => pick({ messages: [message] })}
+        >
+          <circle r="0.7em" />
+          <text>{letter}</text>
+        </g>
+      ))}
+    </>
+  )
+}
+
+const lineOf = ({ from, to }: Line): string => `M${from.x} ${from.y}L${to.x} ${to.y}`
+
+/** Draws walls between the groups of a partition, or else a cross on each link that is cut. */
+function Cuts({ player, layout }: { readonly player: Player; readonly layout: Layout }): JSX.Element {
+  const { seats, centre } = layout
+  const cuts = player.frame.cuts.filter((ends) => ends.every((id) => seats.has(id)))
+  const servers = shownNodes(player.film!).flatMap(({ id, isClient }) => (isClient ? [] : id))
+  const groups = groupsOf(servers, cuts)
+  const walls = groups && groups.length > 1 ? wallsOf(layout, groups) : undefined
+  const others = cuts.filter(
+    ([a, b]) =>
+      !(walls && servers.includes(a) && servers.includes(b)) &&
+      (a < b || !cuts.some(([c, d]) => c === b && d === a)),
+  )
+  return (
+    <>
+      {walls?.map((to) => (
+        <path class="cut" d={lineOf({ from: centre, to })} />
+      ))}
+      {others.map((ends) => {
+        const [from, to] = ends.map((id) => seats.get(id)!.port)
+        const { x, y } = between(from, to)
+        return [
+          <path class="cut link" d={lineOf({ from, to })} />,
+          <path class="cross" d={`M${x - 9} ${y - 9}l18 18m0 -18l-18 18`} />,
+        ]
+      })}
+    </>
   )
 }
 
@@ -163,16 +213,16 @@ const STROKE = 60
 
 function useDrawing(
   player: Player,
-  seats: ReadonlyMap<string, Seat>,
+  { seats, width: whole }: Layout,
 ): { line: Line | undefined; handlers: JSX.DOMAttributes<SVGSVGElement> } {
   const line = useRef<Line>()
   const pointOf = ({ clientX, clientY, currentTarget }: JSX.TargetedPointerEvent<SVGSVGElement>): Point => {
     const { x, y, width } = currentTarget.getBoundingClientRect()
-    return { x: ((clientX - x) * STAGE.width) / width, y: ((clientY - y) * STAGE.width) / width }
+    return { x: ((clientX - x) * whole) / width, y: ((clientY - y) * whole) / width }
   }
   const handlers: JSX.DOMAttributes<SVGSVGElement> = {
     onPointerDown(event) {
-      if (player.film!.driver === 'grader') return
+      if (player.film!.driver === 'grader' || event.target !== event.currentTarget) return
       event.currentTarget.setPointerCapture(event.pointerId)
       line.current = { from: pointOf(event), to: pointOf(event) }
       player.hold()
@@ -180,6 +230,10 @@ function useDrawing(
     onPointerMove(event) {
       if (line.current === undefined) return
       line.current = { ...line.current, to: pointOf(event) }
+      player.onChange()
+    },
+    onPointerCancel() {
+      line.current = undefined
       player.onChange()
     },
     onPointerUp() {
@@ -199,91 +253,36 @@ function useDrawing(
   return { line: line.current, handlers }
 }
 
-function Cut({ from, to }: Line): JSX.Element {
-  const { x, y } = between(from, to)
-  return (
-    <g class="cut">
-      <path d={`M${from.x} ${from.y}L${to.x} ${to.y}`} stroke-dasharray="3 7" />
-      <path d={`M${x - 9} ${y - 9}l18 18m0 -18l-18 18`} stroke-width={5} />
-    </g>
-  )
-}
+/** Returns the timer that a node shows. The order of names keeps it the same one, whichever is due next. */
+export const timerOf = ({ timers }: Card): Card['timers'][number] | undefined =>
+  timers.toSorted((a, b) => (a.name < b.name ? -1 : 1)).at(0)
 
-interface CardProps {
+function NodeCard({
+  node,
+  card,
+  now,
+}: {
   readonly node: Film['nodes'][number]
   readonly card: Card
-  readonly before: Card | undefined
   readonly now: number
-  /** The number of lines below the name. */
-  readonly lines: number
-}
-
-function NodeCard({ node, card, before = card, now, lines }: CardProps): JSX.Element {
-  const { status, role, rows, timers, operation } = card
-  const name = <b class="name">{node.id}</b>
-  if (node.isOfGrader) return <span class="head">{name} the grader</span>
-  if (node.isClient && status === 'up')
-    return (
-      <span class="head">
-        {name}
-        <span class={operation === before.operation ? '' : 'changed'}>
-          {operation
-            ? `${operation.request} ${operation.answer === undefined ? '… waits' : `→ ${operation.answer}`}`
-            : 'client'}
-        </span>
-      </span>
-    )
-  const badge = status === 'down' ? '✕ crashed' : status === 'paused' ? 'paused' : role
-  // One timer fits. The order of names keeps it the same one, whichever is due next.
-  const timer = timers.toSorted((a, b) => (a.name < b.name ? -1 : 1)).at(0)
+}): JSX.Element {
+  const { status, role, operation } = card
+  const timer = node.isClient ? undefined : timerOf(card)
+  const usual = node.isOfGrader ? 'the grader' : node.isClient ? 'client' : (role ?? 'server')
+  const answer = operation && (operation.answer === undefined ? '… waits' : `→ ${operation.answer}`)
   return (
     <>
-      <span class="head">
-        {name}
-        {badge && <span class={`role ${status === 'up' ? toneOf(role) : 'off'}`}>{badge}</span>}
+      <span>
+        <b>{node.id}</b> {operation?.request}
       </span>
-      {rows.slice(0, lines - (timer ? 1 : 0)).map((row, i) => (
-        <RowView
-          row={row}
-          isChanged={before.rows[i]?.text !== row.text}
-          most={rows.length < lines - 1 ? 5 : 2}
-        />
-      ))}
-      {timer && lines > 0 && (
-        <span class="timer">
-          <span>{timer.name.split('/')[0]} timer</span>
-          <span class="rest">
-            <span style={{ width: `${Math.max(0, (100 * (timer.due - now)) / (timer.due - timer.set))}%` }} />
-          </span>
+      <span class="role">
+        {status === 'down' ? '✕ crashed' : status === 'paused' ? 'paused' : (answer ?? usual)}
+      </span>
+      {timer && (
+        <span class="rest">
+          <span style={{ width: `${Math.max(0, (100 * (timer.due - now)) / (timer.due - timer.set))}%` }} />
         </span>
       )}
     </>
-  )
-}
-
-/** @param most - the number of boxes of usual width that fit */
-export function RowView({
-  row: { name, text, boxes },
-  isChanged = false,
-  most = Infinity,
-}: {
-  readonly row: Row
-  readonly isChanged?: boolean
-  readonly most?: number
-}): JSX.Element {
-  const widest = Math.max(1, ...(boxes ?? []).map((box) => box.text.length))
-  const shown = boxes?.slice(-Math.max(1, Math.floor((most * 9) / (widest + 3))))
-  return (
-    <span class={`row ${isChanged ? 'changed' : ''} ${most > 2 ? 'wraps' : ''}`}>
-      <span class="field">{name}</span>
-      {shown === undefined ? (
-        <b>{text}</b>
-      ) : (
-        [
-          shown.length < boxes!.length && '…',
-          ...shown.map((box) => <span class={`box ${box.isFinal ? 'final' : ''}`}>{box.text}</span>),
-        ]
-      )}
-    </span>
   )
 }

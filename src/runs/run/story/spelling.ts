@@ -48,6 +48,8 @@ export class Spelling {
    */
   mistake(): InputError | undefined {
     for (const [what, name, call] of this.unseen()) {
+      // A message without a type is named by its fields, and those of two messages are often similar.
+      if (name.includes(',')) continue
       const near = similarTo(name, [...this.seen[what]])
       if (near === undefined || withoutNumbers(near) === withoutNumbers(name)) continue
       if (lettersOf(near) !== lettersOf(name) && this.isInCode(name)) continue

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { createJiti } from '../../system/jiti.js'
 import { cacheFolder, version } from '../../system/own-package.js'
-import { countSteps } from './steps.js'
+import { countingSteps } from '../../lab/steps.js'
 
-// The cache is separate, because other commands compile the same files without steps.
-const compiler = createJiti(import.meta.url, { fsCache: join(cacheFolder(), `lab-${version()}`) })
+// The cache is separate, because other commands compile the same files with other options.
+const compiler = createJiti(import.meta.url, { fsCache: join(cacheFolder(), `solutions-${version()}`) })
 
 /** Returns the text of a file in UTF-8, or in UTF-16 as some editors on Windows save it. */
 export function sourceOf(path: string): string {
@@ -22,11 +22,11 @@ export function sourceOf(path: string): string {
  * @throws InputError for a syntax error
  */
 export function compile(path: string, name: string): string {
-  const options = { filename: path, ts: true, retainLines: true, babel: { plugins: [countSteps] } }
+  const options = { filename: path, ts: true, retainLines: true }
   const code = compiler.transform({ ...options, source: sourceOf(path) })
   // The compiler returns an error as a module.
   const error = /^exports\.__JITI_ERROR__ = (.*)$/.exec(code)?.[1]
-  if (error === undefined) return code
+  if (error === undefined) return countingSteps(code)
   const { line, message } = JSON.parse(error) as { line: number; message: string }
   const reason = message.replace(`${path}: `, '').trim()
   throw new InputError('', `${name}${line > 0 ? `:${line}` : ''} has a syntax error: ${reason}`)

@@ -37,6 +37,9 @@ export async function loadLab(file: string): Promise<Lab> {
 
 const GUIDE = 'GUIDE.md'
 
+/** The files of this package with the guide of all labs, and with the outline of its course. */
+export const [OWN_GUIDE, OWN_COURSE] = [join(own, GUIDE), join(own, 'course.md')]
+
 /** Returns the files for students, by name: all in the folder of the lab except for the rubric and subfolders. Labs of this package share a guide. */
 export function studentFiles(file: string): Map<string, Buffer | string> {
   const folder = dirname(file)
@@ -49,5 +52,5 @@ export function studentFiles(file: string): Map<string, Buffer | string> {
   )
   if (dirname(resolve(folder)) !== own) return files
   const task = String(files.get('README.md')).replaceAll(`../${GUIDE}`, GUIDE)
-  return files.set('README.md', task).set(GUIDE, readFileSync(join(own, GUIDE)))
+  return files.set('README.md', task).set(GUIDE, readFileSync(OWN_GUIDE))
 }

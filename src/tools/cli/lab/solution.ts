@@ -8,10 +8,8 @@ import { compileFunction } from 'node:vm'
 import { errorText } from '../../files/error-text.js'
 import { statOf } from '../../files/write-whole.js'
 import { compile, sourceOf } from './compile.js'
-import { STEP, Steps } from './steps.js'
-
-/** They contain neither protocols nor rubrics. */
-const ALLOWED = ['seedbed', 'seedbed/check', 'seedbed/explore']
+import { IMPORTS } from '../../lab/advice.js'
+import { isAsyncCode, STEP, Steps } from '../../lab/steps.js'
 
 const ENDINGS = ['', '.ts', '.mts', '.js', '.mjs', '.cjs', '/index.ts', '/index.js']
 
@@ -137,7 +135,7 @@ export class Solution {
       const path = this.fileOf(resolve(dirname(from), name))
       return this.instance(path ?? refuse(', which is not in the folder of the solution'), machine)
     }
-    const allowed = this.lab.imports ?? ALLOWED
+    const allowed = this.lab.imports ?? IMPORTS
     if (!allowed.includes(name))
       refuse(`; the lab allows ${[...allowed, 'files of the solution'].join(', ')}`)
     // The simulation uses the ES modules of this package. Classes of its other build would be different ones.
@@ -155,7 +153,7 @@ export class Solution {
     if (module === undefined) {
       // The inner function lets a solution declare a variable named `process` or `global`.
       const code = `return (() => {${compile(path, this.nameOf(path))}\n})()`
-      this.steps.hasAsyncCode ||= /\basync\b|\.then\(/.test(code)
+      this.steps.hasAsyncCode ||= isAsyncCode(code)
       module = compileFunction(code, [...VARIABLES, ...Object.keys(HIDDEN)], { filename: path }) as () => void
       this.compiled.set(path, module)
     }

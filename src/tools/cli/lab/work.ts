@@ -1,4 +1,5 @@
-import { judge, propertiesOf, type Judgement, type Lab, type Line, type Said } from 'seedbed/lab'
+import { judge, propertiesOf, type Judgement, type Line } from 'seedbed/lab'
+import { withAdvice } from '../../lab/advice.js'
 import { formatTime } from '../../report/text/times.js'
 import { plain } from '../../report/values.js'
 import { ownEntries } from '../../load/module.js'
@@ -11,22 +12,6 @@ import { seedsOf } from './seeds.js'
 import { Solution } from './solution.js'
 
 const MOST_LINES = 14
-
-/** Mistakes that break no rule of a protocol, by their message, with the rule to show instead. */
-const GENERAL_RULES: readonly (readonly [RegExp, string])[] = [
-  [
-    /TypeError: .*(not extensible|read only|Cannot delete|Cannot redefine property|sealed array)/,
-    'Messages and records of the disk are frozen, with all arrays and objects in them. Send and write copies, and copy what you receive or recover before you change it: structuredClone(value).',
-  ],
-  [
-    /TypeError: endless loop/,
-    'Each method must return: no message arrives and no time passes while it runs.',
-  ],
-  [
-    /^(messages or timers multiply|the limit of \d+ )/,
-    'Messages and timers must not multiply: an answer should not cause further messages without end, and a timer that repeats needs a time above 0.',
-  ],
-]
 
 type Send = (message: Message) => void
 
@@ -60,7 +45,7 @@ async function judgeEach(task: JudgeTask, send: Send): Promise<void> {
     if (options.output) await new Promise((written) => process.stderr.write('', written))
     send({
       judged: {
-        ...asResult(withOtherMessages(judgement, lab), solution),
+        ...asResult(withAdvice(judgement, lab), solution),
         ...(isReported && { report: report! }),
       },
     })
@@ -75,22 +60,6 @@ async function writeReport(path: string, { property, scenario, result }: Judgeme
   return writeRunReport(path, { scenario: { ...scenario, name: property.name } }, result, {})
 }
 
-/** Names the rule about messages if n1 has lost a conversation in which it sent types that the lab does not answer. */
-function withOtherMessages(judgement: Judgement, { messages }: Lab): Judgement {
-  const { property, message, heard = [] } = judgement
-  if (messages === undefined) return judgement
-  const sent = heard.filter(({ from, to = from }) => from === 'n1' && to !== from && to !== 'c1')
-  const types = new Set(sent.map(({ body }) => String((body as Said | null)?.type)))
-  const others = [...types].filter((type) => !messages.includes(type)).join(', ')
-  if (others === '') return judgement
-  const keep = `Keep the messages of the lab: ${messages.join(', ')}. The lab plays the other servers and does not answer ${others}, so your server must not wait for that.`
-  return {
-    ...judgement,
-    message: `${message}; it sends ${others}, which the lab does not know`,
-    property: { ...property, rule: `${keep} ${property.rule}` },
-  }
-}
-
 function asResult(judgement: Judgement, solution: Solution): Result {
   const { property, verdict, message, seed, method, helpers = [], thrown, change, heard, result } = judgement
   const { name, points, rule } = property
@@ -99,16 +68,18 @@ function asResult(judgement: Judgement, solution: Solution): Result {
     return place === undefined ? one : `${one} (${place})`
   }
   const happened =
-    heard === undefined ? (result?.trace ? storyLines(storyIn(result)) : []) : conversationLines(heard)
-  const general = GENERAL_RULES.find(([pattern]) => pattern.test(message ?? ''))?.[1]
+    heard === undefined
+      ? result?.trace
+        ? storyLines(storyIn(result))
+        : []
+      : conversationLines(heard, judgement.tested)
   return {
     name,
     points: verdict === 'pass' ? points : 0,
     of: points,
-    rule: general ?? rule,
+    rule,
     verdict,
-    // Further lines are hints, which a general rule repeats.
-    ...(message !== undefined && { message: general === undefined ? message : message.split('\n')[0] }),
+    ...(message !== undefined && { message }),
     ...(seed !== undefined && { seed }),
     ...(method !== undefined && { method: placed(method) }),
     ...(helpers.length > 0 && { helpers: helpers.map(placed) }),
@@ -118,16 +89,16 @@ function asResult(judgement: Judgement, solution: Solution): Result {
   }
 }
 
-/** Describes the end of a conversation. Messages that repeat before n1 receives anything new, such as heartbeats, are counted. */
-function conversationLines(lines: readonly Line[]): string[] {
-  if (lines.length === 0) return ['n1 hears nothing and says nothing']
+/** Describes the end of a conversation. Messages that repeat before the server receives anything new, such as heartbeats, are counted. */
+function conversationLines(lines: readonly Line[], tested = 'n1'): string[] {
+  if (lines.length === 0) return [`${tested} hears nothing and says nothing`]
   const shown: { at: number; text: string; times: number }[] = []
   let recent = new Map<string, (typeof shown)[number]>()
   for (const { at, from, to, body } of lines) {
     const text =
       to === undefined ? `${from} crashes; only its disk survives` : `${from} → ${to}  ${plain(body, 130)}`
     if (!recent.has(text)) {
-      if (to === undefined || to === 'n1') recent = new Map()
+      if (to === undefined || to === tested) recent = new Map()
       shown.push({ at, text, times: 0 })
       recent.set(text, shown.at(-1)!)
     }

@@ -1,14 +1,22 @@
 import { randomUUID } from 'node:crypto'
 import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { InputError } from '../../../engine/input/index.js'
+import { propertiesOf } from 'seedbed/lab'
+import { InputError, unknownWord } from '../../../engine/input/index.js'
 import { readFailureFile } from '../../files/stored-failures.js'
-import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
+import { assertWritableFile, statOf, writeWhole } from '../../files/write-whole.js'
+import type { Course, LabFiles, LessonFiles } from '../../lab/page-data.js'
+import { counted } from '../../report/html/page.js'
 import { openPage } from '../demo/open-page.js'
 import { Exit } from '../exit-code.js'
+import { labFile, loadLab, OWN_COURSE } from '../lab/labs.js'
+import { solutionFile } from '../lab/submissions.js'
 import { print } from '../output/print.js'
+import { readCourse } from './course.js'
+import { lessonsIn, mayHaveLessons, readyLessons } from './lessons.js'
+import { filesOf, importsIn, labFiles, runsInBrowser } from './source-files.js'
 import { studioPage } from './studio-page.js'
 
 /** The options of `seedbed studio`. */
@@ -24,34 +32,43 @@ export interface StudioArguments {
 interface Given {
   readonly failure?: string
   readonly code?: string
+  readonly course?: Course
   readonly play?: { readonly source: object }
-  readonly watch?: { readonly script: string; readonly nonce: string }
+  readonly watch?: { readonly script: string; readonly nonce: string } | undefined
+}
+
+/** The data of the page, and a function that reads the files that it follows. */
+interface Opened extends Given {
+  readonly reread?: () => LabFiles | Pick<LessonFiles, 'files'>
 }
 
 /** The time between two looks for changed files, ms. */
 const PAUSE = 200
 
-/** Writes the studio with a failure, a scenario, a lesson or a solution in it, and opens it in the browser. */
+/** Writes the studio with a course, a lesson, a solution, a failure or a scenario in it, and opens it in the browser. */
 export async function openStudio(
   file: string | undefined,
   { out, open, lab, only }: StudioArguments,
 ): Promise<Exit> {
   if (out !== undefined) assertWritableFile(out, '--out')
   if (only !== undefined && lab === undefined) throw new InputError('--only', 'it needs --lab')
-  const readLab = lab !== undefined && (await (await import('./lab-files.js')).labReader(lab, file, only))
-  const read = (): Given =>
-    readLab
-      ? { play: { source: { lab: readLab(), property: only } } }
-      : file === undefined
-        ? {}
-        : contentOf(file)
-  const given = read()
-  const watch = given.play && out === undefined ? { script: 'source.js', nonce: randomUUID() } : undefined
+  const { reread, ...given } = lab === undefined ? await contentOf(file) : await solutionOf(lab, file, only)
+  const watch = reread && out === undefined ? { script: 'source.js', nonce: randomUUID() } : undefined
   const path = resolve(out ?? join(mkdtempSync(join(tmpdir(), 'seedbed-')), 'studio.html'))
   writeWhole(path, pageWith({ ...given, watch }))
+  if (given.course)
+    print(`${summaryOf(given.course)}${given.play && !reread ? `; the page opens with ${file}` : ''}`)
   print(`page to open: ${path}`)
   if (open && process.stdout.isTTY && process.env.CI === undefined) openPage(path)
-  return watch === undefined ? Exit.passed : keepCurrent(join(dirname(path), watch.script), read)
+  return watch === undefined ? Exit.passed : keepCurrent(join(dirname(path), watch.script), reread!)
+}
+
+function summaryOf({ weeks }: Course): string {
+  const kinds = weeks.flatMap(({ items }) => items.map(({ kind }) => kind))
+  const counts = (['lesson', 'challenge', 'lab'] as const).flatMap((kind) =>
+    kinds.includes(kind) ? counted(kinds.filter((one) => one === kind).length, kind) : [],
+  )
+  return `${counts.join(', ')}${kinds.every((kind) => kind === 'lab') ? '' : '; every caption is true'}`
 }
 
 function pageWith(given: Given): string {
@@ -68,25 +85,67 @@ function pageWith(given: Given): string {
 }
 
 /** Rewrites a script whenever the files have changed, until the user ends the command. */
-async function keepCurrent(script: string, read: () => Given): Promise<never> {
+async function keepCurrent(script: string, reread: () => object): Promise<never> {
   print('the page follows your changes; Ctrl-C ends')
   for (let known = ''; ; await sleep(PAUSE)) {
-    let source: object | undefined
+    let text: string | undefined
     try {
-      source = read().play?.source
+      text = `seedbedSource(${JSON.stringify(reread())})`
     } catch {
       // An editor may remove a file while it saves it.
     }
-    const text = source && `seedbedSource(${JSON.stringify(source)})`
     if (text !== undefined && text !== known) writeWhole(script, (known = text))
   }
 }
 
-function contentOf(file: string): Given {
-  if (/\.[cm]?[jt]s$/.test(file)) {
-    const code = textOf(file)
-    return /\blesson\b[^'"]*['"]seedbed\/lab['"]/.test(code) ? { play: { source: { code } } } : { code }
+async function solutionOf(
+  name: string,
+  given: string | undefined,
+  property: string | undefined,
+): Promise<Opened> {
+  const file = labFile(name)
+  const lab = await loadLab(file)
+  const names = propertiesOf(lab).map((one) => one.name)
+  if (property !== undefined && !names.includes(property))
+    throw unknownWord('--only', property, names, 'a property of this lab')
+  const solution = solutionFile(given, lab)
+  if (statOf(solution) === undefined)
+    throw new InputError(
+      '',
+      `there is no file ${solution}; "npx seedbed lab init ${name}" creates a first solution`,
+    )
+  const reread = (): LabFiles => labFiles(filesOf(solution), filesOf(file))
+  return { play: { source: { lab: reread(), property } }, reread }
+}
+
+async function contentOf(file: string | undefined): Promise<Opened> {
+  if (file === undefined) return { course: await readCourse(OWN_COURSE) }
+  if (statOf(file) === undefined && Object.hasOwn(await readyLessons(), file))
+    return { course: await readCourse(OWN_COURSE), play: { source: { lesson: file } } }
+  if (statOf(file)?.isDirectory() || /\.md$/i.test(file)) return { course: await readCourse(file) }
+  if (!/\.[cm]?[jt]s$/.test(file)) return failureOf(file)
+  const files = filesOf(file)
+  const items = mayHaveLessons(files) ? await lessonsIn(file, files) : []
+  if (items.length === 0) return { code: scenarioText(file) }
+  return {
+    course: { title: basename(file), text: '', weeks: [{ title: '', text: '', items }] },
+    play: { source: { lesson: items[0].name, module: items[0].module } },
+    reread: () => ({ files: filesOf(file) }),
   }
+}
+
+/** The editor of the studio has one file. */
+function scenarioText(file: string): string {
+  const text = textOf(file)
+  const other = importsIn(text).find((specifier) => !runsInBrowser(specifier))
+  if (other === undefined) return text
+  throw new InputError(
+    file,
+    `it imports ${other}, but a scenario in the studio must be one file that imports only seedbed; --report of seedbed run and replay draws any run`,
+  )
+}
+
+function failureOf(file: string): Given {
   const { file: source, program, goPackage, test } = readFailureFile(file).reference
   if (test !== undefined)
     throw new InputError(
@@ -98,7 +157,7 @@ function contentOf(file: string): Given {
       file,
       'the studio cannot run programs; use seedbed replay with --report to see this run',
     )
-  return { failure: textOf(file), ...(source !== undefined && { code: textOf(source) }) }
+  return { failure: textOf(file), ...(source !== undefined && { code: scenarioText(source) }) }
 }
 
 function textOf(file: string): string {

@@ -1,4 +1,5 @@
-import type { Env, Process, ProcessFactory } from 'seedbed'
+import { type AnyNode, parse } from 'acorn'
+import type { Env, Process, ProcessFactory } from '../../engine/kernel/index.js'
 
 /** The limits of a solution. A step is a call of one of its functions, or a round of one of its loops. */
 const MOST = { event: 1_000_000, property: 200_000_000 }
@@ -70,23 +71,28 @@ export class Steps {
   }
 }
 
-/** The part of Babel's view of a loop or function that the plugin uses. */
-interface Path {
-  readonly node: { readonly body: { readonly type: string; readonly body: object[] } }
-  ensureBlock(): void
+const LOOP = /^(For(In|Of)?|(Do)?While)Statement$/
+
+/** Returns code in which each loop and each function begins with a step. Lines keep their numbers. */
+export function countingSteps(code: string): string {
+  const insertions: [offset: number, text: string][] = []
+  const visit = (value: unknown): void => {
+    if (typeof value !== 'object' || value === null) return
+    const { type = '', body } = value as { type?: string; body: AnyNode }
+    const isCounted = LOOP.test(type) || /Function(Declaration|Expression)$/.test(type)
+    const isBlock = isCounted && body.type === 'BlockStatement'
+    const [open, close] = LOOP.test(type) ? [`{${STEP}();`, '}'] : [`(${STEP}(),`, ')']
+    if (isCounted) insertions.push(isBlock ? [body.start + 1, `${STEP}();`] : [body.start, open])
+    for (const part of Object.values(value)) visit(part)
+    if (isCounted && !isBlock) insertions.push([body.end, close])
+  }
+  visit(
+    parse(code, { ecmaVersion: 'latest', allowReturnOutsideFunction: true, allowAwaitOutsideFunction: true }),
+  )
+  insertions.sort(([a], [b]) => a - b)
+  const parts = insertions.map(([offset, text], i) => code.slice(insertions[i - 1]?.[0], offset) + text)
+  return parts.join('') + code.slice(insertions.at(-1)?.[0])
 }
 
-function count({ node }: Path): void {
-  const call = { type: 'CallExpression', callee: { type: 'Identifier', name: STEP }, arguments: [] }
-  node.body.body.unshift({ type: 'ExpressionStatement', expression: call })
-}
-
-/** A plugin of Babel that begins each loop and function with a step. */
-export const countSteps = {
-  visitor: {
-    'Loop|Function'(path: Path): void {
-      path.ensureBlock()
-      count(path)
-    },
-  },
-}
+/** Returns whether compiled code may start work that it does not await. */
+export const isAsyncCode = (code: string): boolean => /\basync\b|\.then\(/.test(code)

@@ -1,0 +1,47 @@
+import { lesson } from 'seedbed/lab'
+import { HOP, paxosOfThree, write } from './systems.js'
+
+export default lesson({ title: 'Paxos: one value is chosen', ...paxosOfThree }, async (sim, say) => {
+  const [n1, n2, n3] = sim.servers
+  const proposed = sim.request('c1', write('A'))
+  await say(
+    'With Paxos, servers agree on one value. Each is an acceptor: it can accept a value, and promise to refuse others. c1 proposes A to n1, with the message "put".',
+    () => sim.messages({ to: n1 }).length === 1,
+  )
+  await sim.advance(HOP)
+  await say(
+    'n1 becomes a proposer. Each attempt to get a value accepted has a unique number, its ballot: 1.n1 is attempt 1 of n1. The higher number wins, and then the higher name.',
+    () => n1.process?.promised.round === 1,
+  )
+  await sim.deliver({ to: n2 })
+  await sim.deliver({ to: n3 })
+  await say(
+    'That "prepare" began phase 1. n2 and n3 answer with a promise, which they save first: they will refuse all lower ballots.',
+    () => [n2, n3].every(({ process }) => process?.promised.node === 'n1'),
+  )
+  await sim.deliver({ from: n2 })
+  await say(
+    'With its own promise, n1 has a majority. In phase 2, it asks all to accept A in its ballot. It has accepted A itself.',
+    () => n1.process?.accepted?.proposal.value === 'A',
+    {
+      text: 'When is A final?',
+      choices: ['now', 'when two have accepted', 'when all have'],
+      answer: 'when two have accepted',
+    },
+  )
+  await sim.deliver({ to: n2, type: 'accept' })
+  await say(
+    'n2 accepts A. A value that a majority has accepted in one ballot is chosen, and must never change. The check at the top tests that. But no server knows it yet.',
+    () => n2.process?.accepted?.proposal.value === 'A' && n1.process?.chosen === null,
+  )
+  await sim.deliver({ from: n2, type: 'accepted' })
+  await say(
+    'n1 hears of the second acceptance, and so learns that A is chosen. It tells the others, and answers c1 with "putOk".',
+    () => n1.process?.chosen?.value === 'A',
+  )
+  await sim.advance(3 * HOP)
+  await say(
+    'All three have learned A.',
+    () => sim.servers.every(({ process }) => process?.chosen?.value === 'A') && proposed.outcome === 'ok',
+  )
+})

@@ -1,0 +1,71 @@
+/** Loads lessons, and tests their captions. */
+import { parse, resolve } from 'node:path'
+import { story } from 'seedbed'
+import type { Lesson } from 'seedbed/lab'
+import { InputError, unknownWord } from '../../../engine/input/index.js'
+import type { World } from '../../../engine/kernel/index.js'
+import { simulate } from '../../../runs/run/simulate.js'
+import { subjectOf } from '../../../runs/run/subject.js'
+import { NO_PLAN, withLiveChecks } from '../../lab/live-checks.js'
+import type { LessonItem, SourceFile } from '../../lab/page-data.js'
+import { loadModule } from '../../load/module.js'
+
+export const readyLessons = async (): Promise<Readonly<Record<string, Lesson>>> =>
+  (await import('seedbed/scenarios/lessons')).lessons
+
+/** @throws InputError if the package has no such lesson */
+export async function readyLesson(name: string, field: string): Promise<LessonItem> {
+  const lessons = await readyLessons()
+  if (!Object.hasOwn(lessons, name))
+    throw unknownWord(
+      field,
+      name,
+      Object.keys(lessons),
+      'a lesson of seedbed, nor a path that begins with ./',
+    )
+  return tested(lessons[name], name, name)
+}
+
+/** Returns whether a module or one of its imports uses lessons. Other modules are not run. */
+export const mayHaveLessons = (files: readonly SourceFile[]): boolean =>
+  files.some(({ text }) => /['"]seedbed\/(lab|scenarios\/lessons)['"]/.test(text))
+
+/** Returns the lessons that a file exports, in the order of its text. @throws InputError if a caption is untrue */
+export async function lessonsIn(path: string, files: readonly SourceFile[]): Promise<LessonItem[]> {
+  const exports = await loadModule(resolve(path), 'lesson')
+  const position = (name: string): number =>
+    files[0].text.search(new RegExp(`\\bexport\\b[^=;(]*?\\b${name.replaceAll('$', '\\$')}\\b`))
+  const found = Object.entries(exports)
+    .filter(
+      (entry): entry is [string, Lesson] =>
+        typeof (entry[1] as Partial<Lesson> | undefined)?.play === 'function',
+    )
+    .filter(([, lesson], i, all) => all.findIndex(([, other]) => other === lesson) === i)
+    .sort(([a], [b]) => position(a) - position(b))
+  const items: LessonItem[] = []
+  for (const [exported, lesson] of found) {
+    const name = parse(path).name + (exported === 'default' ? '' : `-${exported}`)
+    items.push({ ...(await tested(lesson, name, path)), module: { files, exported } })
+  }
+  return items
+}
+
+/** Plays a lesson as the studio does. It may violate checks on purpose, so they are left out. */
+async function tested(lesson: Lesson, name: string, field: string): Promise<LessonItem> {
+  const { title, scenario, mutant, isChallenge } = lesson
+  let [steps, world] = [0, undefined as World | undefined]
+  const unchecked = withLiveChecks(scenario, (check) => ({ name: check.name, monitor: () => ({}) }))
+  const played = story(unchecked, async (sim) => {
+    await lesson.play(sim, undefined, () => steps++)
+    world!.stop()
+  })
+  const { violations, undecided } = await simulate(subjectOf(played, { mutant }), NO_PLAN, 0, {
+    quiet: true,
+    outsideModel: true,
+    observe: (site) => (world = site.world),
+  })
+  const none = steps === 0 ? 'it has no step: call say(caption, fact)' : undefined
+  const reason = violations.at(0)?.message ?? undecided.at(0) ?? none
+  if (reason !== undefined) throw new InputError(field, `"${title}": ${reason}`)
+  return { kind: isChallenge ? 'challenge' : 'lesson', name, title }
+}

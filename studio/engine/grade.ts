@@ -1,0 +1,33 @@
+/** Judges the properties of a solution, as `seedbed lab` does. */
+import { judge, type Judgement, propertiesOf } from 'seedbed/lab'
+import { withAdvice } from '../../src/tools/lab/advice.js'
+import type { LabFiles } from '../../src/tools/lab/page-data.js'
+import { compileLab, type Solved } from './code.js'
+
+/** A solution, and the results that are known so far. */
+export interface Graded extends Solved {
+  readonly results: Map<string, Judgement>
+}
+
+let last: { readonly key: string; readonly graded: Graded } | undefined
+
+/** @throws Error if the solution cannot be loaded */
+export async function gradedOf(files: LabFiles): Promise<Graded> {
+  const key = JSON.stringify(files)
+  if (last?.key !== key) last = { key, graded: { ...(await compileLab(files)), results: new Map() } }
+  return last.graded
+}
+
+/** @param shrink - whether to remove the faults that a failure does not need */
+export async function judged(
+  { lab, server, steps, results }: Graded,
+  name: string,
+  shrink = false,
+): Promise<Judgement> {
+  const known = results.get(name)
+  if (known !== undefined && !(shrink && known.verdict === 'fail')) return known
+  steps.beginProperty()
+  const property = propertiesOf(lab).find((one) => one.name === name)!
+  results.set(name, withAdvice(await judge(property, server, { shrink }), lab))
+  return results.get(name)!
+}

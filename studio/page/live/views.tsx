@@ -1,0 +1,74 @@
+/** The large views beside the network. */
+import type { JSX } from 'preact'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import { drawViews, hasView, VIEWS, type ViewName } from '../../../src/tools/report/views/draw.js'
+import type { Scene } from '../../../src/tools/report/views/scene.js'
+import type { Card, Film } from '../../engine/live/film.js'
+import { Diagram } from './diagram.js'
+import type { Player } from './player.js'
+import { frameBefore, timerOf } from './stage.js'
+
+export type Views = NonNullable<Film['look']['views']>
+
+export const ALL_VIEWS: Views = [...VIEWS, 'events']
+
+/** Leaves out the subject of a timer, as in `retry/7`. The participants of a transaction call their timer `branch`, which tells a student nothing. */
+export const timerName = (name: string): string => `${name.split('/')[0]} timer`.replace(/^branch/, 'waiting')
+
+export function sceneOf(player: Player): Scene {
+  const { frame, now, film } = player
+  const earlier = player.frameAt(frameBefore(player))
+  const servers = film!.nodes.flatMap(({ id, isClient, isOfGrader }, i) => {
+    if (isClient || isOfGrader) return []
+    const card = frame.cards[i]
+    const timer = timerOf(card)
+    // The rest of a timer changes all the time, so it is never marked.
+    const rest = timer && { [timerName(timer.name)]: `${Math.max(0, Math.ceil(timer.due - now))}\u00a0ms` }
+    const valuesOf = ({ values, files }: Card): Card['values'] => ({ ...values, ...files, ...rest })
+    return {
+      id,
+      isDown: card.status === 'down',
+      role: card.role,
+      values: valuesOf(card),
+      onDisk: [...card.onDisk, ...Object.keys(card.files ?? {})],
+      clock: frame.clocks[i],
+      before: earlier && valuesOf(earlier.cards[i]),
+    }
+  })
+  return { servers, cuts: frame.cuts, history: frame.history }
+}
+
+/** Returns the views of the author, or else those that have something to show. */
+export function usualViews(player: Player): Views {
+  const { look, driver } = player.film!
+  const scene = sceneOf(player)
+  // The operations of a grader's conversation are among its events.
+  const isUseful = (name: ViewName): boolean =>
+    hasView(scene, name) && !(driver === 'grader' && name === 'history')
+  return look.views ?? [...VIEWS.filter(isUseful), 'events']
+}
+
+export function ViewsPanel({
+  player,
+  views,
+}: {
+  readonly player: Player
+  readonly views: Views
+}): JSX.Element {
+  const html = drawViews(
+    sceneOf(player),
+    views.filter((name) => name !== 'events'),
+  )
+  const drawn = useRef<HTMLDivElement>(null)
+  // The newest entries and operations are on the right.
+  useLayoutEffect(() => {
+    for (const view of drawn.current!.querySelectorAll('.view-logs, .view-history'))
+      view.scrollLeft = view.scrollWidth
+  }, [html])
+  return (
+    <div class="views" role="group" aria-label="views" tabIndex={0}>
+      <div ref={drawn} dangerouslySetInnerHTML={{ __html: html }} />
+      {views.includes('events') && <Diagram player={player} />}
+    </div>
+  )
+}
