@@ -73,7 +73,7 @@ export function answerOf(nearby: Nearby, { situation, violation }: Failure): str
     case 'fails':
       return `still fails: a similar plan fails (attempt ${runs.toLocaleString('en')})`
     case 'survived':
-      return `the situation occurred again, and your code ${passes}`
+      return `its situation occurred again, and your code ${passes}`
     case 'no-longer-occurs':
       return `no longer occurs: the closest run lacks step ${missing + 1} of ${steps.length}, "${steps[missing].text}". It ${passes}. A fix may prevent that step; any other change only hides the bug`
     case 'unchecked':

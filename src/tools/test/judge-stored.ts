@@ -14,7 +14,7 @@ const nameOf = (failure: Failure): string =>
   `the stored failure ${idOf(failure)} (${failure.violation.check}, seed ${failure.seed})`
 
 const warn = ({ test, failure }: Regression, text: string): void =>
-  console.warn(`seedbed: "${test}": ${nameOf(failure)} ${text}`)
+  console.warn(`seedbed: "${test}": ${nameOf(failure)}${text.startsWith('its ') ? ':' : ''} ${text}`)
 
 /**
  * Runs the stored failures of a test, and then similar plans.

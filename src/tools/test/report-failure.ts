@@ -86,7 +86,7 @@ async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Pr
     notes: {
       report: result && writePage(result, file, place),
       ...notes,
-      ...(isStored && notes.known === undefined && !process.env.CI && storage(files)),
+      ...(isStored && storage(files, notes)),
       ...(!(isLeftOut && isInStory(failure)) && adoption(file, isLeftOut)),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
@@ -104,9 +104,11 @@ function writePage(
   return page && files.attempt(page, () => writeWhole(page, runReport(result))) ? page : undefined
 }
 
-const storage = ({ testFile }: TestFiles): Notes => ({
-  commit: `${regressionsFile(testFile)}: it has this failure, which now runs first`,
-})
+/** Returns the note on the file of stored failures, if this failure is new and the file stays. */
+const storage = ({ testFile }: TestFiles, { known }: Notes): Notes =>
+  known !== undefined || process.env.CI
+    ? {}
+    : { commit: `${regressionsFile(testFile)}: it has this failure, which now runs first` }
 
 /** Returns the note on how to store a failure, if the test has not, or if its files are lost with the machine. */
 function adoption(file: string | undefined, isLeftOut: boolean): Notes {

@@ -280,7 +280,7 @@ describe('Sessions', () => {
       restored.once(id, () => 'again'),
     )
     expect(answers).toEqual([undefined, 'request 2 of c1', 'call 9 of n1'])
-    expect(sessions.snapshot().latest).toHaveLength(5)
+    expect((sessions.snapshot() as { latest: [] }).latest).toHaveLength(5)
   })
 
   it('refuse a missing id and an async function', () => {

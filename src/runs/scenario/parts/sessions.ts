@@ -89,7 +89,10 @@ export class Sessions {
 
   /** Replaces the table by the result of `snapshot`. */
   restore(snapshot: Json): void {
-    const { time, latest } = snapshot as unknown as { readonly time: number; readonly latest: [string, Session][] }
+    const { time, latest } = snapshot as unknown as {
+      readonly time: number
+      readonly latest: [string, Session][]
+    }
     this.time = time
     this.latest = Object.create(null) as Record<string, Session>
     for (const [name, session] of latest) this.record(name, session)
