@@ -90,7 +90,7 @@ export class Player {
       const film = await this.engine.ask({ kind: 'film', play, around: frame })
       if (film.driver === 'lesson' && film.isChallenge && film.captions.length === 1)
         return this.open({ ...play, moves: [] })
-      Object.assign(this, { play, film, position: film.shown, part: 0, hint: undefined })
+      Object.assign(this, { play, film, position: film.shown, part: 0, hint: undefined, notice: '' })
     })
   }
 

@@ -7,16 +7,17 @@ import { historyShown } from '../views/history.js'
 import { Partitions } from '../views/partitions.js'
 import type { Scene } from '../views/scene.js'
 
-/** The logs are beside the picture, where they follow the selected time. */
-const OF_MOMENT: readonly ViewName[] = ['state', 'quorums', 'states', 'clocks', 'groups']
+const OF_MOMENT: readonly ViewName[] = ['logs', 'state', 'quorums', 'states', 'clocks', 'groups']
 
 /** Returns the views of a failure: its operations without a valid order, or else the servers at the moment of the violation. */
 export function viewsCard(result: RunResult): string {
   const violation = result.violations.at(0)
   const counterexample = violation?.details as Counterexample | undefined
   if (violation?.check === 'linearizable' && counterexample?.blocked) {
-    const history = historyShown(result.history, { counterexample }, ({ input, output, outcome }) =>
-      brief(describeCall(input, outcome === 'ok' ? output : undefined), 40),
+    const history = historyShown(
+      result.history.filter(({ id }) => counterexample.operations.some((one) => one.id === id)),
+      { counterexample },
+      ({ input, output, outcome }) => brief(describeCall(input, outcome === 'ok' ? output : undefined), 40),
     )
     return card('The conflict', { servers: [], cuts: [], history }, ['history'])
   }

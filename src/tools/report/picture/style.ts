@@ -52,12 +52,12 @@ pre { white-space: pre-wrap; overflow-wrap: anywhere; max-height: 320px; overflo
 .operation.probe { fill-opacity: .1; stroke-opacity: .5 } svg .asked.bad { fill: var(--bad); font-size: 11px; font-weight: 650 }
 .step-number rect { fill: var(--ink); stroke: var(--card) } svg .step-number text { fill: var(--card); font-size: 10px; font-weight: 700 }
 i.number { display: inline-block; min-width: 17px; padding: 0 5px; margin-right: 6px; border-radius: 8px; background: var(--ink); color: var(--card); font: 700 10.5px/16px ui-sans-serif, system-ui, sans-serif; text-align: center; }
-.steps .card { display: flex; flex-direction: column } .steps .list { position: relative; max-height: 70vh; overflow: auto } .steps table, .steps tbody { display: block }
+.steps .card { display: flex; flex-direction: column } .steps .list { position: relative; max-height: 70vh; overflow: auto } .list table, .list tbody { display: block }
 .steps .list { background: linear-gradient(var(--card) 50%, transparent) top / 100% 28px no-repeat local, linear-gradient(color-mix(in srgb, var(--ink) 25%, transparent), transparent) top / 100% 10px no-repeat }
-.steps tr { display: block; padding: 4px 0 4px 8px; border-top: 1px solid var(--line); border-left: 4px solid transparent } .steps tr:first-child { border-top: 0 }
-.steps td, .steps td.time { display: block; width: auto; border: 0; padding: 0; font-size: 13px; line-height: 1.4; overflow-wrap: anywhere } .steps td.time { color: var(--soft); font-size: 12px }
-.steps td b { margin-left: 4px; color: var(--ink); font-size: 13px } .steps .card > .sub { font-size: 12px } .steps :focus-visible { outline-offset: -2px }
-.steps .on-chain { border-left-color: var(--chain) } .steps .violated { border-left-color: var(--bad) } .steps .violated b, .steps .violated td + td { color: var(--bad) }
+.list tr { display: block; padding: 4px 0 4px 8px; border-top: 1px solid var(--line); border-left: 4px solid transparent } .list tr:first-child { border-top: 0 }
+.list td, .list td.time { display: block; width: auto; border: 0; padding: 0; font-size: 13px; line-height: 1.4; overflow-wrap: anywhere } .list td.time { color: var(--soft); font-size: 12px }
+.list td b { margin-left: 4px; color: var(--ink); font-size: 13px } .steps .card > .sub { font-size: 12px } .steps :focus-visible { outline-offset: -2px }
+.list tr.on-chain { border-left-color: var(--chain) } .list tr.violated { border-left-color: var(--bad) } .steps .violated b, .steps .violated td + td { color: var(--bad) }
 .legend i.number { float: none; min-width: 0; width: auto; height: auto }
 .types summary { color: var(--soft); font-size: 13px; margin-bottom: 6px }
 .logs:empty { display: none } .logs { margin-bottom: 14px; font-size: 12px } .logs .view { padding: 0; border: 0 }
