@@ -8,7 +8,7 @@ import type { RaftMessage } from './messages.js'
 /** The number of last entries that are shown. */
 const SHOWN = 12
 
-/** What a server knows about the others. */
+/** The name of a server, the votes that it has got, and the servers that may vote. */
 interface Cluster {
   readonly id: NodeId
   readonly votes: readonly NodeId[]

@@ -44,7 +44,7 @@ const admitsAll: Mutant = {
 export const challenges = {
   'break-copies': challenge(
     'Break the copies',
-    { ...twoCopies(), views: ['history', 'state', 'groups'] },
+    { ...twoCopies(), views: ['history', 'state', 'groups'], checks: { linearizable: 'acts like one copy' } },
     undefined,
     'Turn the check red. Click a client, a message or a server to act. "next" runs one event: a message arrives, or a timer runs out. "heal" ends a partition, and "hint" helps.',
   ),

@@ -5,7 +5,7 @@ export default lesson({ title: 'A circuit breaker', ...shopAndBank }, async (sim
   const state = (): string | undefined => sim.node('shop').process?.breaker.state.name
   const paid = await sim.ask('c1', buy)
   await say(
-    'Calls to a broken server waste time, and retries flood it. A circuit breaker in the shop stops them, like a fuse. It has three states. While it is closed, calls reach the bank.',
+    'Calls (requests) to a broken server waste time, and retries flood it. A circuit breaker in the shop stops them, like a fuse. It has three states. While it is closed, calls reach the bank.',
     () => paid === 'paid' && state() === 'closed',
   )
   sim.crash('bank')

@@ -25,7 +25,7 @@ export default lesson({ title: 'Two-phase commit: one says no', ...twoBanks }, a
   )
   await sim.advance(HOP)
   await say(
-    'One no decides: the coordinator aborts. This one does not save an abort, because it answers "abort" about any transaction that it does not know.',
+    'A single "no" is enough to abort. Unlike the one in the lab, this coordinator does not save an abort: it answers "abort" about any transaction that it does not know.',
     () => sim.messages({ to: 'n2', type: 'decision' }).length === 1,
   )
   await sim.advance(HOP)

@@ -15,7 +15,7 @@ export default lesson({ title: 'Two-phase commit: all say yes', ...twoBanks }, a
   )
   await sim.advance(HOP)
   await say(
-    'The commit has two phases. In phase 1, the coordinator sends "prepare": it asks both whether they can commit.',
+    'The commit has two phases. In phase 1, the coordinator sends "prepare": it asks both to vote on whether they can commit.',
     () => sim.messages({ type: 'prepare' }).length === 2,
   )
   await sim.advance(HOP)

@@ -14,7 +14,7 @@ export default lesson(
     sim.request('c1', put(1))
     await sim.advance(HOP)
     await say(
-      'c1 writes x=1. n1 saves it, says "ok", and sends a copy to n2. The version counts the writes. For a moment, the replicas disagree.',
+      'c1 writes x=1. n1 saves it, says "ok", and sends a copy to n2. It sets a timer to repeat that. The version counts the writes. For a moment, the replicas disagree.',
       () => values() === '1 0',
     )
     await sim.advance(HOP)

@@ -19,7 +19,7 @@ export default lesson(
     sim.inject('clock-drift', { node: 'w1', rate: 0.7 })
     await ask('w1')
     await say(
-      'Of the workers w1 and w2, only one may work at a time. A worker could crash and block the other for ever, so the boss grants w1 the right for only 1000 ms: a lease.',
+      'Of the workers w1 and w2, only one may work at a time. A worker could crash, so the boss has granted w1 the right for only 1000 ms: a lease. Each counts on its own clock.',
       () => works('w1'),
     )
     await sim.advance(480)

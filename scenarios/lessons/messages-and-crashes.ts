@@ -7,7 +7,7 @@ export default lesson(
   async (sim, say) => {
     const [n1] = sim.servers
     await say(
-      'A distributed system is several computers, called nodes. The server n1 keeps a number, x. The client c1 wants to write and read it. Press → or "next".',
+      'A distributed system is several computers, called nodes. A client, such as c1, asks. A server, such as n1, answers. n1 keeps a number, x. Press → or "next".',
       () => n1.process?.x === 0,
     )
     sim.request('c1', put(1))

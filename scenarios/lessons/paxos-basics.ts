@@ -5,18 +5,18 @@ export default lesson({ title: 'Paxos: one value is chosen', ...paxosOfThree }, 
   const [n1, n2, n3] = sim.servers
   const proposed = sim.request('c1', write('A'))
   await say(
-    'With Paxos, servers agree on one value. Each is an acceptor: it can accept a value, and promise to refuse others. c1 proposes A to n1, with the message "put".',
+    'With Paxos, servers agree on one value, which is then chosen. Each is an acceptor: it can accept a value, which means to vote for it. c1 proposes A to n1, with "put".',
     () => sim.messages({ to: n1 }).length === 1,
   )
   await sim.advance(HOP)
   await say(
-    'n1 becomes a proposer. Each attempt to get a value accepted has a unique number, its ballot: 1.n1 is attempt 1 of n1. The higher number wins, and then the higher name.',
+    'n1 becomes a proposer, and tries to get A accepted. In phase 1, "prepare" announces its ballot, 1.n1: a number above all that it has seen, and its name, which breaks ties.',
     () => n1.process?.promised.round === 1,
   )
   await sim.deliver({ to: n2 })
   await sim.deliver({ to: n3 })
   await say(
-    'That "prepare" began phase 1. n2 and n3 answer with a promise, which they save first: they will refuse all lower ballots.',
+    'n2 and n3 answer with a promise, which they save first: they will refuse all lower ballots.',
     () => [n2, n3].every(({ process }) => process?.promised.node === 'n1'),
   )
   await sim.deliver({ from: n2 })

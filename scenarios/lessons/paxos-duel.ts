@@ -29,7 +29,7 @@ export default lesson({ title: 'Paxos: duelling proposers', ...paxosOfThree }, a
   await sim.advance(HOP)
   await sim.expire(n1, 'retry')
   await say(
-    'n2 asks n3 to accept B. But n1 tries again at once, with a higher ballot.',
+    'n2 asks n3 to accept B. But suppose that the retry timer of n1 runs out now. It tries again with a higher ballot.',
     () => n1.process?.promised.round === 2,
   )
   await overtake(n1, n2)

@@ -23,12 +23,12 @@ export default lesson(
     )
     await sim.deliver({ from: n2 })
     await say(
-      'One is enough: with its own vote, n1 has a majority, and leads. Two majorities overlap, so a term has at most one leader. The check at the top tests that.',
+      'One is enough: with its own vote, n1 has a majority. It leads, and says so with "appendEntries". Majorities overlap, so a term has at most one leader, as the check requires.',
       () => n1.process?.role === 'leader' && sim.messages({ from: n3 }).length === 1,
     )
     await sim.advance(HOP)
     await say(
-      'The leader sends appendEntries every 300 ms. That message is empty for now, and only says "I am alive". Each such heartbeat restarts the election timers of the followers.',
+      'The followers confirm that message, and restart their timers with a new random length. The leader repeats it every 300 ms, as a heartbeat that says "I am alive".',
       () => [n2, n3].every(({ process }) => process?.leaderId === 'n1'),
     )
     await sim.advance(HOP)

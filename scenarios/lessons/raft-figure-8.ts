@@ -28,7 +28,7 @@ export const overwritten = lesson(
     const [n1, n2, n3] = sim.servers
     await writeAlone(sim, 'c1', n1, 1)
     await say(
-      'Can an entry be lost although a majority has it? The paper on Raft shows such a run in its Figure 8. n1 leads term 1, and adds x=1 to its log. Its messages are lost.',
+      'Can an entry be lost although a majority has it? n1 leads term 1, and adds x=1 to its log. Its messages are lost.',
       () => termsOf(n1) === '1' && termsOf(n3) === '',
     )
     sim.crash(n1)
@@ -125,7 +125,7 @@ export const safe = lesson(
     await elect(sim, n3)
     await sim.until(() => termsOf(n2) === '1 3')
     await say(
-      'n3 wins term 5 instead, and repairs the log of n2. Both committed entries have survived.',
+      'n3 wins term 5 instead, and repairs the log of n2. Both entries have survived, and will get their ✓ again with the next write.',
       () => n3.process?.currentTerm === 5 && termsOf(n2) === '1 3',
     )
   },

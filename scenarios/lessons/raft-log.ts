@@ -33,7 +33,7 @@ export default lesson(
     sim.request('c1', put(2))
     await sim.advance(2 * HOP)
     await say(
-      'c1 has written x=2, and both followers confirm it. n3 got the missing entry with it. Each appendEntries also says how far the log is committed, so both have marked entry 1.',
+      'c1 writes x=2, and both confirmations are under way. n3 got its missing entry too. Each appendEntries also says how far the log is committed, so both have marked entry 1.',
       () => n2.process?.commitIndex === 1 && termsOf(n3) === '1 1',
     )
     await sim.advance(HOP)

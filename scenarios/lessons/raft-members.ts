@@ -30,7 +30,7 @@ export default lesson(
     await sim.expire(n1, 'election')
     await sim.advance(4 * HOP)
     await say(
-      'n1, n2 and n3 are the members: only they count for a majority. n4 is new. This leader has begun its term with an empty entry, so that it can commit one at once.',
+      'Only the members n1, n2 and n3 count for a majority. n4 is new, and has no log. A leader may change the members only after it has committed an entry: here an empty one.',
       () => termsOf(n2) === '1' && termsOf(n4) === '',
     )
     await sim.ask('c1', put(1))

@@ -30,7 +30,7 @@ export default lesson(
     await sim.deliver({ from: n2, to: n4 })
     await sim.deliver({ from: n3, to: n5 })
     await say(
-      'n4 hears n2 first, and votes for it. n5 hears n3 first, and votes for that one.',
+      'n4 hears n2 first, and votes for n2. n5 hears n3 first, and votes for n3.',
       () => n4.process?.votedFor === 'n2' && n5.process?.votedFor === 'n3',
       { text: 'Who wins term 1?', choices: ['n2', 'n3', 'nobody'], answer: 'nobody' },
     )

@@ -48,7 +48,7 @@ const nearClient = (env: ConstructorParameters<typeof LogClient>[0]): LogClient 
 
 export const ONE_LEADER = { 'election-safety': 'one leader in a term' }
 export const LINEARIZABLE = { linearizable: 'linearizable' }
-export const ENTRIES_STAY = { 'leader-completeness': 'confirmed writes stay' }
+export const ENTRIES_STAY = { 'leader-completeness': 'committed writes stay' }
 
 export const RAFT = {
   stateMachine: kv,

@@ -254,8 +254,12 @@ function Controls({ player, pick }: Props): JSX.Element {
             )}
           </>
         )}
-        <button onClick={() => pick({ list: 'views' })}>views</button>
-        <button onClick={() => pick({ list: 'keep' })}>keep</button>
+        <button onClick={() => pick({ list: 'views' })} title="Show other views, or change the theme">
+          views
+        </button>
+        <button onClick={() => pick({ list: 'keep' })} title="Keep this moment as a link, a page or a test">
+          keep
+        </button>
       </div>
     </div>
   )

@@ -1,4 +1,4 @@
-/** What the browser remembers: solutions, progress and the theme. */
+/** Stores solutions, progress and the theme in the browser. */
 import { given, type Item, itemAddress } from '../address.js'
 
 /** Browsers may refuse storage, for example in private windows. */

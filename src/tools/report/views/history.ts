@@ -24,7 +24,7 @@ export interface HistoryShown {
 /** The number of last operations that are shown if there is no conflict, and the largest conflict that is drawn. */
 const MOST = { last: 6, inConflict: 12 }
 
-/** What a checker has found: a valid order for each key, or operations without one. */
+/** The result of a checker: a valid order for each key, or operations without one. */
 interface Judged {
   readonly orders?: readonly (readonly Operation[])[] | undefined
   readonly counterexample?: Counterexample | undefined
