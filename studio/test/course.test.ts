@@ -63,6 +63,11 @@ describe('publishing', () => {
 
   it.each([
     ['an untrue caption', { 'b.ts': HEAD + lessonOf('B', 'false') }, /Two servers start\. at .*b\.ts:5/],
+    [
+      'a lesson without steps',
+      { 'b.ts': `${HEAD}export default lesson({ title: 'B', scenario: pair }, async () => {})` },
+      /it has no step/,
+    ],
     ['a package', { 'b.ts': `import 'pg'\n${HEAD}${lessonOf('B')}` }, /b\.ts imports pg, but/],
     [
       'a file of the staff',

@@ -1,14 +1,11 @@
 /** Loads lessons, and tests their captions. */
 import { parse, resolve } from 'node:path'
-import { story } from 'seedbed'
+import { run, story } from 'seedbed'
 import type { Lesson } from 'seedbed/lab'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
-import type { World } from '../../../engine/kernel/index.js'
-import { simulate } from '../../../runs/run/simulate.js'
-import { subjectOf } from '../../../runs/run/subject.js'
-import { NO_PLAN, withLiveChecks } from '../../lab/live-checks.js'
 import type { LessonItem, SourceFile } from '../../lab/page-data.js'
 import { loadModule } from '../../load/module.js'
+import { NO_PLAN, withLiveChecks } from './live-checks.js'
 
 export const readyLessons = async (): Promise<Readonly<Record<string, Lesson>>> =>
   (await import('seedbed/scenarios/lessons')).lessons
@@ -53,19 +50,24 @@ export async function lessonsIn(path: string, files: readonly SourceFile[]): Pro
 /** Plays a lesson as the studio does. It may violate checks on purpose, so they are left out. */
 async function tested(lesson: Lesson, name: string, field: string): Promise<LessonItem> {
   const { title, scenario, mutant, isChallenge } = lesson
-  let [steps, world] = [0, undefined as World | undefined]
+  const progress = { steps: 0, hasEnded: false }
   const unchecked = withLiveChecks(scenario, (check) => ({ name: check.name, monitor: () => ({}) }))
   const played = story(unchecked, async (sim) => {
-    await lesson.play(sim, undefined, () => steps++)
-    world!.stop()
+    await lesson.play(sim, undefined, () => progress.steps++)
+    progress.hasEnded = true
+    throw new Error('the rest of this run is not shown')
   })
-  const { violations, undecided } = await simulate(subjectOf(played, { mutant }), NO_PLAN, 0, {
+  const { violations, undecided } = await run(played, {
+    seed: 0,
+    plan: NO_PLAN,
     quiet: true,
     outsideModel: true,
-    observe: (site) => (world = site.world),
+    ...(mutant && { mutant }),
   })
-  const none = steps === 0 ? 'it has no step: call say(caption, fact)' : undefined
-  const reason = violations.at(0)?.message ?? undecided.at(0) ?? none
+  const none = progress.steps === 0 ? 'it has no step: call say(caption, fact)' : undefined
+  const reason = progress.hasEnded
+    ? none
+    : (violations.at(0)?.message ?? undecided.at(0) ?? 'it does not end')
   if (reason !== undefined) throw new InputError(field, `"${title}": ${reason}`)
   return { kind: isChallenge ? 'challenge' : 'lesson', name, title }
 }

@@ -1,6 +1,5 @@
 /** A scenario as the studio plays it. */
-import type { Check } from '../../checks/check/index.js'
-import { type Scenario, variant } from '../../runs/scenario/index.js'
+import { type Check, type Scenario, variant } from 'seedbed'
 
 export const NO_PLAN = { faults: [], operations: [] }
 
