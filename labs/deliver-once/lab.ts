@@ -2,7 +2,9 @@ import { at, callers, recovers, scenario, seconds, type Check, type ProcessFacto
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
+import { AFTER_OUTAGE, answeringAll, CROWD, crowdsOf, ENDLESS, large, LARGE, OUTAGE } from '../common/large'
 import {
+  allAnswered,
   answerTo,
   asking,
   conversation,
@@ -14,6 +16,7 @@ import {
   SETTLED,
   type Sent,
 } from '../common/talk'
+import { countdown, shown, TEXTS } from '../common/values'
 
 /** The longest time until a text is sent for the first time, and until it is sent again, ms. A sender may wait for its next timer. */
 const FIRST = 1000
@@ -326,6 +329,85 @@ const threeServers: Part = {
     }),
 }
 
+const anyTexts = large(
+  'A text may be empty, and may contain any characters. It arrives unchanged.',
+  async (talk) => {
+    for (const [i, text] of TEXTS.entries()) {
+      if (!(await reaction(talk, 'n3', { type: 'ping', text }, { type: 'pong', to: 'n3', text })))
+        talk.broken(`n1 does not answer a ping of n3 with the text ${shown(text)}`, 'ping')
+      await deliver(talk, `n2-${i}`, text)
+      await inboxIs(talk, TEXTS.slice(0, i + 1), `n2 sends the text ${shown(text)}`)
+      await sendAndConfirm(talk, text)
+      if (!ever(talk).has({ type: 'deliver', text }))
+        talk.broken(`a client asks n1 to send ${shown(text)}, and n1 does not send this text`, 'serve')
+    }
+  },
+)
+
+const manyArrive = large(
+  'The receiver keeps all texts and ids, however many they are, also after a restart. One id may be a part of another one.',
+  async (talk) => {
+    const messages = countdown(LARGE).map((n) => {
+      const from = talk.others[n % 2]
+      return { from, id: `${from}-${Math.floor(n / 2)}`, text: TEXTS[n] ?? `text ${n}` }
+    })
+    for (const when of ['', ', restarts', ', restarts, gets them again']) {
+      if (when === ', restarts') await talk.restarted()
+      else for (const { from, id, text } of messages) await talk.send(from, { type: 'deliver', id, text })
+      await talk.sleep(PROMPT)
+      const inbox = [await talk.ask({ f: 'read' }, PROMPT)].flat()
+      const known = new Set(inbox)
+      if (inbox.length !== LARGE || !messages.every(({ text }) => known.has(text)))
+        talk.broken(
+          `n1 gets ${LARGE} texts${when}, and does not have each once: its inbox has ${inbox.length}`,
+          'deliver',
+        )
+    }
+  },
+  { crash: seconds(6) },
+)
+
+const manyLeave = large(
+  'Each text gets an id of its own and its answer, however many texts there are.',
+  async (talk) => {
+    const texts = new Map<string, string>()
+    const arrived = new Set<string>()
+    const confirmation = ({ type, to, id, text }: Sent) => {
+      if (type !== 'deliver') return undefined
+      if ((texts.get(id) ?? text) !== text)
+        talk.broken(`n1 sends ${texts.size} texts, and uses the id ${id} for another one`, 'serve')
+      texts.set(id, text)
+      arrived.add(`${to} ${text}`)
+      return { type: 'delivered', id }
+    }
+    for (const crowd of crowdsOf(countdown(LARGE))) {
+      const requests = crowd.map((n) => ({ f: 'send', to: talk.others[n % 2], text: `text ${n}` }))
+      const asked = requests.map((request) => asking(talk, request, ENDLESS))
+      await answeringAll(talk, confirmation, () => allAnswered(asked), CROWD * FIRST)
+      const lost = requests.find(
+        ({ to, text }, i) => asked[i].answer?.delivered !== true || !arrived.has(`${to} ${text}`),
+      )
+      if (lost !== undefined)
+        talk.broken(
+          `${CROWD} clients ask at once, and n1 does not deliver "${lost.text}" to ${lost.to} and answer`,
+          'serve',
+        )
+    }
+  },
+)
+
+const neverGivesUp = large(
+  'A sender repeats its text until it is confirmed, however long that takes.',
+  async (talk) => {
+    const asked = asking(talk, { f: 'send', to: 'n2', text: anyText(talk) }, ENDLESS)
+    await talk.sleep(OUTAGE)
+    const again = await fromNow(talk).first({ type: 'deliver' }, AFTER_OUTAGE)
+    if (again !== undefined) await confirm(talk, again.id)
+    if (again === undefined || (await answerTo(talk, asked))?.delivered !== true)
+      talk.broken('n2 is silent for 5 minutes, and n1 gives up its text or its client', 'serve')
+  },
+)
+
 const together: Property[] = [
   {
     name: 'all texts arrive once',
@@ -336,6 +418,10 @@ const together: Property[] = [
       { seeds: 60, publicSeeds: true, test: (server) => storm(both(server)) },
       stoppedClocks,
       threeServers,
+      anyTexts,
+      manyArrive,
+      manyLeave,
+      neverGivesUp,
       {
         seeds: 20,
         reaches: 'a client that was answered',
