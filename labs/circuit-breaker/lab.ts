@@ -1,6 +1,8 @@
 import { seconds } from 'seedbed'
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
+import { CROWD, crowdsOf, large, LARGE, OUTAGE, sendAll } from '../common/large'
 import {
+  allAnswered,
   answerTo,
   asking,
   conversation,
@@ -11,6 +13,7 @@ import {
   until,
   type Asked,
 } from '../common/talk'
+import { countdown, NUMBERS } from '../common/values'
 
 /** The times of the task, ms. */
 const TIMEOUT = 300
@@ -38,8 +41,8 @@ const withBank = (script: (talk: Talk) => Promise<unknown>): Part => ({
   test: conversation(async (talk) => void (await script(talk)), { servers: 2, longest: seconds(30) }),
 })
 
-function pay(talk: Talk): Payment {
-  const request = { id: `p${talk.random.int(1, 1e9)}`, amount: talk.random.int(1, 500) }
+function pay(talk: Talk, fields = {}): Payment {
+  const request = { id: `p${talk.random.int(1, 1e9)}`, amount: talk.random.int(1, 500), ...fields }
   return Object.assign(asking(talk, request), request)
 }
 
@@ -61,8 +64,8 @@ async function gets(
 }
 
 /** Begins a payment, for which n1 must call the bank. */
-async function calls(talk: Talk, when = 'the breaker is closed'): Promise<Payment> {
-  const payment = pay(talk)
+async function calls(talk: Talk, when = 'the breaker is closed', fields = {}): Promise<Payment> {
+  const payment = pay(talk, fields)
   const charge = await ever(talk).first({ type: 'charge', to: BANK, id: payment.id })
   if (charge === undefined)
     return talk.broken(`${when}, and n1 does not call the bank for a new payment`, 'serve')
@@ -135,7 +138,13 @@ const timeouts: Property[] = [
     name: 'passes a payment on',
     points: 5,
     rule: 'The shop sends the id and the amount to the bank, and tells its client what the bank has answered.',
-    test: [withBank((talk) => series(talk, ['charged', 'error', 'declined']))],
+    test: [
+      withBank((talk) => series(talk, ['charged', 'error', 'declined'])),
+      withBank(async (talk) => {
+        for (const amount of NUMBERS)
+          await ends(talk, await calls(talk, `the amount is ${amount}`, { amount }), 'charged')
+      }),
+    ],
   },
   {
     name: 'answers each client',
@@ -289,7 +298,7 @@ const probing: Property[] = [
     name: 'ignores calls from before it opened',
     points: 5,
     rule: 'A call that still waits when the breaker opens gets its answer. It neither closes the breaker nor restarts the 2000 ms.',
-    test: (['charged', 'timeout'] as const).map((ending) =>
+    test: [...SUCCESSES, ...FAILURES].map((ending) =>
       withBank(async (talk) => {
         await series(talk, ['error', 'error'])
         const [third, ...older] = [pay(talk), pay(talk), pay(talk), await calls(talk)]
@@ -318,6 +327,80 @@ async function traffic(talk: Talk, time: number, isBankUp: boolean): Promise<Pay
   return payments
 }
 
+/** Lets the bank send each of its answers for a call that has ended. */
+async function answersLate(talk: Talk, { id }: Payment, types: readonly Ending[]): Promise<void> {
+  for (const type of types) await talk.send(BANK, { type, id })
+  await talk.sleep(SETTLED)
+}
+
+const lateAnswers = (ending: Ending): Part => ({
+  rule: 'An answer for a call that has ended changes nothing, in each state of the breaker.',
+  seeds: 1,
+  ...withBank(async (talk) => {
+    const old = await calls(talk)
+    await ends(talk, old, ending)
+    await series(talk, ['charged', 'error', 'error'])
+    await answersLate(talk, old, ['error'])
+    const third = await calls(talk, 'two calls have failed, a late error has arrived')
+    await answersLate(talk, old, SUCCESSES)
+    await ends(talk, third, 'error')
+    const since = talk.now()
+    await rejects(talk, 'three calls have failed, with late answers to an older call between them')
+    await talk.sleep(PAUSE / 4)
+    await answersLate(talk, old, ['error', ...SUCCESSES])
+    const probe = await pauses(talk, since, 'late answers have arrived, the breaker opened')
+    for (const type of ['error', ...SUCCESSES]) await talk.send(BANK, { type, id: old.id })
+    await rejects(talk, 'the probe still waits, late answers have arrived')
+    await ends(talk, probe, 'charged')
+    await calls(talk, 'the probe has ended with "paid"')
+  }),
+})
+
+const manyPayments = large(
+  'A closed breaker calls the bank for each payment, however many calls wait. Each call gets its own answer.',
+  async (talk) => {
+    const crowds = crowdsOf(countdown(LARGE))
+    for (const crowd of crowds) {
+      const listener = fromNow(talk)
+      const payments = crowd.map((n) => pay(talk, { id: `p${n}` }))
+      if (!(await until(talk, () => listener.all({ type: 'charge' }).length === CROWD)))
+        talk.broken(`${CROWD} clients pay at once, and n1 does not call the bank once for each`, 'serve')
+      const endings = crowd.map(() => (crowd === crowds.at(-1) ? 'timeout' : talk.random.pick(SUCCESSES)))
+      const answers = payments.map(({ id }, i) => ({ type: endings[i], id }))
+      await sendAll(
+        talk,
+        BANK,
+        answers.filter(({ type }) => type !== 'timeout'),
+      )
+      await until(talk, () => allAnswered(payments), TIMEOUT + MARGIN)
+      for (const [i, payment] of payments.entries())
+        await gets(talk, payment, OUTCOMES[endings[i]], `${payment.id} is one of ${CROWD} calls that wait`)
+    }
+  },
+  { servers: 2 },
+)
+
+const longOutage = large(
+  'The rules of the breaker do not depend on its age, or on the number of earlier probes.',
+  async (talk) => {
+    await series(talk, ['error', 'error'])
+    await talk.sleep(OUTAGE)
+    await series(talk, ['error'])
+    await rejects(talk, 'three calls in a row have failed, with 5 minutes between them')
+    for (let failed = 0; failed < OUTAGE / PAUSE; failed++) {
+      await talk.sleep(PAUSE + MARGIN)
+      await ends(talk, await calls(talk, `${failed} probes have failed, the pause has ended`), 'error')
+      await rejects(talk, `${failed + 1} probes have failed`)
+    }
+    for (let outages = 1; outages <= 30; outages++) {
+      await talk.sleep(outages === 1 ? OUTAGE : PAUSE + MARGIN)
+      await series(talk, ['charged', 'error', 'error', 'error'], `the pause of outage ${outages} has ended`)
+      await rejects(talk, `three calls have failed after outage ${outages}`)
+    }
+  },
+  { servers: 2 },
+)
+
 const outage: Property = {
   name: 'spares the bank in an outage',
   points: 5,
@@ -340,6 +423,9 @@ const outage: Property = {
       if (!(await until(talk, () => waiting() === undefined, TIMEOUT + MARGIN)))
         talk.broken(`n1 never answers the payment ${waiting()!.id}`, 'serve')
     }),
+    ...[...SUCCESSES, ...FAILURES].map(lateAnswers),
+    manyPayments,
+    longOutage,
   ],
 }
 

@@ -99,13 +99,13 @@ const staff: Staff = {
     },
     'a success does not reset the count': {
       server: CountsAllFailures,
-      loses: ['counts only failures in a row'],
+      loses: ['counts only failures in a row', outage],
     },
     'takes a declined payment for a failure': {
       server: CountsDeclines,
-      loses: ['counts only failures in a row', 'closes after a successful probe'],
+      loses: ['counts only failures in a row', 'closes after a successful probe', outage],
     },
-    'counts late answers': { server: CountsLateAnswers, loses: ['counts each call once'] },
+    'counts late answers': { server: CountsLateAnswers, loses: ['counts each call once', outage] },
     'each rejection restarts the pause': {
       server: RejectionsProlong,
       loses: [
@@ -116,7 +116,10 @@ const staff: Staff = {
       ],
     },
     'sends several probes at once': { server: ProbesTogether, loses: ['one probe at a time', outage] },
-    'keeps its count when it closes': { server: KeepsItsCount, loses: ['closes after a successful probe'] },
+    'keeps its count when it closes': {
+      server: KeepsItsCount,
+      loses: ['closes after a successful probe', outage],
+    },
     'stays half-open after a failed probe': {
       server: StaysHalfOpen,
       loses: ['opens again after a failed probe', outage],
