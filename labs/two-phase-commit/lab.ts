@@ -2,6 +2,7 @@ import { at, callers, recovers, scenario, seconds, type ProcessFactory, type Som
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
+import { AFTER_OUTAGE, answeringAll, CROWD, crowdsOf, ENDLESS, large, OUTAGE, sendAll } from '../common/large'
 import {
   allAnswered,
   answering,
@@ -10,6 +11,7 @@ import {
   conversation,
   ever,
   fromNow,
+  MANY,
   PATIENT,
   PROMPT,
   reaction,
@@ -20,6 +22,7 @@ import {
   type Listener,
   type Sent,
 } from '../common/talk'
+import { countdown } from '../common/values'
 import { atomicity } from './grader/rules'
 
 /** The longest time until a server repeats a message or gives up, ms. It may need several timers for that. */
@@ -101,14 +104,16 @@ const participants: Property[] = [
     name: 'remembers a decision',
     points: 5,
     rule: 'A decision is on the disk before it is confirmed: afterwards, the coordinator may forget it.',
-    test: conversation(async (talk) => {
-      const id = newId(talk)
-      await voteOf(talk, id)
-      await talk.crashDuring(() => reaction(talk, 'n2', decision(id, true), { type: 'done' }))
-      const isConfirmed = ever(talk).has({ type: 'done' })
-      if (isConfirmed && (await asks(talk, id, 1000)))
-        talk.broken('n1 confirms a decision, restarts, and asks for it again', 'decision')
-    }),
+    test: [true, false].map((commit) => ({
+      test: conversation(async (talk) => {
+        const id = newId(talk)
+        await voteOf(talk, id)
+        await talk.crashDuring(() => reaction(talk, 'n2', decision(id, commit), { type: 'done' }))
+        const isConfirmed = ever(talk).has({ type: 'done' })
+        if (isConfirmed && (await asks(talk, id, 1000)))
+          talk.broken('n1 confirms a decision, restarts, and asks for it again', 'decision')
+      }),
+    })),
   },
 ]
 
@@ -207,7 +212,7 @@ class Coordinated {
 
 const otherThan = (participant: string): string => (participant === 'n2' ? 'n3' : 'n2')
 
-/** Some of five servers take part. The others answer nothing. */
+/** Some of the servers take part. The others answer nothing. */
 const onlyWith = (participants: readonly string[]): Part => ({
   rule: 'The coordinator needs the votes of all servers in the list participants, however many they are, and of no others.',
   test: conversation(
@@ -220,7 +225,7 @@ const onlyWith = (participants: readonly string[]): Part => ({
       }
       await transaction.decides(true, `the participants are ${participants.join(', ')}, all have voted yes`)
     },
-    { servers: 5 },
+    { servers: Math.max(5, participants.length + 1) },
   ),
 })
 
@@ -244,6 +249,7 @@ const coordinators: Property[] = [
       },
       onlyWith(['n4']),
       onlyWith(['n2', 'n3', 'n5']),
+      onlyWith(countdown(11).map((n) => `n${n + 1}`)),
     ],
   },
   {
@@ -419,6 +425,116 @@ const eachIsAskedFor = (silence: number, restarts: boolean): Part => ({
   }, PATIENT),
 })
 
+const tellsAfterARestart = (commit: boolean): Part => ({
+  rule: 'A restarted coordinator sends its decision again to each participant that has not confirmed it, even if none asks.',
+  seeds: 1,
+  test: conversation(async (talk) => {
+    const transaction = new Coordinated(talk)
+    const untold = new Set([await transaction.votes()])
+    if (commit) untold.add(await transaction.nextAsked())
+    await talk.crashDuring(async () => {
+      await transaction.votes(commit)
+      await transaction.decides(commit, 'all have voted')
+    })
+    if (!transaction.told().includes(commit)) return
+    const confirm = (sent: Sent) =>
+      sent.type === 'decision' &&
+      sent.commit === commit &&
+      (untold.delete(sent.to), { type: 'done', id: sent.id })
+    if (!(await answering(talk, confirm, () => untold.size === 0, 2 * PATIENCE)))
+      talk.broken(
+        `n1 ${commit ? 'commits' : 'aborts'}, restarts, and does not tell ${[...untold][0]} again`,
+        'start',
+      )
+  }, PATIENT),
+})
+
+const confirmsAnyAbort = large(
+  'A participant confirms each decision, also if it has voted no, or has never got the prepare.',
+  async (talk) => {
+    const refused = `${newId(talk)}-refused-by-n1`
+    await voteOf(talk, refused)
+    for (const id of [refused, newId(talk)])
+      if (!(await reaction(talk, 'n2', decision(id, false), { type: 'done', to: 'n2', id })))
+        talk.broken(`n1 has not voted yes on ${id}, and does not confirm its abort`, 'decision')
+  },
+)
+
+const votesOnMany = large(
+  'A participant keeps each vote, and asks for each missing decision, however many transactions are open.',
+  async (talk) => {
+    const ids = countdown(CROWD).map((n) => `t${n}`)
+    await sendAll(talk, 'n2', ids.map(prepare))
+    if (
+      !(await until(
+        talk,
+        () =>
+          new Set(
+            ever(talk)
+              .all({ type: 'vote', yes: true })
+              .map(({ id }) => id),
+          ).size === CROWD,
+      ))
+    )
+      talk.broken(`n1 can commit ${CROWD} transactions, and does not vote yes on each`, 'prepare')
+    await talk.restarted()
+    const open = new Set(ids)
+    const answer = ({ type, id }: Sent) => type === 'inquiry' && open.delete(id) && decision(id, true)
+    if (!(await answeringAll(talk, answer, () => open.size === 0, CROWD * PATIENCE)))
+      talk.broken(`n1 votes yes ${CROWD} times, restarts, and does not ask about ${[...open][0]}`, 'start')
+    await talk.sleep(PROMPT)
+    const listener = fromNow(talk)
+    await sendAll(
+      talk,
+      'n2',
+      ids.map((id) => decision(id, true)),
+    )
+    if (
+      !(await until(talk, () => new Set(listener.all({ type: 'done' }).map(({ id }) => id)).size === CROWD))
+    )
+      talk.broken(`${CROWD} decisions arrive again, and n1 does not confirm each`, 'decision')
+  },
+  { crash: 500 },
+)
+
+const coordinatesMany = large(
+  'A coordinator handles any number of transactions, and keeps each decision until all participants have confirmed it.',
+  async (talk) => {
+    const oldest = new Coordinated(talk)
+    const to = await oldest.commits()
+    const answer = ({ type, id }: Sent) =>
+      id !== oldest.id && (type === 'prepare' ? vote(id) : type === 'decision' && { type: 'done', id })
+    for (const crowd of crowdsOf(countdown(MANY))) {
+      const asked = crowd.map((n) =>
+        asking(talk, { id: `t${n}`, participants: [talk.others[n % 2]] }, ENDLESS),
+      )
+      await answeringAll(talk, answer, () => allAnswered(asked), CROWD * PATIENCE)
+      if (asked.some((one) => one.answer?.committed !== true))
+        talk.broken(`all vote yes on ${CROWD} open transactions, and n1 does not commit each`, 'vote')
+    }
+    await oldest.answers(
+      to,
+      true,
+      `n1 has committed ${oldest.id} and ${MANY} others, ${to} asks for the first`,
+    )
+  },
+)
+
+const neverGivesUp = large(
+  'Decisions and inquiries are repeated until they are answered, however long that takes.',
+  async (talk) => {
+    const id = newId(talk)
+    await voteOf(talk, id)
+    const transaction = new Coordinated(talk)
+    await transaction.commits()
+    await talk.sleep(OUTAGE)
+    const again = { within: AFTER_OUTAGE, listener: fromNow(talk) }
+    await transaction.decides(true, 'no participant confirms a decision for 5 minutes', again)
+    if (!(await asks(talk, id, AFTER_OUTAGE)))
+      talk.broken(`n1 votes yes on ${id}, hears nothing for 5 minutes, and asks no more`, 'prepare')
+  },
+)
+
 /** Each client asks the server beside it to coordinate the others, or some of them. */
 const transactions = (count: number, servers: number, requests: number) =>
   callers(Neighbour as never, {
@@ -475,6 +591,11 @@ const together: Property[] = [
     test: [
       ...[false, true].flatMap((restarts) => [earlyInquiry(true, restarts), earlyInquiry(false, restarts)]),
       lateVote,
+      ...[true, false].map(tellsAfterARestart),
+      confirmsAnyAbort,
+      votesOnMany,
+      coordinatesMany,
+      neverGivesUp,
       longSilence,
       ...[false, true].map(eachEnds),
       ...SILENCES.flatMap((ms) => [eachIsTold(ms), eachIsAskedFor(ms, false), eachIsAskedFor(ms, true)]),
