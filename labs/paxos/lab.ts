@@ -2,9 +2,11 @@ import { callers, recovers, scenario, seconds, type ProcessFactory, type Workloa
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
+import { answeringAll, CROWD, ENDLESS, large, OUTAGE } from '../common/large'
 import {
   allAnswered,
   answering,
+  answerTo,
   asking,
   conversation,
   ever,
@@ -17,6 +19,7 @@ import {
   SILENCES,
   type Sent,
 } from '../common/talk'
+import { shown, STEPS, VALUES } from '../common/values'
 import { paxosRules } from './grader/rules'
 
 /** The longest time until a proposer tries again, ms. */
@@ -24,8 +27,8 @@ const RETRY = 2000
 
 const prepare = (ballot: number) => ({ type: 'prepare', ballot })
 const promise = (ballot: number, accepted: object | null = null) => ({ type: 'promise', ballot, accepted })
-const accept = (ballot: number, value: string) => ({ type: 'accept', ballot, value })
-const accepted = (ballot: number, value: string) => ({ type: 'accepted', ballot, value })
+const accept = (ballot: number, value: unknown) => ({ type: 'accept', ballot, value })
+const accepted = (ballot: number, value: unknown) => ({ type: 'accepted', ballot, value })
 
 const anyBallot = ({ random }: Talk) => random.int(100, 900)
 const anyValue = ({ random }: Talk) => `v${random.int(1, 1e6)}`
@@ -45,7 +48,7 @@ async function promises(talk: Talk, ballot: number): Promise<void> {
 }
 
 /** Lets n1 accept a proposal. */
-async function accepts(talk: Talk, ballot: number, value: string): Promise<void> {
+async function accepts(talk: Talk, ballot: number, value: unknown): Promise<void> {
   const told = await reaction(talk, 'n2', accept(ballot, value), { type: 'accepted', to: 'n3', ballot })
   if (told?.value !== value)
     talk.broken(
@@ -167,7 +170,7 @@ const acceptors: Property[] = [
 ]
 
 /** Lets n1 propose a value, and returns its ballot when it asks for promises of one that is high enough. */
-async function ballotFor(talk: Talk, value: string, above = 0): Promise<number> {
+async function ballotFor(talk: Talk, value: unknown, above = 0): Promise<number> {
   const listener = fromNow(talk)
   asking(talk, { value })
   const asked = await listener.first(({ type, ballot }) => type === 'prepare' && ballot > above, RETRY)
@@ -453,6 +456,69 @@ const keepsTrying = (silence: number, lost: string): Part => ({
   }, PATIENT),
 })
 
+/** Lets n1 get a value chosen. The value comes from its client, from its own disk, or from another acceptor. */
+const choosesAnyValue = (value: unknown, source: 'client' | 'disk' | 'promise'): Part =>
+  large(
+    "Any value can be chosen, also 0, '' and false.",
+    async (talk) => {
+      await (source === 'disk' ? accepts(talk, 9, value) : promises(talk, 9))
+      await talk.restarted()
+      const asked = asking(talk, { value: source === 'client' ? value : anyValue(talk) })
+      const answer = (sent: Sent) => {
+        if (sent.type === 'prepare')
+          return promise(sent.ballot, source === 'promise' ? { ballot: 9, value } : null)
+        if (sent.type === 'accept' && sent.value !== value)
+          talk.broken(
+            `${source === 'client' ? 'a client proposes' : 'the only accepted value is'} ${shown(value)}, and n1 proposes ${shown(sent.value)}`,
+            'promise',
+          )
+        return sent.type === 'accept' && accepted(sent.ballot, value)
+      }
+      await answeringAll(talk, answer, () => allAnswered([asked]), RETRY)
+      for (const client of [asked, asking(talk, { value: anyValue(talk) })])
+        if ((await answerTo(talk, client))?.chosen !== value)
+          talk.broken(
+            `${shown(value)} is chosen, and n1 answers a client with ${shown(client.answer)}`,
+            'accepted',
+          )
+    },
+    { crash: 2 * PROMPT },
+  )
+
+const comparesNumbers = large('Ballots are compared as numbers, however large they are.', async (talk) => {
+  for (const [lower, higher] of STEPS) {
+    await promises(talk, lower)
+    await accepts(talk, higher, anyValue(talk))
+    if ((await promiseOf(talk, 'n3', lower)) !== undefined || (await isAccepted(talk, lower)))
+      talk.broken(`n1 has accepted ballot ${higher}, and does not ignore ballot ${lower}`)
+  }
+})
+
+const neverGivesUp = large(
+  'A proposer tries again as often as needed, and answers each client that waits.',
+  async (talk) => {
+    const asked = [asking(talk, { value: anyValue(talk) }, ENDLESS)]
+    await talk.sleep(OUTAGE)
+    const answer = ({ type, ballot, value }: Sent) =>
+      type === 'prepare' ? promise(ballot) : type === 'accept' && accepted(ballot, value)
+    if (!(await answeringAll(talk, answer, () => allAnswered(asked))))
+      talk.broken(
+        'all messages are lost for 5 minutes, then all acceptors answer, and n1 does not answer its client',
+        'retry',
+      )
+  },
+)
+
+const answersACrowd = large('A learner answers all its clients, however many wait.', async (talk) => {
+  const value = anyValue(talk)
+  const asked = Array.from({ length: CROWD }, () => asking(talk, { value }))
+  await talk.sleep(SETTLED)
+  for (const from of talk.others) await talk.send(from, accepted(1e6, value))
+  await talk.sleep(PROMPT)
+  if (asked.some(({ answer }) => answer?.chosen !== value))
+    talk.broken(`${CROWD} clients wait, ${value} is chosen, and n1 does not tell each of them`, 'accepted')
+})
+
 const sameAnswers = atTheEnd('one-answer', (history) => {
   const answers = new Set(
     history.flatMap(({ outcome, output }) => (outcome === 'ok' ? [output?.chosen] : [])),
@@ -479,6 +545,12 @@ const together: Property[] = [
     test: [
       ...SILENCES.flatMap((silence) => ['prepare', 'accept'].map((lost) => keepsTrying(silence, lost))),
       ...[keepsItsOwnPromise, isOvertaken, acceptsMeanwhile].map((test) => ({ test })),
+      ...VALUES.flatMap((value) =>
+        (['client', 'disk', 'promise'] as const).map((source) => choosesAnyValue(value, source)),
+      ),
+      comparesNumbers,
+      neverGivesUp,
+      answersACrowd,
       ...[3, 4, 5].map((count) => ({
         seeds: 50,
         publicSeeds: true,
