@@ -19,7 +19,9 @@ import {
 } from '../common/raft'
 import { electionsGoOn } from '../common/raft-progress'
 import { electionRules, MESSAGES } from '../common/raft-rules'
+import { large, LARGE, OUTAGE } from '../common/large'
 import { conversation, ever, fromNow, SETTLED, type Sent } from '../common/talk'
+import { STEPS } from '../common/values'
 
 /** Ends the conversation if n1 leads with these votes. */
 async function mustNotLead(talk: Talk, votes: string): Promise<void> {
@@ -442,6 +444,42 @@ const leaders: Property[] = [
   },
 ]
 
+const comparesNumbers = large('Terms are compared as numbers, however large they are.', async (talk) => {
+  for (const [older, term] of STEPS) {
+    await askForVote(talk, 'n3', requestVote(older))
+    if ((await askForVote(talk, 'n2', requestVote(term))).granted !== true)
+      talk.broken(`n1 is in term ${older}, and refuses its vote in term ${term}`, 'requestVote')
+    const answer = await askForVote(talk, 'n2', requestVote(older))
+    if (answer.granted === true || answer.term !== term)
+      talk.broken(
+        `n1 is in term ${term}, and does not refuse a candidate of term ${older} with its own term`,
+        'requestVote',
+      )
+    if ((await follow(talk, 'n3', heartbeat(older))).success === true)
+      talk.broken(`n1 is in term ${term}, and follows a leader of term ${older}`, 'appendEntries')
+  }
+})
+
+const neverGivesUp = large(
+  'A server starts elections for as long as it hears no leader, and can still win one (§5.2).',
+  async (talk) => {
+    await talk.sleep(OUTAGE)
+    await election(talk)
+  },
+)
+
+const manyTerms = large(
+  'A server has its latest term after a restart, however many terms came before (Figure 2, persistent state).',
+  async (talk) => {
+    const last = laterTerm(talk) * LARGE
+    for (let term = last - LARGE; term <= last; term++) await talk.send('n2', heartbeat(term))
+    await talk.restarted()
+    if (!((await askForVote(talk, 'n3', requestVote(1))).term >= last))
+      talk.broken(`n1 follows ${LARGE} leaders up to term ${last}, restarts, and has an older term`, 'start')
+  },
+  { crash: seconds(5) },
+)
+
 const settles: Check = {
   name: 'a-lasting-leader',
   monitor(run) {
@@ -493,6 +531,9 @@ const together: Property[] = [
     shows,
     test: [
       ...electionsGoOn,
+      comparesNumbers,
+      neverGivesUp,
+      manyTerms,
       ...[3, 4, 5].map((count) => ({
         seeds: 15,
         publicSeeds: true,
