@@ -105,7 +105,7 @@ export const electionsGoOn: Part[] = [
 ]
 
 /** Plays followers whose logs are empty at first. */
-class Followers {
+export class Followers {
   readonly stored: Record<string, number> = { n2: 0, n3: 0 }
 
   answer(sent: Sent): Said | undefined {

@@ -1,4 +1,5 @@
 import { type Lab, type Part, type Said, type Talk } from 'seedbed/lab'
+import { CROWD } from './large'
 import {
   asking,
   conversation,
@@ -122,6 +123,19 @@ export const appended = (term: number, matchIndex: number, success = true) => ({
 export async function follow(talk: Talk, from: string, message: object): Promise<Said> {
   const answer = await reaction(talk, from, message, { type: 'appended', to: from })
   return answer ?? talk.broken('n1 does not answer appendEntries', 'appendEntries')
+}
+
+/** Lets n2 send and commit a long log in parts, from this index on. */
+export async function followAll(talk: Talk, term: number, log: readonly Entry[], from = 0): Promise<void> {
+  for (let after = from; after < log.length; after += CROWD) {
+    const known = log.slice(0, after + CROWD)
+    const { success, matchIndex } = await follow(talk, 'n2', append(term, known, after, known.length))
+    if (success !== true || matchIndex !== known.length)
+      talk.broken(
+        `n1 has confirmed ${after} entries, gets the next ${known.length - after}, and answers success: ${success}, matchIndex: ${matchIndex}`,
+        'appendEntries',
+      )
+  }
 }
 
 /** Returns whether the log of n1 has this entry: a heartbeat that follows the entry succeeds. */

@@ -23,6 +23,7 @@ import {
   entriesOf,
   type Entry,
   follow,
+  followAll,
   has,
   heartbeat,
   laterTerm,
@@ -32,9 +33,21 @@ import {
   rulesOf,
   standsDuring,
 } from '../common/raft'
-import { electionsGoOn, replicationGoesOn } from '../common/raft-progress'
+import { electionsGoOn, Followers, replicationGoesOn } from '../common/raft-progress'
 import { electionRules, FIELDS, logRules } from '../common/raft-rules'
-import { answerTo, conversation, ever, fromNow, PROMPT, SETTLED, until } from '../common/talk'
+import { answeringAll, CROWD, ENDLESS, large, LARGE } from '../common/large'
+import {
+  allAnswered,
+  answerTo,
+  asking,
+  conversation,
+  ever,
+  fromNow,
+  MANY,
+  PROMPT,
+  SETTLED,
+  until,
+} from '../common/talk'
 
 /** Ends the conversation if n1 confirms an entry that it cannot have. */
 async function neverSent(talk: Talk, term: number, log: readonly Entry[]): Promise<void> {
@@ -537,6 +550,49 @@ const leaders: Property[] = [
   },
 ]
 
+const longLog = large(
+  'The rules hold for a log of any length: a server keeps all entries in a crash, and sends a follower all that it lacks (§5.3).',
+  async (talk) => {
+    const term = laterTerm(talk)
+    const log = entriesOf(talk, ...Array.from({ length: LARGE }, () => term))
+    await followAll(talk, term, log)
+    await talk.restarted()
+    const { lastLogIndex, term: own } = await candidacy(talk)
+    if (lastLogIndex !== LARGE)
+      talk.broken(
+        `n1 confirms ${LARGE} entries, restarts, and asks for votes with lastLogIndex: ${lastLogIndex}`,
+        'start',
+      )
+    if ((await askForVote(talk, 'n3', requestVote(own + 5, 999, term))).granted)
+      talk.broken(`n1 has ${LARGE} entries, and votes for a candidate with 999 of them`, 'requestVote')
+    await election(talk)
+    const followers = new Followers()
+    const { stored } = followers
+    Object.assign(stored, { n2: LARGE, n3: LARGE - MANY })
+    if (
+      !(await answeringAll(
+        talk,
+        (sent) => followers.answer(sent),
+        () => stored.n3 >= LARGE,
+      ))
+    )
+      talk.broken(`n3 lacks the last ${MANY} of ${LARGE} entries, and n1 does not send them`, 'appended')
+    const asked = Array.from({ length: CROWD }, () => asking(talk, command(talk), ENDLESS))
+    await answeringAll(
+      talk,
+      (sent) => followers.answer(sent),
+      () => allAnswered(asked),
+      CROWD * BEAT,
+    )
+    if (asked.some(({ answer }) => !('result' in Object(answer))))
+      talk.broken(
+        `all followers confirm ${CROWD} commands, and n1 does not give each client a result`,
+        'appended',
+      )
+  },
+  { crash: seconds(3) },
+)
+
 /** Tells the checks of Raft where to find the role. The other fields have the names of Figure 2. */
 const seen = (server: ProcessFactory) => asRaft(server as never, { role: ({ state }: any) => state })
 
@@ -567,6 +623,7 @@ const together: Property[] = [
       ...electionsGoOn,
       replicationGoesOn,
       ...replacedCommands,
+      longLog,
       ...raftStorms(
         'Committed entries stay (Figure 3). Therefore a server confirms only what the leader has sent, keeps it in a crash, and votes for no log without it. A leader commits only with a majority.',
         guarantees,
