@@ -19,6 +19,7 @@ import {
   rulesOf,
 } from '../common/raft'
 import { FIELDS } from '../common/raft-rules'
+import { storeLimits } from '../common/store-limits'
 import { answerTo, asking, conversation, ever, fromNow, MANY, SETTLED } from '../common/talk'
 
 const operation = (talk: Talk, f: string, more: object = {}) => ({ ...command(talk, f), ...more })
@@ -237,6 +238,6 @@ export default lab({
   staff: async () => (await import('./staff/mistakes')).default,
   stages: [
     { name: 'commands', properties: commands },
-    { name: 'all servers', properties: [oneStore()] },
+    { name: 'all servers', properties: [oneStore(...storeLimits)] },
   ],
 })
