@@ -13,17 +13,24 @@ import {
   election,
   entriesOf,
   follow,
+  followAll,
   get,
   has,
   heartbeat,
   laterTerm,
+  leads,
   readAsLeader,
   replacing,
   rulesOf,
+  standsDuring,
+  vote,
   type Entry,
 } from '../common/raft'
 import { FIELDS, MESSAGES } from '../common/raft-rules'
+import { large, LARGE } from '../common/large'
+import { manyAppends, storeLimits } from '../common/store-limits'
 import { conversation, ever, fromNow, reaction, SETTLED } from '../common/talk'
+import { shown, VALUES } from '../common/values'
 import type { Snapshot } from './raft'
 
 const CLIENT = 'c7'
@@ -93,15 +100,20 @@ async function snapshotSent(
     command: { ...entry.command, ...fields },
   }))
   await follow(talk, 'n2', append(before, log, 0, 12))
+  return { log, ...(await snapshotAsLeader(talk, 12)) }
+}
+
+/** Lets n1 lead while n3 has no entries. Returns the snapshot that n3 gets. */
+async function snapshotAsLeader(talk: Talk, applied: number): Promise<{ term: number; snapshot: Snapshot }> {
   const term = await election(talk)
   for (let refusals = 0; refusals < 40; refusals++) {
     const sent = await talk.next('n3', ['appendEntries', 'installSnapshot'], BEAT)
-    if (sent?.snapshot?.lastIncludedIndex > 0) return { log, term, snapshot: sent!.snapshot }
+    if (sent?.snapshot?.lastIncludedIndex > 0) return { term, snapshot: sent!.snapshot }
     if (sent?.prevLogIndex === 0) break
     await talk.send('n3', appended(term, 0, false))
   }
   return talk.broken(
-    'n1 has applied 12 entries, n3 has an empty log, and n1 sends it no snapshot',
+    `n1 has applied ${applied} entries, n3 has an empty log, and n1 sends it no snapshot`,
     'appended',
   )
 }
@@ -371,6 +383,86 @@ const followers: Property[] = [
   },
 ]
 
+const completeSnapshot = large(
+  "A snapshot has all values and sessions, however many they are. 0, '' and false are values, too (§7).",
+  async (talk) => {
+    const term = laterTerm(talk)
+    const log = manyAppends(term).map(({ command: one }, i) => ({
+      term,
+      command: { ...one, f: 'put', value: VALUES[i % VALUES.length] },
+    }))
+    await followAll(talk, term, log)
+    const { lastIncludedIndex, values, sessions } = (await snapshotAsLeader(talk, LARGE)).snapshot
+    if (lastIncludedIndex <= LARGE - 10)
+      talk.broken(
+        `n1 has applied ${LARGE} entries, and its snapshot has only ${lastIncludedIndex}`,
+        'appendEntries',
+      )
+    for (const { key, value, client } of log.slice(0, lastIncludedIndex).map((entry) => entry.command))
+      if (values?.[key] !== value || sessions?.[client]?.serial !== 1)
+        talk.broken(
+          `${client} has put ${shown(value)} into ${key}, and the snapshot of n1 has the value ${shown(values?.[key])} and the session ${shown(sessions?.[client])}`,
+          'appendEntries',
+        )
+  },
+)
+
+const installsAnyValue = large(
+  "A server takes all values and results from a snapshot, also 0, '' and false, and has them after a restart (§7).",
+  async (talk) => {
+    const term = laterTerm(talk)
+    const values = Object.fromEntries(VALUES.map((value, i) => [`k${i}`, value]))
+    const sessions = { [CLIENT]: { serial: 10, result: false } }
+    const snapshot = { lastIncludedIndex: LARGE, lastIncludedTerm: term, values, sessions }
+    await reaction(talk, 'n2', { type: 'installSnapshot', term, snapshot }, { type: 'appended' })
+    await talk.restarted()
+    const late = { term, command: { ...appending(talk, 9), key: 'k0' } }
+    const position = { prevLogIndex: LARGE, prevLogTerm: term, leaderCommit: LARGE + 1 }
+    await follow(talk, 'n2', { ...heartbeat(term + 20), ...position, entries: [late] })
+    await election(talk)
+    for (const [key, value] of Object.entries(values)) {
+      const result = await carryOut(talk, { ...get(talk), key })
+      if (result !== value)
+        talk.broken(
+          `n1 installs a snapshot with ${shown(value)} in ${key}, restarts, gets an old command again, and reads ${shown(result)}`,
+          'installSnapshot',
+        )
+    }
+  },
+  { crash: 500 },
+)
+
+const hearsItsLeader = (isNew: boolean): Part =>
+  large(
+    'A snapshot of the current leader restarts the election timer, also an old one (Figure 2, rules for followers).',
+    async (talk) => {
+      const term = laterTerm(talk)
+      const log = logOf(talk, term, 40)
+      await install(talk, term, log, 1)
+      const message = (time: number) => ({
+        type: 'installSnapshot',
+        term,
+        snapshot: snapshotOf(log, isNew ? time + 2 : 1),
+      })
+      if (await standsDuring(talk, 'n2', message))
+        talk.broken('n1 gets a snapshot of its leader every 50 ms, and starts an election', 'installSnapshot')
+    },
+  )
+
+const candidateFollows = large(
+  'A candidate that gets a snapshot of its own term becomes a follower (§5.2).',
+  async (talk) => {
+    const { term } = await candidacy(talk)
+    await install(talk, term, logOf(talk, term, 3), 3)
+    await talk.send('n3', vote(term))
+    if (await leads(ever(talk)))
+      talk.broken(
+        `n1 installs a snapshot of n2 in term ${term}, and then leads the same term`,
+        'installSnapshot',
+      )
+  },
+)
+
 const snapshotArrives: Sometimes = {
   name: 'a follower that gets a snapshot',
   monitor: () => ({ received: ({ body }) => body?.type === 'installSnapshot' }),
@@ -404,6 +496,18 @@ export default lab({
   stages: [
     { name: 'leaders', properties: leaders },
     { name: 'followers', properties: followers },
-    { name: 'all servers', properties: [oneStore(catchesUp)] },
+    {
+      name: 'all servers',
+      properties: [
+        oneStore(
+          ...storeLimits,
+          completeSnapshot,
+          installsAnyValue,
+          ...[true, false].map(hearsItsLeader),
+          candidateFollows,
+          catchesUp,
+        ),
+      ],
+    },
   ],
 })
