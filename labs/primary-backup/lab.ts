@@ -3,6 +3,7 @@ import { kv } from 'seedbed/check'
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { storeClients } from '../common/clients'
 import { storm } from '../common/faults'
+import { AFTER_OUTAGE, answeringAll, CROWD, crowdsOf, ENDLESS, large, LARGE, OUTAGE } from '../common/large'
 import {
   allAnswered,
   answering,
@@ -21,6 +22,7 @@ import {
   type Asked,
   type Sent,
 } from '../common/talk'
+import { countdown, KEYS, shown, STEPS, TEXTS } from '../common/values'
 import { STORES, withViews } from './grader/views'
 
 /** The longest time until a message is sent again, ms. A primary may send only when its timer runs out. */
@@ -389,6 +391,109 @@ const answersAll = (silence: number, next?: string | null): Part => ({
   }, PATIENT),
 })
 
+/** Lets the primary n1 answer requests without a backup, and returns the results. */
+const resultsOf = (talk: Talk, requests: readonly object[]): Promise<unknown[]> =>
+  Promise.all(requests.map(async (request) => (await talk.ask(request, RETRY))?.result))
+
+/** Lets n1 copy its data in this view, get the copy back as the backup, and lead alone two views later. */
+async function takesOverItsCopy(talk: Talk, view: number): Promise<void> {
+  await announce(talk, view, 'n1', 'n2')
+  const data = await confirmCopy(talk, view)
+  await announce(talk, view + 1, 'n2', 'n1')
+  await answerOf(talk, { type: 'copy', view: view + 1, data })
+  await announce(talk, view + 2, 'n1', null)
+}
+
+const copiesEverything = large(
+  'A copy has all values and the results of all requests, however many they are. Reads and empty texts count, too.',
+  async (talk) => {
+    await announce(talk, 1, 'n1', null)
+    const keys = countdown(LARGE).map((n) => KEYS[n] ?? `key ${n}`)
+    const reads = keys.slice(-CROWD).map((key) => ({ ...get(talk), key }))
+    const appends = keys.map((key, i) => ({ ...append(talk, TEXTS[i] ?? `v${i}`), id: `r${LARGE - i}`, key }))
+    const steps = [
+      { what: 'a read of an empty key', requests: reads, expected: () => '' },
+      { what: 'an append', requests: appends, expected: ({ value }: any) => value },
+    ]
+    for (const when of ['', ` again, after ${LARGE} others`, ` again, after ${LARGE} others and a copy`]) {
+      if (when.endsWith('copy')) await takesOverItsCopy(talk, 2)
+      for (const { what, requests, expected } of steps)
+        for (const crowd of crowdsOf<object>(requests))
+          for (const [i, result] of (await resultsOf(talk, crowd)).entries())
+            if (result !== expected(crowd[i]))
+              talk.broken(
+                `n1 gets ${what}${when}, and answers ${shown(result)} instead of ${shown(expected(crowd[i]))}`,
+                'serve',
+              )
+    }
+    for (const crowd of crowdsOf(appends)) {
+      const results = await resultsOf(
+        talk,
+        crowd.map(({ key }, i) => ({ f: 'get', id: `read ${i} ${key}`, key })),
+      )
+      const lost = crowd.find(({ value }, i) => results[i] !== value)
+      if (lost !== undefined)
+        talk.broken(
+          `n1 takes over a copy with ${LARGE} keys, and has lost the value of ${shown(lost.key)}`,
+          'copy',
+        )
+    }
+  },
+)
+
+const remembersReads = large('The backup remembers the result of a read, too.', async (talk) => {
+  const data = await copyWith(talk, 'b', append(talk, 'a'))
+  await announce(talk, 3, 'n2', 'n1')
+  await answerOf(talk, { type: 'copy', view: 3, data })
+  const read = get(talk)
+  for (const request of [read, append(talk, 'c')]) await answerOf(talk, { type: 'forward', view: 3, request })
+  await announce(talk, 4, 'n1', null)
+  const [result] = await resultsOf(talk, [read])
+  if (result !== 'ab')
+    talk.broken(
+      `the backup n1 confirms a read of "ab" and an append, leads, gets the read again, and answers ${shown(result)}`,
+      'forward',
+    )
+})
+
+const comparesNumbers = large(
+  'Views are compared as numbers. A backup refuses each view except its latest one.',
+  async (talk) => {
+    const data = await copyWith(talk, 'b', append(talk, 'a'))
+    for (const [older, view] of STEPS) {
+      for (const number of [older, view, older]) await announce(talk, number, 'n2', 'n1')
+      if ((await answerOf(talk, { type: 'copy', view, data })) !== 'confirmed')
+        talk.broken(
+          `n1 hears of the views ${older}, ${view} and ${older}, and does not confirm the copy of view ${view}`,
+          'view',
+        )
+      for (const other of [older, view + 1])
+        if (
+          (await answerOf(talk, { type: 'forward', view: other, request: append(talk, 'c') })) !== 'refused'
+        )
+          talk.broken(`n1 is in view ${view}, and does not refuse a request of view ${other}`, 'forward')
+    }
+  },
+)
+
+const neverGivesUp = (lost: 'copy' | 'forward'): Part =>
+  large(
+    'The primary answers each waiting request in the end, however many wait and however long the backup is silent.',
+    async (talk) => {
+      await (lost === 'copy' ? announce(talk, anyView(talk), 'n1', 'n2') : leads(talk))
+      const asked = countdown(CROWD).map(() => asking(talk, append(talk, 'x'), ENDLESS))
+      await talk.sleep(OUTAGE)
+      const confirm = (sent: Sent) =>
+        ['copy', 'forward'].includes(sent.type) && confirmed(sent.view, sent.request?.id ?? null)
+      await answeringAll(talk, confirm, () => allAnswered(asked), AFTER_OUTAGE + CROWD * RETRY)
+      if (asked.some(({ answer }) => !('result' in Object(answer))))
+        talk.broken(
+          `${CROWD} requests wait, each ${lost} is lost for 5 minutes, and n1 does not give each a result afterwards`,
+          'serve',
+        )
+    },
+  )
+
 const between = { from: ['server'], to: ['server'] }
 
 const clients = storeClients({ servers: STORES, onlyAppends: true }, 25)
@@ -404,6 +509,11 @@ const together: Property = {
     oneAtATime,
     ...SILENCES.flatMap((silence) => [answersAll(silence), answersAll(silence, 'n3')]),
     answersAll(0, null),
+    copiesEverything,
+    remembersReads,
+    comparesNumbers,
+    neverGivesUp('copy'),
+    neverGivesUp('forward'),
     {
       seeds: 80,
       publicSeeds: true,
