@@ -12,6 +12,7 @@ import { createProcess } from 'seedbed/kernel'
 import { conversation, lab, type Part, type Property, type Said, type Talk } from 'seedbed/lab'
 import { storeClients } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
+import { AFTER_OUTAGE, crowdsOf, large, LARGE, OUTAGE } from '../common/large'
 import {
   answering,
   asking,
@@ -26,6 +27,7 @@ import {
   SILENCES,
   type Sent,
 } from '../common/talk'
+import { countdown, KEYS, shown, STEPS, TEXTS } from '../common/values'
 
 /** The longest time until a handover is sent again, ms. */
 const RETRY = 2000
@@ -333,10 +335,99 @@ const successors: Property[] = [
   {
     name: 'remembers a new shard',
     points: 8,
-    rule: 'A shard is on the disk before it is confirmed, because the old owner then deletes it. So is an append before it is answered.',
+    rule: 'A shard is on the disk before it is confirmed, because the old owner may then delete it. So is an append before it is answered.',
     test: [remembersAShard, remembersAnAppend, keepsAShardThatReturns],
   },
 ]
+
+const handsOverAlone = (confirmed: number): Part =>
+  large(
+    'Each handover is repeated on its own, to its own receiver. One that is not confirmed does not hold up another.',
+    async (talk) => {
+      const receivers = ['n2', 'n3']
+      for (const [shard, to] of receivers.entries())
+        await talk.send('n3', { type: 'move', shard, version: 1, to })
+      const repeats = async (shard: number, when: string, within: number) => {
+        if (!(await fromNow(talk).first({ type: 'handover', shard, to: receivers[shard] }, within)))
+          talk.broken(
+            `both shards move, ${when}, and n1 does not send shard ${shard} to ${receivers[shard]} again`,
+            'move',
+          )
+      }
+      await talk.sleep(PROMPT)
+      await repeats(confirmed, 'none is confirmed', RETRY)
+      await talk.send(receivers[confirmed], { type: 'received', shard: confirmed, version: 1 })
+      await talk.sleep(OUTAGE)
+      await repeats(1 - confirmed, `only shard ${confirmed} is confirmed for 5 minutes`, AFTER_OUTAGE)
+    },
+  )
+
+const comparesNumbers = large('Versions are compared as numbers, however large they are.', async (talk) => {
+  await comesBack(talk)
+  let known = 2
+  const arrival = async (version: number, value: string) => {
+    const message = { type: 'handover', shard: 0, version, contents: { values: { k: value }, done: [] } }
+    if (!(await reaction(talk, 'n2', message, { type: 'received', version })))
+      talk.broken(`n1 gets version ${version} of shard 0, and does not confirm it`, 'handover')
+  }
+  for (const [older, version] of STEPS.map(([lower, higher]) => [lower - 1, higher]))
+    for (const next of [older, version]) {
+      await leaves(talk, known + 1)
+      await received(talk, known + 1)
+      await arrival(next, `v${next}`)
+      await arrival(known, 'old')
+      await reads(
+        talk,
+        { result: `v${next}` },
+        `n1 gets version ${next} of a shard, and version ${known} again`,
+        'handover',
+      )
+      known = next
+    }
+})
+
+const largeShard = large(
+  'A shard keeps all its values and ids, however many they are, also after a restart. An empty text is a value, too.',
+  async (talk) => {
+    await leaves(talk, 1)
+    await received(talk, 1)
+    const requests = countdown(LARGE).map((n) => ({
+      f: 'append',
+      id: `r${n}`,
+      shard: 0,
+      key: KEYS[n] ?? `key ${n}`,
+      value: TEXTS[n - 1] ?? `v${n}`,
+    }))
+    // Most appends were carried out by the earlier owner.
+    const earlier = requests.slice(0, -50)
+    const values = Object.fromEntries(earlier.map(({ key, value }) => [key, value]))
+    const contents = { values, done: earlier.map(({ id }) => id) }
+    await arrives(talk, { type: 'handover', shard: 0, version: 2, contents })
+    const askAll = async (some: readonly object[]) => {
+      for (const crowd of crowdsOf(some)) await Promise.all(crowd.map((request) => talk.ask(request, PROMPT)))
+    }
+    await askAll(requests.slice(-50))
+    await talk.restarted()
+    await askAll(requests)
+    for (const { key, value } of requests.slice(-TEXTS.length)) {
+      const answer = await talk.ask({ f: 'get', id: `read ${key}`, shard: 0, key }, PROMPT)
+      if (answer?.result !== value)
+        talk.broken(
+          `a client appends ${shown(value)} to ${shown(key)}, repeats that, and n1 answers a read with ${shown(answer)}`,
+          'serve',
+        )
+    }
+    const sent = (await leaves(talk, 3)).contents
+    const done = new Set(sent?.done)
+    const lost = requests.find(({ id, key, value }) => !done.has(id) || sent.values?.[key] !== value)
+    if (lost !== undefined)
+      talk.broken(
+        `a shard has ${LARGE} appends, n1 restarts, gets them again, and hands it over without exactly one ${lost.id}`,
+        'move',
+      )
+  },
+  { crash: seconds(3) },
+)
 
 const SERVERS = ['n1', 'n2', 'n3']
 
@@ -389,6 +480,9 @@ const together: Property = {
   rule: 'Each request takes effect once, while shards move, messages are lost and servers crash.',
   test: [
     ...SILENCES.flatMap((silence) => [handsBothOver(silence, false), handsBothOver(silence, true)]),
+    ...[0, 1].map(handsOverAlone),
+    comparesNumbers,
+    largeShard,
     {
       seeds: 60,
       publicSeeds: true,
