@@ -12,10 +12,12 @@ import {
   type Scenario,
 } from 'seedbed'
 import type { FaultSource } from 'seedbed/faults'
-import { lab, type Part, type Property } from 'seedbed/lab'
+import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../common/clients'
 import { allComeBack, storm } from '../common/faults'
-import { conversation, ever, LONG, PROMPT } from '../common/talk'
+import { crowdsOf, large, LARGE, OUTAGE } from '../common/large'
+import { conversation, ever, LONG, MANY, PROMPT } from '../common/talk'
+import { countdown, NUMBERS } from '../common/values'
 
 type Request = (n: number, client: string, random: RandomStream) => object
 
@@ -105,6 +107,7 @@ const catchesUp = (f: string, field: string, check: Check): Part[] =>
     [
       { requests: 3, duration: LONG, faults: [] },
       { requests: 120, duration: 3000, faults: [] },
+      ...(away === 'n5' ? [{ requests: 1, duration: OUTAGE, faults: [] }] : []),
       { requests: 3, duration: 3000, faults: [at(2000).crash('n1', { restartAfter: 50 })] },
     ].map(({ requests, duration, faults }) => ({
       rule: 'A server that was cut off gets all that it has missed, however much that is and however long it was away. No further request is needed.',
@@ -284,6 +287,75 @@ const newIds = (before: number) =>
     { servers: 5, longest: seconds(30) },
   )
 
+/** Sends many requests to n1, and returns the answers. */
+async function answersTo(talk: Talk, requests: readonly object[]): Promise<unknown[]> {
+  const answers: unknown[] = []
+  for (const crowd of crowdsOf(requests))
+    answers.push(...(await Promise.all(crowd.map((request) => talk.ask(request, PROMPT)))))
+  if (answers.includes(undefined))
+    talk.broken(`n1 gets ${requests.length} requests, and does not answer each`, 'serve')
+  return answers
+}
+
+const manyIds = large(
+  'Ids are different, however many a server returns between two restarts.',
+  async (talk) => {
+    const requests = countdown(LARGE).map(() => ({ f: 'id' }))
+    const before = await answersTo(talk, requests)
+    await talk.restarted()
+    const given = new Set([...before, ...(await answersTo(talk, requests))].map((id) => JSON.stringify(id)))
+    if (given.size < 2 * LARGE)
+      talk.broken(
+        `n1 returns ${LARGE} ids before a restart and ${LARGE} after it, and only ${given.size} are different`,
+        'serve',
+      )
+  },
+  { crash: seconds(2) },
+)
+
+const keepsMany = (f: string, field: string, known: string): Part =>
+  large(
+    'A server keeps all that it has confirmed, however much that is.',
+    async (talk) => {
+      const numbers = [...NUMBERS, ...countdown(MANY)]
+      await answersTo(
+        talk,
+        numbers.map((one) => ({ f, [field]: one })),
+      )
+      await talk.restarted()
+      const has = [(await talk.ask({ f: 'read' }, PROMPT))?.[known]].flat()
+      const expected = known === 'total' ? [numbers.reduce((sum, one) => sum + one)] : numbers
+      if (has.length !== expected.length || expected.some((one) => !has.includes(one)))
+        talk.broken(`n1 confirms ${numbers.length} requests, restarts, and reads other ${known}`, 'serve')
+    },
+    { crash: seconds(1) },
+  )
+
+/** Two servers get the same numbers, one after the other, so that the others hear of each sum in between. */
+const anyNumbers = (f: string, field: string, check: Check): Part => ({
+  rule: 'A number may be 0, negative or a fraction, and may be sent again. An equal value is stored once, and an equal amount counts again.',
+  seeds: 1,
+  publicSeeds: true,
+  test: (process) =>
+    scenario({
+      name: 'any-numbers',
+      servers: { count: 3, process, quorum: 3 },
+      clients: {
+        count: 2,
+        process: QuietNeighbour,
+        workload: {
+          draw: () => [...NUMBERS, -1].map((one, n) => ({ at: 10 + 600 * n, input: { f, [field]: one } })),
+          probe: () => null,
+        },
+      },
+      network: { latency: constant(1) },
+      duration: seconds(4),
+      schedules: false,
+      checks: [answered(0), check],
+      defaultChecks: false,
+    }),
+})
+
 const stoppedClocks = (server: ProcessFactory): Scenario =>
   scenario({
     name: 'stopped-clocks',
@@ -341,6 +413,7 @@ export default lab({
         property('ids after a restart', 10, 'A restarted server does not begin again with its first id.', [
           { test: newIds(0) },
           { test: newIds(130), seeds: 1 },
+          manyIds,
           { test: cluster('ids-restarted', ids, uniqueIds, restarts) },
           storms(ids, uniqueIds),
           {
@@ -359,7 +432,7 @@ export default lab({
           'all values arrive',
           10,
           'Each value reaches all servers, once.',
-          clusters('values', values, allValues),
+          [...clusters('values', values, allValues), anyNumbers('broadcast', 'value', allValues)],
           showsValues,
         ),
         property(
@@ -375,6 +448,7 @@ export default lab({
           'A value is on the disk before a client or another server hears of it. A restarted server goes on sending it.',
           [
             { test: keeps('broadcast', 'value', 'values') },
+            keepsMany('broadcast', 'value', 'values'),
             { test: cluster('values-restarted', values, allValues, restarts) },
             ...crashesAfterARequest('broadcast', 'value', allValues),
             ...catchesUp('broadcast', 'value', allValues),
@@ -391,7 +465,7 @@ export default lab({
           'the whole sum',
           10,
           'All servers know the sum of all amounts.',
-          clusters('sums', amounts, wholeSum),
+          [...clusters('sums', amounts, wholeSum), anyNumbers('add', 'amount', wholeSum)],
           showsTotal,
         ),
         property(
@@ -407,6 +481,7 @@ export default lab({
           'An amount is on the disk before a client or another server hears of it. A restarted server goes on sending it.',
           [
             { test: keeps('add', 'amount', 'total') },
+            keepsMany('add', 'amount', 'total'),
             { test: cluster('sums-restarted', amounts, wholeSum, restarts) },
             ...crashesAfterARequest('add', 'amount', wholeSum),
             ...catchesUp('add', 'amount', wholeSum),

@@ -21,7 +21,7 @@ class SendsOnlyOnce extends Server {
   override learn(known: Parameters<Server['learn']>[0]) {
     const before = this.values.length + this.total
     super.learn(known)
-    if (this.values.length + this.total > before)
+    if (this.values.length + this.total !== before)
       for (const peer of this.env.peers) this.env.send(peer, known)
   }
 
