@@ -9,6 +9,7 @@ import {
   follow,
   followAll,
   get,
+  heartbeat,
   laterTerm,
   type Entry,
 } from './raft'
@@ -76,6 +77,9 @@ const answersNothingAlone = large(
   },
 )
 
+/** Ends the leadership of n1. A run continues after its script, and a large snapshot in each heartbeat would take seconds. */
+export const depose = (talk: Talk, term: number): Promise<void> => talk.send('n2', heartbeat(term + 1))
+
 /** Returns the entries of many clients, each of which appends to a key of its own. */
 export const manyAppends = (term: number) =>
   countdown(LARGE).map((n) => ({
@@ -95,7 +99,7 @@ const manyClients = large(
     const log: Entry[] = [...first, ...manyAppends(later)]
     await follow(talk, 'n2', append(later, first, LARGE))
     await followAll(talk, later, log, LARGE)
-    await election(talk)
+    const own = await election(talk)
     for (const { key, value } of first
       .filter((_, i) => i % CROWD === 0 || i === LARGE - 1)
       .map((one) => one.command))
@@ -105,6 +109,7 @@ const manyClients = large(
         value,
         `${LARGE} clients append once, n1 restarts, all repeat their commands`,
       )
+    await depose(talk, own)
   },
   { crash: 3000 },
 )

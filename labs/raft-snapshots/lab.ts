@@ -28,7 +28,7 @@ import {
 } from '../common/raft'
 import { FIELDS, MESSAGES } from '../common/raft-rules'
 import { large, LARGE } from '../common/large'
-import { manyAppends, storeLimits } from '../common/store-limits'
+import { depose, manyAppends, storeLimits } from '../common/store-limits'
 import { conversation, ever, fromNow, reaction, SETTLED } from '../common/talk'
 import { shown, VALUES } from '../common/values'
 import type { Snapshot } from './raft'
@@ -392,7 +392,9 @@ const completeSnapshot = large(
       command: { ...one, f: 'put', value: VALUES[i % VALUES.length] },
     }))
     await followAll(talk, term, log)
-    const { lastIncludedIndex, values, sessions } = (await snapshotAsLeader(talk, LARGE)).snapshot
+    const sent = await snapshotAsLeader(talk, LARGE)
+    await depose(talk, sent.term)
+    const { lastIncludedIndex, values, sessions } = sent.snapshot
     if (lastIncludedIndex <= LARGE - 10)
       talk.broken(
         `n1 has applied ${LARGE} entries, and its snapshot has only ${lastIncludedIndex}`,

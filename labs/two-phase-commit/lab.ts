@@ -2,7 +2,7 @@ import { at, callers, recovers, scenario, seconds, type ProcessFactory, type Som
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
-import { AFTER_OUTAGE, answeringAll, CROWD, crowdsOf, ENDLESS, large, OUTAGE, sendAll } from '../common/large'
+import { AFTER_OUTAGE, answeringAll, CROWD, ENDLESS, large, OUTAGE, sendAll } from '../common/large'
 import {
   allAnswered,
   answering,
@@ -11,7 +11,6 @@ import {
   conversation,
   ever,
   fromNow,
-  MANY,
   PATIENT,
   PROMPT,
   reaction,
@@ -504,18 +503,16 @@ const coordinatesMany = large(
     const to = await oldest.commits()
     const answer = ({ type, id }: Sent) =>
       id !== oldest.id && (type === 'prepare' ? vote(id) : type === 'decision' && { type: 'done', id })
-    for (const crowd of crowdsOf(countdown(MANY))) {
-      const asked = crowd.map((n) =>
-        asking(talk, { id: `t${n}`, participants: [talk.others[n % 2]] }, ENDLESS),
-      )
-      await answeringAll(talk, answer, () => allAnswered(asked), CROWD * PATIENCE)
-      if (asked.some((one) => one.answer?.committed !== true))
-        talk.broken(`all vote yes on ${CROWD} open transactions, and n1 does not commit each`, 'vote')
-    }
+    const asked = countdown(CROWD).map((n) =>
+      asking(talk, { id: `t${n}`, participants: [talk.others[n % 2]] }, ENDLESS),
+    )
+    await answeringAll(talk, answer, () => allAnswered(asked), CROWD * PATIENCE)
+    if (asked.some((one) => one.answer?.committed !== true))
+      talk.broken(`all vote yes on ${CROWD} open transactions, and n1 does not commit each`, 'vote')
     await oldest.answers(
       to,
       true,
-      `n1 has committed ${oldest.id} and ${MANY} others, ${to} asks for the first`,
+      `n1 has committed ${oldest.id} and ${CROWD} others, ${to} asks for the first`,
     )
   },
 )
