@@ -171,6 +171,6 @@ function continuing(task: string, earlier: LabItem, first: string): string {
     sourceOf(first).match(
       /^(?:\/\*\*(?:(?!\*\/)[^])*\*\/\r?\n)?(?:export )?(?:type|interface) .*(?:\r?\n[ }].*)*/gm,
     ) ?? []
-  const note = `**The editor begins with your own solution of the lab "${earlier.title}"**, and not with the first solution that this text mentions. Finish that lab first, and then add what is new here.`
+  const note = `**The editor begins with your own solution of the lab "${earlier.title}".** Finish that lab first, and then add the fields and messages that are new here.`
   return `${note}\n${task}${types.length > 0 ? `\n## The types of this lab\n\n\`\`\`ts\n${types.join('\n\n')}\n\`\`\`\n` : ''}`
 }
