@@ -3,6 +3,7 @@ import { judge, type Judgement, propertiesOf } from 'seedbed/lab'
 import { withAdvice } from '../../src/tools/lab/advice.js'
 import type { LabFiles } from '../../src/tools/lab/page-data.js'
 import { compileLab, type Solved } from './code.js'
+import type { Grade } from './requests.js'
 
 /** A solution, and the results that are known so far. */
 export interface Graded extends Solved {
@@ -30,4 +31,18 @@ export async function judged(
   const property = propertiesOf(lab).find((one) => one.name === name)!
   results.set(name, withAdvice(await judge(property, server, { shrink }), lab))
   return results.get(name)!
+}
+
+/** Judges one property. Without a property, it only loads the solution. */
+export async function gradeOf({
+  lab,
+  property: name,
+}: {
+  readonly lab: LabFiles
+  readonly property?: string
+}): Promise<Grade | undefined> {
+  const graded = await gradedOf(lab)
+  if (name === undefined) return undefined
+  const { verdict, message, property, method, result } = await judged(graded, name)
+  return { verdict, message, method, rule: property.rule, hasRun: result !== undefined }
 }

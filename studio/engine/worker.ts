@@ -6,7 +6,7 @@ import { storyOf } from '../../src/tools/report/html/story.js'
 import { changed, type Change } from './changes.js'
 import { compareRuns } from './parting.js'
 import type { Subject } from '../../src/tools/report/picture/link.js'
-import type { Answers, Found, Grade, Ran, Request } from './requests.js'
+import type { Answers, Found, Ran, Request } from './requests.js'
 
 type RequestOf<Kind extends Request['kind']> = Extract<Request, { readonly kind: Kind }>
 
@@ -168,15 +168,6 @@ async function describe({ scenario: name }: RequestOf<'describe'>): Promise<Answ
   return { summary, parameters, mutants }
 }
 
-async function grade(request: RequestOf<'load' | 'grade'>): Promise<Grade | undefined> {
-  if (!EDITOR) return undefined
-  const { gradedOf, judged } = await import('./grade.js')
-  const graded = await gradedOf(request.lab)
-  if (request.kind === 'load') return undefined
-  const { verdict, message, property, method, result } = await judged(graded, request.property)
-  return { verdict, message, method, rule: property.rule, hasRun: result !== undefined }
-}
-
 async function answer(request: Request): Promise<Answers[Request['kind']]> {
   switch (request.kind) {
     case 'lessons': {
@@ -189,7 +180,7 @@ async function answer(request: Request): Promise<Answers[Request['kind']]> {
     }
     case 'load':
     case 'grade':
-      return grade(request)
+      return EDITOR ? (await import('./grade.js')).gradeOf(request) : undefined
     case 'film':
       return (await import('./live/shoot.js')).shoot(request.play, request.around)
     case 'hint':

@@ -126,9 +126,9 @@ class Reader {
 
   private edit(path: string, diff: string): void {
     const without = (sign: RegExp): string => `\n${diff.replace(sign, '').replace(/^./gm, '')}`
-    const parts = readFileSync(path, 'utf8').split(without(/^\+.*\n/gm))
+    const parts = `\n${readFileSync(path, 'utf8')}`.split(without(/^\+.*\n/gm))
     expect(parts, `the old lines must occur once:\n${diff}`).toHaveLength(2)
-    writeFileSync(path, parts.join(without(/^-.*\n/gm)))
+    writeFileSync(path, parts.join(without(/^-.*\n/gm)).slice(1))
   }
 }
 

@@ -3,6 +3,7 @@ import { type Lesson, type Property, propertiesOf } from 'seedbed/lab'
 import { mutantNamed, scenarioNamed } from '../../../scenarios/by-name.js'
 import { crashingAfter } from '../../../src/tools/lab/conversation.js'
 import type { LabFiles } from '../../../src/tools/lab/page-data.js'
+import type * as Grading from '../grade.js'
 import type { Film, Source } from './film.js'
 
 /** A source, loaded. */
@@ -38,7 +39,8 @@ async function load(source: Source): Promise<Staged> {
   // A build without the editor contains no code of these branches.
   if (EDITOR && source.module !== undefined)
     return ofLesson(await (await import('../code.js')).compileLesson(source.module))
-  if (EDITOR && source.lab !== undefined) return ofSolution(source.lab, source.property)
+  if (EDITOR && source.lab !== undefined)
+    return ofSolution(await import('../grade.js'), source.lab, source.property)
   if (EDITOR && code !== undefined) {
     const { scenario, lesson } = await (await import('../code.js')).compile(code)
     return lesson ? ofLesson(lesson) : { title: scenario.name, scenario, seed }
@@ -55,8 +57,11 @@ async function load(source: Source): Promise<Staged> {
  *
  * @param name - default: the first property that the solution loses
  */
-async function ofSolution(files: LabFiles, name: string | undefined): Promise<Staged> {
-  const { gradedOf, judged } = await import('../grade.js')
+async function ofSolution(
+  { gradedOf, judged }: typeof Grading,
+  files: LabFiles,
+  name: string | undefined,
+): Promise<Staged> {
   const graded = await gradedOf(files)
   const { lab, server, results } = graded
   const names = propertiesOf(lab).map((one) => one.name)
