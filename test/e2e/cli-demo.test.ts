@@ -13,8 +13,9 @@ it('finds a stale read of an isolated leader, and draws it', async () => {
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
     /1 fault, 2 operations .* partition (n\d) \| n\d n\d n\d n\d .* asks: put .* asks: get "k0" ⇒ sends clientRequest to \1 .*cut off/,
   )
-  // npm adds four lines.
-  expect([stdout.trimEnd().split('\n').length <= 36, /.{101}/.test(stdout)]).toEqual([true, false])
+  // npm adds four lines. The last line has a path, whose length depends on the installation.
+  const lines = stdout.trimEnd().split('\n')
+  expect([lines.length <= 36, lines.slice(0, -1).filter(({ length }) => length > 100)]).toEqual([true, []])
   const replayed = await warm(['replay', /seedbed replay (\S+)/.exec(stdout)![1]], cwd)
   expect(replayed.stdout).toContain('reproduced: same digest, same violation')
   expect(text(cwd, 'demo.html')).toMatch(/How it happened.*role candidate → leader.*class="on-chain"/)
