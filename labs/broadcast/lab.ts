@@ -23,7 +23,7 @@ type Request = (n: number, client: string, random: RandomStream) => object
 
 const five = (process: ProcessFactory) => ({ count: 5, process, quorum: 5 })
 
-/** One client for each server, which asks only that one. After the faults they only read, because a new value could carry the lost ones with it. */
+/** One client for each server, which asks only its own server. After the faults they only read, because a new value could carry the lost ones with it. */
 function neighbours(request: Request, count = 5): Clients {
   const clients = callers(Neighbour as never, {
     count,

@@ -30,7 +30,7 @@ export default lesson({ title: 'Two-phase commit: one says no', ...twoBanks }, a
   )
   await sim.advance(HOP)
   await say(
-    'n2 throws its change away, and releases its lock. No data has changed on either server, and c1 is told that the transaction has failed.',
+    'n2 throws its change away, and releases its lock. No data has changed on either server, and c1 gets the answer "failed".',
     () => rolesOf(sim).startsWith('aborted') && moved.outcome === 'fail',
   )
 })

@@ -36,12 +36,12 @@ export default lesson({ title: 'Raft: a log is repaired', ...raftWith(3, 2) }, a
   sim.heal()
   await sim.expire(n2, 'heartbeat')
   await say(
-    'The partition ends. n2 sends entry 2 to n1, and names the term of the entry before it: t1. A server takes entries only if it has that one. If not, the leader goes further back.',
+    'The partition ends. n2 sends entry 2 to n1, and names the term of the entry before it: t1. A server takes entries only if it has that entry. If not, the leader goes further back.',
     () => sim.messages({ to: n1, type: 'appendEntries' }).length === 1,
   )
   await sim.advance(HOP)
   await say(
-    'n1 sees the higher term, and becomes a follower. Its entry 2 conflicts with that of the leader, so it deletes x=2. That is safe: c1 was never told that x=2 was stored.',
+    'n1 sees the higher term, and becomes a follower. Its entry 2 conflicts with that of the leader, so it deletes x=2. That is safe: c1 never got "ok" for x=2.',
     () => termsOf(n1) === '1 2' && n1.process?.role === 'follower' && sim.history[1].outcome === undefined,
   )
 })

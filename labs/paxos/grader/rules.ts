@@ -28,7 +28,7 @@ class Ballots {
   private readonly servers: Map<string, Server>
   private readonly ballots = new Map<number, Ballot>()
   private readonly majority: number
-  /** The servers that have told of their acceptance, by ballot and value. */
+  /** The servers that have reported an acceptance, by ballot and value. */
   private readonly acceptors = new Map<string, Set<string>>()
   private chosen: { readonly ballot: number; readonly value: string } | undefined
 

@@ -39,7 +39,7 @@ export interface LabItem {
     readonly name: string
     readonly properties: readonly { readonly name: string; readonly points: number }[]
   }[]
-  /** The name of an earlier lab. Students begin with their own solution of that one. */
+  /** The name of an earlier lab. Students begin with their own solution of that lab. */
   readonly continues?: string
   /** The lab with its first solution. */
   readonly files: LabFiles

@@ -18,13 +18,13 @@ export interface PlantTask extends Subject {
   readonly seeds: number
 }
 
-/** What the runs without a mistake have shown. */
+/** The results of the runs without a mistake. */
 export interface Survey {
   readonly mistakes: readonly (Switch & { readonly number: number })[]
   readonly unreached: readonly UnreachedLines[]
 }
 
-/** What the runs with one mistake have shown. */
+/** The results of the runs with one mistake. */
 export interface Judged {
   readonly caughtBy?: string
   readonly seed?: number
