@@ -15,7 +15,7 @@ import type { FaultSource } from 'seedbed/faults'
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../common/clients'
 import { allComeBack, storm } from '../common/faults'
-import { crowdsOf, large, LARGE, OUTAGE } from '../common/large'
+import { CROWD, crowdsOf, large, LARGE, manyRestarts, OUTAGE } from '../common/large'
 import { conversation, ever, LONG, MANY, PROMPT } from '../common/talk'
 import { countdown, NUMBERS } from '../common/values'
 
@@ -150,6 +150,7 @@ const uniqueIds = atTheEnd('unique-ids', (history) => {
     const id = JSON.stringify(operation.output)
     const other = known.get(id)
     if (id === undefined || id === 'null') return `${operation.process} asks for an id, and gets none`
+    if (other?.process === operation.process) return `${other.process} gets the id ${id} twice`
     if (other !== undefined) return `${other.process} and ${operation.process} both get the id ${id}`
     known.set(id, operation)
   }
@@ -414,6 +415,7 @@ export default lab({
           { test: newIds(0) },
           { test: newIds(130), seeds: 1 },
           manyIds,
+          manyRestarts(LARGE, () => ({ f: 'id' }), uniqueIds),
           { test: cluster('ids-restarted', ids, uniqueIds, restarts) },
           storms(ids, uniqueIds),
           {
@@ -449,6 +451,7 @@ export default lab({
           [
             { test: keeps('broadcast', 'value', 'values') },
             keepsMany('broadcast', 'value', 'values'),
+            manyRestarts(CROWD, (value) => ({ f: 'broadcast', value }), allValues),
             { test: cluster('values-restarted', values, allValues, restarts) },
             ...crashesAfterARequest('broadcast', 'value', allValues),
             ...catchesUp('broadcast', 'value', allValues),
@@ -482,6 +485,7 @@ export default lab({
           [
             { test: keeps('add', 'amount', 'total') },
             keepsMany('add', 'amount', 'total'),
+            manyRestarts(CROWD, (n) => ({ f: 'add', amount: n + 1 }), wholeSum),
             { test: cluster('sums-restarted', amounts, wholeSum, restarts) },
             ...crashesAfterARequest('add', 'amount', wholeSum),
             ...catchesUp('add', 'amount', wholeSum),

@@ -193,33 +193,30 @@ const timeouts: Property[] = [
   },
 ]
 
+/** Tests that the breaker opens with the last of these calls, and not before. */
+const opensAfter = (endings: Parameters<typeof series>[1]) =>
+  withBank(async (talk) => {
+    await series(talk, endings)
+    await rejects(talk, 'three calls in a row have failed')
+  })
+
 const opening: Property[] = [
   {
     name: 'opens after three failures',
     points: 15,
     rule: 'Errors and timeouts are failures. The third one in a row opens the breaker, and then the shop rejects payments without a call.',
-    test: (
-      [
-        ['error', 'error', 'error'],
-        ['timeout', 'timeout', 'timeout'],
-        ['charged', 'error', 'timeout', 'error'],
-      ] as const
-    ).map((endings) =>
-      withBank(async (talk) => {
-        await series(talk, endings)
-        await rejects(talk, 'three calls in a row have failed')
-      }),
-    ),
+    test: [
+      opensAfter(['error', 'error', 'error']),
+      opensAfter(['timeout', 'timeout', 'timeout']),
+      opensAfter(['charged', 'error', 'timeout', 'error']),
+    ],
   },
   {
     name: 'counts only failures in a row',
     points: 10,
     rule: 'A success sets the count of failures back to 0. A declined payment is a success, because the bank works.',
     test: SUCCESSES.map((success) =>
-      withBank(async (talk) => {
-        await series(talk, ['error', 'error', success, 'error', 'error', success, 'error', 'error', 'error'])
-        await rejects(talk, 'three calls in a row have failed')
-      }),
+      opensAfter(['error', 'error', success, 'error', 'error', success, 'error', 'error', 'error']),
     ),
   },
   {

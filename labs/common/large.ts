@@ -1,5 +1,8 @@
+import { at, constant, scenario, type Check } from 'seedbed'
 import { conversation, type ConversationOptions, type Part, type Talk } from 'seedbed/lab'
-import { fromNow, type Sent } from './talk'
+import { Neighbour } from './clients'
+import { polling, PROMPT, type Sent } from './talk'
+import { countdown } from './values'
 
 /** The number of requests, ids or entries in a large test. The guide states this size and the next two. */
 export const LARGE = 1100
@@ -39,23 +42,47 @@ export const crowdsOf = <T>(items: readonly T[]): T[][] =>
  * Answers the messages of n1 until a condition holds. Returns whether it holds within this time. Unlike `answering`, it sends the answers
  * together, so that many waiting requests do not delay each other.
  */
-export async function answeringAll(
+export function answeringAll(
   talk: Talk,
   answer: (sent: Sent) => object | false | undefined,
   isDone: () => boolean,
   within = AFTER_OUTAGE,
 ): Promise<boolean> {
-  for (let [listener, end] = [fromNow(talk), talk.now() + within]; !isDone();) {
-    if (talk.now() >= end) return false
-    await talk.sleep(10)
-    const news = listener.all(({ to }) => talk.others.includes(to))
-    listener = fromNow(talk)
-    await Promise.all(
+  const together = (news: readonly Sent[]) =>
+    Promise.all(
       news.flatMap((sent) => {
         const reply = answer(sent)
         return reply ? [talk.send(sent.to, reply)] : []
       }),
     )
-  }
-  return true
+  return polling(talk, together, isDone, { pause: 10, within })
 }
+
+/** The time between two restarts of n1, ms. It is enough for an answer. */
+const LIFETIME = PROMPT + 50
+
+/** Restarts n1 again and again, and sends it one request after each start. After the faults, the client only reads. */
+export const manyRestarts = (count: number, request: (n: number) => object, check: Check): Part => ({
+  rule: 'A server may restart any number of times. No id repeats, and nothing that it has confirmed is lost.',
+  seeds: 1,
+  publicSeeds: true,
+  test: (process) =>
+    scenario({
+      name: 'many-restarts',
+      servers: { count: 3, process, quorum: 3 },
+      clients: {
+        count: 1,
+        process: Neighbour,
+        workload: {
+          draw: () => Array.from({ length: count }, (_, n) => ({ at: LIFETIME * n + 20, input: request(n) })),
+          probe: () => ({ f: 'read' }),
+        },
+      },
+      network: { latency: constant(1) },
+      faults: countdown(count - 1).map((n) => at(LIFETIME * n).crash('n1', { restartAfter: 10 })),
+      duration: LIFETIME * count,
+      schedules: false,
+      checks: [check],
+      defaultChecks: false,
+    }),
+})

@@ -106,29 +106,42 @@ export const SILENCES = [1000, LONG]
 /** The options of a conversation with a long silence. */
 export const PATIENT = { longest: 4 * LONG }
 
+/** Passes the new messages of n1 to other servers to `react` after each pause, until a condition holds. Returns whether it holds within this time. */
+export async function polling(
+  talk: Talk,
+  react: (news: readonly Sent[]) => Promise<unknown>,
+  isDone: () => boolean,
+  { pause, within }: { pause: number; within: number },
+): Promise<boolean> {
+  for (let [listener, end] = [fromNow(talk), talk.now() + within]; !isDone();) {
+    if (talk.now() >= end) return false
+    await talk.sleep(pause)
+    const news = listener.all(({ to }) => talk.others.includes(to))
+    listener = fromNow(talk)
+    await react(news)
+  }
+  return true
+}
+
 /**
  * Answers the messages that n1 sends from now on, until a condition holds. Returns whether it holds within this time.
  *
  * @param answer - returns the answer of the receiver, or nothing if the message is lost
  * @param within - by default, enough for a server that doubles its pauses during a long silence
  */
-export async function answering(
+export function answering(
   talk: Talk,
   answer: (sent: Sent) => object | false | undefined,
   isDone: () => boolean,
   within = LONG + 10_000,
 ): Promise<boolean> {
-  for (let [listener, end] = [fromNow(talk), talk.now() + within]; !isDone();) {
-    if (talk.now() >= end) return false
-    await talk.sleep(20)
-    const news = listener.all(({ to }) => talk.others.includes(to))
-    listener = fromNow(talk)
+  const oneByOne = async (news: readonly Sent[]) => {
     for (const sent of news) {
       const reply = answer(sent)
       if (reply) await talk.send(sent.to, reply)
     }
   }
-  return true
+  return polling(talk, oneByOne, isDone, { pause: 20, within })
 }
 
 /** Returns whether all these requests have an answer. */

@@ -2,7 +2,17 @@ import { at, callers, recovers, scenario, seconds, type Check, type ProcessFacto
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
-import { AFTER_OUTAGE, answeringAll, CROWD, crowdsOf, ENDLESS, large, LARGE, OUTAGE } from '../common/large'
+import {
+  AFTER_OUTAGE,
+  answeringAll,
+  CROWD,
+  crowdsOf,
+  ENDLESS,
+  large,
+  LARGE,
+  manyRestarts,
+  OUTAGE,
+} from '../common/large'
 import {
   allAnswered,
   answerTo,
@@ -421,6 +431,7 @@ const together: Property[] = [
       anyTexts,
       manyArrive,
       manyLeave,
+      manyRestarts(MANY, (n) => ({ f: 'send', to: 'n2', text: `text ${n}` }), deliveredOnce),
       neverGivesUp,
       {
         seeds: 20,
