@@ -2,7 +2,7 @@ import { callers, recovers, scenario, seconds, type ProcessFactory, type Workloa
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { atTheEnd, Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
-import { answeringAll, CROWD, ENDLESS, large, OUTAGE } from '../common/large'
+import { answeringAll, CROWD, ENDLESS, large, LARGE, OUTAGE, sendAll } from '../common/large'
 import {
   allAnswered,
   answering,
@@ -19,7 +19,7 @@ import {
   SILENCES,
   type Sent,
 } from '../common/talk'
-import { shown, STEPS, VALUES } from '../common/values'
+import { countdown, shown, STEPS, VALUES } from '../common/values'
 import { paxosRules } from './grader/rules'
 
 /** The longest time until a proposer tries again, ms. */
@@ -494,6 +494,49 @@ const comparesNumbers = large('Ballots are compared as numbers, however large th
   }
 })
 
+const answersAgain = large(
+  'An acceptor ignores only lower ballots. It answers a prepare or an accept that arrives again, also after a restart.',
+  async (talk) => {
+    const [ballot, value] = [anyBallot(talk), anyValue(talk)]
+    const promisesAgain = async (when: string, reported?: string) => {
+      await talk.sleep(SETTLED)
+      const answer = await promiseOf(talk, 'n2', ballot)
+      if (answer === undefined || answer.accepted?.value !== reported)
+        talk.broken(
+          `n1 ${when}, gets the prepare again, and does not promise with ${reported ?? 'accepted: null'}`,
+          'prepare',
+        )
+    }
+    await promises(talk, ballot)
+    await promisesAgain(`promises ballot ${ballot}`)
+    await accepts(talk, ballot, value)
+    await promisesAgain(`accepts ${value} with ballot ${ballot}`, value)
+    await accepts(talk, ballot, value)
+    await talk.restarted()
+    await promisesAgain(`accepts ${value} with ballot ${ballot}, restarts`, value)
+    await accepts(talk, ballot, value)
+  },
+  { crash: seconds(1) },
+)
+
+const countsEachBallot = large(
+  'A learner counts the acceptances of each ballot, however many lower and higher ballots it hears of.',
+  async (talk) => {
+    const [ballot, value] = [2 * LARGE, anyValue(talk)]
+    const others = (sign: number) => countdown(LARGE).map((n) => accepted(ballot + sign * n, value))
+    await sendAll(talk, 'n5', others(-1))
+    for (const from of ['n2', 'n3']) await talk.send(from, accepted(ballot, value))
+    await sendAll(talk, 'n5', others(1))
+    await talk.send('n4', accepted(ballot, value))
+    if ((await talk.ask({ value: 'another' }, PROMPT))?.chosen !== value)
+      talk.broken(
+        `3 of 5 servers accept ${value} with ballot ${ballot}, n5 accepts ${2 * LARGE} other ballots, and n1 does not answer { chosen: '${value}' }`,
+        'accepted',
+      )
+  },
+  { servers: 5 },
+)
+
 const neverGivesUp = large(
   'A proposer tries again as often as needed, and answers each client that waits.',
   async (talk) => {
@@ -549,6 +592,8 @@ const together: Property[] = [
         (['client', 'disk', 'promise'] as const).map((source) => choosesAnyValue(value, source)),
       ),
       comparesNumbers,
+      answersAgain,
+      countsEachBallot,
       neverGivesUp,
       answersACrowd,
       ...[3, 4, 5].map((count) => ({

@@ -468,10 +468,15 @@ const comparesNumbers = large(
           'view',
         )
       for (const other of [older, view + 1])
-        if (
-          (await answerOf(talk, { type: 'forward', view: other, request: append(talk, 'c') })) !== 'refused'
-        )
-          talk.broken(`n1 is in view ${view}, and does not refuse a request of view ${other}`, 'forward')
+        for (const message of [
+          { type: 'forward', view: other, request: append(talk, 'c') },
+          { type: 'copy', view: other, data },
+        ])
+          if ((await answerOf(talk, message)) !== 'refused')
+            talk.broken(
+              `n1 is in view ${view}, and does not refuse a ${message.type} of view ${other}`,
+              message.type,
+            )
     }
   },
 )

@@ -2,7 +2,7 @@ import { at, callers, recovers, scenario, seconds, type ProcessFactory, type Som
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
 import { Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
-import { AFTER_OUTAGE, answeringAll, CROWD, ENDLESS, large, OUTAGE, sendAll } from '../common/large'
+import { AFTER_OUTAGE, answeringAll, CROWD, crowdsOf, ENDLESS, large, OUTAGE, sendAll } from '../common/large'
 import {
   allAnswered,
   answering,
@@ -11,6 +11,7 @@ import {
   conversation,
   ever,
   fromNow,
+  MANY,
   PATIENT,
   PROMPT,
   reaction,
@@ -517,6 +518,72 @@ const coordinatesMany = large(
   },
 )
 
+/** The time of the crash that follows many transactions, ms. A slow server has finished fewer of them by then. */
+const LATE_CRASH = 3000
+
+const resumesMany = large(
+  'A restarted coordinator sends each unconfirmed decision again, however many there are and however old they are.',
+  async (talk) => {
+    const ids = countdown(MANY + CROWD).map((n) => `t${n}`)
+    const crowds = [['oldest'], ...crowdsOf(ids)]
+    const unconfirmed = new Set(['oldest', ...ids.slice(MANY)])
+    const commits = new Set<string>()
+    const votesYes = ({ type, id, commit }: Sent) => {
+      if (type === 'decision' && commit === true) commits.add(id)
+      return type === 'prepare'
+        ? vote(id)
+        : type === 'decision' && !unconfirmed.has(id) && { type: 'done', id }
+    }
+    for (const crowd of crowds) {
+      const left = LATE_CRASH - PROMPT - talk.now()
+      if (left <= 0) break
+      for (const id of crowd) asking(talk, { id, participants: ['n2'] })
+      await answeringAll(talk, votesYes, () => crowd.every((id) => commits.has(id)), left)
+    }
+    await talk.restarted()
+    const untold = new Set([...unconfirmed].filter((id) => commits.has(id)))
+    const confirms = ({ type, id, commit }: Sent) => {
+      if (type !== 'decision') return undefined
+      if (untold.delete(id) && commit !== true)
+        talk.broken(`n1 commits ${commits.size} transactions, restarts, and aborts ${id}`, 'start')
+      return { type: 'done', id }
+    }
+    if (!(await answeringAll(talk, confirms, () => untold.size === 0, CROWD * PATIENCE)))
+      talk.broken(
+        `n1 commits ${commits.size} transactions, restarts, and does not repeat the unconfirmed decision of ${[...untold][0]}`,
+        'start',
+      )
+  },
+  { crash: LATE_CRASH },
+)
+
+const remembersMany = large(
+  'A restarted participant asks for each missing decision and for no confirmed one, however many transactions have ended.',
+  async (talk) => {
+    await voteOf(talk, 'oldest')
+    for (const crowd of crowdsOf(countdown(MANY).map((n) => `t${n}`))) {
+      await sendAll(talk, 'n2', crowd.map(prepare))
+      await talk.sleep(PROMPT)
+      await sendAll(
+        talk,
+        'n2',
+        crowd.map((id) => decision(id, true)),
+      )
+    }
+    await talk.restarted()
+    const listener = fromNow(talk)
+    if (!(await asks(talk, 'oldest')))
+      talk.broken(
+        `n1 votes yes on oldest, ends ${MANY} other transactions, restarts, and does not ask about it`,
+        'start',
+      )
+    const again = await listener.first(({ type, id }) => type === 'inquiry' && id !== 'oldest', 1000)
+    if (again !== undefined)
+      talk.broken(`n1 gets ${MANY} decisions, restarts, and asks for that of ${again.id} again`, 'decision')
+  },
+  { crash: LATE_CRASH },
+)
+
 const neverGivesUp = large(
   'Decisions and inquiries are repeated until they are answered, however long that takes.',
   async (talk) => {
@@ -592,6 +659,8 @@ const together: Property[] = [
       confirmsAnyAbort,
       votesOnMany,
       coordinatesMany,
+      resumesMany,
+      remembersMany,
       neverGivesUp,
       longSilence,
       ...[false, true].map(eachEnds),
