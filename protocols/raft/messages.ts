@@ -137,6 +137,25 @@ export interface ReadIndexReply {
   readonly index: number
 }
 
+/** The question of a server that has lost its disk to all others. @internal */
+export interface Recovery {
+  readonly type: 'recovery'
+  readonly term: number
+  /** A random number, by which it recognises the answers. */
+  readonly nonce: number
+}
+
+/** The answer to that question: how far a server has got. @internal */
+export interface RecoveryReply {
+  readonly type: 'recoveryReply'
+  readonly term: number
+  readonly nonce: number
+  readonly lastLogIndex: number
+  readonly lastLogTerm: number
+  /** The servers that may vote, according to its log. */
+  readonly voters: readonly NodeId[]
+}
+
 /** The messages between servers. Each carries the sender's term (§5.1). @internal */
 export type PeerMessage =
   | RequestVote
@@ -150,6 +169,8 @@ export type PeerMessage =
   | ReadIndex
   | ReadIndexReply
   | TimeoutNow
+  | Recovery
+  | RecoveryReply
 
 /** The requests of operators. @internal */
 export type OperatorRequest = TransferLeadership | ChangeMembership

@@ -1,3 +1,4 @@
+import { LARGEST_MESSAGE } from 'seedbed/kernel'
 import { checkLeaderTimes, checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
 
@@ -11,6 +12,11 @@ export interface RaftOptions {
   readonly heartbeat?: number
   /** How many entries one AppendEntries carries at most. Default: 64. */
   readonly maxEntriesPerMessage?: number
+  /**
+   * The most bytes that the network carries in a message, at least 1,000. A command that needs more is refused. Batches and
+   * pieces of snapshots also stay below 1 MiB. Default: 16 MiB, as in `seedbed/real`.
+   */
+  readonly maxMessageBytes?: number
   /** Whether a server asks if it could win before it starts an election (dissertation §9.6). Default: true. */
   readonly preVote?: boolean
   /** Whether a leader that no longer hears a majority steps down (dissertation §6.2). Default: true. */
@@ -84,6 +90,7 @@ export function settings(options: RaftOptions): RaftSettings {
     electionTimeout: [150, 300],
     heartbeat: 50,
     maxEntriesPerMessage: 64,
+    maxMessageBytes: LARGEST_MESSAGE,
     preVote: true,
     checkQuorum: true,
     noOpOnElection: reads !== 'log' || membership !== 'fixed',
@@ -105,6 +112,7 @@ export function settings(options: RaftOptions): RaftSettings {
   const { heartbeat, maxEntriesPerMessage } = filled
   checkLeaderTimes(filled)
   checkWholeNumber('maxEntriesPerMessage', maxEntriesPerMessage, 1)
+  checkWholeNumber('maxMessageBytes', filled.maxMessageBytes, 1000)
   if (reads !== 'log' && !filled.noOpOnElection) needs(`reads: '${reads}'`, 'noOpOnElection')
   if (membership !== 'fixed' && !filled.noOpOnElection) needs(`membership: '${membership}'`, 'noOpOnElection')
   if (reads === 'lease' && !filled.leaderStickiness) needs(`reads: 'lease'`, 'leaderStickiness')

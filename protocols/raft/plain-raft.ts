@@ -38,6 +38,7 @@ export class PlainRaft extends RaftClients implements Process<RaftMessage> {
   }
 
   receive(message: RaftMessage, from: NodeId): void {
+    if (!this.isWellFormed(message, from)) return
     if ('term' in message) this.observeTerm(message.term)
     switch (message.type) {
       case 'appendEntries':

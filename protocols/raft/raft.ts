@@ -2,7 +2,7 @@ import { adaptable, type Env, type Process, type Makes, type ProcessFactory, typ
 import { kv } from 'seedbed/protocols/state-machines'
 import type { RaftMessage } from './messages.js'
 import { hasty, settings, type RaftOptions, type RaftSettings } from './options.js'
-import { RaftSessionExpiry } from './extensions/session-expiry.js'
+import { RaftRecovery } from './extensions/recovery.js'
 import { labelOf, viewOf } from './view.js'
 
 /**
@@ -10,7 +10,7 @@ import { labelOf, viewOf } from './view.js'
  * the extensions that its options switch on. Each message and each timer has one method.
  * @public
  */
-export class Raft extends RaftSessionExpiry implements Process<RaftMessage> {
+export class Raft extends RaftRecovery implements Process<RaftMessage> {
   start(): void {
     this.restore()
     this.promiseAfterRestart()
@@ -27,7 +27,7 @@ export class Raft extends RaftSessionExpiry implements Process<RaftMessage> {
   }
 
   receive(message: RaftMessage, from: string): void {
-    if (this.ignores(message)) return
+    if (!this.isWellFormed(message, from) || this.ignores(message)) return
     if ('term' in message) this.observeTerm(message.term)
     switch (message.type) {
       case 'appendEntries':
@@ -52,6 +52,10 @@ export class Raft extends RaftSessionExpiry implements Process<RaftMessage> {
         return this.handleReadIndexReply(message)
       case 'timeoutNow':
         return this.handleTimeoutNow(message)
+      case 'recovery':
+        return this.handleRecovery(message, from)
+      case 'recoveryReply':
+        return this.handleRecoveryReply(message, from)
       case 'transferLeadership':
         return this.handleTransferLeadership(message)
       case 'changeMembership':
@@ -90,13 +94,15 @@ export class Raft extends RaftSessionExpiry implements Process<RaftMessage> {
       case 'diskWrite':
         return this.diskWritten()
       case 'catchUp':
-        return this.abandonChange()
+        return this.checkProgress()
       case 'catchUpRound':
         return this.catchUpIsSlow()
       case 'reconfigure':
         return this.reconfigure()
       case 'removed':
         return this.leaveCluster()
+      case 'recovery':
+        return this.askForRecovery()
     }
   }
 

@@ -19,6 +19,10 @@ export interface LogClientOptions {
   readonly timeout?: number
 }
 
+/** The list of a real client may lack a new server. A simulation has one list for all nodes. */
+const knows = (env: Env, server: NodeId): boolean =>
+  (env as { knows?(id: NodeId): boolean }).knows?.(server) ?? true
+
 /**
  * A client of a replicated log (Ongaro & Ousterhout, §8). It sends requests to the server that it believes to be the
  * leader, follows redirects, and retries with the same serial number until it gets an answer or gives up.
@@ -61,6 +65,10 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
     if (message.type === 'clientReply') this.answered(message.result, from)
     else if (message.type === 'notLeader') this.redirected(message.leader)
     else if (message.type === 'refused') this.refused(message.reason)
+    else if (message.type === 'failed') {
+      this.finish()
+      this.env.info(message.reason)
+    }
   }
 
   timeout(name: string): void {
@@ -87,7 +95,7 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
 
   /** Follows a redirect at once. Without a known leader, or after too many redirects, it waits for the next retry. */
   protected redirected(leader: NodeId | null): void {
-    if (leader === null || ++this.hints > this.servers.length) return
+    if (leader === null || ++this.hints > this.servers.length || !knows(this.env, leader)) return
     this.target = leader
     this.sendRequest()
   }

@@ -8,6 +8,7 @@ export {
   type ReplicatedLog,
   type Session,
 } from './replicated-log.js'
+export { answerOf, batchOf, isRequest, outcomeOf, pieceOf, whyUnfit, whyUnknown } from './commands.js'
 export {
   amongMembers,
   envWith,
@@ -36,6 +37,7 @@ export type {
   ClientMessage,
   ClientReply,
   ClientRequest,
+  Failed,
   NotLeader,
   NumberedRequest,
   Refused,

@@ -1,4 +1,5 @@
 import { type Check, invariant, type NodeView } from 'seedbed'
+import { encodeSnapshot } from 'seedbed/kernel'
 import { describe, nameOf, readingInvariant, Unreadable } from 'seedbed/protocols/view'
 import type { LogCommand, ReplicatedLog } from './replicated-log.js'
 import { sameJson, type StateMachine } from 'seedbed/protocols/state-machines'
@@ -132,7 +133,7 @@ export function integrity(stateMachine: () => StateMachine): Check {
         if (before?.appliedIndex === appliedIndex && before.incarnation === incarnation) return
         looked.set(id, { incarnation, appliedIndex })
         const should = states.after(appliedIndex)
-        const is = JSON.stringify(process.stateMachine.snapshot())
+        const is = stateOf(process.stateMachine)
         if (should !== undefined && !sameJsonText(should, is))
           return `${id} has applied the log up to index ${appliedIndex} and is in state ${is}; the chosen commands result in ${should}`
       }
@@ -140,13 +141,15 @@ export function integrity(stateMachine: () => StateMachine): Check {
   )
 }
 
+const stateOf = (machine: ReplicatedLog['stateMachine']): string => encodeSnapshot(machine.snapshot())
+
 /** The state after each index, computed from the commands that servers show as chosen. */
 class States {
   private readonly states: string[]
   private readonly serials = new Map<string, number>()
 
   constructor(private readonly machine: StateMachine) {
-    this.states = [JSON.stringify(machine.snapshot())]
+    this.states = [stateOf(machine)]
   }
 
   after(index: number): string | undefined {
@@ -158,14 +161,18 @@ class States {
       const command = server.chosen(this.states.length)
       if (command === undefined) return
       this.apply(command)
-      this.states.push(JSON.stringify(this.machine.snapshot()))
+      this.states.push(stateOf(this.machine))
     }
   }
 
   private apply(command: LogCommand | null): void {
     if (command === null || command.serial <= (this.serials.get(command.client) ?? -1)) return
     this.serials.set(command.client, command.serial)
-    this.machine.apply(command.input)
+    try {
+      this.machine.apply(command.input)
+    } catch (error) {
+      if ((error as Error).name !== 'Refusal') throw error
+    }
   }
 }
 
@@ -187,7 +194,7 @@ export const replicasAgree = guarantee(
       const before = looked.get(id)
       if (before?.appliedIndex === appliedIndex && before.incarnation === incarnation) return
       looked.set(id, { incarnation, appliedIndex })
-      const state = JSON.stringify([stateMachine.snapshot(), sessions.snapshot()])
+      const state = encodeSnapshot([stateMachine.snapshot(), sessions.snapshot()])
       const other = states.get(appliedIndex)
       if (other === undefined) states.set(appliedIndex, { node: id, state })
       else if (!sameJsonText(other.state, state)) {

@@ -54,15 +54,22 @@ export interface NotLeader {
   readonly leader: NodeId | null
 }
 
-/** Reports that the servers do not support this command. It was certainly not applied. @internal */
+/** Reports that the servers or their state machine reject this command. It was certainly not applied. @internal */
 export interface Refused {
   readonly type: 'refused'
   readonly serial: number
   readonly reason: string
 }
 
+/** Reports that the state machine of real servers has thrown an error. The command may have had a part of its effect. @internal */
+export interface Failed {
+  readonly type: 'failed'
+  readonly serial: number
+  readonly reason: string
+}
+
 /** The messages to clients. @public */
-export type ClientAnswer = ClientReply | SessionOpened | SessionExpired | NotLeader | Refused
+export type ClientAnswer = ClientReply | SessionOpened | SessionExpired | NotLeader | Refused | Failed
 
 /** The messages from and to clients. @internal */
 export type ClientMessage = ClientRequest | RegisterClient | ClientAnswer

@@ -1,4 +1,5 @@
 import type { Env, NodeId } from 'seedbed'
+import type { Rejection } from 'seedbed/kernel'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { ClientRequest, NotLeader } from './messages.js'
 
@@ -35,6 +36,8 @@ export interface ReplicatedLog {
 export interface Session {
   readonly serial: number
   readonly result: Json
+  /** Present if the state machine has rejected the command. */
+  readonly rejection?: Rejection
   /** The number of the client's session, if sessions expire. */
   readonly session?: number
   /** The time of its last use, by the clock of the log. */

@@ -1,4 +1,5 @@
-import type { Json, StateMachine } from './machines.js'
+import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
+import { type Forms, type Json, NAME, NUMBER, refuseUnless, type StateMachine } from './machines.js'
 
 /**
  * The commands of the lock service. `time` is the time of the caller, ms: the service has no other clock.
@@ -26,6 +27,15 @@ export type LockCommand =
       readonly wait?: boolean
     }
   | { readonly f: 'check'; readonly lock: string; readonly sequencer: number }
+
+const FORMS: Forms = {
+  open: { lease: NUMBER, time: NUMBER, lockDelay: [...NUMBER, 'undefined'] },
+  keepAlive: { time: NUMBER },
+  close: { time: NUMBER },
+  acquire: { lock: NAME, time: NUMBER },
+  release: { lock: NAME, time: NUMBER },
+  check: {},
+}
 
 /** A session of the lock service. @internal */
 export interface LockSession {
@@ -71,6 +81,7 @@ export class LockService implements StateMachine<LockCommand> {
   private delayed = new Map<string, number>()
 
   apply(command: LockCommand): Json {
+    refuseUnless(FORMS, command)
     if (command.f === 'check') return this.holders.get(command.lock)?.sequencer === command.sequencer
     this.advance(command.time)
     switch (command.f) {
@@ -87,8 +98,8 @@ export class LockService implements StateMachine<LockCommand> {
     }
   }
 
-  isRead({ f }: LockCommand): boolean {
-    return f === 'check'
+  isRead(command: LockCommand): boolean {
+    return command?.f === 'check'
   }
 
   snapshot(): Json {
@@ -196,4 +207,4 @@ interface Snapshot {
   readonly delayed: readonly [string, number][]
 }
 
-const plain = (map: ReadonlyMap<unknown, unknown>): Json => JSON.parse(JSON.stringify([...map])) as Json
+const plain = (map: ReadonlyMap<unknown, unknown>): Json => decodeSnapshot(encodeSnapshot([...map])) as Json

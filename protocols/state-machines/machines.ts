@@ -1,3 +1,5 @@
+import { Refusal } from 'seedbed'
+
 /** Plain data, as JSON has it. @public */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
@@ -8,7 +10,7 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
  * @public
  */
 export interface StateMachine<C = any, R extends Json = Json> {
-  /** Applies a command and returns its result. */
+  /** Applies a command and returns its result. To reject the command, throw a `Refusal` before you change anything. */
   apply(command: C): R
   /**
    * Returns whether a command changes nothing, and so need not go through a log. Without this method, every command may
@@ -23,7 +25,7 @@ export interface StateMachine<C = any, R extends Json = Json> {
 
 /** Returns whether two values are the same data. @internal */
 export function sameJson(a: Json, b: Json): boolean {
-  if (a === b) return true
+  if (a === b || Object.is(a, b)) return true
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
   const keys = Object.keys(a)
   if (Array.isArray(a) !== Array.isArray(b) || keys.length !== Object.keys(b).length) return false
@@ -31,6 +33,25 @@ export function sameJson(a: Json, b: Json): boolean {
 }
 
 type Fields = { readonly [key: string]: Json }
+
+/** The commands of a state machine: for each `f`, the types that its fields may have. */
+export type Forms = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>
+
+export const NUMBER = ['number']
+/** The types of a name or a key. An object would never equal the same key of a later command. */
+export const NAME = ['string', 'number', 'boolean', 'bigint', 'undefined']
+
+/** @throws Refusal unless the command has one of these forms */
+export function refuseUnless(forms: Forms, command: unknown): void {
+  const fields = Object(command) as Record<string, unknown>
+  const { f } = fields
+  if (typeof f !== 'string' || !Object.hasOwn(forms, f))
+    throw new Refusal(`expected a command whose field f is one of ${Object.keys(forms).join(', ')}`)
+  const form = forms[f]
+  for (const name in form)
+    if (!form[name].includes(typeof fields[name]) || Number.isNaN(fields[name]))
+      throw new Refusal(`the field ${name} of ${f} must be a ${form[name][0]}`)
+}
 
 /** The commands of the key-value store. @public */
 export type KvCommand =
@@ -64,10 +85,14 @@ export function kv(): StateMachine<KvCommand> {
   return new KvStore()
 }
 
+const KEY = { key: NAME }
+const KV: Forms = { get: KEY, put: KEY, append: { ...KEY, value: NAME }, cas: KEY, delete: KEY }
+
 class KvStore implements StateMachine<KvCommand> {
   private values = new Map<string, Json>()
 
   apply(command: KvCommand): Json {
+    refuseUnless(KV, command)
     switch (command.f) {
       case 'get':
         return this.get(command.key)
@@ -83,8 +108,8 @@ class KvStore implements StateMachine<KvCommand> {
     }
   }
 
-  isRead({ f }: KvCommand): boolean {
-    return f === 'get'
+  isRead(command: KvCommand): boolean {
+    return command?.f === 'get'
   }
 
   snapshot(): Json {
@@ -134,8 +159,11 @@ export type CounterCommand = { readonly f: 'add'; readonly value: number } | { r
 export function counter(): StateMachine<CounterCommand> {
   let value = 0
   return {
-    apply: (command) => (command.f === 'add' ? (value += command.value) : value),
-    isRead: ({ f }) => f === 'read',
+    apply(command) {
+      refuseUnless({ add: { value: NUMBER }, read: {} }, command)
+      return command.f === 'add' ? (value += command.value) : value
+    },
+    isRead: (command) => command?.f === 'read',
     snapshot: () => value,
     restore: (snapshot: Json) => void (value = snapshot as number),
   }
@@ -162,10 +190,11 @@ export function recordLog(): StateMachine<RecordLogCommand> {
   let records: Json[] = []
   return {
     apply(command) {
+      refuseUnless({ append: {}, read: { from: NUMBER, limit: NUMBER } }, command)
       if (command.f === 'append') return records.push(command.value) - 1
       return records.slice(command.from, command.from + command.limit)
     },
-    isRead: ({ f }) => f === 'read',
+    isRead: (command) => command?.f === 'read',
     snapshot: () => [...records],
     restore: (snapshot) => void (records = [...(snapshot as Json[])]),
   }

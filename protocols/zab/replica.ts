@@ -1,4 +1,5 @@
 import type { Env, NodeId } from 'seedbed'
+import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
 import { Sessions, type LogCommand, type ReplicatedLog, type Session } from 'seedbed/protocols/replicated-log'
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import { History, type Transaction, type ZabSnapshot, ZabStorage } from './history.js'
@@ -100,7 +101,7 @@ export abstract class Replica implements ReplicatedLog {
     }
     const index = this.delivered
     this.save(
-      { index, zxid: this.history.zxidAt(index), data: JSON.stringify(content) },
+      { index, zxid: this.history.zxidAt(index), data: encodeSnapshot(content) },
       this.history.after(index),
     )
   }
@@ -118,7 +119,7 @@ export abstract class Replica implements ReplicatedLog {
 
   /** Replaces the state by that of the snapshot. */
   protected adopt({ data, index }: ZabSnapshot): void {
-    const { state, sessions } = JSON.parse(data) as SnapshotContent
+    const { state, sessions } = decodeSnapshot(data) as SnapshotContent
     this.stateMachine.restore(state)
     this.sessions.restore(sessions)
     this.delivered = index

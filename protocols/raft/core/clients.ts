@@ -1,7 +1,11 @@
 import type { Env, NodeId } from 'seedbed'
 import {
+  answerOf,
+  isRequest,
+  outcomeOf,
   redirect,
   Sessions,
+  whyUnfit,
   type ClientRequest,
   type ReplicatedLog,
   type Session,
@@ -11,6 +15,8 @@ import type { RaftMessage } from '../messages.js'
 import type { RaftSettings } from '../options.js'
 import type { Command, LogEntry } from './log.js'
 import { Figure2 } from './figure-2.js'
+
+const REQUESTS = ['clientRequest', 'registerClient', 'transferLeadership', 'changeMembership']
 
 /** Client interaction (§8): the leader serves requests, and a command that a client repeats is applied once. */
 export abstract class RaftClients extends Figure2 implements ReplicatedLog {
@@ -37,13 +43,34 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     return index > this.commitIndex ? undefined : this.log.entryAt(index)?.command
   }
 
+  /**
+   * The servers of the first configuration, in any order. `seedbed/real` lets only servers talk to each other that agree on
+   * them.
+   */
+  get firstMembers(): readonly NodeId[] {
+    return this.env.nodes('server')
+  }
+
+  /** Returns whether a message is of a server, or a valid request. A client may send anything. */
+  protected isWellFormed(message: RaftMessage, from: NodeId): boolean {
+    const { env } = this
+    return env.peers.includes(from) || from === env.id || isRequest(env, message, from, REQUESTS)
+  }
+
+  /** Refuses a command that no message of the log could carry, because it would block all later ones. Returns whether it did. */
+  protected refusesUnfit({ client, serial, command }: ClientRequest): boolean {
+    const reason = whyUnfit(command, this.settings.maxMessageBytes)
+    if (reason !== undefined) this.env.send(client, { type: 'refused', serial, reason })
+    return reason !== undefined
+  }
+
   /** Clients may ask any server; only the leader serves (§8). Reads go through the log like any other command. */
   protected handleClientRequest(request: ClientRequest): void {
     if (this.role !== 'leader') return this.redirect(request)
     const { client, serial } = request
     const session = this.sessions.of(client)
     if (session?.serial === serial) return this.answerAgain(client, session)
-    if (serial <= (session?.serial ?? 0) || this.isUnderWay(request)) return
+    if (serial <= (session?.serial ?? 0) || this.isUnderWay(request) || this.refusesUnfit(request)) return
     this.proposed[client] = serial
     this.appendCommand(this.commandOf(request))
   }
@@ -86,7 +113,9 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     const last = this.sessions.of(client)
     if (last !== undefined && serial < last.serial) return undefined
     if (last !== undefined && serial === last.serial) return this.applyAgain(client, last)
-    const session = this.sessionAfter(command, serial, this.stateMachine.apply(input))
+    const { result, rejection } = outcomeOf(this.env, () => this.stateMachine.apply(input))
+    const applied = this.sessionAfter(command, serial, result)
+    const session = rejection === undefined ? applied : { ...applied, rejection }
     this.sessions.record(client, session)
     return session
   }
@@ -101,8 +130,8 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     return last
   }
 
-  protected answer(client: string, { serial, result }: Session): void {
-    this.env.send(client, { type: 'clientReply', serial, result })
+  protected answer(client: string, session: Session): void {
+    this.env.send(client, answerOf(session))
   }
 
   /** A retry of a command that has been applied gets the stored result. */

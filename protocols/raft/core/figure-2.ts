@@ -1,4 +1,5 @@
 import type { Env, NodeId } from 'seedbed'
+import { batchOf } from 'seedbed/protocols/replicated-log'
 import { type Command, Log, type LogEntry, Storage } from './log.js'
 import type {
   AppendEntries,
@@ -390,9 +391,15 @@ export abstract class Figure2 {
       term: this.currentTerm,
       prevLogIndex: next - 1,
       prevLogTerm: this.log.termAt(next - 1),
-      entries: this.log.from(next, this.settings.maxEntriesPerMessage),
+      entries: this.entriesFrom(next),
       leaderCommit: this.commitIndex,
     }
+  }
+
+  /** Returns as many entries from an index on as one message can carry. */
+  protected entriesFrom(next: number): readonly LogEntry[] {
+    const { maxEntriesPerMessage, maxMessageBytes } = this.settings
+    return batchOf(this.log.from(next, maxEntriesPerMessage), maxMessageBytes)
   }
 
   protected handleAppendEntriesReply(reply: AppendEntriesReply, from: NodeId): void {

@@ -30,6 +30,11 @@ export abstract class RaftMembership extends RaftParallelWrite {
     return this.configuration && [...members(this.configuration)]
   }
 
+  override get firstMembers(): readonly NodeId[] {
+    const { membership, members } = this.settings
+    return super.firstMembers.slice(0, membership === 'fixed' ? undefined : members)
+  }
+
   /** A server uses a configuration as soon as it is in its log, committed or not (§4.1). */
   protected adoptConfiguration(configuration: Configuration, index: number): void {
     this.configuration = configuration

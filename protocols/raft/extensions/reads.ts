@@ -5,15 +5,16 @@ import type {
   ReadIndex,
   ReadIndexReply,
 } from '../messages.js'
-import { RaftSnapshots, type Snapshot } from './snapshots.js'
+import { RaftLargeState } from './large-state.js'
+import type { Snapshot } from './snapshots.js'
 import type { NodeId } from 'seedbed'
-import type { ClientRequest } from 'seedbed/protocols/replicated-log'
+import { type ClientRequest, outcomeOf } from 'seedbed/protocols/replicated-log'
 
 /**
  * Leader stickiness (dissertation §4.2.3): a server that hears a leader ignores requests for votes, so that servers that were
  * removed or cut off do not depose the leader. Leases rely on it (§6.4.1).
  */
-abstract class RaftStickiness extends RaftSnapshots {
+abstract class RaftStickiness extends RaftLargeState {
   /**
    * Refuses votes for an election timeout after a restart: a heartbeat that this server answered before may have given
    * the leader a lease, which still holds.
@@ -63,7 +64,8 @@ abstract class RaftReads extends RaftStickiness {
   }
 
   protected goesPastLog({ command }: ClientRequest): boolean {
-    return this.settings.reads !== 'log' && (this.stateMachine.isRead?.(command) ?? false)
+    if (this.settings.reads === 'log') return false
+    return Boolean(outcomeOf(this.env, () => this.stateMachine.isRead?.(command) ?? false).result)
   }
 
   protected read(asker: NodeId, request: ClientRequest | ReadIndex): void {
@@ -162,7 +164,7 @@ abstract class RaftReads extends RaftStickiness {
 
   /** 5. The state machine answers the read, which changes nothing and is not in the log. */
   protected answerFromState({ client, serial, command }: ClientRequest): void {
-    this.answer(client, { serial, result: this.stateMachine.apply(command) })
+    this.answer(client, { serial, ...outcomeOf(this.env, () => this.stateMachine.apply(command)) })
   }
 
   protected override applyCommitted(): void {

@@ -1,4 +1,5 @@
 import type { NodeId } from 'seedbed'
+import { whyUnknown } from 'seedbed/protocols/replicated-log'
 import { changed, type Configuration, difference, members, sameConfiguration } from './configuration.js'
 import { RaftMembership } from './membership.js'
 import type { AppendEntriesReply, ChangeMembership } from '../messages.js'
@@ -13,6 +14,8 @@ export abstract class RaftReconfiguration extends RaftMembership {
   /** Volatile, on leaders: the new servers that catch up, and their present round. */
   protected joining: readonly NodeId[] = []
   protected catchUp = { round: 0, target: 0, slow: false }
+  /** Volatile, on leaders: how far each new server had got at the last look, and the entries that the last round began with. */
+  readonly #before = { progress: [] as number[], backlog: 0 }
 
   protected handleChangeMembership(request: ChangeMembership): void {
     const { client, serial } = request
@@ -20,6 +23,8 @@ export abstract class RaftReconfiguration extends RaftMembership {
       return this.env.send(client, { type: 'notLeader', serial, leader: this.leaderId })
     }
     if (this.change?.client === client && this.change.serial === serial) return
+    const reason = this.whyInvalid(request)
+    if (reason !== undefined) return this.env.send(client, { type: 'refused', serial, reason })
     if (!this.mayChange() || !this.isAllowed(this.targetOf(request))) {
       return this.answer(client, { serial, result: false })
     }
@@ -28,6 +33,13 @@ export abstract class RaftReconfiguration extends RaftMembership {
     const strangers = this.targetOf(request).voters.filter((id) => !known.has(id) && id !== this.env.id)
     if (strangers.length > 0) this.bringUpToDate(strangers)
     else this.reconfigure()
+  }
+
+  /** A server that has left may be missing in this leader's list of servers, and can still be removed. */
+  private whyInvalid({ add, learn, remove }: ChangeMembership): string | undefined {
+    const servers = this.env.nodes('server')
+    const removable = [...new Set([...servers, ...(this.members ?? [])])]
+    return whyUnknown({ add, learn }, servers) ?? whyUnknown({ remove }, removable)
   }
 
   protected targetOf(request: ChangeMembership): Configuration {
@@ -69,12 +81,31 @@ export abstract class RaftReconfiguration extends RaftMembership {
     this.joining = servers
     this.updatePeers()
     this.catchUp = { round: 0, target: 0, slow: false }
-    this.env.setTimer('catchUp', 10 * this.settings.electionTimeout[1])
+    this.awaitProgress()
     this.beginCatchUpRound()
+  }
+
+  private awaitProgress(): void {
+    this.#before.progress = this.joining.map((id) => this.progressOf(id))
+    this.env.setTimer('catchUp', 10 * this.settings.electionTimeout[1])
+  }
+
+  /** Returns a number that changes with each entry and each piece of a snapshot that a server gets. */
+  private progressOf(id: NodeId): number {
+    return this.matchIndex[id] + (this.outgoing[id]?.offset ?? 0)
+  }
+
+  /** Goes on while each new server gets further or has the entries of this round. A large snapshot may take any time. */
+  protected checkProgress(): void {
+    const isStuck = (id: NodeId, i: number): boolean =>
+      this.progressOf(id) === this.#before.progress[i] && this.matchIndex[id] < this.catchUp.target
+    if (this.joining.some(isStuck)) this.abandonChange()
+    else this.awaitProgress()
   }
 
   /** Each round replicates the entries that the log had when the round began. */
   protected beginCatchUpRound(): void {
+    this.#before.backlog = this.log.lastIndex - this.catchUp.target
     this.catchUp = { round: this.catchUp.round + 1, target: this.log.lastIndex, slow: false }
     this.env.setTimer('catchUpRound', this.settings.electionTimeout[0])
     for (const server of this.joining) this.sendAppendEntries(server)
@@ -91,13 +122,13 @@ export abstract class RaftReconfiguration extends RaftMembership {
 
   /**
    * Ends the catch-up after a round that was shorter than an election timeout: the remaining entries delay the cluster
-   * for no longer than that.
+   * for no longer than that. After ten rounds, it goes on only while each round has fewer entries than the one before.
    */
   protected continueCatchUp(): void {
     const { target, slow, round } = this.catchUp
     if (this.joining.some((id) => this.matchIndex[id] < target)) return
     if (!slow) this.env.setTimer('reconfigure', 0)
-    else if (round < 10) this.beginCatchUpRound()
+    else if (round < 10 || this.log.lastIndex - target < this.#before.backlog) this.beginCatchUpRound()
     else this.abandonChange()
   }
 

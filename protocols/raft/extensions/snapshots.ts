@@ -1,5 +1,7 @@
 import { Log, LOG, type LogEntry, Storage } from '../core/log.js'
 import type { NodeId } from 'seedbed'
+import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
+import { pieceOf } from 'seedbed/protocols/replicated-log'
 import type { Json } from 'seedbed/protocols/state-machines'
 import type { AppendEntries, InstallSnapshot, InstallSnapshotReply } from '../messages.js'
 import { RaftCheckQuorum } from './elections.js'
@@ -164,7 +166,7 @@ export abstract class RaftSnapshots extends RaftCheckQuorum {
   }
 
   protected snapshotData(): string {
-    return JSON.stringify(this.snapshotContent())
+    return encodeSnapshot(this.snapshotContent())
   }
 
   protected snapshotContent(): SnapshotContent {
@@ -192,7 +194,7 @@ export abstract class RaftSnapshots extends RaftCheckQuorum {
   /** Replaces the state by that of the snapshot. */
   protected adoptSnapshot(snapshot: Snapshot): void {
     this.snapshot = snapshot
-    this.restoreContent(JSON.parse(snapshot.data) as SnapshotContent)
+    this.restoreContent(decodeSnapshot(snapshot.data) as SnapshotContent)
     this.commitIndex = snapshot.lastIndex
     this.lastApplied = snapshot.lastIndex
   }
@@ -211,15 +213,15 @@ export abstract class RaftSnapshots extends RaftCheckQuorum {
   /** Sends the next chunk of the snapshot. */
   protected sendSnapshot(follower: NodeId): void {
     const { snapshot, offset } = (this.outgoing[follower] ??= { snapshot: this.snapshot!, offset: 0 })
-    const end = offset + this.settings.snapshotChunk
+    const data = pieceOf(snapshot.data, offset, this.settings.snapshotChunk, this.settings.maxMessageBytes)
     this.env.send(follower, {
       type: 'installSnapshot',
       term: this.currentTerm,
       lastIndex: snapshot.lastIndex,
       lastTerm: snapshot.lastTerm,
       offset,
-      data: snapshot.data.slice(offset, end),
-      done: end >= snapshot.data.length,
+      data,
+      done: offset + data.length >= snapshot.data.length,
     })
   }
 

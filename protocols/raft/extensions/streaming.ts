@@ -52,10 +52,7 @@ abstract class RaftPipelining extends RaftTransfer {
 
   /** Assumes that the entries sent will arrive. Returns the last index that was sent. */
   protected advanceNextIndex(follower: NodeId): number {
-    const last = Math.min(
-      this.nextIndex[follower] + this.settings.maxEntriesPerMessage - 1,
-      this.log.lastIndex,
-    )
+    const last = this.nextIndex[follower] + this.entriesFrom(this.nextIndex[follower]).length - 1
     this.nextIndex[follower] = last + 1
     return last
   }

@@ -1,3 +1,4 @@
+import { decodeSnapshot } from 'seedbed/kernel'
 import type { NodeView } from 'seedbed'
 import { readingInvariant, reportedLast } from 'seedbed/protocols/view'
 import { type Configuration, sameConfiguration } from '../extensions/configuration.js'
@@ -24,7 +25,7 @@ export const snapshotsMatchLog = conformance(
         const { lastIndex = Infinity, data } = snapshot ?? {}
         const due = committed.findLast(({ index }) => index <= lastIndex)?.configuration
         if (lastIndex > known || data === undefined || due === undefined) return
-        const found = (JSON.parse(data) as SnapshotContent).configuration as Configuration | undefined
+        const found = (decodeSnapshot(data) as SnapshotContent).configuration as Configuration | undefined
         if (found === undefined || sameConfiguration(found, due)) return
         return `the snapshot of ${node.id} up to index ${lastIndex} has ${show(found)}, but at this index the log has ${show(due)}`
       }

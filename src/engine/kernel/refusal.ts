@@ -1,12 +1,14 @@
 import { refuseUnknownFields, shown } from '../input/input-error.js'
-import { type NodeId, RemoteError } from './env.js'
+import { type Env, type NodeId, RemoteError } from './env.js'
+import { reasonOf } from './reason-of.js'
 
 /** The copies of seedbed for ESM, CommonJS and the command share this mark. */
 const REFUSAL = Symbol.for('seedbed.refusal')
 
 /**
  * The error with which `serve` says that it has not carried out a request, and never will. `callers` then ask another server, the `leader` first.
- * If all refuse, the operation ends as `fail`. After any other error, its outcome is unknown.
+ * If all refuse, the operation ends as `fail`. After any other error, its outcome is unknown. A state machine of Raft or Multi-Paxos
+ * throws it to reject a command, before it changes anything.
  *
  * @example
  * ```ts
@@ -50,6 +52,32 @@ export function refusalIn(error: unknown): Pick<Failed, 'refusal'> | undefined {
   if (!(REFUSAL in Object(error))) return undefined
   const { leader } = error as Refusal
   return { refusal: leader === undefined ? {} : { leader } }
+}
+
+/** The reason why a state machine has not carried out a command. @internal */
+export interface Rejection {
+  readonly reason: string
+  /** Whether the command certainly had no effect. After a bug, it may have had a part of its effect. */
+  readonly isCertain: boolean
+}
+
+/** An environment whose process goes on after a bug of its state machine. */
+export interface SurvivingEnv extends Env {
+  survives(bug: unknown): void
+}
+
+/**
+ * Returns the answer for the client whose command has made a state machine throw an error. Any error but a `Refusal` is a bug. It fails a
+ * simulation. A real server only logs it, because all servers would end at the same command, and again after each restart.
+ * @internal
+ */
+export function rejectionOf(env: Env, error: unknown): Rejection {
+  const isCertain = refusalIn(error) !== undefined
+  if (!isCertain) {
+    if (!('survives' in env)) throw error
+    ;(env as SurvivingEnv).survives(error)
+  }
+  return { reason: reasonOf(error), isCertain }
 }
 
 /** Returns the error of a call. @param mayBeCopied - whether the server may get the request again */

@@ -2,6 +2,8 @@ import type { Condition, Trouble } from './condition.js'
 import {
   type Carrier,
   DROPPED,
+  encodedSize,
+  fitsIn,
   KEPT,
   type Micros,
   type RandomStreams,
@@ -24,6 +26,8 @@ export interface NetworkOptions {
   readonly fifo?: boolean
   /** Whether damaged messages are recognised and discarded. Default: true. */
   readonly checksums?: boolean
+  /** The most bytes in a message of a process, as JSON. A larger one is lost, as it is with `seedbed/real` above 16 MiB. Default: no limit. */
+  readonly maxMessageBytes?: number
   /** Whether a TCP write of a program sometimes arrives in two parts. One of more than 16 kB always may. Default: true. */
   readonly splitWrites?: boolean
   /**
@@ -69,6 +73,7 @@ export class Network implements Transport {
   private ids: readonly string[] = []
   private size = 0
   private readonly fifo: boolean
+  private readonly maxBytes: number | undefined
   /** The sampler for all links without their own latency. */
   private readonly sampler: Sampler
   /** The number of conditions on all links. If it is 0, links need not be searched for conditions. */
@@ -84,6 +89,7 @@ export class Network implements Transport {
     decisions: NetworkDecisions = {},
   ) {
     this.fifo = options.fifo ?? false
+    this.maxBytes = options.maxMessageBytes
     this.sampler = samplerOf(options.latency ?? uniform(1, 10))
     this.decided = new Decided(streams, decisions)
   }
@@ -103,6 +109,10 @@ export class Network implements Transport {
     if (this.awaited.size > 0) this.awaited.delete((message as { type?: unknown } | null)?.type)
     const link = this.link(from, to)
     const latency = link.nextLatency()
+    if (this.maxBytes !== undefined && !fitsIn(message, this.maxBytes)) {
+      this.reason = `it has ${encodedSize(message)} bytes, and maxMessageBytes is ${this.maxBytes}`
+      return DROPPED
+    }
     if (link.troubled) return this.routeThrough(link, from, to, message, now, sent, latency)
     return this.fifo ? inOrder(link, now + latency) : now + latency
   }

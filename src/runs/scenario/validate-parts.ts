@@ -51,6 +51,7 @@ const fieldsOfNetwork: Record<keyof NonNullable<ScenarioOptions['network']>, tru
   links: true,
   fifo: true,
   checksums: true,
+  maxMessageBytes: true,
   splitWrites: true,
   decode: true,
 }
@@ -138,7 +139,12 @@ function validateSwitches(name: string, parts: ScenarioOptions): void {
 
 function validateNetwork(field: string, network: NonNullable<ScenarioOptions['network']>): void {
   refuseUnknownFields(field, network, fieldsOfNetwork)
-  const { splitWrites = true, decode } = network
+  const { splitWrites = true, decode, maxMessageBytes: bytes = 1 } = network
+  if (!(Number.isInteger(bytes) && bytes >= 1))
+    throw new InputError(
+      `${field}.maxMessageBytes`,
+      `found ${shown(bytes)}; expected a whole number from 1 on`,
+    )
   if (typeof splitWrites !== 'boolean')
     throw new InputError(`${field}.splitWrites`, `found ${shown(splitWrites)}; expected true or false`)
   if (decode !== undefined && typeof decode !== 'function')

@@ -4,7 +4,7 @@ import { checkLength, checkRecords, type Disk, DiskError } from '../../engine/ke
 import { reasonOf } from '../../engine/kernel/reason-of.js'
 import { lock } from './folder-lock.js'
 import { headingOf, lineOf, textsIn } from './journal.js'
-import { decode, encode } from './values.js'
+import { decode, encode } from '../../engine/kernel/encoding.js'
 
 /** The number of unflushed characters from which the disk flushes by itself, and the size from which a journal is compacted. */
 const LARGE = 4 * 2 ** 20

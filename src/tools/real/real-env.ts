@@ -9,7 +9,7 @@ import { idOfCall, wrongIdIn } from '../../engine/kernel/request-id.js'
 import { seal } from '../../engine/kernel/seal.js'
 import type { Alarm, Events } from './events.js'
 import type { Roles } from './options.js'
-import { decode, encode } from './values.js'
+import { decode, encode } from '../../engine/kernel/encoding.js'
 
 export type Outcome = 'ok' | 'fail' | 'info'
 

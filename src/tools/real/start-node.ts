@@ -15,7 +15,7 @@ import { FileDisk } from './file-disk.js'
 import { MOST_CLIENTS, type RealNodeOptions, type RealTransport, type Roles, rolesOf } from './options.js'
 import { type Outcome, RealEnv } from './real-env.js'
 import { TcpTransport } from './tcp-transport.js'
-import { decode } from './values.js'
+import { decode } from '../../engine/kernel/encoding.js'
 
 /** A process that runs on this machine. @public */
 export interface RealNode<P = any> {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { frameOf, FrameReader } from '../../../src/tools/real/frames.js'
 import { headingOf, lineOf, textsIn } from '../../../src/tools/real/journal.js'
-import { decode, encode } from '../../../src/tools/real/values.js'
+import { decode, encode } from '../../../src/engine/kernel/encoding.js'
 
 const seeded = { seed: 1, numRuns: 200 }
 const flipped = (bytes: Buffer, at: number, bit: number) =>

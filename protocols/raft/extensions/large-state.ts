@@ -1,0 +1,98 @@
+import type { NodeId } from 'seedbed'
+import { encodedSize, fitsIn } from 'seedbed/kernel'
+import { batchOf } from 'seedbed/protocols/replicated-log'
+import type { LogEntry } from '../core/log.js'
+import type { AppendEntries } from '../messages.js'
+import { RaftSnapshots, type Snapshot } from './snapshots.js'
+
+/** The size from which a message or a snapshot costs too much to be sent without need, in bytes or characters. */
+const LARGE = 50_000
+
+/** The entries that one snapshot has replaced, and the term of the entry before them. */
+interface Replaced {
+  readonly prevLogTerm: number
+  readonly entries: readonly LogEntry[]
+  readonly bytes: number
+}
+
+/** Two rules that let a follower catch up with large state while clients go on writing. Small state needs neither. */
+export abstract class RaftLargeState extends RaftSnapshots {
+  /** Volatile, on leaders: the latest entries that snapshots have replaced, without a gap. */
+  declare protected replacedEntries: Replaced[] | undefined
+  /** Volatile, on leaders: for each follower, the beginning of the last large message and when it was sent. */
+  declare protected largeSent: Record<NodeId, { readonly place: string; readonly at: number }> | undefined
+
+  /**
+   * 1. A leader keeps replaced entries in memory, until they are larger than the snapshot. Otherwise, a follower that is one entry
+   * behind would need the whole snapshot. And a follower that has just got one would need the next.
+   */
+  protected override discardLog(snapshot: Snapshot): void {
+    const { data, lastIndex } = snapshot
+    const { snapshotIndex, snapshotTerm } = this.log
+    if (this.role === 'leader' && data.length >= LARGE) {
+      const entries = this.log.from(snapshotIndex + 1, lastIndex - snapshotIndex)
+      const bytes = entries.reduce((sum, entry) => sum + encodedSize(entry), 0)
+      const all = [...(this.replacedEntries ?? []), { prevLogTerm: snapshotTerm, entries, bytes }]
+      let room = data.length
+      const first = all.findLastIndex(({ bytes }) => (room -= bytes) <= 0)
+      this.replacedEntries = all.slice(Math.max(0, first))
+    } else if (this.replacedEntries !== undefined) this.replacedEntries = undefined
+    super.discardLog(snapshot)
+  }
+
+  protected override appendEntries(next: number): AppendEntries {
+    const replaced = this.replacedAt(next)
+    if (replaced === undefined) return super.appendEntries(next)
+    const { maxEntriesPerMessage, maxMessageBytes } = this.settings
+    const at = next - replaced.entries[0].index
+    return {
+      type: 'appendEntries',
+      term: this.currentTerm,
+      prevLogIndex: next - 1,
+      prevLogTerm: at === 0 ? replaced.prevLogTerm : replaced.entries[at - 1].term,
+      entries: batchOf(replaced.entries.slice(at, at + maxEntriesPerMessage), maxMessageBytes),
+      leaderCommit: this.commitIndex,
+    }
+  }
+
+  private replacedAt(index: number): Replaced | undefined {
+    return this.replacedEntries?.find(
+      ({ entries }) => entries[0].index <= index && index <= entries.at(-1)!.index,
+    )
+  }
+
+  /** 2. A large message is repeated at most twice in a heartbeat. Otherwise, each command of a client would send it again. */
+  protected override sendAppendEntries(follower: NodeId): void {
+    const next = this.nextIndex[follower]
+    const last = this.largeSent?.[follower]
+    if (last?.place === this.placeOf(follower) && this.env.uptime() - last.at < this.settings.heartbeat / 2)
+      return
+    if (this.replacedAt(next) === undefined) super.sendAppendEntries(follower)
+    else this.env.send(follower, this.appendEntries(next))
+    if (this.mayBeLarge(next)) this.sentLarge(follower)
+  }
+
+  /** Estimates the size of a message from its first entry, which is much faster than to measure it. */
+  private mayBeLarge(next: number): boolean {
+    if (next <= this.log.snapshotIndex) return this.snapshot!.data.length >= LARGE
+    const count = Math.min(this.log.lastIndex - next + 1, this.settings.maxEntriesPerMessage)
+    return count > 0 && !fitsIn(this.log.entryAt(next), LARGE / count)
+  }
+
+  protected override sendSnapshot(follower: NodeId): void {
+    super.sendSnapshot(follower)
+    if (this.snapshot!.data.length >= LARGE) this.sentLarge(follower)
+  }
+
+  private sentLarge(follower: NodeId): void {
+    this.largeSent = {
+      ...this.largeSent,
+      [follower]: { place: this.placeOf(follower), at: this.env.uptime() },
+    }
+  }
+
+  /** Returns where the next message for a follower begins: in the log, and in a snapshot. */
+  protected placeOf(follower: NodeId): string {
+    return `${this.nextIndex[follower]} ${this.outgoing[follower]?.offset}`
+  }
+}

@@ -1,0 +1,83 @@
+/** What every replicated log does so that no request ends or blocks its servers. */
+import type { Env, NodeId } from 'seedbed'
+import { encodedSize, fitsIn, rejectionOf } from 'seedbed/kernel'
+import type { Json } from 'seedbed/protocols/state-machines'
+import type { ClientReply, Failed, NumberedRequest, Refused } from './messages.js'
+import type { Session } from './replicated-log.js'
+
+/** The bytes that a message needs besides its commands, or besides its piece of a snapshot. */
+const ENVELOPE = 500
+/** The most bytes in a batch of several commands. A larger one would delay the heartbeats behind it. */
+const LARGEST_BATCH = 2 ** 20
+/** The deepest nesting of a command. A message may have 64 levels, and a log needs some of them. */
+const DEEPEST = 56
+
+/** Calls a state machine, and returns its result or its rejection. All servers get the same one. @internal */
+export function outcomeOf(env: Env, apply: () => Json): Pick<Session, 'result' | 'rejection'> {
+  try {
+    return { result: apply() }
+  } catch (error) {
+    return { result: null, rejection: rejectionOf(env, error) }
+  }
+}
+
+/** Returns the message that tells a client the outcome of its command. @internal */
+export function answerOf({ serial, result, rejection }: Session): ClientReply | Refused | Failed {
+  if (rejection === undefined) return { type: 'clientReply', serial, result }
+  return { type: rejection.isCertain ? 'refused' : 'failed', serial, reason: rejection.reason }
+}
+
+/** Returns whether a server can handle a message of a node that is none of its peers: it is a request that can be answered. @internal */
+export function isRequest(env: Env, message: unknown, from: NodeId, types: readonly string[]): boolean {
+  const { type, client, serial, term } = Object(message) as NumberedRequest & { term?: unknown }
+  if (!types.includes(type) || !Number.isFinite(serial) || term !== undefined) return false
+  return client === from || env.nodes('client').includes(client) || env.nodes('server').includes(client)
+}
+
+/** Returns why a command cannot be replicated in messages of this size; undefined if it can. @internal */
+export function whyUnfit(command: Json, maxMessageBytes: number): string | undefined {
+  if (isDeeperThan(command, DEEPEST)) return `the command is nested more than ${DEEPEST} levels deep`
+  const most = maxMessageBytes - ENVELOPE
+  return fitsIn(command, most)
+    ? undefined
+    : `the command has ${encodedSize(command)} bytes; expected at most ${most}`
+}
+
+function isDeeperThan(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false
+  if (levels === 0) return true
+  for (const key in value) if (isDeeperThan(value[key as never], levels - 1)) return true
+  return false
+}
+
+/** Returns why a change of the members is invalid; undefined if each of its lists has only known names, and each name once. @internal */
+export function whyUnknown(
+  lists: Readonly<Record<string, unknown>>,
+  known: readonly NodeId[],
+): string | undefined {
+  for (const [field, names = []] of Object.entries(lists)) {
+    const isValid = (name: unknown, i: number, all: unknown[]): boolean =>
+      known.includes(name as NodeId) && all.indexOf(name) === i
+    if (!Array.isArray(names) || !Array.from(names).every(isValid))
+      return `${field} must be a list of different servers among ${known.join(', ')}`
+  }
+  return undefined
+}
+
+const batchBytes = (maxMessageBytes: number): number => Math.min(LARGEST_BATCH, maxMessageBytes - ENVELOPE)
+
+/** Returns the first items that fit into one message together, and at least one. @internal */
+export function batchOf<T>(items: readonly T[], maxMessageBytes: number): readonly T[] {
+  let room = batchBytes(maxMessageBytes)
+  if (items.length <= 1 || items.every((item) => fitsIn(item, room / items.length - 1))) return items
+  const end = items.findIndex((item) => (room -= encodedSize(item) + 1) < 0)
+  return end === -1 ? items : items.slice(0, Math.max(1, end))
+}
+
+/** Returns the piece of a snapshot that begins at an offset. It has at most `length` characters, and fits into one message. @internal */
+export function pieceOf(data: string, offset: number, length: number, maxMessageBytes: number): string {
+  const room = batchBytes(maxMessageBytes)
+  let piece = data.slice(offset, offset + Math.min(length, room))
+  while (!fitsIn(piece, room)) piece = piece.slice(0, Math.floor(0.8 * piece.length))
+  return piece
+}

@@ -1,0 +1,127 @@
+/** Writes plain data as JSON, for real networks, disks and snapshots. A value that JSON lacks becomes a text that begins with `~` and a letter. */
+import { seal } from './seal.js'
+
+/** The most bytes in a message on a real network. @internal */
+export const LARGEST_MESSAGE = 16 * 2 ** 20
+
+/** The depth that `seal` allows. */
+const DEEPEST = 64
+
+/** The functions for bytes that Node has, and those that a browser has. */
+const host = globalThis as unknown as {
+  readonly Buffer?: {
+    from(source: unknown, encoding?: string): Uint8Array & { toString(encoding: string): string }
+    byteLength(text: string): number
+  }
+  readonly TextEncoder: new () => { encode(text: string): Uint8Array }
+  btoa(text: string): string
+  atob(text: string): string
+}
+
+const toBase64 = (bytes: Uint8Array): string =>
+  host.Buffer?.from(bytes).toString('base64') ??
+  host.btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
+
+const fromBase64 = (text: string): Uint8Array =>
+  host.Buffer
+    ? new Uint8Array(host.Buffer.from(text, 'base64'))
+    : Uint8Array.from(host.atob(text), (letter) => letter.charCodeAt(0))
+
+function tagOf(value: unknown): string | undefined {
+  if (typeof value === 'string') return value.startsWith('~') ? `~s${value}` : undefined
+  if (typeof value === 'number')
+    return Object.is(value, -0) ? '~n-0' : Number.isFinite(value) ? undefined : `~n${value}`
+  if (typeof value === 'bigint') return `~i${value}`
+  if (value instanceof Uint8Array)
+    return `~${value.constructor.name === 'Buffer' ? 'B' : 'b'}${toBase64(value)}`
+  return value === undefined ? '~u' : undefined
+}
+
+/** @param withTexts - whether a text that looks like a tag counts */
+function needsTags(value: unknown, withTexts: boolean): boolean {
+  if (typeof value === 'string' && !withTexts) return false
+  if (typeof value !== 'object' || value === null) return tagOf(value) !== undefined
+  if (value instanceof Uint8Array) return true
+  for (const part of Array.isArray(value) ? value : Object.values(value))
+    if (needsTags(part, withTexts)) return true
+  return false
+}
+
+function tagging(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  // A Buffer has already been converted by its `toJSON`.
+  return tagOf(this[key]) ?? tagOf(value) ?? value
+}
+
+const textOf = (value: unknown): string =>
+  needsTags(value, true) ? JSON.stringify(value, tagging) : JSON.stringify(value)
+
+/** Freezes a value, and returns its text. @throws TypeError if it is not plain data */
+export function encode(value: unknown): string {
+  seal(value)
+  return textOf(value)
+}
+
+const UNTAG: Readonly<Record<string, (text: string) => unknown>> = {
+  s: String,
+  n: Number,
+  i: BigInt,
+  b: fromBase64,
+  // A small Buffer of Node's pool would share its memory with others.
+  B: (text) => host.Buffer?.from(fromBase64(text).buffer) ?? fromBase64(text),
+  u: () => undefined,
+}
+
+/** @param finish - gets each object and array, with its depth */
+function restored(value: unknown, depth: number, finish?: (part: object, depth: number) => void): unknown {
+  if (typeof value === 'string') return value.startsWith('~') ? UNTAG[value[1]](value.slice(2)) : value
+  if (typeof value !== 'object' || value === null) return value
+  const fields = value as Record<string, unknown>
+  for (const key of Array.isArray(value) ? value.keys() : Object.keys(value))
+    fields[key] = restored(fields[key], depth + 1, finish)
+  finish?.(value, depth)
+  return value
+}
+
+function freeze(part: object, depth: number): void {
+  if (depth > DEEPEST) throw new RangeError('the value is nested too deeply')
+  Object.freeze(part)
+}
+
+/** Returns the frozen value of a text. @throws Error if `encode` has not written it */
+export const decode = (text: string): unknown => restored(JSON.parse(text), 0, freeze)
+
+/** The beginning of a snapshot with tags. Any other snapshot is ordinary JSON, as all those of version 1.0 are. */
+const WITH_TAGS = '["~",'
+
+/** Returns the text of a snapshot, which keeps all plain data. It freezes nothing, because the state may go on changing. @internal */
+export function encodeSnapshot(content: unknown): string {
+  const plain = needsTags(content, false) ? undefined : JSON.stringify(content)
+  return plain === undefined || plain.startsWith(WITH_TAGS)
+    ? `${WITH_TAGS}${JSON.stringify(content, tagging)}]`
+    : plain
+}
+
+/** Returns the content of a snapshot. @internal */
+export const decodeSnapshot = (text: string): unknown =>
+  text.startsWith(WITH_TAGS) ? restored((JSON.parse(text) as unknown[])[1], 0) : JSON.parse(text)
+
+/** Returns the bytes that a value takes on a real network. @internal */
+export function encodedSize(value: unknown): number {
+  const text = textOf(value)
+  return host.Buffer?.byteLength(text) ?? new host.TextEncoder().encode(text).length
+}
+
+/** Returns whether a value takes at most so many bytes on a real network. For a much smaller value, this is faster than `encodedSize`. @internal */
+export const fitsIn = (value: unknown, bytes: number): boolean =>
+  sizeAtMost(value) <= bytes || encodedSize(value) <= bytes
+
+/** JSON writes a character with up to 6 bytes, and a number with up to 25. */
+function sizeAtMost(value: unknown): number {
+  if (typeof value === 'string') return 6 * value.length + 6
+  if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? Infinity : 26
+  if (value instanceof Uint8Array) return 2 * value.length + 10
+  let size = 3
+  if (Array.isArray(value)) for (const item of value) size += sizeAtMost(item)
+  else for (const key in value) size += 6 * key.length + 3 + sizeAtMost(value[key as never])
+  return size
+}
