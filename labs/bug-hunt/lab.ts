@@ -1,17 +1,9 @@
-import {
-  at,
-  nemesis,
-  scenario,
-  seconds,
-  type Env,
-  type MessageView,
-  type ProcessFactory,
-  type ScenarioOptions,
-} from 'seedbed'
+import { at, nemesis, scenario, seconds, type Env, type MessageView, type ProcessFactory } from 'seedbed'
 import { createProcess } from 'seedbed/kernel'
 import { lab, type Part, type Property } from 'seedbed/lab'
 import { bursts, storeClients } from '../common/clients'
 import { storm } from '../common/faults'
+import { burstsAt, withLargeNumbers, withOlderEntries, type Watching } from './grader/rare-runs'
 import { innocent, suspects } from './grader/suspects'
 
 /** Returns a function that shows the messages between servers to a new check of the student. */
@@ -27,8 +19,6 @@ function watcher(check: ProcessFactory): (message: MessageView) => string | unde
 const blackouts = [1000, 2000].flatMap((time) =>
   [1, 2, 3, 4, 5].map((n) => at(time).crash(`n${n}`, { restartAfter: 50 })),
 )
-
-type Watching = Pick<ScenarioOptions, 'clients' | 'checks' | 'sometimes'>
 
 const cluster = (process: ProcessFactory) => ({
   servers: { count: 5, process },
@@ -52,17 +42,7 @@ const withReplacedEntries = (watching: Watching) =>
   scenario({
     name: 'replaced',
     ...cluster(innocent),
-    clients: {
-      ...bursts,
-      workload: {
-        ...bursts.workload,
-        draw: () => [
-          { at: 400, input: 1 },
-          { at: 510, input: 6 },
-          { at: 1100, input: 1 },
-        ],
-      },
-    },
+    clients: burstsAt([400, 1], [510, 6], [1100, 1]),
     faults: [
       at(500).partition(['n1', 'n2'], ['n3', 'n4', 'n5']).until(1300),
       ...['n3', 'n4', 'n5'].map((node) => at(1600).crash(node).until(2000)),
@@ -88,6 +68,8 @@ const acquits: Part[] = [
   },
   { rule, seeds: 20, publicSeeds: true, test: (check) => inAStorm(innocent, accusing(check)) },
   { rule, seeds: 6, publicSeeds: true, test: (check) => withBlackouts(innocent, accusing(check)) },
+  { rule, seeds: 1, publicSeeds: true, test: (check) => withOlderEntries(accusing(check)) },
+  { rule, seeds: 1, publicSeeds: true, test: (check) => withLargeNumbers(accusing(check)) },
   { rule, seeds: 2, test: (check) => withBlackouts(innocent, accusing(check)) },
 ]
 
