@@ -1,5 +1,6 @@
 import { at, scenario, seconds, type Check } from 'seedbed'
 import { type Part, type Said, type Talk } from 'seedbed/lab'
+import { large, OUTAGE as LONGEST_OUTAGE } from './large'
 import {
   appended,
   askForVote,
@@ -10,11 +11,10 @@ import {
   election,
   laterTerm,
   lastOf,
-  leads,
   requestVote,
   vote,
 } from './raft'
-import { answering, asking, conversation, fromNow, LONG, PATIENT, type Sent } from './talk'
+import { answering, asking, conversation, LONG, PATIENT, type Sent } from './talk'
 
 const ELECTIONS =
   'A server that hears no leader starts an election after each timeout, whatever happened before (§5.2).'
@@ -91,16 +91,18 @@ export const electionsGoOn: Part[] = [
     await talk.crashDuring(() => askForVote(talk, 'n2', requestVote(laterTerm(talk))))
     await candidacy(talk)
   }),
-  goesOn('A leader sends heartbeats for as long as it leads (§5.2).', async (talk) => {
+  large('A leader sends heartbeats for as long as it leads (§5.2).', async (talk) => {
     await election(talk)
-    await answering(
-      talk,
-      (sent) => sent.type === 'appendEntries' && confirmationOf(sent),
-      () => false,
-      LONG,
-    )
-    if (!(await leads(fromNow(talk), BEAT)))
-      talk.broken(`n1 has led for ${LONG / 1000} s, and sends no more heartbeats`, 'heartbeat')
+    // A leader may step down if it hears no majority.
+    while (talk.now() < LONGEST_OUTAGE) {
+      const sent = await talk.next('n2', 'appendEntries', BEAT)
+      if (sent === undefined)
+        return talk.broken(
+          `n1 leads, and sends no more heartbeats after ${Math.round(talk.now() / 1000)} s`,
+          'heartbeat',
+        )
+      await talk.send('n2', confirmationOf(sent))
+    }
   }),
 ]
 

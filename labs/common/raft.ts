@@ -11,6 +11,7 @@ import {
   type Listener,
   type Sent,
 } from './talk'
+import { shown } from './values'
 
 /** The longest time until an election, and between two heartbeats, ms. The tasks allow 1000 and 200. */
 export const ELECTION = 1200
@@ -125,11 +126,26 @@ export async function follow(talk: Talk, from: string, message: object): Promise
   return answer ?? talk.broken('n1 does not answer appendEntries', 'appendEntries')
 }
 
-/** Lets n2 send and commit a long log in parts, from this index on. */
-export async function followAll(talk: Talk, term: number, log: readonly Entry[], from = 0): Promise<void> {
-  for (let after = from; after < log.length; after += CROWD) {
-    const known = log.slice(0, after + CROWD)
-    const { success, matchIndex } = await follow(talk, 'n2', append(term, known, after, known.length))
+/**
+ * Lets n2 send a long log in parts.
+ *
+ * @param from - the number of entries that n1 has already
+ * @param committed - the highest index that n2 commits
+ * @param size - the number of entries in a message
+ */
+export async function followAll(
+  talk: Talk,
+  term: number,
+  log: readonly Entry[],
+  { from = 0, committed = log.length, size = CROWD } = {},
+): Promise<void> {
+  for (let after = from; after < log.length; after += size) {
+    const known = log.slice(0, after + size)
+    const { success, matchIndex } = await follow(
+      talk,
+      'n2',
+      append(term, known, after, Math.min(committed, known.length)),
+    )
     if (success !== true || matchIndex !== known.length)
       talk.broken(
         `n1 has confirmed ${after} entries, gets the next ${known.length - after}, and answers success: ${success}, matchIndex: ${matchIndex}`,
@@ -225,6 +241,12 @@ export const replacedCommands: Part[] = [
   }),
 ]
 
+/** Returns the fields of a command as JSON, with long texts cut. */
+export const shownCommand = (fields: object): string =>
+  `{${Object.entries(fields)
+    .map(([field, value]) => `"${field}":${shown(value)}`)
+    .join(',')}}`
+
 /** Sends a command to the leader n1, and lets n2 confirm all entries until n1 answers. Returns the result. */
 export async function carryOut(talk: Talk, request: object): Promise<unknown> {
   let answer: any
@@ -235,7 +257,7 @@ export async function carryOut(talk: Talk, request: object): Promise<unknown> {
   }
   if (answer?.result === undefined)
     talk.broken(
-      `a majority has the command ${JSON.stringify(request)}, and n1 answers ${JSON.stringify(answer)}`,
+      `a majority has the command ${shownCommand(request)}, and n1 answers ${JSON.stringify(answer)}`,
       'serve',
     )
   return answer.result

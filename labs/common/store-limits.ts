@@ -11,17 +11,18 @@ import {
   get,
   heartbeat,
   laterTerm,
+  shownCommand,
   type Entry,
 } from './raft'
 import { answerTo, asking } from './talk'
 import { countdown, KEYS, shown, VALUES } from './values'
 
 /** Lets the leader n1 carry out a command. Ends the conversation unless it has this result. */
-async function gives(talk: Talk, fields: object, expected: unknown, when: string): Promise<void> {
+export async function gives(talk: Talk, fields: object, expected: unknown, when: string): Promise<void> {
   const result = await carryOut(talk, { ...get(talk), ...fields })
   if (result !== expected)
     talk.broken(
-      `${when}, and n1 answers ${shown(result)} instead of ${shown(expected)} to ${JSON.stringify(fields)}`,
+      `${when}, and n1 answers ${shown(result)} instead of ${shown(expected)} to ${shownCommand(fields)}`,
       'serve',
     )
 }
@@ -53,6 +54,74 @@ const anyKeys = large(
       await carryOut(talk, command(talk, 'delete', key))
       await gives(talk, { f: 'cas', key, from: '', to: 'wrong' }, false, 'the key is deleted')
     }
+  },
+)
+
+const longTexts = large(
+  'Keys and values may have any length, and a value any number of appends.',
+  async (talk) => {
+    const term = laterTerm(talk)
+    const { client } = command(talk)
+    const log = Array.from({ length: LARGE }, (_, i) => ({
+      term,
+      command: {
+        id: `${client}-${i + 1}`,
+        client,
+        serial: i + 1,
+        f: 'append',
+        key: 'k',
+        value: `${i} `.padEnd(CROWD, '.'),
+      },
+    }))
+    await followAll(talk, term, [...log, log[0], log[LARGE - 1]])
+    const own = await election(talk)
+    const text = log.map((entry) => entry.command.value).join('')
+    await gives(
+      talk,
+      { f: 'get' },
+      text,
+      `a client appends ${text.length} characters in ${LARGE} commands, and repeats two`,
+    )
+    const [key, other] = [`${text}a`, `${text}b`]
+    const when = `keys and values have ${key.length} characters, and differ in the last one`
+    await carryOut(talk, { ...command(talk, 'put', key), value: key })
+    await gives(talk, { f: 'append', key: other, value: other }, null, when)
+    await gives(talk, { f: 'cas', key, from: other, to: 'wrong' }, false, when)
+    await gives(talk, { f: 'cas', key, from: key, to: other }, true, when)
+    for (const one of [key, other]) await gives(talk, { f: 'get', key: one }, other, when)
+    await depose(talk, own)
+  },
+)
+
+/** Commands of each kind that writes. Some change nothing if the value is null, others if it is 'old'. */
+const WRITES = [
+  { f: 'put', value: 'old' },
+  { f: 'append', value: 'new' },
+  { f: 'append', value: '' },
+  { f: 'delete' },
+  { f: 'cas', from: null, to: 'new' },
+  { f: 'cas', from: 'old', to: 'new' },
+]
+
+const anyRepetition = large(
+  'A repeated command of any kind changes nothing and has its first result, also if it changed nothing the first time (§8).',
+  async (talk) => {
+    await election(talk)
+    const states = [null, 'old']
+    const set = (value: string | null) =>
+      carryOut(talk, { ...get(talk), ...(value === null ? { f: 'delete' } : { f: 'put', value }) })
+    for (const fields of WRITES)
+      for (const first of states) {
+        await set(first)
+        const request = { ...get(talk), ...fields }
+        const result = await carryOut(talk, request)
+        for (const later of states) {
+          await set(later)
+          const when = `${shownCommand(fields)} finds ${shown(first)}, and is sent again when the value is ${shown(later)}`
+          await gives(talk, request, result, when)
+          await gives(talk, { f: 'get' }, later, when)
+        }
+      }
   },
 )
 
@@ -98,7 +167,7 @@ const manyClients = large(
     const later = term + CROWD
     const log: Entry[] = [...first, ...manyAppends(later)]
     await follow(talk, 'n2', append(later, first, LARGE))
-    await followAll(talk, later, log, LARGE)
+    await followAll(talk, later, log, { from: LARGE })
     const own = await election(talk)
     for (const { key, value } of first
       .filter((_, i) => i % CROWD === 0 || i === LARGE - 1)
@@ -114,5 +183,12 @@ const manyClients = large(
   { crash: 3000 },
 )
 
-/** Tests a store on Raft with unusual values, and with many clients. */
-export const storeLimits: readonly Part[] = [anyValues, anyKeys, answersNothingAlone, manyClients]
+/** Tests a store on Raft with unusual values, repeated commands and many clients. */
+export const storeLimits: readonly Part[] = [
+  anyValues,
+  anyKeys,
+  longTexts,
+  anyRepetition,
+  answersNothingAlone,
+  manyClients,
+]

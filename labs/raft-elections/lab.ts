@@ -468,6 +468,16 @@ const neverGivesUp = large(
   },
 )
 
+const followsForLong = large(
+  'A server answers its leader, and starts no election, for as long as it hears that leader (§5.2).',
+  async (talk) => {
+    const message = heartbeat(laterTerm(talk))
+    for (let beats = 0; beats < LARGE; beats++) await Promise.all([talk.send('n2', message), talk.sleep(50)])
+    if ((await follow(talk, 'n2', message)).success !== true)
+      talk.broken(`n1 gets ${LARGE} heartbeats, one every 50 ms, and refuses the next`, 'appendEntries')
+  },
+)
+
 const manyTerms = large(
   'A server has its latest term after a restart, however many terms came before (Figure 2, persistent state).',
   async (talk) => {
@@ -533,6 +543,7 @@ const together: Property[] = [
       ...electionsGoOn,
       comparesNumbers,
       neverGivesUp,
+      followsForLong,
       manyTerms,
       ...[3, 4, 5].map((count) => ({
         seeds: 15,

@@ -551,7 +551,7 @@ const leaders: Property[] = [
 ]
 
 const longLog = large(
-  'The rules hold for a log of any length: a server keeps all entries in a crash, and sends a follower all that it lacks (§5.3).',
+  'The rules hold for a log of any length: a server keeps all entries in a crash, sends a follower all that it lacks, and applies all that are committed (§5.3).',
   async (talk) => {
     const term = laterTerm(talk)
     const log = entriesOf(talk, ...Array.from({ length: LARGE }, () => term))
@@ -577,20 +577,39 @@ const longLog = large(
       ))
     )
       talk.broken(`n3 lacks the last ${MANY} of ${LARGE} entries, and n1 does not send them`, 'appended')
-    const asked = Array.from({ length: CROWD }, () => asking(talk, command(talk), ENDLESS))
-    await answeringAll(
-      talk,
-      (sent) => followers.answer(sent),
-      () => allAnswered(asked),
-      CROWD * BEAT,
-    )
-    if (asked.some(({ answer }) => !('result' in Object(answer))))
-      talk.broken(
-        `all followers confirm ${CROWD} commands, and n1 does not give each client a result`,
-        'appended',
+    // The first command commits the whole log at once, and no later one may be needed to apply it.
+    for (const length of [1, CROWD]) {
+      const asked = Array.from({ length }, () => asking(talk, command(talk), ENDLESS))
+      await answeringAll(
+        talk,
+        (sent) => followers.answer(sent),
+        () => allAnswered(asked),
+        CROWD * BEAT,
       )
+      if (asked.some(({ answer }) => !('result' in Object(answer))))
+        talk.broken(
+          `all followers confirm ${length === 1 ? 'a command' : `${length} commands`} after ${LARGE} older entries, and n1 leaves a client without a result`,
+          'appended',
+        )
+    }
   },
   { crash: seconds(3) },
+)
+
+const longConflict = large(
+  'A follower appends all entries of a message, and a conflict deletes all later entries, however many they are (§5.3).',
+  async (talk) => {
+    const term = laterTerm(talk)
+    const old = entriesOf(talk, ...Array.from({ length: LARGE }, () => term))
+    await followAll(talk, term, old, { committed: 1, size: MANY })
+    await follow(talk, 'n3', append(term + 1, [old[0], ...entriesOf(talk, term + 1)], 1))
+    const { lastLogIndex } = await candidacy(talk)
+    if (lastLogIndex !== 2)
+      talk.broken(
+        `n1 has ${LARGE} entries, a new leader replaces entry 2, and n1 asks for votes with lastLogIndex: ${lastLogIndex}`,
+        'appendEntries',
+      )
+  },
 )
 
 /** Tells the checks of Raft where to find the role. The other fields have the names of Figure 2. */
@@ -624,6 +643,7 @@ const together: Property[] = [
       replicationGoesOn,
       ...replacedCommands,
       longLog,
+      longConflict,
       ...raftStorms(
         'Committed entries stay (Figure 3). Therefore a server confirms only what the leader has sent, keeps it in a crash, and votes for no log without it. A leader commits only with a majority.',
         guarantees,

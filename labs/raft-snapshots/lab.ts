@@ -28,7 +28,7 @@ import {
 } from '../common/raft'
 import { FIELDS, MESSAGES } from '../common/raft-rules'
 import { large, LARGE } from '../common/large'
-import { depose, manyAppends, storeLimits } from '../common/store-limits'
+import { depose, gives, manyAppends, storeLimits } from '../common/store-limits'
 import { conversation, ever, fromNow, reaction, SETTLED } from '../common/talk'
 import { shown, VALUES } from '../common/values'
 import type { Snapshot } from './raft'
@@ -434,6 +434,54 @@ const installsAnyValue = large(
   { crash: 500 },
 )
 
+const installsManyKeys = large(
+  'A server takes all values and sessions from a snapshot, however many they are (§7).',
+  async (talk) => {
+    const term = laterTerm(talk)
+    const log = manyAppends(term)
+    const commands = log.map((entry) => entry.command)
+    const snapshot = {
+      lastIncludedIndex: LARGE,
+      lastIncludedTerm: term,
+      values: Object.fromEntries(commands.map(({ key, value }) => [key, value])),
+      sessions: Object.fromEntries(commands.map(({ client }) => [client, { serial: 1, result: null }])),
+    }
+    await reaction(talk, 'n2', { type: 'installSnapshot', term, snapshot }, { type: 'appended' })
+    const own = await election(talk)
+    for (const one of [commands[0], commands[LARGE - 1]]) {
+      const when = `n1 installs a snapshot with the appends of ${LARGE} clients`
+      await gives(talk, { f: 'get', key: one.key }, one.value, when)
+      await carryOut(talk, one)
+      await gives(talk, { f: 'get', key: one.key }, one.value, `${when}, ${one.client} repeats its command`)
+    }
+    await depose(talk, own)
+  },
+)
+
+const keepsManyEntries = large(
+  'All entries that continue a snapshot stay, however many they are, also after a restart (Figure 13, 6).',
+  async (talk) => {
+    const term = laterTerm(talk)
+    const log = logOf(talk, term, LARGE)
+    await followAll(talk, term, log, { committed: 0 })
+    await install(talk, term, log, 4)
+    if (!(await has(talk, term, log, LARGE)))
+      talk.broken(
+        `n1 has ${LARGE} entries, gets a snapshot of 4 of them, and deletes later ones`,
+        'installSnapshot',
+      )
+    await follow(talk, 'n2', append(term, log, LARGE, 20))
+    await talk.restarted()
+    const { lastLogIndex } = await candidacy(talk)
+    if (lastLogIndex !== LARGE)
+      talk.broken(
+        `n1 has ${LARGE} entries, applies 20, restarts, and asks for votes with lastLogIndex: ${lastLogIndex}`,
+        'start',
+      )
+  },
+  { crash: seconds(3) },
+)
+
 const hearsItsLeader = (isNew: boolean): Part =>
   large(
     'A snapshot of the current leader restarts the election timer, also an old one (Figure 2, rules for followers).',
@@ -505,6 +553,8 @@ export default lab({
           ...storeLimits,
           completeSnapshot,
           installsAnyValue,
+          installsManyKeys,
+          keepsManyEntries,
           ...[true, false].map(hearsItsLeader),
           candidateFollows,
           catchesUp,

@@ -109,6 +109,14 @@ class NeverStandsAgain extends Raft {
   }
 }
 
+class LimitsHeartbeats extends Raft {
+  private beats = 0
+
+  override sendHeartbeats() {
+    if (++this.beats <= 1000) super.sendHeartbeats()
+  }
+}
+
 /** Random faults show these mistakes with some seeds. */
 const mayLose = ['one leader in a term']
 
@@ -187,6 +195,7 @@ const staff: Staff = {
       loses: ['steps down', 'stands again after it has led'],
       mayLose: [...mayLose, 'elects a leader'],
     },
+    'stops after 1000 heartbeats': { server: LimitsHeartbeats, loses: ['one leader in a term'] },
     'a former leader has no timer': {
       server: NeverStandsAgain,
       loses: ['stands again after it has led'],

@@ -108,6 +108,14 @@ class VotesTwice extends Raft {
   }
 }
 
+class AppliesOnlySome extends Raft {
+  override commit(index: number) {
+    if (index <= this.commitIndex) return
+    super.commit(Math.min(index, this.lastApplied + 100))
+    this.commitIndex = index
+  }
+}
+
 /** Random faults show each mistake with some seeds. */
 const mistake = (server: typeof Raft, ...loses: string[]): Mistake => ({
   server,
@@ -156,6 +164,10 @@ const staff: Staff = {
     ),
     'keeps matchIndex of an earlier term': mistake(KeepsMatchIndex, 'counts anew in each term'),
     'gives up when a follower refuses': mistake(GivesUpOnRefusal, 'goes back to the last common entry'),
+    'applies only 100 entries for each commit': {
+      server: AppliesOnlySome,
+      loses: ['all logs agree'],
+    },
     'a leader does not write its entries': mistake(LeaderWritesNothing, 'stores its own entries on the disk'),
   },
 }

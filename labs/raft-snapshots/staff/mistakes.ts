@@ -43,6 +43,12 @@ class DeletesItsLog extends Raft {
   }
 }
 
+class KeepsFewEntries extends Raft {
+  override entriesAfter(snapshot: Snapshot) {
+    return super.entriesAfter(snapshot).slice(0, this.isNew(snapshot) ? 20 : undefined)
+  }
+}
+
 class KeepsConflicts extends Raft {
   override entriesAfter({ lastIncludedIndex }: Snapshot) {
     return this.log.slice(lastIncludedIndex - this.snapshot.lastIncludedIndex + 1)
@@ -104,6 +110,7 @@ const staff: Staff = {
       'keeps only entries that continue a snapshot',
       'has its snapshot after a restart',
     ),
+    'keeps only 20 entries after a snapshot': { server: KeepsFewEntries, loses: ['clients see one store'] },
     'keeps entries that contradict a snapshot': mistake(
       KeepsConflicts,
       'keeps only entries that continue a snapshot',

@@ -45,6 +45,20 @@ class CarriesOutEarly extends Raft {
   }
 }
 
+class RepeatsIdleDeletes extends Raft {
+  override executeOnce(command: Command) {
+    return command.f === 'delete' && !this.store.has(command.key) ? null : super.executeOnce(command)
+  }
+}
+
+class CutsTexts extends Raft {
+  override execute(command: Command) {
+    const result = super.execute(command)
+    if (command.f === 'append') this.store.set(command.key, this.store.get(command.key).slice(0, 1000))
+    return result
+  }
+}
+
 /** Random faults show these mistakes with some seeds. */
 const mayLose = ['clients see one store']
 
@@ -85,6 +99,8 @@ const staff: Staff = {
         'clients see one store',
       ],
     },
+    'forgets a delete that found no value': { server: RepeatsIdleDeletes, loses: ['clients see one store'] },
+    'cuts texts at 1000 characters': { server: CutsTexts, loses: ['clients see one store'] },
     'cas always succeeds': {
       server: SwapsInVain,
       loses: ['carries out commands', 'carries out a repeated command once', 'clients see one store'],
