@@ -1,9 +1,16 @@
-/** Node has no locks of files. So each process announces itself with a file, and then looks for others that still run. */
+/**
+ * Node has no locks of files. So each process announces itself with a file, and then looks for others that still run. It cannot see a process
+ * in another container, so each also renews its file.
+ */
 import fs from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { threadId } from 'node:worker_threads'
 import { InputError } from '../../engine/input/input-error.js'
+
+/** The times between two renewals of a lock and between two looks at it, and the silence after which it counts as free, ms. */
+const [BEAT, LOOK, SILENCE] = [1000, 100, 5000]
+const LOCK = /^lock-(\d+)-(\d*)-\d+-([^@]+)(?:@(.*))?$/
 
 /** The lock files of this thread. It is global, because a program may load this module twice. */
 const held = ((globalThis as Record<symbol, Set<string> | undefined>)[Symbol.for('seedbed.locks')] ??=
@@ -28,26 +35,109 @@ function isRunning(pid: number, start: string): boolean {
   return [start, ''].includes(startOf(pid))
 }
 
-/** Returns a function that releases the lock. @throws InputError if another node uses the folder */
-export function lock(folder: string): () => void {
-  const machine = encodeURIComponent(hostname())
-  const own = join(folder, `lock-${process.pid}-${startOf(process.pid)}-${threadId}-${machine}`)
-  const refusal = (user: string): Error => new InputError('startNode.folder', `${folder} is used by ${user}`)
-  if (held.has(own)) throw refusal('another node of this process')
-  fs.writeFileSync(own, '')
-  held.add(own)
-  const release = (): void => {
-    held.delete(own)
-    fs.rmSync(own, { force: true })
+/** Returns a name for the processes whose ids this one can see. On Linux, each container and each boot has its own. */
+function spaceOfIds(): string {
+  try {
+    const boot = fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').slice(0, 8)
+    return `${boot}.${fs.readlinkSync('/proc/self/ns/pid').replace(/\D/g, '')}`
+  } catch {
+    return ''
   }
-  for (const name of fs.readdirSync(folder)) {
-    const [, pid, start, host] = /^lock-(\d+)-(\d*)-\d+-(.+)$/.exec(name) ?? []
-    if (pid === undefined || join(folder, name) === own) continue
-    if (host !== machine || isRunning(Number(pid), start)) {
-      release()
-      throw refusal(`the process ${pid} on ${host}. If that has ended, delete ${name}`)
+}
+
+const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT'
+
+/** The lock of a folder. */
+export class FolderLock {
+  private readonly own: string
+  private readonly heart: NodeJS.Timeout
+  /** The locks of processes in other containers or on other machines, and their description. */
+  private readonly doubtful = new Map<string, string>()
+  private beats = 0
+
+  /**
+   * @param lost - is called if another process takes the lock
+   * @throws InputError if another node certainly uses the folder
+   */
+  constructor(
+    readonly folder: string,
+    lost: (error: unknown) => void,
+  ) {
+    const [machine, space] = [encodeURIComponent(hostname()), spaceOfIds()]
+    this.own = join(folder, `lock-${process.pid}-${startOf(process.pid)}-${threadId}-${machine}@${space}`)
+    if (held.has(this.own)) throw this.refusal('another node of this process')
+    fs.writeFileSync(this.own, '')
+    held.add(this.own)
+    this.heart = setInterval(() => this.beat(lost), BEAT).unref()
+    try {
+      for (const name of fs.readdirSync(folder)) this.examine(name, machine, space)
+    } catch (error) {
+      this.release()
+      throw error
     }
-    fs.rmSync(join(folder, name), { force: true })
   }
-  return release
+
+  /** Watches the locks whose process cannot be seen, and deletes those that stay silent. @throws InputError if one is in use */
+  async takeOver(log: (text: string) => void): Promise<void> {
+    const first = new Map([...this.doubtful.keys()].map((path) => [path, this.beatsIn(path)]))
+    for (let waited = 0; waited < SILENCE && this.doubtful.size > 0; waited += LOOK) {
+      await new Promise((resolve) => setTimeout(resolve, LOOK))
+      for (const [path, user] of this.doubtful) {
+        const beats = this.beatsIn(path)
+        if (beats === undefined) this.doubtful.delete(path)
+        else if (beats !== first.get(path)) throw this.refusal(user)
+      }
+    }
+    for (const [path, user] of this.doubtful) {
+      log(`takes ${this.folder} from ${user}, which has been silent for ${SILENCE / 1000} s`)
+      fs.rmSync(path, { force: true })
+    }
+  }
+
+  /** @throws Error if this process has lost the lock. It may have been paused, and not have ended as the other one believes */
+  check(): void {
+    if (!fs.existsSync(this.own)) throw this.loss()
+  }
+
+  release(): void {
+    clearInterval(this.heart)
+    held.delete(this.own)
+    fs.rmSync(this.own, { force: true })
+  }
+
+  private examine(name: string, machine: string, ownSpace: string): void {
+    const [path, [, pid, start, host, space]] = [join(this.folder, name), LOCK.exec(name) ?? []]
+    if (pid === undefined || path === this.own) return
+    const user = `the process ${pid} on ${host}`
+    // A lock of version 1.0 has no space, and is not renewed.
+    if (space !== undefined && (space !== ownSpace || host !== machine)) this.doubtful.set(path, user)
+    else if (host !== machine || isRunning(Number(pid), start))
+      throw this.refusal(`${user}. If that has ended, delete ${name}`)
+    else fs.rmSync(path, { force: true })
+  }
+
+  private beat(lost: (error: unknown) => void): void {
+    try {
+      fs.writeFileSync(this.own, String(++this.beats), { flag: 'r+' })
+    } catch (error) {
+      if (isMissing(error)) lost(this.loss())
+    }
+  }
+
+  private beatsIn(path: string): string | undefined {
+    try {
+      return fs.readFileSync(path, 'latin1')
+    } catch (error) {
+      if (isMissing(error)) return undefined
+      throw error
+    }
+  }
+
+  private refusal(user: string): Error {
+    return new InputError('startNode.folder', `${this.folder} is used by ${user}`)
+  }
+
+  private loss(): Error {
+    return new Error(`another process has taken ${this.folder}, or its lock was deleted`)
+  }
 }

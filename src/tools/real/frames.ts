@@ -1,11 +1,12 @@
 /** A frame has a version of one byte, the length and the CRC-32 of its content in four bytes each, and the content. */
 import { crc32 } from 'node:zlib'
+import { LARGEST_MESSAGE } from '../../engine/kernel/encoding.js'
 
-const VERSION = 1
+const VERSION = 2
 const HEADER = 9
 
-/** The most bytes in the content of a frame. */
-export const LARGEST_FRAME = 16 * 2 ** 20
+/** The most bytes in the content of a frame: a message, and the line before it. */
+export const LARGEST_FRAME = LARGEST_MESSAGE + 80
 
 export function frameOf(content: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(HEADER + content.length)

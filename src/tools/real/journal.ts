@@ -1,52 +1,166 @@
-/** The format of a disk: a heading, and then one line for each flush. A line has the CRC-32 and the length of its text, as eight hex digits each. */
-import { crc32 } from 'node:zlib'
-import { InputError, shown } from '../../engine/input/input-error.js'
-import { CorruptRecordError } from '../../engine/kernel/disk.js'
+import { randomBytes } from 'node:crypto'
+import fs from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import type { FolderLock } from './folder-lock.js'
+import { type Change, headingOf, lineOf, markOf, readJournal } from './journal-format.js'
 
-const PREFIX = 18
-const NEWLINE = 10
+/** The bytes that a journal may have beyond twice its records, before it is compacted. */
+const SLACK = 4 * 2 ** 20
+/** The time between two updates of the mark, ms. Each makes a flush write one more page. */
+const MARK_EVERY = 100
 
-export const headingOf = (id: string): string => `seedbed journal 1 of ${id}\n`
-
-const hex = (n: number): string => n.toString(16).padStart(8, '0')
-
-const prefixOf = (text: string | Buffer): string => `${hex(crc32(text))} ${hex(Buffer.byteLength(text))} `
-
-export const lineOf = (text: string): string => `${prefixOf(text)}${text}\n`
-
-/**
- * Returns whether the end of a journal is one line that a crash has interrupted: it is too short, or has zeros where the disk has written nothing.
- * Any other line was flushed, and other nodes may rely on it.
- */
-function isTorn(rest: Buffer): boolean {
-  const length =
-    PREFIX + parseInt(/^\w{8} (\w{8}) /.exec(rest.toString('latin1', 0, PREFIX))?.[1] ?? '', 16) + 1
-  const end = rest.indexOf(NEWLINE)
-  if (rest.length > length || (end !== -1 && end < rest.length - 1)) return false
-  // A flipped bit may make a single zero.
-  return rest.includes('\0\0') || rest[0] === 0 || rest.at(-1) === 0 || (end === -1 && rest.length !== length)
+function flushFolder(folder: string): void {
+  // Windows cannot open a folder.
+  if (process.platform === 'win32') return
+  const fd = fs.openSync(folder, 'r')
+  try {
+    fs.fsyncSync(fd)
+  } finally {
+    fs.closeSync(fd)
+  }
 }
 
-/**
- * Returns the texts of a journal, without a torn last one.
- *
- * @throws InputError for another format or node; CorruptRecordError for a damaged line
- */
-export function* textsIn(bytes: Buffer, path: string, id: string): Generator<string> {
-  const heading = headingOf(id)
-  if (bytes.toString('latin1', 0, heading.length) !== heading)
-    throw new InputError(
-      'startNode.folder',
-      `${path} begins with ${shown(bytes.toString('latin1', 0, 130).split('\n')[0])}; expected ${shown(heading.trim())}`,
-    )
-  for (let [at, index] = [heading.length, 0]; at < bytes.length; index++) {
-    const end = bytes.indexOf(NEWLINE, at)
-    const text = bytes.subarray(at + PREFIX, end)
-    if (end < at + PREFIX || bytes.toString('latin1', at, at + PREFIX) !== prefixOf(text)) {
-      if (isTorn(bytes.subarray(at))) return
-      throw new CorruptRecordError(path, index, false)
+/** Creates a folder if it is missing, so that a crash keeps it. Returns its real path. */
+export function createFolder(folder: string): string {
+  const created = fs.mkdirSync(resolve(folder), { recursive: true, mode: 0o700 })
+  if (created !== undefined)
+    for (let one = resolve(folder); one.length >= created.length; one = dirname(one))
+      flushFolder(dirname(one))
+  return fs.realpathSync(folder)
+}
+
+function* chunksOf(fd: number): Generator<Buffer> {
+  for (let at = 0, length = 1; length > 0; at += length) {
+    const chunk = Buffer.allocUnsafe(2 ** 18)
+    length = fs.readSync(fd, chunk, 0, chunk.length, at)
+    yield chunk.subarray(0, length)
+  }
+}
+
+function overwrite(fd: number, bytes: Buffer, position: number): void {
+  for (let at = 0; at < bytes.length;) at += fs.writeSync(fd, bytes, at, bytes.length - at, position + at)
+}
+
+/** The file of a disk. A new one is created by the first flush. */
+export class Journal {
+  /** The number of flushes since the disk was created. */
+  flushes = 0
+  readonly path: string
+  /** One descriptor only appends, so that a process that has lost its lock overwrites nothing. The other writes the mark. */
+  private file: { readonly appending: number; readonly marking: number } | undefined
+  private size = 0
+  /** The size from which it is compacted. */
+  private largest = 0
+  private markedAt = -Infinity
+
+  constructor(
+    private readonly lock: FolderLock,
+    private readonly id: string,
+    /** Returns the texts of changes that give all current records. */
+    private readonly current: () => Iterable<string>,
+  ) {
+    this.path = join(lock.folder, 'journal')
+  }
+
+  /** Passes the stored changes to `apply`, and removes a torn last line. @throws InputError; CorruptRecordError */
+  open(apply: (change: Change) => void, log: (text: string) => void): void {
+    const { folder } = this.lock
+    const names = fs.readdirSync(folder)
+    for (const name of names)
+      if (name.startsWith('journal.new')) fs.rmSync(join(folder, name), { force: true })
+    if (!names.includes('journal')) return
+    this.openFile()
+    const { marking } = this.file!
+    const { version, flushes, size, lastLine } = readJournal(chunksOf(marking), this.path, this.id, apply)
+    const torn = fs.fstatSync(marking).size - size
+    if (torn > 0) {
+      log(`removes the last ${torn} bytes of ${this.path}: a crash has interrupted their write`)
+      fs.ftruncateSync(marking, size)
     }
-    yield text.toString()
-    at = end + 1
+    // After a kill or a failed flush, the last line may be only in the cache of the operating system.
+    overwrite(marking, lastLine, size - lastLine.length)
+    fs.fsyncSync(marking)
+    flushFolder(folder)
+    ;[this.flushes, this.size, this.largest] = [flushes, size, SLACK]
+    for (const text of this.current()) this.largest += 2 * text.length
+    // The first flush rewrites a journal of version 1.
+    if (version === 1) this.close()
+    else this.mark()
+  }
+
+  /** Writes the changes of a flush, and returns when they are durable. */
+  write(changes: string): void {
+    this.lock.check()
+    if ((this.file === undefined || this.size > this.largest) && this.compact()) return
+    if (performance.now() - this.markedAt >= MARK_EVERY) this.mark()
+    const line = Buffer.from(lineOf(`${this.flushes + 1},${changes}`))
+    fs.writeFileSync(this.file!.appending, line)
+    fs.fsyncSync(this.file!.appending)
+    this.size += line.length
+    // A process that has taken the lock meanwhile may not have read this line.
+    this.lock.check()
+    if (fs.statSync(this.path).size !== this.size) throw new Error('another process has changed the file')
+    this.flushes++
+  }
+
+  /** Notes that the flushes so far are complete. The note itself needs no flush, because an older one is true, too. */
+  mark(): void {
+    if (this.file === undefined) return
+    this.markedAt = performance.now()
+    overwrite(this.file.marking, Buffer.from(markOf(this.flushes)), headingOf(this.id).length)
+  }
+
+  /** Gives the file another name, so that the disk begins anew. */
+  setAside(name: string): void {
+    this.close()
+    fs.renameSync(this.path, join(this.lock.folder, name))
+  }
+
+  close(): void {
+    const { file } = this
+    this.file = undefined
+    if (file !== undefined) for (const fd of Object.values(file)) fs.closeSync(fd)
+  }
+
+  /** Replaces the journal by one that has only the current records. Returns false if there is no room for both. */
+  private compact(): boolean {
+    // A process that takes the lock deletes this file, so that it cannot replace the journal of that process.
+    const path = `${this.path}.new-${randomBytes(4).toString('hex')}`
+    try {
+      this.size = this.writeCopy(path)
+    } catch (error) {
+      fs.rmSync(path, { force: true })
+      if (this.file === undefined || !['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code!))
+        throw error
+      this.largest = this.size + SLACK
+      return false
+    }
+    this.lock.check()
+    this.close()
+    fs.renameSync(path, this.path)
+    flushFolder(this.lock.folder)
+    this.openFile()
+    this.lock.check()
+    this.largest = SLACK + 2 * this.size
+    this.flushes++
+    return true
+  }
+
+  /** Returns the size of the copy. */
+  private writeCopy(path: string): number {
+    const fd = fs.openSync(path, 'w', 0o600)
+    try {
+      fs.writeFileSync(fd, headingOf(this.id) + markOf(this.flushes + 1))
+      for (const text of this.current()) fs.writeFileSync(fd, lineOf(text))
+      fs.writeFileSync(fd, lineOf(String(this.flushes + 1)))
+      fs.fsyncSync(fd)
+      return fs.fstatSync(fd).size
+    } finally {
+      fs.closeSync(fd)
+    }
+  }
+
+  private openFile(): void {
+    this.file = { marking: fs.openSync(this.path, 'r+'), appending: fs.openSync(this.path, 'a') }
   }
 }

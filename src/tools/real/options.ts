@@ -1,4 +1,5 @@
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/input-error.js'
+import { InputError, refuseUnknownFields, shown } from '../../engine/input/input-error.js'
+import { DISK_ID } from './identity.js'
 
 /** Carries the messages of a node in place of TCP. It may lose, duplicate and reorder them, but must not change them. @public */
 export interface RealTransport {
@@ -9,20 +10,27 @@ export interface RealTransport {
   stop(): void | Promise<void>
 }
 
-/** Options of `startNode`. All nodes need the same `servers` and `clients`, in the same order. @public */
+/** Options of `startNode`. @public */
 export interface RealNodeOptions {
-  /** The name of this node: one of the servers or clients. */
+  /** The name of this node. A node that is not in `servers` is a client. */
   readonly id: string
-  /** The address of each server: a port of 127.0.0.1, or `host:port`. With `transport`, a list of names. */
-  readonly servers: Readonly<Record<string, number | string>> | readonly string[]
-  /** The names of the clients, at most 1,000. They listen at no port. Default: none. */
+  /**
+   * The address of each server: a port of 127.0.0.1, `host:port`, or null for one that has left. With `transport`, a list of names. All nodes
+   * need the same names in the same order, unless the process has `firstMembers`.
+   */
+  readonly servers: Readonly<Record<string, number | string | null>> | readonly string[]
+  /** The clients that keep their name across restarts, at most 1,000. Each needs a folder. Any other gets a new name at each start. Default: none. */
   readonly clients?: readonly string[]
-  /** The folder of this node's disk. It is created if it is missing. */
-  readonly folder: string
+  /** The folder of this node's disk. It is created if it is missing. A server needs one. Default: the disk is in memory. */
+  readonly folder?: string
+  /** Admits a server that has lost its folder. This is the id of the lost disk, which the refusal names. Later starts ignore it. */
+  readonly admit?: string
   /** The address at which a server listens, such as `0.0.0.0:7000`. Default: its address in `servers`. */
   readonly listen?: number | string
-  /** Options of both `tls.createServer` and `tls.connect`, such as `{ key, cert, ca }`. A server requires client certificates unless `requestCert` is false. Default: no TLS. */
+  /** Options of both `tls.createServer` and `tls.connect`, such as `{ key, cert, ca }`. Only `ca` and the authorities in `pfx` are trusted. A server requires client certificates unless `requestCert` is false. Default: no TLS. */
   readonly tls?: object
+  /** Whether a certificate must have the name of its node, as its common name or as a DNS name. It then needs no address. Default: false. */
+  readonly verifyNames?: boolean
   /** Whether addresses other than loopback may be used without TLS. Anyone who reaches them can then act as any node. Default: false. */
   readonly insecure?: boolean
   /** Default: TCP. */
@@ -36,14 +44,17 @@ const known: Record<keyof RealNodeOptions, true> = {
   servers: true,
   clients: true,
   folder: true,
+  admit: true,
   listen: true,
   tls: true,
+  verifyNames: true,
   insecure: true,
   transport: true,
   log: true,
 }
 
 export const MOST_CLIENTS = 1000
+export const NAME = /^[A-Za-z][\w.-]{0,99}$/
 
 /** The names of all nodes, by role. */
 export type Roles = Readonly<Record<'server' | 'client', readonly string[]>>
@@ -75,17 +86,36 @@ export function rolesOf(options: RealNodeOptions): Roles {
     check(
       i < server.length ? 'servers' : 'clients',
       name,
-      /^[A-Za-z][\w.-]{0,99}$/.test(name) && all.indexOf(name) === i,
+      NAME.test(name) && all.indexOf(name) === i,
       'a unique name such as "n1"',
     )
-  if (!all.includes(id)) throw unknownWord('startNode.id', String(id), all, 'a server or a client')
+  check('id', id, typeof id === 'string' && NAME.test(id), 'a name such as "n1"')
+  checkFolder(options, server.includes(id))
   checkOthers(options)
   return { server: Object.freeze([...server]), client: Object.freeze([...clients]) }
 }
 
+function checkFolder({ id, servers, folder, admit }: RealNodeOptions, isServer: boolean): void {
+  const isPath = typeof folder === 'string' && folder !== ''
+  check('folder', folder, isPath || (folder === undefined && !isServer), 'the path of a folder')
+  const isDisk = isServer && typeof admit === 'string' && DISK_ID.test(admit)
+  check(
+    'admit',
+    admit,
+    admit === undefined || isDisk,
+    'the id of the disk that a server has lost, as its refusal names it',
+  )
+  check(`servers.${id}`, null, !isServer || Reflect.get(servers, id) !== null, 'the address of this server')
+}
+
 function checkOthers(options: RealNodeOptions): void {
-  const { folder, transport, tls = {}, log = String } = options
-  check('folder', folder, typeof folder === 'string' && folder !== '', 'the path of a folder')
+  const { transport, tls = {}, verifyNames = false, log = String } = options
+  check(
+    'verifyNames',
+    verifyNames,
+    verifyNames === false || (verifyNames === true && Boolean(options.tls)),
+    'false, or true with the option tls',
+  )
   // The value may be a key.
   check('tls', typeof tls, typeof tls === 'object' && tls !== null, 'an object such as { key, cert, ca }')
   check('log', log, typeof log === 'function', 'a function')

@@ -4,7 +4,7 @@ import { type CallOptions, CallTimeoutError, type ClientEnv } from '../../engine
 import type { Process } from '../../engine/kernel/process.js'
 import { RandomStream } from '../../engine/kernel/random.js'
 import { isBug, reasonOf } from '../../engine/kernel/reason-of.js'
-import { type Failed, refusalIn, remoteError } from '../../engine/kernel/refusal.js'
+import { type Failed, refusalIn, remoteError, type SurvivingEnv } from '../../engine/kernel/refusal.js'
 import { idOfCall, wrongIdIn } from '../../engine/kernel/request-id.js'
 import { seal } from '../../engine/kernel/seal.js'
 import type { Alarm, Events } from './events.js'
@@ -20,7 +20,9 @@ interface Surroundings {
   readonly process: Process
   /** Whether its transport may deliver a message twice. */
   readonly mayCopy: boolean
-  transmit(to: string, text: string): void
+  /** Returns whether a node that is in no list may exist. */
+  hasHeardOf(id: string): boolean
+  send(to: string, text: string): void
   log(text: string, data?: unknown): void
   completed(outcome: Outcome, output: unknown): void
   /** Stops the node because of an error. */
@@ -38,7 +40,7 @@ interface Envelope extends Failed {
 const RANDOM_VALUES = 2 ** 47
 
 /** The environment of a process on a real machine. */
-export class RealEnv implements ClientEnv {
+export class RealEnv implements ClientEnv, SurvivingEnv {
   readonly peers: readonly string[]
   /** The process has its own lists, because it may sort them. */
   private readonly roles: Roles
@@ -64,7 +66,7 @@ export class RealEnv implements ClientEnv {
 
   knows(id: string): boolean {
     const { server, client } = this.node.roles
-    return server.includes(id) || client.includes(id)
+    return server.includes(id) || client.includes(id) || (typeof id === 'string' && this.node.hasHeardOf(id))
   }
 
   send(to: string, message: unknown): void {
@@ -74,7 +76,7 @@ export class RealEnv implements ClientEnv {
         new RangeError(`there is no node "${to}"; there are ${Object.values(node.roles).flat().join(', ')}`),
       )
     if (to === this.id) node.events.add(() => this.deliver(decode(text), to))
-    else if (!node.events.isOver) node.transmit(to, text)
+    else if (!node.events.isOver) node.send(to, text)
   }
 
   setTimer(name: string, ms: number): void {
@@ -111,6 +113,13 @@ export class RealEnv implements ClientEnv {
   }
 
   note(): void {}
+
+  survives(bug: unknown): void {
+    this.node.log(
+      'goes on after a bug of its state machine',
+      bug instanceof Error ? bug.stack : reasonOf(bug),
+    )
+  }
 
   sleep(ms: number): Promise<void> {
     let wake: () => void

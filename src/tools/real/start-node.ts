@@ -11,11 +11,15 @@ import { reasonOf } from '../../engine/kernel/reason-of.js'
 import { wrongIdIn } from '../../engine/kernel/request-id.js'
 import { handedOver, seal } from '../../engine/kernel/seal.js'
 import { Events } from './events.js'
-import { FileDisk } from './file-disk.js'
-import { MOST_CLIENTS, type RealNodeOptions, type RealTransport, type Roles, rolesOf } from './options.js'
+import { FolderLock } from './folder-lock.js'
+import { type Arrival, arrivalOf, Greetings, withoutStart } from './greetings.js'
+import { Identity } from './identity.js'
+import { createFolder } from './journal.js'
+import { Operations } from './operations.js'
+import { type RealNodeOptions, type RealTransport, type Roles, rolesOf } from './options.js'
+import { RealDisk } from './real-disk.js'
 import { type Outcome, RealEnv } from './real-env.js'
 import { TcpTransport } from './tcp-transport.js'
-import { decode } from '../../engine/kernel/encoding.js'
 
 /** A process that runs on this machine. @public */
 export interface RealNode<P = any> {
@@ -37,14 +41,14 @@ export interface RealNode<P = any> {
  * Starts a server or a client with a real environment. This is experimental.
  *
  * @param process - the class or the function that a scenario has for it
- * @throws (rejects) InputError for an invalid option, or if another node uses the folder; CorruptRecordError if the disk is damaged
+ * @throws (rejects) InputError for an invalid option, or if the node must not use the folder; CorruptRecordError if the disk is damaged; the error of the port or of the process
  *
  * @example
  * ```typescript
  * import { kv, raft } from 'seedbed/protocols/raft'
  * import { startNode } from 'seedbed/real'
  * const servers = { n1: 7001, n2: 7002, n3: 7003 }
- * const node = await startNode(raft({ stateMachine: kv }), { id: 'n1', servers, clients: ['c1'], folder: 'data/n1' })
+ * const node = await startNode(raft({ stateMachine: kv }), { id: 'n1', servers, folder: 'data/n1' })
  * ```
  * @public
  */
@@ -64,80 +68,122 @@ export async function startNode<P extends object>(
 
 /** The time for the method `sigterm`, ms. */
 const GRACE = 5000
-/** The most messages that wait for the process, and the most operations that wait for a client. */
+/** The most messages that wait for the process. */
 const MOST_WAITING = 100_000
-/** The file that stores the highest reserved operation number. */
-const NUMBERS = 'seedbed/operations'
-/** The count of operation numbers that each flush reserves. */
-const RESERVED = 1000
+/** The same warning is repeated only after this time, ms. At most so many different ones are given in it. */
+const [QUIET, MOST_WARNINGS] = [30_000, 30]
 
-interface Operation {
-  readonly input: unknown
-  readonly resolve: (result: { outcome: Outcome; output: unknown }) => void
+/** What a process may tell its node, besides what a simulation uses. */
+interface Member extends Process {
+  readonly firstMembers?: readonly string[]
+  admitted?(): void
 }
 
 class RunningNode implements RealNode {
-  process!: Process
+  process!: Member
   readonly roles: Roles
   readonly mayCopy: boolean
   readonly events = new Events((error) => this.abort(error))
   readonly stopped: Promise<void>
   readonly log: (text: string, data?: unknown) => void
   private readonly transport: RealTransport
-  private readonly disk: FileDisk
+  private readonly disk: RealDisk
+  private readonly identity: Identity
+  private readonly greetings: Greetings
   private readonly env: RealEnv
-  private readonly operations: Operation[] = []
+  private readonly operations: Operations
   /** The functions that reject the open calls of the application. */
   private readonly callers = new Set<(error: Error) => void>()
-  private current: Operation | undefined
-  private number: number
+  private warned = { since: 0, texts: new Set<string>() }
+  private lock: FolderLock | undefined
   private isStopping = false
-  /** The messages that have arrived before the process has started. */
-  private early: (() => unknown)[] | undefined = []
+  /** What has arrived before the process has started. */
+  private early: Arrival[] | undefined = []
+  /** Settles when everything is released. */
+  private closed: Promise<void> | undefined
   private settle!: (closed: Promise<void>) => void
+  private hasStarted = false
 
-  constructor(options: RealNodeOptions) {
-    this.roles = rolesOf(options)
-    const { id, log } = options
+  /** Checks the options, and has no effects. */
+  constructor(private readonly options: RealNodeOptions) {
+    const { server, client } = (this.roles = rolesOf(options))
+    const { id, log, folder } = options
+    const { events } = this
+    const warn = (text: string): void => this.warn(text)
+    const disk = (this.disk = new RealDisk(id))
+    disk.onFlush = (error) => (error ? this.abort(error) : events.readClocks())
+    this.identity = new Identity(id, server, disk)
+    const keepsName = server.includes(id) || (client.includes(id) && folder !== undefined)
+    const name = keepsName ? id : `${id}~${this.identity.start}`
     this.log =
       log ?? ((text, data) => console.error('%s', `${id}: ${text}`, ...(data === undefined ? [] : [data])))
-    this.transport = options.transport ?? new TcpTransport(options, this.roles, this.log)
+    this.transport = options.transport ?? new TcpTransport(options, name, warn)
     this.mayCopy = options.transport !== undefined
-    this.disk = new FileDisk(options.folder, id)
-    this.disk.onFlush = (error) => (error ? this.abort(error) : this.events.readClocks())
-    this.number = this.disk.read<number>(NUMBERS).at(0) ?? 0
-    this.env = new RealEnv(id, this.disk, this)
+    this.env = new RealEnv(name, disk, this)
+    this.operations = new Operations(name, disk, client.indexOf(name))
+    this.greetings = new Greetings(name, this.identity, {
+      events,
+      servers: server,
+      flushes: () => disk.flushes,
+      transmit: (to, bytes, isGreeting) => this.transmit(to, bytes, isGreeting),
+      deliver: (message, from) => this.env.deliver(message, from),
+      warn,
+    })
     this.stopped = new Promise((resolve) => (this.settle = resolve))
   }
 
   /** Resolves when the first event has ended without an error. */
   async start(factory: ProcessFactory): Promise<void> {
-    const { events } = this
+    const { events, options } = this
     try {
+      if (options.folder !== undefined)
+        this.lock = new FolderLock(createFolder(options.folder), (error) => this.abort(error))
+      // A process that cannot get the port must not take the folder.
       await this.transport.start((from, bytes) => this.received(from, bytes))
+      await this.lock?.takeOver(this.log)
+      if (this.lock !== undefined && !events.isOver) this.disk.open(this.lock, this.log)
+      this.identity.load(options.admit)
     } catch (error) {
       this.abort(error)
     }
-    events.add(() => {
-      refuseUnlessProcess((this.process = createProcess(factory, this.env)))
-      return this.process.start?.()
-    })
-    for (const deliver of this.early!) events.add(deliver)
+    events.add(() => this.startProcess(factory))
+    for (const arrival of this.early!) events.add(() => this.greetings.handle(arrival))
     this.early = undefined
     await new Promise((resolve) => setImmediate(resolve))
-    if (events.isOver) await this.stopped
+    if (events.isOver) await this.closed
+    this.hasStarted = true
+  }
+
+  private startProcess(factory: ProcessFactory): unknown {
+    const { identity, greetings, transport, roles, options } = this
+    const process: Member = (this.process = createProcess(factory, this.env))
+    refuseUnlessProcess(process)
+    const isGuest = this.env.id !== options.id
+    // This is probably a server with a misspelt name.
+    if (isGuest && options.folder !== undefined && !('invoke' in process))
+      throw unknownWord('startNode.id', options.id, Object.values(roles).flat(), 'a server or a client')
+    const { firstMembers } = process
+    identity.describe(
+      { names: [...(firstMembers ?? roles.server)], isFirst: firstMembers !== undefined },
+      !isGuest && 'invoke' in process,
+    )
+    const started = process.start?.()
+    if (this.events.isOver) return started
+    if (identity.isAdmitted) process.admitted?.()
+    identity.store()
+    if (transport instanceof TcpTransport) transport.open((peer) => greetings.greet(peer))
+    greetings.open()
+    return started
   }
 
   async invoke(input: unknown): ReturnType<RealNode['invoke']> {
     const { id } = this.env
-    if (!this.roles.client.includes(id) || !('invoke' in this.process))
+    if (this.roles.server.includes(id) || !('invoke' in this.process))
       throw new InputError('invoke', `${id} is no client with a method invoke; use call()`)
     seal(input)
     if (this.isStopping) return { outcome: 'fail', output: `${id} has stopped` }
-    if (this.operations.length >= MOST_WAITING)
-      return { outcome: 'fail', output: `${MOST_WAITING} operations wait already` }
-    this.events.add(() => this.invokeNext())
-    return new Promise((resolve) => this.operations.push({ input: handedOver(input), resolve }))
+    this.events.add(() => this.operations.beginNext(this.process as ClientProcess))
+    return this.operations.add(input)
   }
 
   async call<R>(to: string, request: unknown, options: CallOptions): Promise<R> {
@@ -169,7 +215,8 @@ class RunningNode implements RealNode {
 
   stop(): Promise<void> {
     const finish = (): void => {
-      this.disk.flush()
+      this.identity.storeSeen()
+      this.disk.finish()
       this.end()
     }
     if (!this.isStopping)
@@ -182,74 +229,81 @@ class RunningNode implements RealNode {
     return this.stopped
   }
 
-  transmit(to: string, text: string): void {
-    const lost = (error: unknown): void => this.log(`loses a message for ${to}: ${reasonOf(error)}`)
-    try {
-      const sent = this.transport.send(to, Buffer.from(text))
-      if (sent instanceof Promise) sent.catch(lost)
-    } catch (error) {
-      lost(error)
-    }
+  hasHeardOf(id: string): boolean {
+    return this.greetings.knows(id)
+  }
+
+  send(to: string, text: string): void {
+    this.greetings.send(to, text)
   }
 
   completed(outcome: Outcome, output: unknown): void {
     if (this.events.isOver) return
-    if (this.current === undefined)
-      throw new Error(`${this.env.id} ended an operation while it had none in progress`)
-    seal(output)
-    this.current.resolve({ outcome, output: handedOver(output) })
-    this.current = undefined
-    if (this.operations.length > 0) this.events.add(() => this.invokeNext())
+    if (this.operations.complete(outcome, output))
+      this.events.add(() => this.operations.beginNext(this.process as ClientProcess))
   }
 
   abort(error: unknown): void {
     this.end({ error })
   }
 
+  private transmit(to: string, bytes: Uint8Array, isGreeting: boolean): void {
+    // A server is greeted although it may not run yet.
+    const lost = (error: unknown): unknown =>
+      isGreeting || this.log(`loses a message for ${to}: ${reasonOf(error)}`)
+    try {
+      // A transport of the user knows a guest by its option `id`.
+      const sent = this.transport.send(this.options.transport ? withoutStart(to) : to, bytes)
+      if (sent instanceof Promise) sent.catch(lost)
+    } catch (error) {
+      lost(error)
+    }
+  }
+
   private received(from: string, bytes: Uint8Array): boolean {
-    if (!this.env.knows(from)) return false
     if (this.events.waiting + (this.early?.length ?? 0) >= MOST_WAITING) return true
     try {
-      const message = decode(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString())
-      const deliver = (): unknown => this.env.deliver(message, from)
-      if (this.early === undefined) this.events.add(deliver)
-      else this.early.push(deliver)
+      const arrival = arrivalOf(from, bytes)
+      if (this.early === undefined) this.events.add(() => this.greetings.handle(arrival))
+      else this.early.push(arrival)
       return true
     } catch {
       return false
     }
   }
 
-  /** Servers recognise a repeated request by its number. So numbers grow across restarts, and differ between clients. */
-  private invokeNext(): unknown {
-    if (this.current !== undefined || this.operations.length === 0) return undefined
-    if (this.number % RESERVED === 0) {
-      this.disk.replace(NUMBERS, [this.number + RESERVED])
-      this.disk.flush()
-    }
-    this.current = this.operations.shift()!
-    return (this.process as ClientProcess).invoke(
-      this.current.input,
-      ++this.number * MOST_CLIENTS + this.roles.client.indexOf(this.env.id),
-    )
+  private warn(text: string): void {
+    if (performance.now() - this.warned.since >= QUIET)
+      this.warned = { since: performance.now(), texts: new Set() }
+    const { texts } = this.warned
+    if (texts.has(text) || texts.size >= MOST_WARNINGS) return
+    texts.add(text)
+    this.log(text)
   }
 
   private end(failure?: { readonly error: unknown }): void {
     if (this.events.isOver) return
     this.events.end()
     this.isStopping = true
-    const output = `${this.env.id} has stopped`
-    this.current?.resolve({ outcome: 'info', output })
-    for (const { resolve } of this.operations.splice(0)) resolve({ outcome: 'fail', output })
-    for (const reject of this.callers) reject(new Error(output))
-    const close = async (): Promise<void> => {
-      try {
-        this.disk.close()
-      } finally {
-        await this.transport.stop()
-      }
-      if (failure !== undefined) throw failure.error
-    }
-    this.settle(close())
+    this.operations.end()
+    for (const reject of this.callers) reject(new Error(`${this.env.id} has stopped`))
+    this.closed = this.close(failure)
+    if (this.hasStarted) this.settle(this.closed)
+    // `start` passes the error on. Until it does, Node would end the program for an unhandled rejection.
+    else this.closed.catch(() => undefined)
+  }
+
+  /** Releases everything, also if one step fails. The first error counts. */
+  private async close(failure: { readonly error: unknown } | undefined): Promise<void> {
+    const errors = failure === undefined ? [] : [failure.error]
+    const releases: (() => unknown)[] = [
+      () => this.disk.close(),
+      () => this.lock?.release(),
+      () => this.transport.stop(),
+    ]
+    await Promise.all(
+      releases.map((release) => new Promise((done) => done(release())).catch((error) => errors.push(error))),
+    )
+    if (errors.length > 0) throw errors[0]
   }
 }

@@ -1,10 +1,13 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import tls from 'node:tls'
-import { InputError, shown } from '../../engine/input/input-error.js'
+import { shown } from '../../engine/input/input-error.js'
+import { LARGEST_MESSAGE } from '../../engine/kernel/encoding.js'
 import { reasonOf } from '../../engine/kernel/reason-of.js'
 import { frameOf, FrameReader, LARGEST_FRAME } from './frames.js'
-import { type Address, addressOf, type RealNodeOptions, type RealTransport, type Roles } from './options.js'
+import { withoutStart } from './greetings.js'
+import { type Address, addressOf, NAME, type RealNodeOptions, type RealTransport } from './options.js'
+import { type Trust, trustOf, whyNotOf } from './trust.js'
 
 /** Messages for a node are lost while more bytes than this wait for it. */
 const LARGEST_QUEUE = 4 * 2 ** 20
@@ -16,8 +19,6 @@ const MOST_CONNECTIONS = 2048
 const [BEAT, MOST_SILENT] = [1000, 3]
 /** The pause before the next attempt to connect, ms. */
 const RETRY = 100
-/** The same warning is repeated only after so many beats, and so many different ones are given in this time. */
-const QUIET_BEATS = 30
 
 interface Link {
   readonly socket: net.Socket
@@ -37,38 +38,41 @@ export class TcpTransport implements RealTransport {
   private readonly retries = new Map<string, NodeJS.Timeout>()
   /** The accepted sockets, also before their TLS handshake. */
   private readonly accepted = new Set<net.Socket>()
-  private readonly warned = new Set<string>()
+  private readonly trust: Trust | undefined
+  private opened: ((peer: string) => void) | undefined
   private receive!: Parameters<RealTransport['start']>[0]
   private server: net.Server | undefined
   private heart: NodeJS.Timeout | undefined
-  private beats = 0
 
-  /** @throws InputError for an invalid address */
+  /** @throws InputError for an invalid address, or invalid options of TLS */
   constructor(
     private readonly options: RealNodeOptions,
-    private readonly roles: Roles,
-    private readonly log: (text: string) => void,
+    private readonly name: string,
+    private readonly warn: (text: string) => void,
   ) {
     const { id, servers, listen } = options
     this.addresses = new Map(
-      Object.entries(servers).map(([name, given]) => [name, addressOf(`servers.${name}`, given, options)]),
+      Object.entries(servers)
+        .filter(([, given]) => given !== null)
+        .map(([name, given]) => [name, addressOf(`servers.${name}`, given, options)]),
     )
     this.own =
       this.addresses.has(id) && listen !== undefined
         ? addressOf('listen', listen, options)
         : this.addresses.get(id)
-    const { ca, pfx, requestCert = true } = (options.tls ?? {}) as tls.TlsOptions
-    // Node would accept any certificate of a public authority.
-    if (options.tls && this.own && requestCert && (ca ?? pfx) === undefined)
-      throw new InputError(
-        'startNode.tls.ca',
-        'is missing; expected the authority of your nodes, or requestCert: false',
-      )
+    const asksClients = this.own !== undefined && Reflect.get(options.tls ?? {}, 'requestCert') !== false
+    this.trust =
+      options.tls && trustOf(options, asksClients || [...this.addresses.keys()].some((one) => one !== id))
   }
 
   async start(receive: TcpTransport['receive']): Promise<void> {
     this.receive = receive
     if (this.own !== undefined) await this.listen(this.own)
+  }
+
+  /** Begins to connect and to accept. @param opened - is called when a node can get messages on a new connection */
+  open(opened: (peer: string) => void): void {
+    this.opened = opened
     this.heart = setInterval(() => this.beat(), BEAT)
     for (const name of this.addresses.keys()) if (name !== this.options.id) this.connect(name)
   }
@@ -76,10 +80,10 @@ export class TcpTransport implements RealTransport {
   send(to: string, bytes: Uint8Array): void {
     const link = this.routes.get(to)
     if (bytes.length > LARGEST_FRAME)
-      this.warn(`loses a message for ${to}: it has more than ${LARGEST_FRAME} bytes`)
+      this.warn(`loses a message for ${to}: it has more than ${LARGEST_MESSAGE} bytes`)
     else if (link !== undefined) this.write(link, bytes)
-    else if (this.own === undefined && !this.addresses.has(to))
-      this.warn(`loses messages for ${to}: clients have no connections to each other`)
+    else if (this.own === undefined && !Object.hasOwn(this.options.servers, to))
+      this.warn(`loses messages for ${to}: a client reaches only the nodes in its option servers`)
   }
 
   /** Gives the last messages a moment to leave. */
@@ -97,12 +101,10 @@ export class TcpTransport implements RealTransport {
   }
 
   private async listen(address: Address): Promise<void> {
-    const accept = (socket: net.Socket): void => void this.attach(socket, undefined)
-    const secure = this.options.tls && {
-      requestCert: true,
-      handshakeTimeout: BEAT * MOST_SILENT,
-      ...this.options.tls,
-    }
+    // A node that still waits for its folder must not disturb the one that has it.
+    const accept = (socket: net.Socket): void =>
+      void (this.heart ? this.attach(socket, undefined) : socket.destroy())
+    const secure = this.trust && { handshakeTimeout: BEAT * MOST_SILENT, ...this.trust.listening }
     const server: net.Server = (this.server = secure
       ? tls.createServer(secure, accept)
       : net.createServer(accept))
@@ -121,10 +123,11 @@ export class TcpTransport implements RealTransport {
   private connect(to: string): void {
     clearTimeout(this.retries.get(to))
     if (this.heart === undefined || this.routes.has(to)) return
-    const [address, secure] = [this.addresses.get(to)!, this.options.tls]
+    const [address, secure] = [this.addresses.get(to)!, this.trust?.connecting(to)]
     const link = this.attach(secure ? tls.connect({ ...secure, ...address }) : net.connect(address), to)
     this.routes.set(to, link)
-    this.write(link, Buffer.from(`${this.options.id}>${to}`))
+    this.write(link, Buffer.from(`${this.name}>${to}`))
+    this.opened!(to)
     link.socket.on(
       'close',
       () =>
@@ -167,16 +170,21 @@ export class TcpTransport implements RealTransport {
   }
 
   private greeted(link: Link, greeting: string): void {
-    const [{ id }, [from, to]] = [this.options, greeting.split('>')]
-    const isClient = this.roles.client.includes(from)
-    if (to !== id || from === id || !(isClient || this.addresses.has(from)))
+    const [{ id, servers, verifyNames }, [from, to]] = [this.options, greeting.split('>')]
+    const [name, isClient] = [withoutStart(from), !this.addresses.has(from)]
+    if (to !== id || name === id || !NAME.test(name))
       throw new Error(`it greets with ${shown(greeting)}; expected another server or a client, and ">${id}"`)
+    if (isClient && Object.hasOwn(servers, name))
+      throw new Error(`${name} is a server that has left, or a client with its name`)
+    const wrong = verifyNames && whyNotOf(name, (link.socket as tls.TLSSocket).getPeerCertificate())
+    if (wrong) throw wrong
     // An earlier connection of this node is left over from a crash.
     for (const other of this.links)
       if (other.peer === from && (isClient || other !== this.routes.get(from))) other.socket.destroy()
     link.peer = from
-    if (isClient) this.routes.set(from, link)
-    else this.connect(from)
+    if (!isClient) return this.connect(from)
+    this.routes.set(from, link)
+    this.opened!(from)
   }
 
   private write(link: Link, content: Uint8Array): void {
@@ -194,15 +202,8 @@ export class TcpTransport implements RealTransport {
   }
 
   private beat(): void {
-    if (++this.beats % QUIET_BEATS === 0) this.warned.clear()
     for (const link of this.links)
       if (++link.silentBeats > MOST_SILENT) link.socket.destroy(new Error('it does not answer'))
       else if (link.peer !== undefined) this.write(link, new Uint8Array())
-  }
-
-  private warn(text: string): void {
-    if (this.warned.has(text) || this.warned.size >= QUIET_BEATS) return
-    this.warned.add(text)
-    this.log(text)
   }
 }

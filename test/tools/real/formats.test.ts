@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { frameOf, FrameReader } from '../../../src/tools/real/frames.js'
-import { headingOf, lineOf, textsIn } from '../../../src/tools/real/journal.js'
+import { headingOf, lineOf, markOf, readJournal } from '../../../src/tools/real/journal-format.js'
 import { decode, encode } from '../../../src/engine/kernel/encoding.js'
 
 const seeded = { seed: 1, numRuns: 200 }
@@ -58,16 +58,27 @@ describe('the reader of frames', () => {
 })
 
 describe('the reader of journals', () => {
-  const texts = fc.array(fc.string({ unit: 'binary' }).map(encode), { minLength: 1 })
-  const journalOf = (all: string[]) => Buffer.from(headingOf('a') + all.map(lineOf).join(''))
-  const read = (bytes: Buffer) => [...textsIn(bytes, 'journal', 'a')]
+  const records = fc.array(fc.string({ unit: 'binary' }), { minLength: 1 })
+  const flushOf = (record: string, i: number) => lineOf(`${i + 2},["log",${i},${JSON.stringify(record)}]`)
+  const beginning = (marked = 1) =>
+    headingOf('a') + markOf(marked) + lineOf('["old",0,"compacted"]') + lineOf('1')
+  const journalOf = (all: string[], marked?: number) =>
+    Buffer.from(beginning(marked) + all.map(flushOf).join(''))
+  function read(bytes: Buffer, size = 7) {
+    const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) =>
+      bytes.subarray(i * size, (i + 1) * size),
+    )
+    const found: unknown[] = []
+    readJournal(chunks, 'journal', 'a', ([file, , record]) => file === 'log' && found.push(record))
+    return found
+  }
 
   it('drops a last line that is cut or has an unwritten part', () => {
     fc.assert(
-      fc.property(texts, fc.nat(), (all, n) => {
+      fc.property(records, fc.nat(), (all, n) => {
         const [before, whole] = [journalOf(all.slice(0, -1)), journalOf(all)]
         const at = before.length + (n % (whole.length - before.length))
-        expect(read(whole)).toEqual(all)
+        expect(read(whole, n + 1)).toEqual(all)
         for (const torn of [
           whole.subarray(0, at),
           Buffer.from(whole).fill(0, at),
@@ -79,15 +90,43 @@ describe('the reader of journals', () => {
     )
   })
 
-  it('refuses any flipped bit, also in the last line', () => {
+  it('refuses any cut before the mark', () => {
     fc.assert(
-      fc.property(texts, fc.nat(), fc.nat(7), (all, at, bit) => {
-        const bytes = journalOf(all)
-        expect(() => read(flipped(bytes, at % bytes.length, bit))).toThrow(
-          /checksum|expected "seedbed journal 1 of a"/,
+      fc.property(records, fc.nat(), (all, n) => {
+        const whole = journalOf(all, all.length + 1)
+        expect(() => read(whole.subarray(0, n % whole.length))).toThrow(
+          /ends before data|checksum|begins with/,
         )
       }),
       seeded,
     )
+  })
+
+  it('refuses any flipped bit outside the mark, also in the last line', () => {
+    fc.assert(
+      fc.property(records, fc.nat(), fc.nat(7), (all, n, bit) => {
+        const bytes = journalOf(all)
+        const at = n % bytes.length
+        fc.pre(at < headingOf('a').length || at >= (headingOf('a') + markOf(0)).length)
+        expect(() => read(flipped(bytes, at, bit))).toThrow(
+          /checksum|ends before data|expected "seedbed journal 2 of a"/,
+        )
+      }),
+      seeded,
+    )
+  })
+
+  it('refuses a missing line, and skips that of a process that had lost its lock', () => {
+    expect(() => read(Buffer.from(beginning() + flushOf('a', 0) + flushOf('c', 2)))).toThrow('checksum')
+    expect(read(Buffer.from(beginning() + flushOf('a', 0) + flushOf('late', 0) + flushOf('b', 1)))).toEqual([
+      'a',
+      'b',
+    ])
+  })
+
+  it('reads version 1, unless it ends within the records of its compaction', () => {
+    const compacted = headingOf('a', 1) + lineOf('["log",0,"a"]')
+    expect(read(Buffer.from(compacted + lineOf('') + lineOf('["log",1,"b"]') + '0000'))).toEqual(['a', 'b'])
+    expect(() => read(Buffer.from(compacted))).toThrow('ends before data')
   })
 })

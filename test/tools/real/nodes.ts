@@ -9,7 +9,7 @@ import { freePorts } from '../../../src/tools/cli/real/server-process.js'
 /** Returns the means to start the nodes a, b and c1 on loopback. They stop at the end of the test. */
 export async function localNodes() {
   const root = mkdtempSync(join(tmpdir(), 'real-'))
-  const [a, b] = await freePorts(2)
+  const [a, b, c] = await freePorts(3)
   const [nodes, logs]: [RealNode[], string[]] = [[], []]
   onTestFinished(async () => {
     await Promise.allSettled(nodes.map((node) => node.stop()))
@@ -32,5 +32,5 @@ export async function localNodes() {
     nodes.push(node)
     return node
   }
-  return { start, root, logs, ports: { a, b } }
+  return { start, root, logs, ports: { a, b, c } }
 }

@@ -12,7 +12,12 @@ import { frameOf } from '../../../src/tools/real/frames.js'
 import { localNodes } from './nodes.js'
 
 const echo = () => ({ serve: (request: unknown) => request })
+const writer = ({ disk }: Env) => ({
+  found: disk.read('log'),
+  serve: (record: unknown) => [disk.append('log', record), disk.flush()],
+})
 const patient = { timeout: 20_000 }
+const header = 'm 0123456789ab 0 0 \n'
 const frames = (...texts: string[]) => Buffer.concat(texts.map((text) => frameOf(Buffer.from(text))))
 
 it('the entry has no part of the simulator, and takes less than 50 kB', () => {
@@ -31,6 +36,7 @@ it('the entry has no part of the simulator, and takes less than 50 kB', () => {
   )
   expect(shared.sort()).toEqual([
     'disk',
+    'encoding',
     'env',
     'hash',
     'input-error',
@@ -45,13 +51,14 @@ it('the entry has no part of the simulator, and takes less than 50 kB', () => {
 
 describe('the network of a real node', () => {
   it.each([
-    [Buffer.from('GET / HTTP/1.1\r\n'), 'a frame has the version 71; expected 1'],
+    [Buffer.from('GET / HTTP/1.1\r\n'), 'a frame has the version 71; expected 2'],
     [frames('x'.repeat(300)), 'expected at most 256'],
-    [frames('z>a'), 'it greets with "z>a"'],
+    [frames('9>a'), 'it greets with "9>a"'],
     [frames('c1>b'), 'it greets with "c1>b"'],
-    [frames('b>a', '{"cut'), 'a frame has no valid message'],
-    [frames('b>a', '['.repeat(70) + ']'.repeat(70)), 'a frame has no valid message'],
-    [Buffer.concat([frames('b>a'), Buffer.from([1, 1, 0, 0, 1, 0, 0, 0, 0])]), 'expected at most 16777216'],
+    [frames('b>a', `${header}{"cut`), 'a frame has no valid message'],
+    [frames('b>a', `${header.replace('m', 'g')}{}`), 'a frame has no valid message'],
+    [frames('b>a', `${header}${'['.repeat(70)}${']'.repeat(70)}`), 'a frame has no valid message'],
+    [Buffer.concat([frames('b>a'), Buffer.from([2, 1, 0, 1, 0, 0, 0, 0, 0])]), 'expected at most 16777296'],
   ])('closes a connection with a wrong frame, and goes on (%#)', async (bytes, message) => {
     const { start, ports, logs } = await localNodes()
     await start('a', echo)
@@ -87,29 +94,17 @@ describe('the network of a real node', () => {
     [{ servers: { a: 7000, b: 'b.invalid:7000' } }, 'servers.b: found'],
     [{ servers: { a: 70_000 } }, 'expected a port from 1 to 65535'],
     [{ clients: ['a'] }, 'expected a unique name'],
+    [{ folder: undefined }, 'folder: found nothing'],
+    [{ admit: true }, 'admit: found true; expected the id of the disk'],
+    [{ servers: { a: null, b: 7000 } }, 'servers.a: found null'],
+    [{ verifyNames: true }, 'expected false, or true with the option tls'],
     [{ tls: {} }, 'tls.ca: is missing'],
+    [{ tls: { ca: [] } }, 'tls.ca: is missing'],
+    [{ tls: { ca: 'ca.pem' } }, 'expected the content of a PEM file'],
   ])('refuses %j before it writes a file', async (options, message) => {
     const { start, root } = await localNodes()
-    await expect(start('a', echo, options)).rejects.toThrow(message)
+    await expect(start('a', echo, options as never)).rejects.toThrow(message)
     expect(fs.readdirSync(root)).toEqual([])
-  })
-
-  it('requires a client certificate with TLS', async ({ skip }) => {
-    const { start, root, logs } = await localNodes()
-    const words =
-      'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out cert -subj /CN=nodes -addext subjectAltName=IP:127.0.0.1'
-    skip(spawnSync('openssl', words.split(' '), { cwd: root }).status !== 0, 'openssl is not installed')
-    const [key, cert] = ['key', 'cert'].map((name) => fs.readFileSync(join(root, name)))
-    const serve = vi.fn(() => 'secret')
-    await start('a', () => ({ serve }), { tls: { key, cert, ca: cert } })
-    const stranger = await start('c1', echo, { tls: { ca: cert } })
-    await expect(stranger.call('a', 0, { timeout: 200 })).rejects.toThrow('no reply')
-    await vi.waitFor(() => expect(logs.join()).toContain('refuses a TLS connection'), patient)
-    await stranger.stop()
-    expect(serve).not.toHaveBeenCalled()
-    expect(await (await start('c1', echo, { tls: { key, cert, ca: cert } })).call('a', 0, patient)).toBe(
-      'secret',
-    )
   })
 
   it('may be another transport', async () => {
@@ -136,7 +131,7 @@ describe('the disk of a real node', () => {
     await expect(start('a', echo)).rejects.toThrow('is used by another node of this process')
     const lock = fs.readdirSync(folder).find((name) => name.startsWith('lock-'))!
     await first.stop()
-    await expect(start('b', echo, { folder })).rejects.toThrow('expected "seedbed journal 1 of b"')
+    await expect(start('b', echo, { folder })).rejects.toThrow('expected "seedbed journal 2 of b"')
     const ofOtherThread = join(folder, lock.replace(/^(lock-\d+-\d*)-\d+/, '$1-999'))
     fs.writeFileSync(ofOtherThread, '')
     await expect(start('a', echo)).rejects.toThrow(`is used by the process ${process.pid}`)
@@ -159,6 +154,7 @@ describe('the disk of a real node', () => {
       }),
       { transport: { start() {}, send, stop() {} } },
     )
+    send.mockClear()
     const fsync = vi.spyOn(fs, 'fsyncSync').mockImplementationOnce(() => {
       throw new Error('EIO')
     })
@@ -166,6 +162,88 @@ describe('the disk of a real node', () => {
     node.operate('write')
     await expect(node.stopped).rejects.toThrow(/cannot flush .*EIO/)
     expect([send.mock.calls, fsync.mock.calls.length]).toEqual([[], 1])
+  })
+
+  it('is not taken from a process in another container that renews its lock', async () => {
+    const { start, root } = await localNodes()
+    await (await start('a', echo)).stop()
+    const lock = join(root, 'a', `lock-1-1-0-${encodeURIComponent(hostname())}@other`)
+    let beats = 0
+    fs.writeFileSync(lock, '')
+    const heart = setInterval(() => fs.writeFileSync(lock, String(++beats)), 50)
+    onTestFinished(() => clearInterval(heart))
+    await expect(start('a', echo)).rejects.toThrow('is used by the process 1 on')
+  })
+
+  it('renews its own lock, and takes one that stays silent', async () => {
+    const { start, root, logs } = await localNodes()
+    fs.mkdirSync(join(root, 'a'))
+    fs.writeFileSync(join(root, 'a/lock-1-1-0-elsewhere@other'), '7')
+    await start('a', echo)
+    expect(logs.join()).toContain('from the process 1 on elsewhere, which has been silent for 5 s')
+    const locks = fs.readdirSync(join(root, 'a')).filter((name) => name.startsWith('lock-'))
+    expect(locks.map((name) => Number(fs.readFileSync(join(root, 'a', name), 'utf8')) > 0)).toEqual([true])
+  })
+
+  it.each([
+    [
+      'has taken',
+      (folder: string) =>
+        fs.rmSync(
+          join(
+            folder,
+            fs.readdirSync(folder).find((name) => name.startsWith('lock-'))!,
+          ),
+        ),
+    ],
+    ['has changed the file', (folder: string) => fs.appendFileSync(join(folder, 'journal'), 'more')],
+    [
+      'has changed the file',
+      (folder: string) => (
+        fs.copyFileSync(join(folder, 'journal'), join(folder, 'copy')),
+        fs.renameSync(join(folder, 'copy'), join(folder, 'journal'))
+      ),
+    ],
+  ])('acknowledges nothing after another process %s (%#)', async (message, disturb) => {
+    const { start, root } = await localNodes()
+    const node = await start('a', writer)
+    disturb(join(root, 'a'))
+    await expect(node.call('a', 1, patient)).rejects.toThrow('has stopped')
+    await expect(node.stopped).rejects.toThrow(message)
+  })
+
+  it('logs a torn tail, refuses a cut of flushed data, and starts without a copy', async () => {
+    const { start, root, logs } = await localNodes()
+    const journal = join(root, 'a/journal')
+    const node = await start('a', writer)
+    for (const n of [1, 2]) await node.call('a', n, patient)
+    await node.stop()
+    const { size, ino } = fs.statSync(journal)
+    fs.appendFileSync(journal, '0000')
+    const again = await start('a', writer)
+    expect([again.process.found, fs.statSync(journal).ino]).toEqual([[1, 2], ino])
+    expect(logs.join()).toContain('removes the last 4 bytes')
+    await again.stop()
+    fs.truncateSync(journal, size - 1)
+    await expect(start('a', writer)).rejects.toThrow('ends before data that had been flushed')
+    expect(fs.statSync(journal).size).toBe(size - 1)
+  })
+
+  it('goes on without a compaction for which there is no room', async () => {
+    const { start, root } = await localNodes()
+    const node = await start('a', writer)
+    const { openSync } = fs
+    const open = vi.spyOn(fs, 'openSync').mockImplementation((path, ...rest) => {
+      if (String(path).includes('journal.new')) throw Object.assign(new Error('full'), { code: 'ENOSPC' })
+      return openSync(path, ...rest)
+    })
+    onTestFinished(() => open.mockRestore())
+    for (const n of [1, 2, 3]) await node.call('a', String(n).repeat(3e6), patient)
+    await node.stop()
+    expect(open.mock.calls.join()).toContain('journal.new')
+    expect([(await start('a', writer)).process.found.length, fs.readdirSync(join(root, 'a')).length]).toEqual(
+      [3, 2],
+    )
   })
 
   it('compacts its journal, and is flushed after sigterm', async () => {
@@ -181,6 +259,29 @@ describe('the disk of a real node', () => {
     expect(fs.statSync(join(root, 'a/journal')).size).toBeLessThan(3e6)
     expect((await start('a', process)).process.found).toEqual(['777', 'end'])
   })
+})
+
+it('each error of a start rejects it, and releases the port and the folder', async () => {
+  const { start, ports } = await localNodes()
+  const other = net.createServer().listen(ports.a, '127.0.0.1')
+  await once(other, 'listening')
+  await expect(start('a', echo)).rejects.toThrow('EADDRINUSE')
+  await once(other.close(), 'close')
+  const fail = () => {
+    throw new Error('broken')
+  }
+  for (const process of [
+    fail,
+    () => ({ start: fail }),
+    () => ({ start: () => Promise.reject(new Error('broken')) }),
+  ])
+    await expect(start('a', process)).rejects.toThrow('broken')
+  await expect(
+    start('a', echo, {
+      transport: { start: fail, send() {}, stop: () => Promise.reject(new Error('second')) },
+    }),
+  ).rejects.toThrow('broken')
+  await start('a', echo)
 })
 
 it('the numbers of operations grow across restarts, and a stop ends open operations', async () => {

@@ -1,0 +1,188 @@
+import { cpSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it, vi } from 'vitest'
+import type { Env, ProcessFactory } from 'seedbed'
+import { kv, raft } from 'seedbed/protocols/raft'
+import { logClient } from 'seedbed/protocols/replicated-log'
+import type { RealNode, RealNodeOptions, RealTransport } from 'seedbed/real'
+import { localNodes } from './nodes.js'
+
+const patient = { timeout: 20_000 }
+const counter = ({ disk }: Env) => ({
+  admissions: 0,
+  admitted() {
+    this.admissions++
+  },
+  serve: () => (disk.append('calls', 1), disk.flush(), disk.read('calls').length),
+})
+const tokenIn = (text: string) => /admit: '(.*)'/.exec(text)![1]
+const reasonOf = (node: Promise<RealNode>) => node.then(({ stopped }) => stopped).then(() => '', String)
+
+describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
+  /** Returns the means to start the servers a, b and c, and their clients. */
+  async function cluster(usual: ProcessFactory = counter) {
+    const { start, ports, root, logs } = await localNodes()
+    const ends = new Set<readonly [string, Parameters<RealTransport['start']>[0]]>()
+    function transportOf(id: string): RealTransport {
+      let end: Parameters<typeof ends.add>[0]
+      return {
+        start: (receive) => void ends.add((end = [id, receive])),
+        send: (to, bytes) => [...ends].map(([name, receive]) => name === to && receive(id, bytes)),
+        stop: () => void ends.delete(end),
+      }
+    }
+    return {
+      ports,
+      folder: (name: string) => join(root, name),
+      start: (id: string, options: Partial<RealNodeOptions> = {}, process = usual) =>
+        start(id, process, {
+          servers: ports,
+          ...(way !== 'TCP' && { transport: transportOf(id) }),
+          ...options,
+        }),
+      logged: (text: string) => vi.waitUntil(() => logs.find((line) => line.includes(text)), patient),
+    }
+  }
+  const ask = (node: RealNode, to: string) => vi.waitFor(() => node.call(to, 0, { timeout: 300 }), patient)
+
+  it('a server with an empty folder is refused until it is admitted, and only once for each admission', async () => {
+    const { start, folder } = await cluster()
+    const [a, b] = [await start('a'), await start('b')]
+    await ask(a, 'b')
+    await b.stop()
+    rmSync(folder('b'), { recursive: true })
+    const refusal = await reasonOf(start('b'))
+    expect(refusal).toContain('a knows b with the disk')
+    await expect(start('b')).rejects.toThrow('a knows b with the disk')
+    const admit = tokenIn(refusal)
+    for (const admissions of [1, 0]) {
+      const again = await start('b', { admit })
+      expect([await ask(a, 'b'), again.process.admissions]).toEqual([expect.any(Number), admissions])
+      await again.stop()
+    }
+    expect(readdirSync(folder('b'))).toEqual(['journal', expect.stringMatching(/^journal-/)])
+    rmSync(folder('b'), { recursive: true })
+    expect(tokenIn(await reasonOf(start('b', { admit })))).not.toBe(admit)
+  })
+
+  it('a server knows of a disk that it has never met', async () => {
+    const { start, folder } = await cluster()
+    const [a, b] = [await start('a'), await start('b')]
+    await ask(a, 'b')
+    await b.stop()
+    const c = await start('c')
+    await ask(c, 'a')
+    await Promise.all([a.stop(), c.stop()])
+    await start('c')
+    expect(await reasonOf(start('b', { folder: folder('empty') }))).toContain('c knows b with the disk')
+  })
+
+  it('the folder of another cluster is refused, and ends no server', async () => {
+    const { start, folder, logged } = await cluster()
+    const others = [
+      await start('a', { folder: folder('other-a') }),
+      await start('b', { folder: folder('other-b') }),
+    ]
+    await ask(others[0], 'b')
+    await Promise.all(others.map((node) => node.stop()))
+    const [a, b] = [await start('a'), await start('b')]
+    await ask(a, 'b')
+    await b.stop()
+    const stranger = await start('b', { folder: folder('other-b') })
+    const admit = tokenIn(await logged('refuses b: it has the disk'))
+    await expect(a.call('b', 0, { timeout: 200 })).rejects.toThrow('no reply')
+    await stranger.stop()
+    await expect(start('b', { folder: folder('other-b'), admit })).rejects.toThrow('expected an empty folder')
+    await start('b')
+    await ask(a, 'b')
+  })
+
+  it('an old copy of a folder is refused, also after a restart of the others, and keeps its data when it is admitted', async () => {
+    const { start, folder } = await cluster()
+    const [a, b] = [await start('a'), await start('b')]
+    await ask(a, 'b')
+    cpSync(join(folder('b'), 'journal'), join(folder('copy'), 'journal'))
+    const count = await ask(a, 'b')
+    await Promise.all([a.stop(), b.stop()])
+    const again = await start('a')
+    const refusal = await reasonOf(start('b', { folder: folder('copy') }))
+    expect(refusal).toContain('old or incomplete copy')
+    await start('b', { folder: folder('copy'), admit: tokenIn(refusal) })
+    expect(await ask(again, 'b')).toBeGreaterThanOrEqual(count)
+    expect(readdirSync(folder('copy')).filter((name) => name.startsWith('journal'))).toEqual(['journal'])
+  })
+
+  it('another list of servers is refused by the folder and by other nodes', async () => {
+    const { start, ports, logged } = await cluster()
+    const servers = { a: ports.a, b: ports.b }
+    await (await start('a', { servers })).stop()
+    await expect(start('a')).rejects.toThrow(
+      'the process counts a, b, c, but its folder was written with a, b',
+    )
+    const a = await start('a', { servers })
+    await Promise.all([start('b'), start('c1')])
+    for (const name of ['b', 'c1']) await logged(`refuses ${name}: it counts a, b, c, and this node a, b`)
+    await expect(a.call('b', 0, { timeout: 200 })).rejects.toThrow('no reply')
+  })
+
+  it('lists may differ if the first members are the same', async () => {
+    const { start, ports } = await cluster((env: Env) => ({ ...counter(env), firstMembers: ['a'] }))
+    await (await start('a', { servers: { a: ports.a } })).stop()
+    await start('a')
+    await ask(await start('b', { servers: { b: ports.b, a: ports.a } }), 'a')
+    await ask(await start('c1', { servers: { a: ports.a } }, counter), 'a')
+  })
+
+  it('clients without a folder may share a name, and one with another folder is refused', async () => {
+    const { start, folder, ports } = await cluster()
+    const servers = { a: ports.a }
+    await start('a', { servers }, raft({ stateMachine: kv }))
+    const client = (id: string, folder: string | undefined) =>
+      start(id, { servers, folder }, logClient(patient))
+    const append = (node: RealNode, value: string) => node.invoke({ f: 'append', key: 'x', value })
+    const guests = await Promise.all([
+      client('c1', undefined),
+      client('c1', undefined),
+      client('web', folder('web')),
+    ])
+    await Promise.all(guests.map((guest) => append(guest, 'g')))
+    const listed = await client('c1', folder('c1'))
+    await append(listed, 'l')
+    await listed.stop()
+    const forgetful = await client('c1', folder('empty'))
+    expect((await append(forgetful, 'f')).outcome).not.toBe('ok')
+    await expect(forgetful.stopped).rejects.toThrow('Leave out the option folder')
+    expect(await guests[0].invoke({ f: 'get', key: 'x' })).toEqual({ outcome: 'ok', output: 'gggl' })
+    await expect(start('d', {}, raft({ stateMachine: kv }))).rejects.toThrow(
+      '"d" is not a server or a client',
+    )
+    expect(readdirSync(folder('d'))).toEqual([])
+  })
+
+  it('a client notices that its only server has lost its folder', async () => {
+    const { start, folder, ports, logged } = await cluster()
+    const servers = { a: ports.a }
+    const [a, client] = [await start('a', { servers }), await start('web', { servers, folder: undefined })]
+    await ask(client, 'a')
+    await a.stop()
+    await start('a', { servers, folder: folder('empty') })
+    await expect(client.call('a', 0, { timeout: 300 })).rejects.toThrow('no reply')
+    await logged('refuses a: it has the disk')
+  })
+})
+
+it('a bug of the state machine is an error for its client, and the server goes on, also after a restart', async () => {
+  const { start, ports, logs } = await localNodes()
+  const options = { servers: { a: ports.a } }
+  const server = raft({
+    stateMachine: () => ({ apply: ({ size }) => size, snapshot: () => null, restore() {} }),
+  })
+  const client = await start('c1', logClient(patient), options)
+  for (const _ of [1, 2]) {
+    const node = await start('a', server, options)
+    expect(await client.invoke(null)).toEqual({ outcome: 'info', output: expect.stringContaining('null') })
+    expect(await client.invoke({ size: 3 })).toEqual({ outcome: 'ok', output: 3 })
+    await node.stop()
+  }
+  expect(logs).toContain('goes on after a bug of its state machine')
+})

@@ -1,0 +1,103 @@
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, expect, it, vi } from 'vitest'
+import { trustOf } from '../../../src/tools/real/trust.js'
+import { localNodes } from './nodes.js'
+
+const cwd = mkdtempSync(join(tmpdir(), 'keys-'))
+afterAll(() => rmSync(cwd, { recursive: true }))
+const openssl = (words: string) => spawnSync('openssl', words.split(' '), { cwd }).status === 0
+const make = (name: string, more = '') =>
+  openssl(
+    `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=${name} -keyout ${name}.key -out ${name}.pem${more}`,
+  )
+const sign = (name: string, by: string) =>
+  make(name, ` -CA ${by}.pem -CAkey ${by}.key -addext subjectAltName=IP:127.0.0.1`)
+const hasKeys =
+  make('ours') &&
+  make('public') &&
+  sign('a', 'ours') &&
+  sign('b', 'ours') &&
+  sign('c1', 'ours') &&
+  sign('stranger', 'public') &&
+  openssl('pkcs12 -export -inkey a.key -in a.pem -certfile ours.pem -out a.pfx -passout pass:')
+const file = (name: string) => readFileSync(join(cwd, name))
+const keysOf = (name: string) => ({
+  key: file(`${name}.key`),
+  cert: file(`${name}.pem`),
+  ca: file('ours.pem'),
+})
+const secret = () => ({ serve: () => 'secret' })
+
+/** Returns the answer that a client gets from the server a, or the first warning about its certificate. */
+async function outcomeOf(server: object, client: object, id = 'c1'): Promise<string> {
+  const { start, logs } = await localNodes()
+  await start('a', secret, server)
+  const answer = (await start(id, secret, { folder: undefined, ...client })).call('a', 0, { timeout: 20_000 })
+  let outcome: string | undefined
+  answer.then((text) => (outcome = text), String)
+  return vi.waitUntil(() => outcome ?? logs.find((line) => /TLS|certificate/.test(line)), 20_000)
+}
+
+describe('TLS between real nodes', () => {
+  it.for([
+    ['the given authority', () => [{ tls: keysOf('a') }, { tls: keysOf('c1') }], 'secret'],
+    [
+      'the authority in a pfx',
+      () => [{ tls: { pfx: file('a.pfx') } }, { tls: { pfx: file('a.pfx') } }],
+      'secret',
+    ],
+    [
+      'no certificate',
+      () => [{ tls: { ...keysOf('a'), requestCert: undefined } }, { tls: { ca: file('ours.pem') } }],
+      'refuses a TLS connection',
+    ],
+    [
+      'another authority',
+      () => [{ tls: keysOf('a') }, { tls: keysOf('stranger') }],
+      'refuses a TLS connection',
+    ],
+    [
+      'the right names',
+      () => [
+        { tls: keysOf('a'), verifyNames: true },
+        { tls: keysOf('c1'), verifyNames: true },
+      ],
+      'secret',
+    ],
+    [
+      'a client with the certificate of another node',
+      () => [{ tls: keysOf('a'), verifyNames: true }, { tls: keysOf('b') }],
+      'not for the name c1',
+    ],
+    [
+      'a server with the certificate of another node',
+      () => [{ tls: keysOf('b') }, { tls: keysOf('c1'), verifyNames: true }],
+      'not for the name a',
+    ],
+  ] as const)('with %s', async ([, options, expected], { skip }) => {
+    skip(!hasKeys, 'openssl is not installed')
+    const [server, client] = options()
+    expect(await outcomeOf(server, client)).toContain(expected)
+  })
+
+  it('gives Node no reason to trust public authorities, or any certificate', ({ skip }) => {
+    skip(!hasKeys, 'openssl is not installed')
+    const trust = (tls: object, more = {}) => trustOf({ id: 'a', servers: {}, tls, ...more }, true)
+    for (const ca of [undefined, null, '', []]) {
+      const { listening, connecting } = trust({ pfx: file('a.pfx'), ca, rejectUnauthorized: undefined })
+      for (const options of [listening, connecting('b')])
+        expect(options).toMatchObject({ ca: [], rejectUnauthorized: true })
+    }
+    for (const other of [{ rejectUnauthorized: false }, { secureContext: {} }, { SNICallback() {} }]) {
+      expect(() => trust({ ...keysOf('a'), ...other })).toThrow(`tls.${Object.keys(other)[0]}: could accept`)
+      trust({ ...keysOf('a'), ...other }, { insecure: true })
+    }
+    expect(() => trust({ ...keysOf('a'), requestCert: false }, { verifyNames: true })).toThrow(
+      'tls.requestCert',
+    )
+    expect(() => trust({ ...keysOf('a'), key: file('b.key') })).toThrow('Node cannot use these keys')
+  })
+})
