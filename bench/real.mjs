@@ -1,15 +1,14 @@
 // Compares three real Raft servers with three of etcd, both with fsync. Then it measures the leader's memory while a follower is stopped. Linux only.
-//   npm run bench -- real ETCD [SECONDS]
+// Given the folder of another built version of seedbed, it compares with that instead.
+//   npm run bench -- real ETCD|FOLDER [SECONDS]
 import { fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { connect } from 'node:http2'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { kv, raft } from 'seedbed/protocols/raft'
-import { logClient } from 'seedbed/protocols/replicated-log'
-import { startNode } from 'seedbed/real'
 
 /** @typedef {import('node:child_process').ChildProcess} Child */
 /** @typedef {(client: number, key: string) => Promise<boolean>} Put */
@@ -17,11 +16,35 @@ import { startNode } from 'seedbed/real'
 const CLIENTS = 32
 const VALUE = 'v'.repeat(100)
 const ids = ['n1', 'n2', 'n3']
-const nodes = {
-  servers: { n1: 21_001, n2: 21_002, n3: 21_003 },
-  clients: Array.from({ length: CLIENTS }, (_, i) => `c${i}`),
-  log() {},
+const HERE = resolve(import.meta.dirname, '..')
+
+/** Loads the version of seedbed in a folder, and returns the options of its nodes. @param {string} version */
+function load(version) {
+  const entry = createRequire(join(version, 'package.json'))
+  const port = version === HERE ? 21_001 : 21_004
+  const clients = Array.from({ length: CLIENTS }, (_, i) => `c${i}`)
+  return {
+    .../** @type {typeof import('seedbed/protocols/raft')} */ (entry('seedbed/protocols/raft')),
+    .../** @type {typeof import('seedbed/protocols/replicated-log')} */ (
+      entry('seedbed/protocols/replicated-log')
+    ),
+    .../** @type {typeof import('seedbed/real')} */ (entry('seedbed/real')),
+    nodes: { servers: { n1: port, n2: port + 1, n3: port + 2 }, clients, log() {} },
+  }
 }
+
+/** Starts the clients of a version. @param {string} version @param {string} root @returns {Promise<Put>} */
+async function clientsOf(version, root) {
+  const { startNode, logClient, nodes } = load(version)
+  const clients = await Promise.all(
+    nodes.clients.map((id) => startNode(logClient(), { ...nodes, id, folder: join(root, id) })),
+  )
+  return async (i, key) => (await clients[i].invoke({ f: 'put', key, value: VALUE })).outcome === 'ok'
+}
+
+/** @param {string} version @param {string} root */
+const serversOf = (version, root) =>
+  ids.map((id) => fork(import.meta.filename, [id, root, version], { execArgv: ['--expose-gc'] }))
 
 /** @param {Child[]} servers */
 const cpuOf = (servers) =>
@@ -96,29 +119,29 @@ async function stateOf(server) {
   return /** @type {never} */ ((await once(server, 'message'))[0])
 }
 
-/** @param {string} etcd @param {number} seconds */
-async function compare(etcd, seconds) {
+/** @param {string} other @param {number} seconds */
+async function compare(other, seconds) {
+  const isVersion = existsSync(join(other, 'package.json'))
   const root = mkdtempSync(join(tmpdir(), 'real-bench-'))
-  const ours = ids.map((id) => fork(import.meta.filename, [id, root], { execArgv: ['--expose-gc'] }))
-  const theirs = startEtcd(etcd, root)
+  const ours = serversOf(HERE, root)
+  const theirs = isVersion ? serversOf(resolve(other), join(root, 'other')) : startEtcd(other, root)
   process.on('SIGINT', () => process.exit(130))
   process.on('exit', () => {
     for (const server of [...ours, ...theirs]) server.kill('SIGKILL')
     rmSync(root, { recursive: true, maxRetries: 5 })
   })
   await sleep(10_000)
-  const clients = await Promise.all(
-    nodes.clients.map((id) => startNode(logClient(), { ...nodes, id, folder: join(root, id) })),
-  )
-  /** @type {Put} */
-  const put = async (i, key) => (await clients[i].invoke({ f: 'put', key, value: VALUE })).outcome === 'ok'
-  const putEtcd = etcdClient()
+  const put = await clientsOf(HERE, root)
+  const putTheirs = isVersion ? await clientsOf(resolve(other), join(root, 'other')) : etcdClient()
   await measure(put, ours, CLIENTS, seconds)
-  await measure(putEtcd, theirs, CLIENTS, seconds)
+  await measure(putTheirs, theirs, CLIENTS, seconds)
   console.log('| servers | clients | writes per s | median, ms | 99 %, ms | CPU ms of servers per write |')
-  for (const count of [1, CLIENTS, CLIENTS]) {
+  for (const count of [1, CLIENTS, CLIENTS, CLIENTS]) {
     console.log('| seedbed |', await measure(put, ours, count, seconds))
-    console.log('| etcd |', await measure(putEtcd, theirs, count, seconds))
+    console.log(
+      isVersion ? '| other version |' : '| etcd |',
+      await measure(putTheirs, theirs, count, seconds),
+    )
   }
   const leader = (await Promise.all(ours.map(stateOf))).findIndex(({ role }) => role === 'leader')
   ours[(leader + 1) % 3].kill('SIGSTOP')
@@ -127,9 +150,10 @@ async function compare(etcd, seconds) {
   process.exit()
 }
 
-const [first, second] = process.argv.slice(2)
+const [first, second, third] = process.argv.slice(2)
 if (process.send === undefined) await compare(first ?? 'etcd', Number(second ?? 5))
 else {
+  const { kv, raft, startNode, nodes } = load(third)
   const server = raft({
     stateMachine: kv,
     electionTimeout: [1000, 2000],

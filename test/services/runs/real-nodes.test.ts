@@ -5,12 +5,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
 import { afterAll, expect, it } from 'vitest'
-import { callers, kv, kvWorkload, linearizable, nemesis, scenario } from 'seedbed'
+import { callers, kv, kvWorkload, leadsTo, linearizable, nemesis, type NodeView, scenario } from 'seedbed'
 import { cluster, memberClient } from 'seedbed/node'
 import { electionSafety, leaderCompleteness, logMatching } from 'seedbed/protocols/raft'
 import { seedRunner } from 'seedbed/search'
 
-// Each machine has a server and a client. With ROT, a digit in the journal of n1 changes before each restart.
+// Each machine has a server and a client. ACCIDENT names what happens besides crashes and partitions:
+//   rot      a digit in the journal of n1 changes before each restart
+//   loss     n2 restarts with an empty folder, and its operator admits it when it is refused
+//   growth   n4 and n5 are new, and the others restart with a list of all five. If that is refused, the operator takes it back
+//   garbage  clients also send commands that the state machine rejects
+//   size     a message has room for two values
 const contents = `
 import fs from 'node:fs'
 import { raft } from './protocols/raft/raft.js'
@@ -18,19 +23,37 @@ import { logClient } from './protocols/replicated-log/client.js'
 import { kv } from 'seedbed/protocols/state-machines'
 import { startNode } from 'seedbed/real'
 
-const { NAME, ROT } = process.env
-const journal = '/data/n1/journal'
-if (ROT && fs.existsSync(journal)) fs.writeFileSync(journal, fs.readFileSync(journal, 'utf8').replace(/"value":"c\\d/, '"value":"c9'))
-const servers = { n1: 'n1:7000', n2: 'n2:7000', n3: 'n3:7000' }
-const start = (process, id) => startNode(process, { id, servers, clients: ['of-n1', 'of-n2', 'of-n3'], folder: '/data/' + id, insecure: true, log() {} })
+const { NAME, ACCIDENT } = process.env
+const folder = '/data/' + NAME
+const journal = fs.existsSync(folder + '/journal') ? fs.readFileSync(folder + '/journal', 'utf8') : ''
+if (ACCIDENT === 'rot' && NAME === 'n1' && journal) fs.writeFileSync(folder + '/journal', journal.replace(/"value":"c\\d/, '"value":"c9'))
+if (ACCIDENT === 'loss' && NAME === 'n2' && journal.includes('"command"')) fs.rmSync(folder, { recursive: true })
+
+const listOf = (count) => Object.fromEntries([1, 2, 3, 4, 5].slice(0, count).map((n) => ['n' + n, 'n' + n + ':7000']))
+const servers = listOf(ACCIDENT === 'growth' && (journal || NAME > 'n3') ? 5 : 3)
+const usual = { servers, insecure: true, log() {} }
+const store = raft({ stateMachine: kv, heartbeat: 100, electionTimeout: [250, 500], ...(ACCIDENT === 'size' && { maxMessageBytes: 3000 }) })
+
 export let server
-start(raft({ stateMachine: kv, heartbeat: 100, electionTimeout: [250, 500] }), NAME).then(
-  (node) => (server = node.process),
-  (error) => (ROT && error.name === 'CorruptRecordError') || Promise.reject(error),
-)
-const client = start(logClient({ retry: [100, 200], timeout: 900 }), 'of-' + NAME)
+async function serve(options) {
+  try {
+    const node = await startNode(store, { ...usual, id: NAME, folder, ...options })
+    server = node.process
+    await node.stopped
+  } catch (error) {
+    const [, admit] = /admit: '(.*)'/.exec(error.message) ?? []
+    if (ACCIDENT === 'loss' && admit) return serve({ admit })
+    if (ACCIDENT === 'growth' && error.field === 'startNode.servers') return serve({ servers: listOf(Object.keys(options.servers ?? servers).length === 5 ? 3 : 5) })
+    if (ACCIDENT !== 'rot' || error.name !== 'CorruptRecordError') throw error
+  }
+}
+serve({})
+
+const client = startNode(logClient({ retry: [100, 200], timeout: 900 }), { ...usual, id: 'client' })
 export async function execute(input) {
-  const { outcome, output } = await (await client).invoke(input)
+  const node = await client
+  if (ACCIDENT === 'garbage') await node.invoke(input.f === 'get' ? null : { f: 'increment' })
+  const { outcome, output } = await node.invoke(ACCIDENT === 'size' ? { ...input, padding: 'x'.repeat(1000) } : input)
   if (outcome === 'ok') return output
   throw new Error(output)
 }`
@@ -46,28 +69,58 @@ const [{ text: bundle }] = buildSync({
 const folder = mkdtempSync(join(tmpdir(), 'real-hosted-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
+function changed(pattern: RegExp, replacement: string, code = bundle): string {
+  expect(code).toMatch(pattern)
+  return code.replace(pattern, replacement)
+}
+
+const view = ({ server }: any) =>
+  server && {
+    role: server.role,
+    term: server.currentTerm,
+    log: server.log.entries,
+    commitIndex: server.commitIndex,
+  }
+
+/** Checks that the first three servers get all entries after the faults. */
+const catchesUp = leadsTo(
+  'catches-up',
+  ({ nodes }) => lagsIn(nodes),
+  ({ nodes }) => !lagsIn(nodes),
+  { within: 5000 },
+)
+const lagsIn = (nodes: readonly NodeView[]) =>
+  new Set(nodes.slice(0, 3).flatMap(({ process }) => process?.view?.commitIndex ?? [])).size > 1
+
 /** Returns the first problem of some seeds, after a change to the code. */
-async function problemOf(name: string, seeds: number, code: string, env = {}): Promise<string | undefined> {
+async function problemOf(
+  name: string,
+  seeds: number,
+  code: string,
+  accident = '',
+): Promise<string | undefined> {
   const file = join(folder, `${name}.cjs`)
-  writeFileSync(file, code)
-  const view = ({ server }: any) =>
-    server && {
-      role: server.role,
-      term: server.currentTerm,
-      log: server.log.entries,
-      commitIndex: server.commitIndex,
-    }
+  writeFileSync(
+    file,
+    accident === 'size' ? changed(/LARGEST_MESSAGE = .*/, 'LARGEST_MESSAGE = 3000;', code) : code,
+  )
   const runSeed = seedRunner(
     scenario({
       name,
-      servers: cluster(file, { view, env }),
+      servers: cluster(file, { view, env: { ACCIDENT: accident }, count: accident === 'growth' ? 5 : 3 }),
       clients: callers(memberClient({ call: 'execute', at: 'any' }), {
         count: 2,
         workload: kvWorkload({ keys: 2, operations: 8 }),
       }),
       faults: nemesis({ only: ['crash', 'partition', 'torn-write', 'partial-write'] }),
       duration: 4000,
-      checks: [linearizable(kv()), electionSafety, logMatching, leaderCompleteness],
+      checks: [
+        linearizable(kv()),
+        electionSafety,
+        logMatching,
+        leaderCompleteness,
+        ...(accident === 'size' ? [catchesUp] : []),
+      ],
     }),
   )
   for (let seed = 0; seed < seeds; seed++) {
@@ -79,27 +132,37 @@ async function problemOf(name: string, seeds: number, code: string, env = {}): P
 }
 
 const UNSAFE = /: (linearizable|log-matching|leader-completeness|election-safety):/
+const SEEDS = Number(process.env.REAL_SEEDS ?? 3)
+const patient = { timeout: 3_600_000 }
 
-it('Raft on the real environment survives crashes and partitions', { timeout: 3_600_000 }, async () => {
-  expect(await problemOf('whole', Number(process.env.REAL_SEEDS ?? 5), bundle)).toBeUndefined()
-})
+it.each(['crashes', 'rot', 'loss', 'growth', 'garbage', 'size'])(
+  'Raft on the real environment survives %s',
+  patient,
+  async (accident) => {
+    expect(await problemOf(accident, SEEDS, bundle, accident)).toBeUndefined()
+  },
+)
 
-it('fails without the fsync of a flush', async () => {
-  expect(
-    await problemOf(
-      'no-fsync',
-      40,
-      bundle.replace(/(lineOf\d*\(this.unflushed\)\);)\s*\S+fsyncSync\(this.fd\)/, '$1'),
-    ),
-  ).toMatch(UNSAFE)
-})
-
-it('survives a damaged journal only with its checksum', async () => {
-  const problem = await problemOf('no-checksum', 40, bundle.replace(/\(0, \w+\.crc32\)\(text\d*\)/, '0'), {
-    ROT: '1',
-  })
-  expect(problem).toMatch(UNSAFE)
-  expect(
-    await problemOf('checksum', Number(/\d+/.exec(problem!)![0]) + 1, bundle, { ROT: '1' }),
-  ).toBeUndefined()
+it.each([
+  ['the fsync of a flush', 'crashes', /\S+fsyncSync\(this.file.appending\)/, '', /old or incomplete copy/],
+  ['the checksum of the journal', 'rot', /\(0, \w+\.crc32\)\(text\d*\)/, '0', UNSAFE],
+  ['the ids of disks', 'loss', /\b(objectionTo|examineSelf)\([\w, ]+\) \{/g, '$& return;', UNSAFE],
+  ['the recovery of Raft', 'loss', /process\d*\.admitted\?\.\(\)/, '', UNSAFE],
+  ['the comparison of lists', 'growth', /function sameList\(\w+, \w+\) \{/, '$& return true;', UNSAFE],
+  [
+    'the rejection of commands',
+    'garbage',
+    /function rejectionOf\(\w+, (\w+)\) \{/,
+    '$& throw $1;',
+    /expected a command/,
+  ],
+  ['the limit of a batch', 'size', /function batchOf\((\w+), \w+\) \{/, '$& return $1;', /catches-up/],
+])('fails without %s', patient, async (name, accident, pattern, replacement, expected) => {
+  const problem = await problemOf(
+    name.toLowerCase().replaceAll(' ', '-'),
+    300,
+    changed(pattern, replacement),
+    accident,
+  )
+  expect(problem).toMatch(expected)
 })

@@ -1,5 +1,7 @@
 // The contract of `Env`. Each test runs on the simulator and on real sockets and files.
-import { describe, expect, it } from 'vitest'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it, vi } from 'vitest'
 import {
   CallTimeoutError,
   type ClientEnv,
@@ -56,7 +58,7 @@ const simulated: Play = async (server, ...steps) => {
 }
 
 const real: Play = async (server, ...steps) => {
-  const { start } = await localNodes()
+  const { start, root } = await localNodes()
   // An error ends a node without a flush, like a crash.
   const mortal = (env: Env) => ({
     ...(server as (env: Env) => Process)(env),
@@ -64,6 +66,8 @@ const real: Play = async (server, ...steps) => {
   })
   await start('b', mortal)
   let a = await start('a', mortal)
+  // A node flushes its disk when it meets another for the first time.
+  await vi.waitUntil(() => readFileSync(join(root, 'a/journal'), 'utf8').includes('"b":'), patient)
   let client = await start('c1', clientOf(steps))
   const outputs: unknown[] = []
   for (const [n, step] of steps.entries())
