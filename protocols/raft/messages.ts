@@ -154,6 +154,8 @@ export interface RecoveryReply {
   readonly lastLogTerm: number
   /** The servers that may vote, according to its log. */
   readonly voters: readonly NodeId[]
+  /** Whether it is a voter that leads, and has committed this configuration and an entry of its term. */
+  readonly isSettled: boolean
 }
 
 /** The messages between servers. Each carries the sender's term (§5.1). @internal */

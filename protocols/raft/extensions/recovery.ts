@@ -1,11 +1,18 @@
 import type { NodeId } from 'seedbed'
-import type { RaftMessage, Recovery, RecoveryReply } from '../messages.js'
+import type { RaftMessage, Recovery, RecoveryReply, TimeoutNow } from '../messages.js'
 import { RaftSessionExpiry } from './session-expiry.js'
 
 /** The file of a server that has lost its disk. It has null until the others have answered, and then the end of their best log. */
 const RECOVERY = 'recovery'
 
 type LogEnd = Pick<RecoveryReply, 'lastLogIndex' | 'lastLogTerm'>
+
+/** One round of asking the other servers. */
+interface Question {
+  readonly nonce: number
+  readonly isLast: boolean
+  readonly replies: Map<NodeId, RecoveryReply>
+}
 
 /** Returns whether a log is at least as up-to-date as another (§5.4.1). */
 const reaches = (log: LogEnd, other: LogEnd): boolean =>
@@ -17,10 +24,8 @@ const reaches = (log: LogEnd, other: LogEnd): boolean =>
  * term above theirs, or have confirmed a log that is more up-to-date than their best one. It then behaves as if it had done both.
  */
 export abstract class RaftRecovery extends RaftSessionExpiry {
-  /** Volatile: the question of this server and the answers so far, until it has all. */
-  declare protected recovering:
-    | { readonly nonce: number; readonly replies: Map<NodeId, RecoveryReply> }
-    | undefined
+  /** Volatile: the question of this server and the latest answers, until it has all. */
+  declare protected recovering: Question | undefined
   /** Persistent: the end of the most up-to-date log that this server may have had. */
   declare protected lostLog: LogEnd | undefined
 
@@ -43,46 +48,76 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
   }
 
   private beginRecovery(): void {
-    this.recovering = { nonce: this.env.random('recovery').int(0, 2 ** 30), replies: new Map() }
     this.env.log('takes no part until all other voters have answered, because it has lost its disk')
+    this.beginQuestion(false)
+  }
+
+  private beginQuestion(isLast: boolean): void {
+    this.recovering = { nonce: this.env.random('recovery').int(0, 2 ** 30), isLast, replies: new Map() }
     this.askForRecovery()
   }
 
+  /** Asks also those that have answered: one of them may have become the leader that knows the voters. */
   protected askForRecovery(): void {
-    const { nonce, replies } = this.recovering!
+    const { nonce } = this.recovering!
     for (const peer of this.env.peers)
-      if (!replies.has(peer)) this.env.send(peer, { type: 'recovery', term: this.currentTerm, nonce })
+      this.env.send(peer, { type: 'recovery', term: this.currentTerm, nonce })
     this.env.setTimer('recovery', this.settings.heartbeat)
-    this.endRecovery()
+    this.continueRecovery()
   }
 
-  /** Forgets the vote and the entries that the lost disk had confirmed, and answers. */
+  /** Forgets the entries that the lost disk had confirmed, and answers. The asker will wait for the reported log, so it must be durable. */
   protected handleRecovery({ nonce }: Recovery, from: NodeId): void {
-    this.votes = this.votes.filter((id) => id !== from)
-    if (this.role === 'leader' && this.peers.includes(from)) this.expectNothingOf(from)
-    const voters = (this.members ?? this.env.nodes('server')).filter((id) => this.isVoter(id))
-    this.env.send(from, { type: 'recoveryReply', term: this.currentTerm, nonce, ...this.logEnd, voters })
+    const leads = this.role === 'leader'
+    if (leads && this.peers.includes(from)) this.expectNothingOf(from)
+    if (this.durableIndex < this.log.lastIndex) this.diskWritten()
+    this.env.send(from, {
+      type: 'recoveryReply',
+      term: this.currentTerm,
+      nonce,
+      ...this.logEnd,
+      voters: this.knownVoters,
+      isSettled:
+        leads && this.isVoter() && this.knowsCommitIndex() && this.configurationIndex <= this.commitIndex,
+    })
   }
 
   protected handleRecoveryReply(reply: RecoveryReply, from: NodeId): void {
     if (reply.nonce !== this.recovering?.nonce) return
     this.recovering.replies.set(from, reply)
-    this.endRecovery()
+    this.continueRecovery()
   }
 
-  /** Takes part again once the voters of the most up-to-date log have answered. Their replies have raised `currentTerm`. */
-  private endRecovery(): void {
-    const { replies } = this.recovering!
-    const own = { ...this.logEnd, voters: this.members ?? this.env.peers }
-    const best = [...replies.values()].reduce((best, reply) => (reaches(reply, best) ? reply : best), own)
-    if (!best.voters.every((id) => id === this.env.id || replies.has(id))) return
+  /**
+   * Asks twice. Until the leader has answered, it may commit an entry with a confirmation of the lost disk, and with that of a
+   * follower which has answered before. The leader itself may lose this entry, if it writes in parallel.
+   */
+  private continueRecovery(): void {
+    const { replies, isLast } = this.recovering!
+    const answers = [...replies.values()]
+    const own = { ...this.logEnd, voters: this.knownVoters }
+    const best = answers.reduce((best, reply) => (reaches(reply, best) ? reply : best), own)
+    // Only a leader knows the latest voters. In any other log, even the best one so far, they may be outdated.
+    const leader = answers.find(({ isSettled, term }) => isSettled && term === this.currentTerm)
+    const needed = leader?.voters ?? [...this.env.peers, ...best.voters]
+    if (!needed.every((id) => id === this.env.id || replies.has(id))) return
+    if (isLast) this.endRecovery(best)
+    else this.beginQuestion(true)
+  }
+
+  /** Takes part again. The answers have raised `currentTerm`, in which the lost disk may have voted. */
+  private endRecovery({ lastLogIndex, lastLogTerm }: LogEnd): void {
     this.votedFor ??= this.env.id
     this.persistState()
-    this.lostLog = { lastLogIndex: best.lastLogIndex, lastLogTerm: best.lastLogTerm }
+    this.lostLog = { lastLogIndex, lastLogTerm }
     this.writeRecovery(this.lostLog)
     this.recovering = undefined
     this.env.cancelTimer('recovery')
     this.env.log('takes part again')
+  }
+
+  private get knownVoters(): readonly NodeId[] {
+    return (this.members ?? this.env.nodes('server')).filter((id) => this.isVoter(id))
   }
 
   private get logEnd(): LogEnd {
@@ -103,9 +138,17 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
   }
 
   /** The same rule holds for its vote for itself. */
+  private get mayStand(): boolean {
+    return this.recovering === undefined && (this.lostLog === undefined || reaches(this.logEnd, this.lostLog))
+  }
+
   protected override startElection(): void {
-    if (this.recovering === undefined && (this.lostLog === undefined || reaches(this.logEnd, this.lostLog)))
-      super.startElection()
+    if (this.mayStand) super.startElection()
     else this.forgetLeader()
+  }
+
+  /** A late TimeoutNow may be meant for the lost disk, whose log was complete. */
+  protected override handleTimeoutNow(message: TimeoutNow): void {
+    if (this.mayStand) super.handleTimeoutNow(message)
   }
 }

@@ -30,7 +30,11 @@ export class OneServer {
   readonly disk = new SimulatedDisk(this.streams.get('disk'))
   raft: Raft
 
-  constructor(private readonly options: Partial<RaftOptions> = {}) {
+  /** @param moreOfEnv - further or other methods of its environment */
+  constructor(
+    private readonly options: Partial<RaftOptions> = {},
+    private readonly moreOfEnv: object = {},
+  ) {
     this.raft = this.start()
   }
 
@@ -48,6 +52,11 @@ export class OneServer {
 
   elapse(timer: string): RaftMessage[] {
     return this.during(() => this.raft.timeout(timer))
+  }
+
+  /** Tells it that its disk replaces a lost one. */
+  admit(): RaftMessage[] {
+    return this.during(() => this.raft.admitted())
   }
 
   /** Makes it leader of the next term, with the votes of n2 and n3. */
@@ -86,7 +95,7 @@ export class OneServer {
 
   private start(): Raft {
     const make = raft({ stateMachine: kv, ...this.options }) as (env: unknown) => Raft
-    const server = make(this.env())
+    const server = make({ ...this.env(), ...this.moreOfEnv })
     server.start()
     return server
   }
@@ -146,6 +155,11 @@ export function appendEntries(
   fields: Partial<Extract<RaftMessage, { type: 'appendEntries' }>> & { term: number },
 ): RaftMessage {
   return { type: 'appendEntries', prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, ...fields }
+}
+
+/** A request of the client c1, which may have any command. */
+export function command(serial: number, input: unknown): RaftMessage {
+  return { type: 'clientRequest', client: 'c1', serial, command: input as null }
 }
 
 /** A RequestVote, of an empty log unless said otherwise. */
