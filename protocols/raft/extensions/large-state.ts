@@ -15,12 +15,14 @@ interface Replaced {
   readonly bytes: number
 }
 
-/** Two rules that let a follower catch up with large state while clients go on writing. Small state needs neither. */
+/** Three rules that let a follower catch up with large state while clients go on writing. Small state needs none of them. */
 export abstract class RaftLargeState extends RaftSnapshots {
   /** Volatile, on leaders: the latest entries that snapshots have replaced, without a gap. */
   declare protected replacedEntries: Replaced[] | undefined
   /** Volatile, on leaders: for each follower, the beginning of the last large message and when it was sent. */
   declare protected largeSent: Record<NodeId, { readonly place: string; readonly at: number }> | undefined
+  /** Volatile, on leaders: the part of the log that has been measured in a term, and its last entry that is not tiny. */
+  #measured = { term: 0, first: 0, last: 0, notTiny: 0 }
 
   /**
    * 1. A leader keeps replaced entries in memory, until they are larger than the snapshot. Otherwise, a follower that is one entry
@@ -65,23 +67,55 @@ export abstract class RaftLargeState extends RaftSnapshots {
   protected override sendAppendEntries(follower: NodeId): void {
     const next = this.nextIndex[follower]
     const last = this.largeSent?.[follower]
-    if (last?.place === this.placeOf(follower) && this.env.uptime() - last.at < this.settings.heartbeat / 2)
-      return
+    const isRecent = last !== undefined && this.env.uptime() - last.at < this.settings.heartbeat / 2
+    if (isRecent && last.place === this.placeOf(follower)) return
     if (this.replacedAt(next) === undefined) super.sendAppendEntries(follower)
     else this.env.send(follower, this.appendEntries(next))
-    if (this.mayBeLarge(next)) this.sentLarge(follower)
+    if (this.isLargeFrom(next)) this.sentLarge(follower)
   }
 
-  /** Estimates the size of a message from its first entry, which is much faster than to measure it. */
-  private mayBeLarge(next: number): boolean {
+  private isLargeFrom(next: number): boolean {
     if (next <= this.log.snapshotIndex) return this.snapshot!.data.length >= LARGE
-    const count = Math.min(this.log.lastIndex - next + 1, this.settings.maxEntriesPerMessage)
-    return count > 0 && !fitsIn(this.log.entryAt(next), LARGE / count)
+    if (this.isTinyFrom(next)) return false
+    const entries = this.log.from(next, this.settings.maxEntriesPerMessage)
+    return batchOf(entries, LARGE).length < entries.length || !fitsIn(entries[0], LARGE)
   }
 
+  protected override entriesFrom(next: number): readonly LogEntry[] {
+    if (this.isTinyFrom(next)) return this.log.from(next, this.settings.maxEntriesPerMessage)
+    return super.entriesFrom(next)
+  }
+
+  /** Returns whether any batch from an index on is small. It measures each entry once, and not for each message. */
+  private isTinyFrom(next: number): boolean {
+    const { lastIndex } = this.log
+    if (next > lastIndex) return true
+    if (this.#measured.term !== this.currentTerm)
+      this.#measured = { term: this.currentTerm, first: next, last: next - 1, notTiny: 0 }
+    const measured = this.#measured
+    while (measured.first > next) this.measure(--measured.first)
+    while (measured.last < lastIndex) this.measure(++measured.last)
+    return next > measured.notTiny
+  }
+
+  private measure(index: number): void {
+    const { maxEntriesPerMessage, maxMessageBytes } = this.settings
+    const tiny = Math.min(LARGE, maxMessageBytes / 2) / maxEntriesPerMessage - 1
+    if (index > this.#measured.notTiny && !fitsIn(this.log.entryAt(index), tiny))
+      this.#measured.notTiny = index
+  }
+
+  /** 3. A follower that was down does not begin with a snapshot which is so old that it would need a second one. */
   protected override sendSnapshot(follower: NodeId): void {
+    if (this.snapshot!.data.length < LARGE) return super.sendSnapshot(follower)
+    const sending = this.outgoing[follower]
+    if (sending?.offset === 0 && !this.canSend(sending.snapshot.lastIndex + 1)) delete this.outgoing[follower]
     super.sendSnapshot(follower)
-    if (this.snapshot!.data.length >= LARGE) this.sentLarge(follower)
+    this.sentLarge(follower)
+  }
+
+  private canSend(index: number): boolean {
+    return index > this.log.snapshotIndex || this.replacedAt(index) !== undefined
   }
 
   private sentLarge(follower: NodeId): void {
@@ -92,7 +126,7 @@ export abstract class RaftLargeState extends RaftSnapshots {
   }
 
   /** Returns where the next message for a follower begins: in the log, and in a snapshot. */
-  protected placeOf(follower: NodeId): string {
+  private placeOf(follower: NodeId): string {
     return `${this.nextIndex[follower]} ${this.outgoing[follower]?.offset}`
   }
 }

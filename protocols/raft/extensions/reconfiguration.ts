@@ -95,11 +95,11 @@ export abstract class RaftReconfiguration extends RaftMembership {
     return this.matchIndex[id] + (this.outgoing[id]?.offset ?? 0)
   }
 
-  /** Goes on while each new server gets further or has the entries of this round. A large snapshot may take any time. */
+  /** Goes on while each server that lacks entries of this round gets further. A large snapshot may take any time. */
   protected checkProgress(): void {
-    const isStuck = (id: NodeId, i: number): boolean =>
-      this.progressOf(id) === this.#before.progress[i] && this.matchIndex[id] < this.catchUp.target
-    if (this.joining.some(isStuck)) this.abandonChange()
+    const still = this.joining.filter((id, i) => this.progressOf(id) === this.#before.progress[i])
+    const isBehind = (id: NodeId): boolean => this.matchIndex[id] < this.catchUp.target
+    if (still.length === this.joining.length || still.some(isBehind)) this.abandonChange()
     else this.awaitProgress()
   }
 

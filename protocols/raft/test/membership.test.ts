@@ -151,6 +151,7 @@ describe('new servers (§4.2.1)', () => {
     one.elapse('catchUpRound')
     one.hear('n4', matches(term, 1))
     expect(one.timers.has('reconfigure')).toBe(false)
+    expect(one.elapse('catchUp')).toEqual([])
     expect(one.elapse('catchUp')).toEqual([{ type: 'clientReply', serial: 1, result: false }])
     expect(one.elapse('heartbeat')).toHaveLength(2)
   })
