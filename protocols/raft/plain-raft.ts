@@ -1,4 +1,5 @@
 import type { Env, NodeId, Process, View } from 'seedbed'
+import { rejectionOf } from 'seedbed/kernel'
 import { kv } from 'seedbed/protocols/state-machines'
 import { RaftClients } from './core/clients.js'
 import { type Log, WholeLog } from './core/log.js'
@@ -52,10 +53,16 @@ export class PlainRaft extends RaftClients implements Process<RaftMessage> {
       case 'clientRequest':
         return this.handleClientRequest(message)
       default:
-        throw new TypeError(
-          `PlainRaft received ${message.type} from ${from}, a message of an extension; use raft()`,
-        )
+        return this.refuseExtension(message, from)
     }
+  }
+
+  /** Fails a simulation. A real server goes on, because the client's retries would end one server after the other. */
+  private refuseExtension(message: RaftMessage, from: NodeId): void {
+    const text = `PlainRaft received ${message.type} from ${from}, a message of an extension; use raft()`
+    const { reason } = rejectionOf(this.env, new TypeError(text))
+    if ('client' in message)
+      this.env.send(message.client, { type: 'refused', serial: message.serial, reason })
   }
 
   timeout(name: string): void {

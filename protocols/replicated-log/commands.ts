@@ -29,8 +29,16 @@ export function answerOf({ serial, result, rejection }: Session): ClientReply | 
 
 /** Returns whether a server can handle a message of a node that is none of its peers: it is a request that can be answered. @internal */
 export function isRequest(env: Env, message: unknown, from: NodeId, types: readonly string[]): boolean {
-  const { type, client, serial, term } = Object(message) as NumberedRequest & { term?: unknown }
+  const {
+    type,
+    client,
+    serial,
+    term,
+    session = 0,
+  } = Object(message) as NumberedRequest & Record<string, unknown>
   if (!types.includes(type) || !Number.isFinite(serial) || term !== undefined) return false
+  // The session is copied into the log, where no check of its size or depth follows.
+  if (typeof session !== 'number') return false
   return client === from || env.nodes('client').includes(client) || env.nodes('server').includes(client)
 }
 

@@ -1,5 +1,5 @@
 import { type Check, invariant, type NodeView } from 'seedbed'
-import { encodeSnapshot } from 'seedbed/kernel'
+import { encodeSnapshot, refusalIn } from 'seedbed/kernel'
 import { describe, nameOf, readingInvariant, Unreadable } from 'seedbed/protocols/view'
 import type { LogCommand, ReplicatedLog } from './replicated-log.js'
 import { sameJson, type StateMachine } from 'seedbed/protocols/state-machines'
@@ -171,7 +171,7 @@ class States {
     try {
       this.machine.apply(command.input)
     } catch (error) {
-      if ((error as Error).name !== 'Refusal') throw error
+      if (refusalIn(error) === undefined) throw error
     }
   }
 }

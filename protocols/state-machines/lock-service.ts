@@ -34,7 +34,8 @@ const FORMS: Forms = {
   close: { time: NUMBER },
   acquire: { lock: NAME, time: NUMBER },
   release: { lock: NAME, time: NUMBER },
-  check: {},
+  // Without this rule, a missing sequencer would equal that of a free lock.
+  check: { sequencer: [...NUMBER, 'object'] },
 }
 
 /** A session of the lock service. @internal */

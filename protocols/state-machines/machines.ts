@@ -136,11 +136,18 @@ class KvStore implements StateMachine<KvCommand> {
   }
 }
 
-/** Returns a value as text; an empty text for null. */
+/** Returns a value as text; an empty text for null. @throws Refusal if JSON cannot write it */
 function text(value: Json): string {
   if (value === null) return ''
-  return typeof value === 'object' ? JSON.stringify(value) : String(value)
+  if (typeof value !== 'object') return String(value)
+  try {
+    return JSON.stringify(value)
+  } catch {
+    throw new Refusal('cannot append to a value that contains a bigint')
+  }
 }
+
+const COUNTER: Forms = { add: { value: NUMBER }, read: {} }
 
 /** The commands of the counter: `add` gives the value after it, `read` the value. @public */
 export type CounterCommand = { readonly f: 'add'; readonly value: number } | { readonly f: 'read' }
@@ -160,7 +167,7 @@ export function counter(): StateMachine<CounterCommand> {
   let value = 0
   return {
     apply(command) {
-      refuseUnless({ add: { value: NUMBER }, read: {} }, command)
+      refuseUnless(COUNTER, command)
       return command.f === 'add' ? (value += command.value) : value
     },
     isRead: (command) => command?.f === 'read',
@@ -168,6 +175,8 @@ export function counter(): StateMachine<CounterCommand> {
     restore: (snapshot: Json) => void (value = snapshot as number),
   }
 }
+
+const RECORD_LOG: Forms = { append: {}, read: { from: NUMBER, limit: NUMBER } }
 
 /** The commands of the log: `append` gives the offset of the record, `read` up to `limit` records from an offset on. @public */
 export type RecordLogCommand =
@@ -190,7 +199,7 @@ export function recordLog(): StateMachine<RecordLogCommand> {
   let records: Json[] = []
   return {
     apply(command) {
-      refuseUnless({ append: {}, read: { from: NUMBER, limit: NUMBER } }, command)
+      refuseUnless(RECORD_LOG, command)
       if (command.f === 'append') return records.push(command.value) - 1
       return records.slice(command.from, command.from + command.limit)
     },

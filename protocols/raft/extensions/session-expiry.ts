@@ -13,6 +13,10 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
   }
 
   protected handleRegisterClient({ client, serial }: RegisterClient): void {
+    if (!this.sessionsExpire) {
+      const reason = 'the servers have no sessionTimeout, so they open no sessions; use logClient'
+      return this.env.send(client, { type: 'refused', serial, reason })
+    }
     if (this.role !== 'leader' || this.transfer !== null) {
       return this.env.send(client, { type: 'notLeader', serial, leader: this.transfer?.to ?? this.leaderId })
     }

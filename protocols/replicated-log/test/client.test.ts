@@ -15,7 +15,7 @@ class OneClient {
   readonly timers = new Map<string, number>()
   readonly client: LogClient
 
-  constructor() {
+  constructor(moreOfEnv = {}) {
     const streams = new RandomStreams(1)
     const env: Partial<ClientEnv<NumberedRequest>> = {
       id: 'c1',
@@ -27,7 +27,7 @@ class OneClient {
       ok: (output) => void (this.outcome = ['ok', output]),
       info: (reason) => void (this.outcome = ['info', reason]),
     }
-    this.client = (logClient() as (env: unknown) => LogClient)(env)
+    this.client = (logClient() as (env: unknown) => LogClient)({ ...env, ...moreOfEnv })
   }
 
   get target(): string {
@@ -51,6 +51,20 @@ describe('a client', () => {
       Array(3).fill({ type: 'clientRequest', client: 'c1', serial: 7, command: 'a command' }),
     )
     expect(new Set(one.sent.map(({ to }) => to)).size).toBe(3)
+  })
+
+  it('does not know the outcome of a command at which a state machine has failed', () => {
+    const one = new OneClient()
+    one.client.invoke('a command', 7)
+    one.client.receive({ type: 'failed', serial: 7, reason: 'a bug' }, one.target)
+    expect([one.outcome, one.timers.size]).toEqual([['info', 'a bug'], 0])
+  })
+
+  it('does not follow a hint to a server that is missing in its list', () => {
+    const one = new OneClient({ knows: (id: string) => id !== 'n4' })
+    one.client.invoke('a command', 7)
+    one.client.receive(notLeader(7, 'n4'), one.target)
+    expect(one.sent).toHaveLength(1)
   })
 
   it('follows a hint at once, but not in circles', () => {

@@ -10,7 +10,7 @@ export {
 export { actingHost, actingTurn, COUNTER, counter } from './acting.js'
 export { EndlessError } from './steps.js'
 export { isCallMessage } from './calls.js'
-export { Refusal, rejectionOf, type Rejection } from './refusal.js'
+export { Refusal, refusalIn, rejectionOf, type Rejection } from './refusal.js'
 export { decodeSnapshot, encodedSize, encodeSnapshot, fitsIn, LARGEST_MESSAGE } from './encoding.js'
 export { CRASH_SIGNAL } from './host-env.js'
 export { hosting, isHosting } from './process.js'

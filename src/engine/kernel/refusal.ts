@@ -47,7 +47,7 @@ export interface Failed {
   readonly refusal?: { readonly leader?: NodeId }
 }
 
-/** Returns the field that marks a reply as a refusal; undefined for other errors. */
+/** Returns the field that marks a reply as a refusal; undefined for other errors. @internal */
 export function refusalIn(error: unknown): Pick<Failed, 'refusal'> | undefined {
   if (!(REFUSAL in Object(error))) return undefined
   const { leader } = error as Refusal

@@ -1,0 +1,187 @@
+import { at, Refusal, run, scenario, seconds } from 'seedbed'
+import {
+  compacting,
+  kv,
+  PlainRaft,
+  raft,
+  type RaftMessage,
+  type RaftOptions,
+  type StateMachine,
+} from 'seedbed/protocols/raft'
+import { integrity, logClient, replicatedLogInvariants } from 'seedbed/protocols/replicated-log'
+import { describe, expect, it } from 'vitest'
+import { command, matches, OneServer } from './one-server.js'
+
+class Overdrawn extends Refusal {
+  override readonly name = 'Overdrawn' as 'Refusal'
+}
+
+/** Counts its commands. It rejects `reject`, also as a read, and has a bug for `break`. */
+function touchy(): StateMachine {
+  let count = 0
+  return {
+    apply({ f }: { f: string }) {
+      if (f === 'break') throw new TypeError('a bug')
+      if (f === 'reject' || f === 'peek') throw new Overdrawn(`rejected at ${count}`)
+      return ++count
+    },
+    isRead: ({ f }: { f: string }) => f === 'peek',
+    snapshot: () => count,
+    restore: (snapshot) => void (count = snapshot as number),
+  }
+}
+
+function leader(options: Partial<RaftOptions> = {}, moreOfEnv = {}): OneServer {
+  const one = new OneServer({ stateMachine: touchy, ...options }, moreOfEnv)
+  one.elect()
+  confirm(one)
+  return one
+}
+
+const isAnswer = (message: RaftMessage): boolean => 'serial' in message
+
+/** Lets a majority confirm the whole log and every round, and returns the answers to clients. */
+function confirm(one: OneServer): RaftMessage[] {
+  const reply = { ...matches(one.raft.currentTerm, one.raft.log.lastIndex), round: 99 } as RaftMessage
+  return ['n2', 'n3'].flatMap((from) => one.hear(from, reply)).filter(isAnswer)
+}
+
+const carryOut = (one: OneServer, request: RaftMessage) => [
+  ...one.hear('c1', request).filter(isAnswer),
+  ...confirm(one),
+]
+const nested = (levels: number): unknown => (levels === 0 ? 1 : [nested(levels - 1)])
+
+describe('a command that the state machine rejects', () => {
+  const refused = [{ type: 'refused', serial: 1, reason: 'rejected at 0' }]
+
+  it('gets the same answer for each retry, also after a snapshot and a restart', () => {
+    const one = leader({ snapshotThreshold: 2 })
+    expect(carryOut(one, command(1, { f: 'reject' }))).toEqual(refused)
+    one.hear('c2', { type: 'clientRequest', client: 'c2', serial: 1, command: { f: 'add' } })
+    confirm(one)
+    expect(one.hear('c1', command(1, { f: 'reject' }))).toEqual(refused)
+    one.elapse('snapshot')
+    one.restart()
+    one.elect()
+    expect(one.hear('c1', command(1, { f: 'reject' }))).toEqual(refused)
+  })
+
+  it('is refused as a read that bypasses the log', () => {
+    expect(carryOut(leader({ reads: 'readIndex' }), command(1, { f: 'peek' }))).toEqual(refused)
+  })
+
+  it('may be rejected by isRead already', () => {
+    const isRead = () => touchy().apply({ f: 'reject' }) as boolean
+    const one = leader({ reads: 'readIndex', stateMachine: () => ({ ...touchy(), isRead }) })
+    expect(carryOut(one, command(1, { f: 'reject' }))).toEqual(refused)
+  })
+})
+
+describe('a simulation', () => {
+  const asking = (...kinds: string[]) =>
+    scenario({
+      name: 'rejections',
+      servers: { count: 3, process: raft({ ...compacting, stateMachine: touchy }) },
+      clients: {
+        count: 2,
+        process: logClient({ retry: [20, 40] }),
+        workload: {
+          probe: () => ({ f: 'add' }),
+          draw: () =>
+            Array.from({ length: 20 }, (_, i) => ({ at: 50 * i, input: { f: kinds[i % kinds.length] } })),
+        },
+      },
+      faults: [at(300).crash('n1').lasting(200), at(600).crash('n2').lasting(200)],
+      duration: seconds(2),
+      checks: [...replicatedLogInvariants, integrity(touchy)],
+    })
+
+  it('ends rejected commands as fail, and goes on', async () => {
+    for (const seed of [1, 2, 3]) {
+      const { violations, history } = await run(asking('add', 'reject'), { seed })
+      expect(violations).toEqual([])
+      const ends = history.map(({ input, outcome }) => `${(input as { f: string }).f} ${outcome}`)
+      expect(new Set(ends)).toEqual(new Set(['add ok', 'reject fail']))
+    }
+  })
+
+  it('fails for a bug of the state machine', async () => {
+    const { verdict, violations } = await run(asking('break'), { seed: 1 })
+    expect(verdict).toBe('fail')
+    expect(violations[0].message).toContain('a bug')
+  })
+})
+
+describe('a server in an environment that survives bugs', () => {
+  it('reports the bug, tells the client that the outcome is unknown, and goes on', () => {
+    const bugs: unknown[] = []
+    const one = leader({}, { survives: (bug: unknown) => bugs.push(bug) })
+    expect(carryOut(one, command(1, { f: 'break' }))).toEqual([
+      { type: 'failed', serial: 1, reason: 'a bug' },
+    ])
+    expect(bugs).toEqual([new TypeError('a bug')])
+    expect(carryOut(one, command(2, { f: 'add' }))).toMatchObject([{ result: 1 }])
+  })
+
+  it('refuses the request of an extension as PlainRaft', () => {
+    const sent: unknown[] = []
+    const env = {
+      id: 'n1',
+      peers: [],
+      survives() {},
+      send: (_: string, message: unknown) => sent.push(message),
+    }
+    new PlainRaft(env as never).receive({ type: 'changeMembership', client: 'c1', serial: 1 }, 'c1')
+    expect(sent).toMatchObject([{ type: 'refused', reason: expect.stringContaining('use raft()') as string }])
+  })
+})
+
+describe('a leader', () => {
+  const valid = command(1, { f: 'add' })
+
+  it.each([
+    ['null', null],
+    ['a text', 'put'],
+    ['no serial', { ...valid, serial: undefined }],
+    ['an unknown client', { ...valid, client: 'c7' }],
+    ['a term', { ...valid, term: 9 }],
+    ['the type of a server', { ...valid, type: 'appendEntries' }],
+    ['a session that is no number', { ...valid, session: nested(62) }],
+  ])('ignores a request with %s', (_, message) => {
+    const one = leader({ sessionTimeout: 1_000 })
+    one.hear('c1', message as RaftMessage)
+    expect(one.effects).toEqual([])
+  })
+
+  it.each([
+    [nested(57), 'the command is nested more than 56 levels deep'],
+    ['€'.repeat(200), 'the command has 602 bytes; expected at most 500'],
+  ])('refuses a command that no message of the log can carry', (input, reason) => {
+    const one = leader({ stateMachine: kv, maxMessageBytes: 1_000 })
+    expect(one.hear('c1', command(1, input))).toEqual([{ type: 'refused', serial: 1, reason }])
+  })
+
+  it.each([{ add: ['n9'] }, { learn: ['n4', 'n4'] }, { remove: ['n9'] }, { add: 'n4' }, { remove: null }])(
+    'refuses to change the members with %j',
+    (change) => {
+      const request = { type: 'changeMembership', client: 'c1', serial: 1, ...change } as RaftMessage
+      const reason = `${Object.keys(change)[0]} must be a list of different servers among n1, n2, n3, n4, n5`
+      const one = leader({ membership: 'joint', members: 3 })
+      expect(one.hear('c1', request)).toEqual([{ type: 'refused', serial: 1, reason }])
+    },
+  )
+
+  it('removes a member that is no longer in its list of servers', () => {
+    const servers = ['n1', 'n2', 'n3', 'n4']
+    const one = leader({ membership: 'single' }, { nodes: () => servers })
+    servers.pop()
+    one.hear('c1', { type: 'changeMembership', client: 'c1', serial: 1, remove: ['n4'] })
+    expect(one.raft.members).toEqual(['n1', 'n2', 'n3'])
+  })
+
+  it('refuses to open a session if sessions do not expire', () => {
+    const answers = leader().hear('c1', { type: 'registerClient', client: 'c1', serial: 1 })
+    expect(answers).toMatchObject([{ type: 'refused' }])
+  })
+})
