@@ -75,7 +75,7 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
       type: 'recoveryReply',
       term: this.currentTerm,
       nonce,
-      ...this.logEnd,
+      ...this.reportedEnd,
       voters: this.knownVoters,
       isSettled:
         leads && this.isVoter() && this.knowsCommitIndex() && this.configurationIndex <= this.commitIndex,
@@ -114,6 +114,12 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
     this.recovering = undefined
     this.env.cancelTimer('recovery')
     this.env.log('takes part again')
+  }
+
+  /** A server that never stands reports only committed entries. No candidate may have its others, so the asker could vote for none. */
+  private get reportedEnd(): LogEnd {
+    if (this.isVoter() || this.mayBeNeeded()) return this.logEnd
+    return { lastLogIndex: this.commitIndex, lastLogTerm: this.log.termAt(this.commitIndex) }
   }
 
   private get knownVoters(): readonly NodeId[] {

@@ -139,7 +139,7 @@ describe('a server that has lost its disk while members change', () => {
   })
 })
 
-describe('a leader that is asked by such a server', () => {
+describe('a server that is asked by such a server', () => {
   it('sends it the entries that the lost disk had confirmed', () => {
     const one = new OneServer()
     const term = one.elect()
@@ -168,6 +168,17 @@ describe('a leader that is asked by such a server', () => {
     expect(found).toEqual([false, true, false, true, false])
   })
 
+  it.each([
+    ['only committed entries if it never stands', 2, 2],
+    ['all entries until its removal is committed', 1, 3],
+  ])('reports %s', (_, leaderCommit, lastLogIndex) => {
+    const one = new OneServer({ membership: 'single', members: 3 })
+    const log = entries(1, 1, 1, 1)
+    log[1] = { ...log[1], configuration: { voters: ['n2', 'n3'], learners: ['n1'] } }
+    one.hear('n2', appendEntries({ term: 1, entries: log, leaderCommit }))
+    expect(one.hear('n2', asked)).toMatchObject([{ lastLogIndex }])
+  })
+
   it('does not vouch for its voters as a follower', () => {
     const one = new OneServer()
     one.hear('n5', appendEntries({ term: 1, entries: entries(1, 1), leaderCommit: 1 }))
@@ -176,13 +187,14 @@ describe('a leader that is asked by such a server', () => {
 })
 
 describe('a cluster in which a server loses its disk again and again', () => {
+  // Without `admitted`, each of these seeds violates an invariant.
   it.each([
-    ['snapshots', 3, compacting],
-    ['leases and pipelines', 3, streaming],
-    ['changing members', 4, { ...reconfiguring, preVote: true }],
-  ])('stays linearizable and recovers, with %s', async (_, servers, options) => {
+    ['snapshots', 3, compacting, [7, 8, 18, 26]],
+    ['leases and pipelines', 3, streaming, [18, 26]],
+    ['changing members', 4, { ...reconfiguring, preVote: true }, [6, 22, 29]],
+  ])('stays linearizable and recovers, with %s', async (_, servers, options, seeds) => {
     const scenario = lostDisks(servers, options, 4)
-    for (let seed = 1; seed <= 4; seed++)
+    for (const seed of seeds)
       expect(await run(scenario, { seed })).toMatchObject({ verdict: 'pass', violations: [] })
   })
 })

@@ -1,4 +1,4 @@
-import { at, Refusal, run, scenario, seconds } from 'seedbed'
+import { at, type Check, Refusal, run, scenario, seconds } from 'seedbed'
 import {
   compacting,
   kv,
@@ -79,7 +79,7 @@ describe('a command that the state machine rejects', () => {
 })
 
 describe('a simulation', () => {
-  const asking = (...kinds: string[]) =>
+  const asking = (kinds: string[], checks: Check[] = []) =>
     scenario({
       name: 'rejections',
       servers: { count: 3, process: raft({ ...compacting, stateMachine: touchy }) },
@@ -94,12 +94,13 @@ describe('a simulation', () => {
       },
       faults: [at(300).crash('n1').lasting(200), at(600).crash('n2').lasting(200)],
       duration: seconds(2),
-      checks: [...replicatedLogInvariants, integrity(touchy)],
+      checks,
     })
 
   it('ends rejected commands as fail, and goes on', async () => {
+    const checks = [...replicatedLogInvariants, integrity(touchy)]
     for (const seed of [1, 2, 3]) {
-      const { violations, history } = await run(asking('add', 'reject'), { seed })
+      const { violations, history } = await run(asking(['add', 'reject'], checks), { seed })
       expect(violations).toEqual([])
       const ends = history.map(({ input, outcome }) => `${(input as { f: string }).f} ${outcome}`)
       expect(new Set(ends)).toEqual(new Set(['add ok', 'reject fail']))
@@ -107,7 +108,7 @@ describe('a simulation', () => {
   })
 
   it('fails for a bug of the state machine', async () => {
-    const { verdict, violations } = await run(asking('break'), { seed: 1 })
+    const { verdict, violations } = await run(asking(['break']), { seed: 1 })
     expect(verdict).toBe('fail')
     expect(violations[0].message).toContain('a bug')
   })
