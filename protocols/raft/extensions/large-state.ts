@@ -66,6 +66,7 @@ export abstract class RaftLargeState extends RaftSnapshots {
   /** 2. A large message is repeated at most twice in a heartbeat. Otherwise, each command of a client would send it again. */
   protected override sendAppendEntries(follower: NodeId): void {
     const next = this.nextIndex[follower]
+    if (next > this.log.snapshotIndex && this.isTinyFrom(next)) return super.sendAppendEntries(follower)
     const last = this.largeSent?.[follower]
     const isRecent = last !== undefined && this.env.uptime() - last.at < this.settings.heartbeat / 2
     if (isRecent && last.place === this.placeOf(follower)) return
@@ -76,7 +77,6 @@ export abstract class RaftLargeState extends RaftSnapshots {
 
   private isLargeFrom(next: number): boolean {
     if (next <= this.log.snapshotIndex) return this.snapshot!.data.length >= LARGE
-    if (this.isTinyFrom(next)) return false
     const entries = this.log.from(next, this.settings.maxEntriesPerMessage)
     return batchOf(entries, LARGE).length < entries.length || !fitsIn(entries[0], LARGE)
   }
