@@ -2,6 +2,7 @@ import type { Env, NodeId } from 'seedbed'
 import { type Ballot, compareBallots, LOWEST } from 'seedbed/protocols/paxos'
 import type {
   Accept,
+  Bulk,
   CatchUp,
   Chosen,
   Heartbeat,
@@ -53,7 +54,7 @@ abstract class Acceptor {
     if (compareBallots(ballot, this.promised) < 0) return this.refuse(ballot, proposer)
     if (compareBallots(ballot, this.promised) === 0) this.env.note('promised-again', { ballot })
     this.observe(ballot)
-    this.env.send(proposer, this.promiseFor(ballot, from))
+    this.sendBulk(proposer, this.promiseFor(ballot, from))
   }
 
   /** Returns a promise with the votes from a slot on, and with the snapshot if it has replaced some of them. */
@@ -121,6 +122,8 @@ abstract class Acceptor {
     this.env.send(proposer, { type: 'refused', ballot, promised: this.promised })
   }
 
+  /** Sends a message of any size. */
+  protected abstract sendBulk(to: NodeId, message: Bulk): void
   /** Handles the start of a higher ballot by another proposer. */
   protected abstract overtaken(): void
   /** Handles a message of the leader. */
@@ -196,7 +199,7 @@ export abstract class Learner extends Acceptor {
     const end = Math.min(this.lastApplied, slot + this.settings.catchUpLimit - 1)
     for (let at = slot; at <= end; at++) values.push(this.learned.get(at)!)
     const chosen = { type: 'chosen', promised: this.promised, slot, values } as const
-    this.env.send(to, from < slot ? { ...chosen, snapshot: this.snapshot! } : chosen)
+    this.sendBulk(to, from < slot ? { ...chosen, snapshot: this.snapshot! } : chosen)
   }
 
   protected handleChosen({ promised, snapshot, slot, values }: Chosen): void {

@@ -12,6 +12,19 @@ export function isMembershipChange(input: Json): boolean {
   return typeof input === 'object' && input !== null && 'f' in input && input.f === 'changeMembership'
 }
 
+/**
+ * Returns the acceptors after a change, or none if it cannot be applied. A stored log may contain any change. One that
+ * can be applied is not validated, because the snapshot of another server may already contain its result.
+ */
+function changed(acceptors: readonly NodeId[], { add = [], remove = [] }: MembershipChange): NodeId[] {
+  try {
+    const kept = acceptors.filter((id) => !add.includes(id) && !remove.includes(id))
+    return [...new Set([...kept, ...add])].sort()
+  } catch {
+    return []
+  }
+}
+
 /** The acceptors from a slot on. */
 interface Configuration {
   readonly from: number
@@ -41,16 +54,19 @@ export class Configurations {
     return [this.of(slot), ...this.list.filter(({ from }) => from > slot).map(({ acceptors }) => acceptors)]
   }
 
+  /** Returns the first slot of the configuration that this slot belongs to. */
+  beginningOf(slot: number): number {
+    return this.list.findLast(({ from }) => from <= slot)!.from
+  }
+
   /** The latest change: its first slot and its acceptors. */
   get latest(): Configuration {
     return this.list.at(-1)!
   }
 
-  /** Changes the latest configuration, unless no acceptor would be left. Returns whether it did. */
+  /** Changes the latest configuration, unless the change is malformed or leaves no acceptor. Returns whether it did. */
   change(change: MembershipChange, from: number): boolean {
-    const { add = [], remove = [] } = change
-    const kept = this.latest.acceptors.filter((id) => !add.includes(id) && !remove.includes(id))
-    const acceptors = [...new Set([...kept, ...add])].sort()
+    const acceptors = changed(this.latest.acceptors, change)
     if (acceptors.length === 0) return false
     this.list = [...this.list, { from, acceptors }]
     return true

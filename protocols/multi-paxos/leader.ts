@@ -186,7 +186,7 @@ export abstract class Leader extends Proposer {
 
   protected override learnOfVotes(): void {
     this.inherited = this.adopted()
-    this.lastBegun = Math.max(0, ...this.inherited.keys(), ...this.learned.keys())
+    this.lastBegun = [...this.inherited.keys(), ...this.learned.keys()].reduce((a, b) => Math.max(a, b), 0)
     this.proposeNext()
   }
 
@@ -236,11 +236,11 @@ export abstract class Leader extends Proposer {
     for (const [slot] of own) this.handleAccepted({ type: 'accepted', ballot, slot }, this.env.id)
   }
 
-  /** Sends a proposal to the acceptors that have not accepted it yet. */
+  /** Sends a proposal to the acceptors that have not accepted it yet. The list of a real server may lack some of them. */
   protected sendAccept(slot: number): void {
     const { value, acceptors } = this.proposals.get(slot)!
     for (const peer of this.configurations.of(slot))
-      if (peer !== this.env.id && !acceptors.includes(peer))
+      if (this.env.peers.includes(peer) && !acceptors.includes(peer))
         this.env.send(peer, { type: 'accept', ballot: this.ballot, slot, value })
   }
 

@@ -1,5 +1,11 @@
 import type { Ballot } from 'seedbed/protocols/paxos'
-import type { ClientReply, ClientRequest, NotLeader } from 'seedbed/protocols/replicated-log'
+import type {
+  ClientReply,
+  ClientRequest,
+  Failed,
+  NotLeader,
+  Refused as CommandRefused,
+} from 'seedbed/protocols/replicated-log'
 import type { Snapshot, Value, Vote } from './storage.js'
 
 /** Phase 1a, for all slots from one on at once ("Paxos Made Simple", §3). @internal */
@@ -64,6 +70,59 @@ export interface Chosen {
   /** The slot of the first value. */
   readonly slot: number
   readonly values: readonly Value[]
+  /** Present if the learner should ask for the next values at once, because the state or the values are large. */
+  readonly more?: true
+}
+
+/** The question of a server that has lost its disk. */
+export interface Recovery {
+  readonly type: 'recovery'
+  /** The number that identifies this round of questions. */
+  readonly nonce: number
+  /** The first slot whose votes it needs. */
+  readonly from: number
+}
+
+/** The state of an acceptor, as in a promise for the ballot that it has promised last. */
+export interface RecoveryReply extends Omit<PromiseMessage, 'type'> {
+  readonly type: 'recoveryReply'
+  readonly nonce: number
+}
+
+/** The messages whose size has no limit. */
+export type Bulk = PromiseMessage | Chosen | RecoveryReply
+
+/** Announces a large message, which its receiver can then fetch in pieces. */
+export interface Offer {
+  readonly type: 'offer'
+  readonly id: number
+  /** The message without the text of its snapshot, and without its votes or values. */
+  readonly head: Bulk
+  /** The length of the snapshot's text. */
+  readonly characters: number
+  /** The number of votes or values. */
+  readonly items: number
+}
+
+/** Asks for a piece of an offered message. */
+export interface Fetch {
+  readonly type: 'fetch'
+  readonly id: number
+  /** The beginning of the piece. It counts the characters of the snapshot, and then the votes or values. */
+  readonly offset: number
+}
+
+/** A piece of an offered message. */
+export interface Piece extends Omit<Fetch, 'type'> {
+  readonly type: 'piece'
+  /** A part of the snapshot's text, or some votes or values. Null if the sender no longer has the message. */
+  readonly content: string | readonly (Vote | Value)[] | null
+}
+
+/** Tells the acceptors that the proposer of a ballot is still fetching promises. */
+export interface Preparing {
+  readonly type: 'preparing'
+  readonly ballot: Ballot
 }
 
 /** The messages between servers. @internal */
@@ -76,6 +135,18 @@ export type PeerMessage =
   | Heartbeat
   | CatchUp
   | Chosen
+  | Recovery
+  | RecoveryReply
+  | Offer
+  | Fetch
+  | Piece
+  | Preparing
 
 /** All messages of Multi-Paxos. @public */
-export type MultiPaxosMessage = PeerMessage | ClientRequest | ClientReply | NotLeader
+export type MultiPaxosMessage =
+  | PeerMessage
+  | ClientRequest
+  | ClientReply
+  | NotLeader
+  | CommandRefused
+  | Failed

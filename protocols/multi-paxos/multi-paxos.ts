@@ -1,16 +1,28 @@
 import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
-import { redirect, type ClientRequest, type Session } from 'seedbed/protocols/replicated-log'
-import { kv } from 'seedbed/protocols/state-machines'
-import { Leader } from './leader.js'
+import { encodedSize, fitsIn } from 'seedbed/kernel'
+import {
+  answerOf,
+  isRequest,
+  redirect,
+  whyUnfit,
+  whyUnknown,
+  type ClientRequest,
+  type Session,
+} from 'seedbed/protocols/replicated-log'
+import { type Json, kv } from 'seedbed/protocols/state-machines'
+import { isMembershipChange, type MembershipChange } from './configurations.js'
 import type { MultiPaxosMessage } from './messages.js'
 import { contending, multiPaxosSettings, type MultiPaxosOptions, type MultiPaxosSettings } from './options.js'
+import { RecoveringServer } from './recovery.js'
+
+const REQUESTS = ['clientRequest']
 
 /**
  * A server of a state machine replicated by Multi-Paxos (L. Lamport, "Paxos Made Simple", 2001, §3). It is acceptor,
  * learner, replica and, if it hears no other leader, proposer.
  * @public
  */
-export class MultiPaxos extends Leader implements Process<MultiPaxosMessage> {
+export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMessage> {
   /** Volatile, on leaders: for each client, the serial number of the last command proposed in this ballot. */
   protected proposed: Record<NodeId, number> = {}
 
@@ -20,6 +32,7 @@ export class MultiPaxos extends Leader implements Process<MultiPaxosMessage> {
   }
 
   receive(message: MultiPaxosMessage, from: NodeId): void {
+    if (!this.isWellFormed(message, from) || this.abstainsFrom(message)) return
     switch (message.type) {
       case 'prepare':
         return this.handlePrepare(message, from)
@@ -30,16 +43,43 @@ export class MultiPaxos extends Leader implements Process<MultiPaxosMessage> {
       case 'accepted':
         return this.handleAccepted(message, from)
       case 'refused':
-        return this.handleRefused(message)
+        // A request may name a server as its client, which then gets the refusal of the command.
+        return 'promised' in message ? this.handleRefused(message) : undefined
       case 'heartbeat':
         return this.handleHeartbeat(message, from)
       case 'catchUp':
         return this.handleCatchUp(message, from)
       case 'chosen':
-        return this.handleChosen(message)
+        return this.learnFrom(message, from)
       case 'clientRequest':
         return this.handleClientRequest(message)
+      default:
+        return this.receiveExtension(message, from)
     }
+  }
+
+  /** Handles the messages that the papers do not have. */
+  private receiveExtension(message: MultiPaxosMessage, from: NodeId): void {
+    switch (message.type) {
+      case 'offer':
+        return this.handleOffer(message, from)
+      case 'fetch':
+        return this.handleFetch(message, from)
+      case 'piece':
+        return this.handlePiece(message, from)
+      case 'preparing':
+        return this.handlePreparing(message)
+      case 'recovery':
+        return this.handleRecovery(message, from)
+      case 'recoveryReply':
+        return this.handleRecoveryReply(message, from)
+    }
+  }
+
+  /** Returns whether a message is of a server, or a valid request. A client may send anything. */
+  protected isWellFormed(message: MultiPaxosMessage, from: NodeId): boolean {
+    const { env } = this
+    return env.peers.includes(from) || from === env.id || isRequest(env, message, from, REQUESTS)
   }
 
   timeout(name: string): void {
@@ -52,18 +92,40 @@ export class MultiPaxos extends Leader implements Process<MultiPaxosMessage> {
         return this.heartbeat()
       case 'snapshot':
         return this.takeSnapshot()
+      case 'transfers':
+        return this.checkTransfers()
+      case 'recovery':
+        return this.askForRecovery()
     }
   }
 
   /** Handles a client's request. Only the leader proposes it. Reads use a slot like any other command. */
   protected handleClientRequest(request: ClientRequest): void {
-    if (this.role !== 'leader') return this.redirect(request)
     const { client, serial, command } = request
+    // Every server checks the size, because a forwarded request is larger.
+    const unfit = whyUnfit(command, this.settings.maxMessageBytes)
+    if (unfit !== undefined) return this.refuseCommand(request, unfit)
+    if (this.role !== 'leader') return this.redirect(request)
     const session = this.sessions.of(client)
     if (session?.serial === serial) return this.answerAgain(client, session)
     if (serial <= (session?.serial ?? 0) || this.isUnderWay(request)) return
+    const invalid = this.whyInvalidChange(command)
+    if (invalid !== undefined) return this.refuseCommand(request, invalid)
     this.proposed[client] = serial
     this.propose({ client, serial, input: command })
+  }
+
+  /** Returns why a change of the acceptors is invalid. An acceptor that this server's list lacks can still be removed. */
+  private whyInvalidChange(command: Json): string | undefined {
+    if (!isMembershipChange(command)) return undefined
+    const { add, remove } = command as unknown as MembershipChange
+    const servers = this.env.nodes('server')
+    const removable = [...new Set([...servers, ...this.configurations.latest.acceptors])]
+    return whyUnknown({ add }, servers) ?? whyUnknown({ remove }, removable)
+  }
+
+  private refuseCommand({ client, serial }: ClientRequest, reason: string): void {
+    this.answer(client, { serial, result: null, rejection: { reason, isCertain: true } })
   }
 
   /** Returns whether this leader has proposed the request and will answer it. */
@@ -94,8 +156,15 @@ export class MultiPaxos extends Leader implements Process<MultiPaxosMessage> {
     this.answer(client, session)
   }
 
-  protected answer(client: NodeId, { serial, result }: Session): void {
-    this.env.send(client, { type: 'clientReply', serial, result })
+  protected answer(client: NodeId, session: Session): void {
+    const answer = answerOf(session)
+    const { maxMessageBytes } = this.settings
+    if (fitsIn(answer, maxMessageBytes)) return this.env.send(client, answer)
+    const reason = `the answer has ${encodedSize(answer)} bytes; expected at most ${maxMessageBytes}`
+    this.env.send(
+      client,
+      answerOf({ ...session, rejection: { reason, isCertain: answer.type === 'refused' } }),
+    )
   }
 }
 

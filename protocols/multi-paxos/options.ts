@@ -1,3 +1,4 @@
+import { LARGEST_MESSAGE } from 'seedbed/kernel'
 import { checkLeaderTimes, checkWholeNumber } from 'seedbed/protocols/replicated-log'
 import type { StateMachine } from 'seedbed/protocols/state-machines'
 
@@ -25,6 +26,11 @@ export interface MultiPaxosOptions {
   /** How many chosen values one message contains for a server that lags behind. Default: 32. */
   readonly catchUpLimit?: number
   /**
+   * The most bytes that the network carries in a message, at least 1,000. A command that needs more is refused. Batches and
+   * pieces of snapshots also stay below 1 MiB. Default: 16 MiB, as in `seedbed/real`.
+   */
+  readonly maxMessageBytes?: number
+  /**
    * How many servers are acceptors at the beginning. They are the first of their role; the others learn, and can become
    * acceptors. Default: all.
    */
@@ -47,6 +53,7 @@ export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettin
     window: 8,
     snapshotThreshold: 0,
     catchUpLimit: 32,
+    maxMessageBytes: LARGEST_MESSAGE,
     members: Infinity,
     ...options,
   }
@@ -54,6 +61,7 @@ export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettin
   checkWholeNumber('window', filled.window, 1)
   checkWholeNumber('snapshotThreshold', filled.snapshotThreshold, 0)
   checkWholeNumber('catchUpLimit', filled.catchUpLimit, 1)
+  checkWholeNumber('maxMessageBytes', filled.maxMessageBytes, 1000)
   if (filled.members !== Infinity) checkWholeNumber('members', filled.members, 1)
   return filled
 }

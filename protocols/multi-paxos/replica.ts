@@ -1,5 +1,12 @@
 import type { Env, NodeId } from 'seedbed'
-import { Sessions, type LogCommand, type ReplicatedLog, type Session } from 'seedbed/protocols/replicated-log'
+import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
+import {
+  outcomeOf,
+  Sessions,
+  type LogCommand,
+  type ReplicatedLog,
+  type Session,
+} from 'seedbed/protocols/replicated-log'
 import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
 import { Configurations, isMembershipChange, type MembershipChange } from './configurations.js'
 import { Learner } from './acceptor.js'
@@ -24,7 +31,12 @@ export abstract class Replica extends Learner implements ReplicatedLog {
   constructor(env: Env<MultiPaxosMessage>, settings: MultiPaxosSettings) {
     super(env, settings)
     this.stateMachine = settings.stateMachine()
-    this.configurations = new Configurations(env.nodes('server').slice(0, settings.members))
+    this.configurations = new Configurations(this.firstMembers)
+  }
+
+  /** The acceptors of the first slots. `seedbed/real` lets only servers talk to each other that agree on them. */
+  get firstMembers(): readonly NodeId[] {
+    return this.env.nodes('server').slice(0, this.settings.members)
   }
 
   /** Implements `ReplicatedLog`, which the checks read. Its indexes are slots. */
@@ -58,7 +70,7 @@ export abstract class Replica extends Learner implements ReplicatedLog {
     const last = this.sessions.of(client)
     if (last !== undefined && serial < last.serial) return undefined
     if (last !== undefined && serial === last.serial) return this.applyAgain(client, last)
-    const session: Session = { serial, result: this.carryOut(input) }
+    const session: Session = { serial, ...outcomeOf(this.env, () => this.carryOut(input)) }
     this.sessions.record(client, session)
     return session
   }
@@ -94,8 +106,11 @@ export abstract class Replica extends Learner implements ReplicatedLog {
 
   /** Replaces the applied slots by a snapshot. */
   protected takeSnapshot(): void {
-    if (!this.snapshotIsDue()) return
-    this.save({ slot: this.lastApplied, data: JSON.stringify(this.snapshotContent()) })
+    if (this.snapshotIsDue()) this.saveApplied()
+  }
+
+  protected saveApplied(): void {
+    this.save({ slot: this.lastApplied, data: encodeSnapshot(this.snapshotContent()) })
   }
 
   protected snapshotContent(): SnapshotContent {
@@ -132,7 +147,7 @@ export abstract class Replica extends Learner implements ReplicatedLog {
 
   /** Replaces the state by that of the snapshot. */
   protected adopt(snapshot: Snapshot): void {
-    const { state, sessions, configurations } = JSON.parse(snapshot.data) as SnapshotContent
+    const { state, sessions, configurations } = decodeSnapshot(snapshot.data) as SnapshotContent
     this.stateMachine.restore(state)
     this.sessions.restore(sessions)
     this.configurations.restore(configurations)

@@ -87,6 +87,7 @@ export class Bench {
       cancelTimer: (name) => void timers.delete(name),
       random: (name) => this.streams.get(name),
       note: (kind) => void this.notes.push(kind),
+      log: () => {},
       disk: {
         read: (file) => disk.read(file),
         recover: (file) => disk.recover(file),

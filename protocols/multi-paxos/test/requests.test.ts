@@ -1,0 +1,123 @@
+import { at, run } from 'seedbed'
+import { encodeSnapshot } from 'seedbed/kernel'
+import { multiPaxos } from 'seedbed/protocols/multi-paxos'
+import { type Json, kv } from 'seedbed/protocols/state-machines'
+import { describe, expect, it } from 'vitest'
+import { ballot, Bench, put } from './bench.js'
+import { commands, operation, type Operation } from './operation.js'
+
+const get = { f: 'get', key: 'x' }
+
+/** Returns how each command of one client ends. */
+async function outcomes(inputs: readonly unknown[], more: Partial<Operation> = {}) {
+  const workload = commands(300, () => inputs)
+  const { violations, history } = await run(operation({ workload, checks: [], ...more }), { seed: 1 })
+  expect(violations).toEqual([])
+  return history.slice(0, inputs.length).map(({ outcome, output }) => [outcome, output])
+}
+
+const fails = (reason: RegExp) => ['fail', expect.stringMatching(reason)]
+const nested = (levels: number): Json => (levels === 0 ? 0 : [nested(levels - 1)])
+const restartOfAll = (time: number) =>
+  ['n1', 'n2', 'n3'].map((id) =>
+    at(time)
+      .crash(id)
+      .until(time + 20),
+  )
+
+describe('a request', () => {
+  it('that the state machine rejects fails, also when its answer is lost, and the servers restart with it', async () => {
+    const faults = [
+      at(0).rule({ type: 'refused', to: 'c1', action: 'drop' }).until(600),
+      ...restartOfAll(1_200),
+    ]
+    expect(await outcomes([null, { f: 'sing' }, get, get, get], { faults })).toEqual([
+      fails(/field f/),
+      fails(/field f/),
+      ...Array(3).fill(['ok', null]),
+    ])
+  })
+
+  it('that meets a bug of the state machine fails the simulation', async () => {
+    const stateMachine = () => ({
+      apply: (command: { f: string }) => command.f,
+      snapshot: () => 0,
+      restore() {},
+    })
+    const buggy = operation({ workload: commands(1, () => [null]), options: { stateMachine }, checks: [] })
+    expect((await run(buggy, { seed: 1 })).verdict).toBe('fail')
+  })
+
+  it('that is too large or too deep is refused', async () => {
+    const inputs = ['x'.repeat(900), nested(60)].map((value) => ({ f: 'put', key: 'x', value }))
+    expect(await outcomes([...inputs, get], { options: { maxMessageBytes: 1_000 } })).toEqual([
+      fails(/expected at most 500/),
+      fails(/nested more than/),
+      ['ok', null],
+    ])
+  })
+
+  it('whose answer is too large gets an error', async () => {
+    const append = { f: 'append', key: 'x', value: 'x'.repeat(400) }
+    const all = await outcomes([append, append, append, get], { options: { maxMessageBytes: 1_000 } })
+    expect(all.at(-1)).toEqual(['info', expect.stringMatching(/^the answer has \d+ bytes/)])
+  })
+
+  it('with unknown or malformed names changes no acceptors', async () => {
+    const changes = [{ add: ['n9'] }, { remove: ['n9'] }, { add: 'n3' }, { remove: null }, { add: ['n3'] }]
+    const inputs = changes.map((change) => ({ f: 'changeMembership', ...change }))
+    expect(await outcomes(inputs, { options: { members: 2 } })).toEqual([
+      ...Array(4).fill(fails(/must be a list of different servers among n1, n2, n3/)),
+      ['ok', true],
+    ])
+  })
+
+  it.each([
+    null,
+    7,
+    { type: 'prepare', ballot: ballot(9, 'c1'), from: 1 },
+    { type: 'clientRequest' },
+    { ...put(1), client: 'nobody' },
+  ])('that is malformed is ignored: %j', (message) => {
+    const bench = new Bench()
+    bench.hear('c1', message as never)
+    expect(bench.did).toEqual([])
+  })
+
+  it('that names a server as its client does not end that server', () => {
+    expect(new Bench().hear('n2', { type: 'refused', serial: 1, reason: 'no' })).toEqual([])
+  })
+})
+
+describe('a change in a stored log', () => {
+  function benchAfter(change: object): Bench {
+    const bench = new Bench({ members: 3, window: 1 })
+    const values = [{ client: 'c2', serial: 1, input: { f: 'changeMembership', ...change } }]
+    bench.hear('n2', { type: 'chosen', promised: ballot(1, 'n2'), slot: 1, values })
+    return bench
+  }
+
+  it.each([{ add: null }, { add: 4 }, { remove: {} }])('changes nothing if it is malformed: %j', (change) => {
+    expect(benchAfter(change).server.configurations.of(2)).toEqual(['n1', 'n2', 'n3'])
+  })
+
+  it('adds an acceptor that the list lacks, which gets no message and can be removed', () => {
+    const bench = benchAfter({ add: ['n9'] })
+    expect(bench.server.configurations.of(2)).toEqual(['n1', 'n2', 'n3', 'n9'])
+    expect(bench.server.firstMembers).toEqual(['n1', 'n2', 'n3'])
+    bench.lead()
+    const sent = bench.hear('c1', { ...put(1), command: { f: 'changeMembership', remove: ['n9'] } })
+    expect(sent.map(([to, { type }]) => `${type} ${to}`)).toEqual(['accept n2', 'accept n3'])
+  })
+})
+
+it('a snapshot keeps all plain data', async () => {
+  const value = [NaN, -0, 10n, undefined, Uint8Array.of(1, 2), '~u']
+  const more = { options: { snapshotThreshold: 1 }, faults: restartOfAll(650) }
+  const [, [, read]] = await outcomes([{ f: 'put', key: 'x', value }, get], more)
+  expect(encodeSnapshot(read)).toBe(encodeSnapshot(value))
+})
+
+it('maxMessageBytes must leave room for a command', () => {
+  expect(() => multiPaxos({ stateMachine: kv, maxMessageBytes: 999 })).toThrow('maxMessageBytes is 999')
+})

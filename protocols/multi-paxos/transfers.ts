@@ -1,0 +1,171 @@
+import type { NodeId } from 'seedbed'
+import { encodedSize, fitsIn } from 'seedbed/kernel'
+import { compareBallots } from 'seedbed/protocols/paxos'
+import { batchOf, pieceOf } from 'seedbed/protocols/replicated-log'
+import { Leader } from './leader.js'
+import type { Bulk, Fetch, MultiPaxosMessage, Offer, Piece, Preparing } from './messages.js'
+import type { Value, Vote } from './storage.js'
+
+/** The size from which a message costs too much to be sent without need, in bytes. */
+const LARGE = 50_000
+/** The most votes or values in one piece. */
+const MOST_ITEMS = 4_096
+/** The number of election timeouts without progress after which a transfer is given up. */
+const PATIENCE = 10
+
+type Item = Vote | Value
+
+interface Transfer {
+  /** The number of heartbeat intervals since its last progress. */
+  idle: number
+}
+
+interface Outgoing extends Transfer {
+  readonly message: Bulk
+}
+
+interface Incoming extends Transfer {
+  readonly sender: NodeId
+  readonly offer: Offer
+  data: string
+  readonly items: Item[]
+}
+
+const dataOf = (message: Bulk): string => message.snapshot?.data ?? ''
+const itemsOf = (message: Bulk): readonly Item[] =>
+  message.type === 'chosen' ? message.values : message.votes
+const offsetOf = ({ data, items }: Incoming): number => data.length + items.length
+
+function withContent(message: Bulk, data: string, items: readonly Item[]): Bulk {
+  const snapshot = message.snapshot && { snapshot: { ...message.snapshot, data } }
+  return message.type === 'chosen'
+    ? { ...message, ...snapshot, values: items as Value[], more: true }
+    : { ...message, ...snapshot, votes: items as Vote[] }
+}
+
+/** Returns whether a large message is repeated after so many heartbeat intervals: after 2, 4, 8, and then every 8. */
+export const isRepeatedAfter = (intervals: number): boolean =>
+  intervals === 2 || intervals === 4 || intervals % 8 === 0
+
+/**
+ * Carries large messages in pieces. The sender only offers such a message, and keeps it while the receiver fetches one
+ * piece after the other. The receiver handles it when it is complete. For Paxos, this is just a slow message.
+ */
+export abstract class Transfers extends Leader {
+  /** Volatile: the offered messages, by their ids. */
+  readonly #outgoing = new Map<number, Outgoing>()
+  /** Volatile: the messages that this server fetches. It fetches chosen values from one sender at a time. */
+  readonly #incoming = new Map<string, Incoming>()
+  #isTimerSet = false
+
+  abstract receive(message: MultiPaxosMessage, from: NodeId): void
+
+  /** The most bytes in a message that is sent without an offer. */
+  protected get largeFrom(): number {
+    return Math.min(LARGE, this.settings.maxMessageBytes)
+  }
+
+  protected override sendBulk(to: NodeId, message: Bulk): void {
+    if (!this.isLarge(message)) return this.env.send(to, message)
+    // A counter would repeat its ids after a restart.
+    const id = this.env.random('transfer').int(0, 2 ** 30)
+    if (this.#outgoing.has(id)) return this.sendBulk(to, message)
+    this.#outgoing.set(id, { message, idle: 0 })
+    const sizes = { characters: dataOf(message).length, items: itemsOf(message).length }
+    this.env.send(to, { type: 'offer', id, head: withContent(message, '', []), ...sizes })
+    this.watchTransfers()
+  }
+
+  /** Measures the parts first, because the whole may be too long for a string. */
+  private isLarge(message: Bulk): boolean {
+    let room = this.largeFrom - dataOf(message).length
+    if (room < 0 || itemsOf(message).some((item) => (room -= encodedSize(item)) < 0)) return true
+    return !fitsIn(message, this.largeFrom)
+  }
+
+  protected handleOffer(offer: Offer, sender: NodeId): void {
+    const key = keyOf(offer, sender)
+    const current = this.#incoming.get(key)
+    if (!this.needs(offer, sender) || (current && this.needs(current.offer, current.sender))) return
+    const transfer = { sender, offer, data: '', items: [], idle: 0 }
+    this.#incoming.set(key, transfer)
+    this.fetchPiece(transfer)
+    this.watchTransfers()
+  }
+
+  /** Returns whether an offered message is still of use. */
+  protected needs({ head, items }: Offer, sender: NodeId): boolean {
+    if (head.type === 'chosen') return head.slot + items - 1 > this.lastApplied
+    if (head.type !== 'promise' || !this.isAwaited(head) || this.promises.has(sender)) return false
+    return this.configurations.after(this.lastApplied + 1).some((acceptors) => !this.havePromised(acceptors))
+  }
+
+  private fetchPiece(transfer: Incoming): void {
+    this.env.send(transfer.sender, { type: 'fetch', id: transfer.offer.id, offset: offsetOf(transfer) })
+  }
+
+  protected handleFetch({ id, offset }: Fetch, receiver: NodeId): void {
+    const transfer = this.#outgoing.get(id)
+    if (transfer !== undefined) transfer.idle = 0
+    const content = transfer === undefined ? null : this.contentAt(transfer.message, offset)
+    this.env.send(receiver, { type: 'piece', id, offset, content })
+  }
+
+  private contentAt(message: Bulk, offset: number): Piece['content'] {
+    const { maxMessageBytes } = this.settings
+    const data = dataOf(message)
+    if (offset < data.length) return pieceOf(data, offset, Infinity, maxMessageBytes)
+    const first = offset - data.length
+    return batchOf(itemsOf(message).slice(first, first + MOST_ITEMS), maxMessageBytes)
+  }
+
+  protected handlePiece({ id, offset, content }: Piece, sender: NodeId): void {
+    const transfer = [...this.#incoming.values()].find((one) => one.sender === sender && one.offer.id === id)
+    if (transfer === undefined || offset !== offsetOf(transfer)) return
+    const { offer } = transfer
+    if (content === null) return void this.#incoming.delete(keyOf(offer, sender))
+    if (typeof content === 'string') transfer.data += content
+    else transfer.items.push(...content)
+    transfer.idle = 0
+    if (offsetOf(transfer) < offer.characters + offer.items) return this.fetchPiece(transfer)
+    this.#incoming.delete(keyOf(offer, sender))
+    this.receive(withContent(offer.head, transfer.data, transfer.items), sender)
+  }
+
+  protected override askForChosen(leader: NodeId): void {
+    if (!this.#incoming.has('chosen')) super.askForChosen(leader)
+  }
+
+  private watchTransfers(): void {
+    if (!this.#isTimerSet) this.env.setTimer('transfers', this.settings.heartbeat)
+    this.#isTimerSet = true
+  }
+
+  /** Asks again for lost pieces, and ends the transfers that are stuck or no longer needed. */
+  protected checkTransfers(): void {
+    const { heartbeat, electionTimeout } = this.settings
+    const mostIdle = (PATIENCE * electionTimeout[1]) / heartbeat
+    for (const [id, transfer] of this.#outgoing) if (++transfer.idle > mostIdle) this.#outgoing.delete(id)
+    for (const [key, transfer] of this.#incoming)
+      if (++transfer.idle > mostIdle || !this.needs(transfer.offer, transfer.sender))
+        this.#incoming.delete(key)
+      else if (isRepeatedAfter(transfer.idle)) this.fetchPiece(transfer)
+    if ([...this.#incoming.values()].some(({ offer }) => offer.head.type === 'promise')) this.prolongBallot()
+    this.#isTimerSet = false
+    if (this.#outgoing.size + this.#incoming.size > 0) this.watchTransfers()
+  }
+
+  /** Delays the next ballot on all servers. Otherwise, promises that take longer than an election timeout would never count. */
+  protected prolongBallot(): void {
+    if (this.role !== 'preparing') return
+    this.resetElectionTimer()
+    for (const peer of this.env.peers) this.env.send(peer, { type: 'preparing', ballot: this.ballot })
+  }
+
+  protected handlePreparing({ ballot }: Preparing): void {
+    if (compareBallots(ballot, this.promised) === 0) this.resetElectionTimer()
+  }
+}
+
+const keyOf = ({ head }: Offer, sender: NodeId): string =>
+  head.type === 'chosen' ? head.type : `${head.type} ${sender}`
