@@ -162,7 +162,9 @@ export abstract class Transfers extends Leader {
     for (const peer of this.env.peers) this.env.send(peer, { type: 'preparing', ballot: this.ballot })
   }
 
+  /** Gives a proposer time. A server that is no acceptor in its view learns of its ballot only here. */
   protected handlePreparing({ ballot }: Preparing): void {
+    this.observe(ballot)
     if (compareBallots(ballot, this.promised) === 0) this.resetElectionTimer()
   }
 }

@@ -124,6 +124,13 @@ describe('a large message', () => {
     ])
   })
 
+  it('with a promise also stops a proposer that gets no prepare, because it is no acceptor for the other one', () => {
+    const bench = new Bench()
+    bench.elapse('election')
+    bench.hear('n2', { type: 'preparing', ballot: ballot(9, 'n2') })
+    expect(bench.server).toMatchObject({ role: 'follower', promised: ballot(9, 'n2') })
+  })
+
   it('may be a promise with more votes than a function takes arguments', () => {
     const bench = new Bench()
     bench.elapse('election')
