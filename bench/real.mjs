@@ -5,10 +5,10 @@ import { fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { connect } from 'node:http2'
-import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { pathToFileURL } from 'node:url'
 
 /** @typedef {import('node:child_process').ChildProcess} Child */
 /** @typedef {(client: number, key: string) => Promise<boolean>} Put */
@@ -19,23 +19,24 @@ const ids = ['n1', 'n2', 'n3']
 const HERE = resolve(import.meta.dirname, '..')
 
 /** Loads the version of seedbed in a folder, and returns the options of its nodes. @param {string} version */
-function load(version) {
-  const entry = createRequire(join(version, 'package.json'))
+async function load(version) {
+  const entry = (/** @type {string} */ name) =>
+    import(pathToFileURL(join(version, 'dist', name, 'index.js')).href)
   const port = version === HERE ? 21_001 : 21_004
   const clients = Array.from({ length: CLIENTS }, (_, i) => `c${i}`)
   return {
-    .../** @type {typeof import('seedbed/protocols/raft')} */ (entry('seedbed/protocols/raft')),
+    .../** @type {typeof import('seedbed/protocols/raft')} */ (await entry('protocols/raft')),
     .../** @type {typeof import('seedbed/protocols/replicated-log')} */ (
-      entry('seedbed/protocols/replicated-log')
+      await entry('protocols/replicated-log')
     ),
-    .../** @type {typeof import('seedbed/real')} */ (entry('seedbed/real')),
+    .../** @type {typeof import('seedbed/real')} */ (await entry('real')),
     nodes: { servers: { n1: port, n2: port + 1, n3: port + 2 }, clients, log() {} },
   }
 }
 
 /** Starts the clients of a version. @param {string} version @param {string} root @returns {Promise<Put>} */
 async function clientsOf(version, root) {
-  const { startNode, logClient, nodes } = load(version)
+  const { startNode, logClient, nodes } = await load(version)
   const clients = await Promise.all(
     nodes.clients.map((id) => startNode(logClient(), { ...nodes, id, folder: join(root, id) })),
   )
@@ -153,7 +154,7 @@ async function compare(other, seconds) {
 const [first, second, third] = process.argv.slice(2)
 if (process.send === undefined) await compare(first ?? 'etcd', Number(second ?? 5))
 else {
-  const { kv, raft, startNode, nodes } = load(third)
+  const { kv, raft, startNode, nodes } = await load(third)
   const server = raft({
     stateMachine: kv,
     electionTimeout: [1000, 2000],

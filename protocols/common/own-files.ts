@@ -7,7 +7,7 @@ export const OWN_FILES = {
   'flash-sale': 'stock|refunds|refunds-sent|payments|refunded|payments-sent',
   gossip: 'delivered|copy',
   'map-reduce': 'jobs|files|starts',
-  'multi-paxos': 'promise|snapshot|votes',
+  'multi-paxos': 'promise|snapshot|votes|recovery',
   orchestrator: 'changes|audit',
   outbox: 'orders|inbox|slot|starts|halves|committed-sent|committed|ledgers|cookies|entries|cookie',
   parcels: 'received|notices|notices-sent|mails|scans|scans-sent',

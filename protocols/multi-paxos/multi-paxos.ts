@@ -1,5 +1,4 @@
 import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
-import { encodedSize, fitsIn } from 'seedbed/kernel'
 import {
   answerOf,
   isRequest,
@@ -157,14 +156,7 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
   }
 
   protected answer(client: NodeId, session: Session): void {
-    const answer = answerOf(session)
-    const { maxMessageBytes } = this.settings
-    if (fitsIn(answer, maxMessageBytes)) return this.env.send(client, answer)
-    const reason = `the answer has ${encodedSize(answer)} bytes; expected at most ${maxMessageBytes}`
-    this.env.send(
-      client,
-      answerOf({ ...session, rejection: { reason, isCertain: answer.type === 'refused' } }),
-    )
+    this.env.send(client, answerOf(session, this.settings.maxMessageBytes))
   }
 }
 

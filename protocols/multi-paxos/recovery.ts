@@ -1,4 +1,5 @@
 import type { NodeId } from 'seedbed'
+import { remainingPeers } from 'seedbed/protocols/replicated-log'
 import { isMembershipChange, type MembershipChange } from './configurations.js'
 import { LargeState } from './large-state.js'
 import type { MultiPaxosMessage, Offer, Recovery, RecoveryReply } from './messages.js'
@@ -123,7 +124,7 @@ export abstract class RecoveringServer extends LargeState {
     )
     const changedAt = this.configurations.beginningOf(next)
     const needsAll = choseAlone || (changedAt > 0 && next < changedAt + this.settings.window)
-    return [...configurations.flat(), ...open.flatMap(addedBy), ...(needsAll ? this.env.peers : [])]
+    return [...configurations.flat(), ...open.flatMap(addedBy), ...(needsAll ? remainingPeers(this.env) : [])]
   }
 
   /** Adopts the reported votes. A snapshot replaces the lost votes in the slots that this server has learned. */

@@ -99,8 +99,13 @@ export abstract class Replica extends Learner implements ReplicatedLog {
   /** Handles the result of a client's command. It is undefined if the client has sent a later one. */
   protected abstract applied(client: NodeId, session: Session | undefined): void
 
+  /**
+   * A snapshot is also due when the acceptors have changed. After a restart, the slots before the change could otherwise be
+   * learned only from a quorum of the old acceptors, which may be gone.
+   */
   protected snapshotIsDue(): boolean {
     const { snapshotThreshold } = this.settings
+    if (this.configurations.beginningOf(this.lastApplied + 1) > this.snapshotSlot + 1) return true
     return snapshotThreshold > 0 && this.lastApplied - this.snapshotSlot >= snapshotThreshold
   }
 

@@ -19,10 +19,6 @@ export interface LogClientOptions {
   readonly timeout?: number
 }
 
-/** The list of a real client may lack a new server. A simulation has one list for all nodes. */
-const knows = (env: Env, server: NodeId): boolean =>
-  (env as { knows?(id: NodeId): boolean }).knows?.(server) ?? true
-
 /**
  * A client of a replicated log (Ongaro & Ousterhout, §8). It sends requests to the server that it believes to be the
  * leader, follows redirects, and retries with the same serial number until it gets an answer or gives up.
@@ -95,7 +91,7 @@ export class LogClient implements ClientProcess<ClientAnswer, Json> {
 
   /** Follows a redirect at once. Without a known leader, or after too many redirects, it waits for the next retry. */
   protected redirected(leader: NodeId | null): void {
-    if (leader === null || ++this.hints > this.servers.length || !knows(this.env, leader)) return
+    if (leader === null || ++this.hints > this.servers.length) return
     this.target = leader
     this.sendRequest()
   }

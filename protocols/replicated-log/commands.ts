@@ -21,11 +21,26 @@ export function outcomeOf(env: Env, apply: () => Json): Pick<Session, 'result' |
   }
 }
 
-/** Returns the message that tells a client the outcome of its command. @internal */
-export function answerOf({ serial, result, rejection }: Session): ClientReply | Refused | Failed {
-  if (rejection === undefined) return { type: 'clientReply', serial, result }
-  return { type: rejection.isCertain ? 'refused' : 'failed', serial, reason: rejection.reason }
+/** Returns the message that tells a client the outcome of its command, or that this outcome is too large. @internal */
+export function answerOf(
+  { serial, result, rejection }: Session,
+  maxMessageBytes: number,
+): ClientReply | Refused | Failed {
+  const type = rejection?.isCertain ? 'refused' : 'failed'
+  const answer: ClientReply | Refused | Failed = rejection
+    ? { type, serial, reason: rejection.reason }
+    : { type: 'clientReply', serial, result }
+  if (fitsIn(answer, maxMessageBytes)) return answer
+  return {
+    type,
+    serial,
+    reason: `the answer has ${encodedSize(answer)} bytes; expected at most ${maxMessageBytes}`,
+  }
 }
+
+/** Returns the other servers that may still answer. The list of a real server also has those that have left for good. @internal */
+export const remainingPeers = (env: Env): readonly NodeId[] =>
+  env.peers.filter((id) => !(env as { hasLeft?(id: NodeId): boolean }).hasLeft?.(id))
 
 /** Returns whether a server can handle a message of a node that is none of its peers: it is a request that can be answered. @internal */
 export function isRequest(env: Env, message: unknown, from: NodeId, types: readonly string[]): boolean {

@@ -8,7 +8,16 @@ export {
   type ReplicatedLog,
   type Session,
 } from './replicated-log.js'
-export { answerOf, batchOf, isRequest, outcomeOf, pieceOf, whyUnfit, whyUnknown } from './commands.js'
+export {
+  answerOf,
+  batchOf,
+  isRequest,
+  outcomeOf,
+  pieceOf,
+  remainingPeers,
+  whyUnfit,
+  whyUnknown,
+} from './commands.js'
 export {
   amongMembers,
   envWith,

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { run, type Mutant } from 'seedbed'
+import { run, type Mutant, variant } from 'seedbed'
+import { MultiPaxos, multiPaxos } from 'seedbed/protocols/multi-paxos'
 import { MultiPaxos, multiPaxos } from 'seedbed/protocols/multi-paxos'
 import { kv } from 'seedbed/protocols/state-machines'
 import { replay, type Failure } from 'seedbed/search'
@@ -14,7 +15,16 @@ describe('scenario multi-paxos-membership', () => {
   it('goes on under a leader that learns of new acceptors from a snapshot', async () => {
     const file = new URL('fixtures/new-acceptors-in-a-snapshot.json', import.meta.url)
     const failure = JSON.parse(readFileSync(file, 'utf8')) as Failure
-    const { result } = await replay(failure, multiPaxosMembership)
+    // The stored run has no snapshots at the changes of the acceptors.
+    class OnlyByThreshold extends MultiPaxos {
+      protected override snapshotIsDue() {
+        return this.lastApplied - this.snapshotSlot >= this.settings.snapshotThreshold
+      }
+    }
+    const { result } = await replay(
+      failure,
+      variant(multiPaxosMembership, { name: failure.scenario, server: multiPaxos.with(OnlyByThreshold) }),
+    )
     expect(result.violations).toEqual([])
     const told = [...result.trace!].filter(({ kind, node }) => kind === 'note' && node === 'n3')
     const kinds = told.map(({ payload }) => (payload as { kind: string }).kind)

@@ -131,7 +131,7 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
   }
 
   protected answer(client: string, session: Session): void {
-    this.env.send(client, answerOf(session))
+    this.env.send(client, answerOf(session, this.settings.maxMessageBytes))
   }
 
   /** A retry of a command that has been applied gets the stored result. */

@@ -1,4 +1,5 @@
 import type { NodeId } from 'seedbed'
+import { remainingPeers } from 'seedbed/protocols/replicated-log'
 import type { RaftMessage, Recovery, RecoveryReply, TimeoutNow } from '../messages.js'
 import { RaftSessionExpiry } from './session-expiry.js'
 
@@ -99,7 +100,7 @@ export abstract class RaftRecovery extends RaftSessionExpiry {
     const best = answers.reduce((best, reply) => (reaches(reply, best) ? reply : best), own)
     // Only a leader knows the latest voters. In any other log, even the best one so far, they may be outdated.
     const leader = answers.find(({ isSettled, term }) => isSettled && term === this.currentTerm)
-    const needed = leader?.voters ?? [...this.env.peers, ...best.voters]
+    const needed = leader?.voters ?? [...remainingPeers(this.env), ...best.voters]
     if (!needed.every((id) => id === this.env.id || replies.has(id))) return
     if (isLast) this.endRecovery(best)
     else this.beginQuestion(true)

@@ -15,7 +15,7 @@ class OneClient {
   readonly timers = new Map<string, number>()
   readonly client: LogClient
 
-  constructor(moreOfEnv = {}) {
+  constructor() {
     const streams = new RandomStreams(1)
     const env: Partial<ClientEnv<NumberedRequest>> = {
       id: 'c1',
@@ -27,7 +27,7 @@ class OneClient {
       ok: (output) => void (this.outcome = ['ok', output]),
       info: (reason) => void (this.outcome = ['info', reason]),
     }
-    this.client = (logClient() as (env: unknown) => LogClient)({ ...env, ...moreOfEnv })
+    this.client = (logClient() as (env: unknown) => LogClient)(env)
   }
 
   get target(): string {
@@ -58,13 +58,6 @@ describe('a client', () => {
     one.client.invoke('a command', 7)
     one.client.receive({ type: 'failed', serial: 7, reason: 'a bug' }, one.target)
     expect([one.outcome, one.timers.size]).toEqual([['info', 'a bug'], 0])
-  })
-
-  it('does not follow a hint to a server that is missing in its list', () => {
-    const one = new OneClient({ knows: (id: string) => id !== 'n4' })
-    one.client.invoke('a command', 7)
-    one.client.receive(notLeader(7, 'n4'), one.target)
-    expect(one.sent).toHaveLength(1)
   })
 
   it('follows a hint at once, but not in circles', () => {

@@ -42,8 +42,9 @@ function needsTags(value: unknown, withTexts: boolean): boolean {
   if (typeof value === 'string' && !withTexts) return false
   if (typeof value !== 'object' || value === null) return tagOf(value) !== undefined
   if (value instanceof Uint8Array) return true
-  for (const part of Array.isArray(value) ? value : Object.values(value))
-    if (needsTags(part, withTexts)) return true
+  if (Array.isArray(value)) {
+    for (const item of value) if (needsTags(item, withTexts)) return true
+  } else for (const key in value) if (needsTags(value[key as never], withTexts)) return true
   return false
 }
 
@@ -71,24 +72,28 @@ const UNTAG: Readonly<Record<string, (text: string) => unknown>> = {
   u: () => undefined,
 }
 
-/** @param finish - gets each object and array, with its depth */
-function restored(value: unknown, depth: number, finish?: (part: object, depth: number) => void): unknown {
+function restored(value: unknown): unknown {
   if (typeof value === 'string') return value.startsWith('~') ? UNTAG[value[1]](value.slice(2)) : value
   if (typeof value !== 'object' || value === null) return value
   const fields = value as Record<string, unknown>
   for (const key of Array.isArray(value) ? value.keys() : Object.keys(value))
-    fields[key] = restored(fields[key], depth + 1, finish)
-  finish?.(value, depth)
+    fields[key] = restored(fields[key])
   return value
 }
 
-function freeze(part: object, depth: number): void {
+function frozen(value: unknown, depth: number): unknown {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
   if (depth > DEEPEST) throw new RangeError('the value is nested too deeply')
-  Object.freeze(part)
+  if (Array.isArray(value)) for (const item of value) frozen(item, depth + 1)
+  else for (const key in value) frozen(value[key as never], depth + 1)
+  return Object.freeze(value)
 }
 
 /** Returns the frozen value of a text. @throws Error if `encode` has not written it */
-export const decode = (text: string): unknown => restored(JSON.parse(text), 0, freeze)
+export function decode(text: string): unknown {
+  const value: unknown = JSON.parse(text)
+  return frozen(text.includes('"~') ? restored(value) : value, 0)
+}
 
 /** The beginning of a snapshot with tags. Any other snapshot is ordinary JSON, as all those of version 1.0 are. */
 const WITH_TAGS = '["~",'
@@ -103,7 +108,7 @@ export function encodeSnapshot(content: unknown): string {
 
 /** Returns the content of a snapshot. @internal */
 export const decodeSnapshot = (text: string): unknown =>
-  text.startsWith(WITH_TAGS) ? restored((JSON.parse(text) as unknown[])[1], 0) : JSON.parse(text)
+  text.startsWith(WITH_TAGS) ? restored((JSON.parse(text) as unknown[])[1]) : JSON.parse(text)
 
 /** Returns the bytes that a value takes on a real network. @internal */
 export function encodedSize(value: unknown): number {

@@ -10,6 +10,7 @@ import { decode, encode } from '../../engine/kernel/encoding.js'
 import type { Events } from './events.js'
 import type { Greeting, Identity } from './identity.js'
 
+const NEWLINE = 10
 const HEADER = /^([mg]) (~?[\da-f]{12}) (\d+) (\d+) ([\da-f]*)$/
 /** The most messages that wait for the greeting of their sender, and the most nodes whose greeting is kept. Others are asked again. */
 const [MOST_HELD, MOST_PEERS] = [1000, 4096]
@@ -17,7 +18,8 @@ const [MOST_HELD, MOST_PEERS] = [1000, 4096]
 const [ASK_EVERY, STORE_EVERY] = [100, 1000]
 
 /** A guest is a client whose name is its own for one start, such as `web~5f0c21d9e3aa`. Returns `web`. */
-export const withoutStart = (name: string): string => name.split('~', 1)[0]
+export const withoutStart = (name: string): string =>
+  name.includes('~') ? name.slice(0, name.indexOf('~')) : name
 
 /** A message or a greeting that has arrived. */
 export interface Arrival {
@@ -40,10 +42,10 @@ interface SentGreeting extends Greeting {
 
 /** @throws Error if the bytes are neither a message nor a greeting */
 export function arrivalOf(sender: string, bytes: Uint8Array): Arrival {
-  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString()
-  const end = text.indexOf('\n')
-  const [, kind, start, version, flushes, to] = HEADER.exec(text.slice(0, end))!
-  const [isGreeting, content] = [kind === 'g', decode(text.slice(end + 1))]
+  const all = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const end = all.indexOf(NEWLINE)
+  const [, kind, start, version, flushes, to] = HEADER.exec(all.toString('latin1', 0, end))!
+  const [isGreeting, content] = [kind === 'g', decode(all.toString('utf8', end + 1))]
   if (isGreeting && !isWellFormed(content as Greeting)) throw new TypeError('not a greeting')
   const from = withoutStart(sender) + (start.startsWith('~') ? start : '')
   return {
@@ -180,7 +182,7 @@ export class Greetings {
   }
 
   private transmit(kind: 'g' | 'm', to: string, text: string): void {
-    const header = `${kind} ${this.sender} ${this.identity.version} ${this.node.flushes()} ${to.split('~')[1] ?? ''}`
+    const header = `${kind} ${this.sender} ${this.identity.version} ${this.node.flushes()} ${to.slice(withoutStart(to).length + 1)}`
     this.node.transmit(to, Buffer.from(`${header}\n${text}`), kind === 'g')
   }
 

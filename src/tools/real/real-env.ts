@@ -8,13 +8,14 @@ import { type Failed, refusalIn, remoteError, type SurvivingEnv } from '../../en
 import { idOfCall, wrongIdIn } from '../../engine/kernel/request-id.js'
 import { seal } from '../../engine/kernel/seal.js'
 import type { Alarm, Events } from './events.js'
-import type { Roles } from './options.js'
+import type { RealNodeOptions, Roles } from './options.js'
 import { decode, encode } from '../../engine/kernel/encoding.js'
 
 export type Outcome = 'ok' | 'fail' | 'info'
 
 /** The parts of a node that its environment uses. */
 interface Surroundings {
+  readonly options: RealNodeOptions
   readonly roles: Roles
   readonly events: Events
   readonly process: Process
@@ -67,6 +68,10 @@ export class RealEnv implements ClientEnv, SurvivingEnv {
   knows(id: string): boolean {
     const { server, client } = this.node.roles
     return server.includes(id) || client.includes(id) || (typeof id === 'string' && this.node.hasHeardOf(id))
+  }
+
+  hasLeft(id: string): boolean {
+    return Reflect.get(this.node.options.servers, id) === null
   }
 
   send(to: string, message: unknown): void {

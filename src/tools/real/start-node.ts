@@ -105,7 +105,7 @@ class RunningNode implements RealNode {
   private hasStarted = false
 
   /** Checks the options, and has no effects. */
-  constructor(private readonly options: RealNodeOptions) {
+  constructor(readonly options: RealNodeOptions) {
     const { server, client } = (this.roles = rolesOf(options))
     const { id, log, folder } = options
     const { events } = this

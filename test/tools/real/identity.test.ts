@@ -2,7 +2,8 @@ import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import type { Env, ProcessFactory } from 'seedbed'
-import { kv, raft } from 'seedbed/protocols/raft'
+import { multiPaxos } from 'seedbed/protocols/multi-paxos'
+import { kv, raft, raftOperator } from 'seedbed/protocols/raft'
 import { logClient } from 'seedbed/protocols/replicated-log'
 import type { RealNode, RealNodeOptions, RealTransport } from 'seedbed/real'
 import { localNodes } from './nodes.js'
@@ -185,4 +186,35 @@ it('a bug of the state machine is an error for its client, and the server goes o
     await node.stop()
   }
   expect(logs).toContain('goes on after a bug of its state machine')
+})
+
+it.each([
+  ['Raft', raft({ stateMachine: kv, membership: 'joint', members: 2 }), raftOperator],
+  ['Multi-Paxos', multiPaxos({ stateMachine: kv, members: 2 }), logClient],
+])('%s grows, shrinks and recovers a disk', { timeout: 60_000 }, async (_, server, operator) => {
+  const { start, ports, root } = await localNodes()
+  const startAll = (servers: RealNodeOptions['servers'], ...ids: string[]) =>
+    Promise.all(ids.map((id) => start(id, server, { servers })))
+  const stopAll = (nodes: RealNode[]) => Promise.all(nodes.map((node) => node.stop()))
+  const client = await start('app', operator(), { servers: ports, folder: undefined })
+  const gives = (input: object, output: unknown) =>
+    vi.waitFor(async () => expect(await client.invoke(input)).toEqual({ outcome: 'ok', output }), patient)
+
+  const two = await startAll({ a: ports.a, b: ports.b }, 'a', 'b')
+  await gives({ f: 'put', key: 'x', value: 1 }, null)
+  await vi.waitFor(
+    async () => expect((await client.invoke({ f: 'changeMembership', add: ['c'] })).outcome).toBe('fail'),
+    patient,
+  )
+  await stopAll(two)
+  const three = await startAll(ports, 'a', 'b', 'c')
+  await gives({ f: 'changeMembership', add: ['c'], remove: ['a'] }, true)
+  for (let n = 0; n < 20; n++) await gives({ f: 'put', key: 'y', value: n }, null)
+  await stopAll(three)
+
+  const servers = { ...ports, a: null }
+  rmSync(join(root, 'c'), { recursive: true })
+  await startAll(servers, 'b')
+  await start('c', server, { servers, admit: tokenIn(await reasonOf(start('c', server, { servers }))) })
+  await gives({ f: 'get', key: 'x' }, 1)
 })

@@ -132,7 +132,7 @@ it('a cluster grows, replaces a disk and shrinks, and loses no write', { timeout
     )
   for (let n = 0; n < 4 * MEGABYTES; n++) expect((await read(`bulk${n}`, 0)) === bulkOf(n)).toBe(true)
   const operations = history.operations()
-  expect(checkLinearizability(operations, kv()).verdict).toBe('pass')
+  expect(checkLinearizability(operations, kv()).verdict).toBe('ok')
   console.log(
     `${MEGABYTES} MB, ${kills} kills, ${operations.length} operations: linearizable; ${acknowledged.length} keys that were written once are all there`,
   )
