@@ -137,7 +137,11 @@ async function compare(other, seconds) {
   await measure(put, ours, CLIENTS, seconds)
   await measure(putTheirs, theirs, CLIENTS, seconds)
   console.log('| servers | clients | writes per s | median, ms | 99 %, ms | CPU ms of servers per write |')
-  for (const count of [1, CLIENTS, CLIENTS, CLIENTS]) {
+  // Versions differ by little, so they take turns more often.
+  const counts = isVersion
+    ? [1, CLIENTS].flatMap((count) => Array.from({ length: 12 }, () => count))
+    : [1, CLIENTS, CLIENTS]
+  for (const count of counts) {
     console.log('| seedbed |', await measure(put, ours, count, seconds))
     console.log(
       isVersion ? '| other version |' : '| etcd |',

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { run, type Mutant, variant } from 'seedbed'
 import { MultiPaxos, multiPaxos } from 'seedbed/protocols/multi-paxos'
-import { MultiPaxos, multiPaxos } from 'seedbed/protocols/multi-paxos'
 import { kv } from 'seedbed/protocols/state-machines'
 import { replay, type Failure } from 'seedbed/search'
 import { duellingProposers, multiPaxosMembership } from 'seedbed/scenarios'

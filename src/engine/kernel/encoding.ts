@@ -58,8 +58,25 @@ const textOf = (value: unknown): string =>
 
 /** Freezes a value, and returns its text. @throws TypeError if it is not plain data */
 export function encode(value: unknown): string {
+  if (freezeIfJson(value, 0)) return JSON.stringify(value)
   seal(value)
   return textOf(value)
+}
+
+/** Does the work of `seal` and `needsTags` in one walk and without a hash. Returns false at the first part that needs either. */
+function freezeIfJson(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object')
+    return typeof value !== 'function' && typeof value !== 'symbol' && tagOf(value) === undefined
+  if (value === null) return true
+  if (depth > DEEPEST) return false
+  if (Array.isArray(value)) {
+    for (const item of value) if (!freezeIfJson(item, depth + 1)) return false
+  } else {
+    if (Object.getPrototypeOf(value) !== Object.prototype) return false
+    for (const key in value) if (!freezeIfJson(value[key as never], depth + 1)) return false
+  }
+  Object.freeze(value)
+  return true
 }
 
 const UNTAG: Readonly<Record<string, (text: string) => unknown>> = {

@@ -54,6 +54,7 @@ export class FolderLock {
   /** The locks of processes in other containers or on other machines, and their description. */
   private readonly doubtful = new Map<string, string>()
   private beats = 0
+  private renewedAt = performance.now()
 
   /**
    * @param lost - is called if another process takes the lock
@@ -94,6 +95,11 @@ export class FolderLock {
     }
   }
 
+  /** Whether this process has been silent for so long that another may have taken the lock. */
+  get mayBeTaken(): boolean {
+    return performance.now() - this.renewedAt > SILENCE / 2
+  }
+
   /** @throws Error if this process has lost the lock. It may have been paused, and not have ended as the other one believes */
   check(): void {
     if (!fs.existsSync(this.own)) throw this.loss()
@@ -119,6 +125,7 @@ export class FolderLock {
   private beat(lost: (error: unknown) => void): void {
     try {
       fs.writeFileSync(this.own, String(++this.beats), { flag: 'r+' })
+      this.renewedAt = performance.now()
     } catch (error) {
       if (isMissing(error)) lost(this.loss())
     }

@@ -90,15 +90,14 @@ export class Journal {
 
   /** Writes the changes of a flush, and returns when they are durable. */
   write(changes: string): void {
-    this.lock.check()
+    if (this.lock.mayBeTaken) this.lock.check()
     if ((this.file === undefined || this.size > this.largest) && this.compact()) return
     if (performance.now() - this.markedAt >= MARK_EVERY) this.mark()
     const line = Buffer.from(lineOf(`${this.flushes + 1},${changes}`))
     fs.writeFileSync(this.file!.appending, line)
     fs.fsyncSync(this.file!.appending)
     this.size += line.length
-    // A process that has taken the lock meanwhile may not have read this line.
-    this.lock.check()
+    // Of two processes that write to the file, only the first acknowledges its line. This holds whatever has happened to the lock.
     if (fs.statSync(this.path).size !== this.size) throw new Error('another process has changed the file')
     this.flushes++
   }

@@ -186,16 +186,6 @@ describe('the disk of a real node', () => {
   })
 
   it.each([
-    [
-      'has taken',
-      (folder: string) =>
-        fs.rmSync(
-          join(
-            folder,
-            fs.readdirSync(folder).find((name) => name.startsWith('lock-'))!,
-          ),
-        ),
-    ],
     ['has changed the file', (folder: string) => fs.appendFileSync(join(folder, 'journal'), 'more')],
     [
       'has changed the file',
@@ -211,6 +201,26 @@ describe('the disk of a real node', () => {
     await expect(node.call('a', 1, patient)).rejects.toThrow('has stopped')
     await expect(node.stopped).rejects.toThrow(message)
   })
+
+  it.each([0, 5000])(
+    'ends when its lock is gone, and writes nothing after a pause of %i ms',
+    async (pause) => {
+      const { start, root } = await localNodes()
+      const [node, folder] = [await start('a', writer), join(root, 'a')]
+      const { size } = fs.statSync(join(folder, 'journal'))
+      fs.rmSync(
+        join(
+          folder,
+          fs.readdirSync(folder).find((name) => name.startsWith('lock-'))!,
+        ),
+      )
+      const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + pause)
+      onTestFinished(() => clock.mockRestore())
+      if (pause > 0) await expect(node.call('a', 1, patient)).rejects.toThrow('has stopped')
+      await expect(node.stopped).rejects.toThrow('another process has taken')
+      expect(fs.statSync(join(folder, 'journal')).size).toBe(size)
+    },
+  )
 
   it('logs a torn tail, refuses a cut of flushed data, and starts without a copy', async () => {
     const { start, root, logs } = await localNodes()
