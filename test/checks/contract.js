@@ -34,6 +34,18 @@ async function verdictOf(given) {
   return verdict === 'pass' && isIdle ? 'idle' : verdict
 }
 export const checked = (make) => (judge) => verdictOf(scenario({ ...parts, checks: [make(judge)] }))
+/** Two members that have each request at once. */
+const member = (env) => ({
+  served: new Set(),
+  serve(request) {
+    for (const id of env.nodes('server')) env.send(id, request)
+  },
+  receive(request) {
+    this.served.add(request)
+  },
+})
+const ofMembers = (make) => (judge) =>
+  verdictOf(scenario({ ...parts, servers: services({ shop: member, other: member }), checks: [make(judge)] }))
 export const reached = (make) => (judge) =>
   verdictOf(scenario({ ...parts, checks: [], sometimes: [make(judge)] }))
 const told = (script) => (judge) => verdictOf(story(scenario({ ...parts, checks: [] }), script(judge)))
@@ -95,6 +107,9 @@ const forms = {
     violation: ({ copy }) => copy,
     allows: [...DATA, 'a sentence after ||', 'false for a violation'],
   },
+  claim: { right: (_, { id }) => id, violation: () => true },
+  possession: { right: ({ served }, request) => served.has(request), violation: () => false },
+  names: { right: ({ served }) => (served.size > 0 ? ['shop', 'other'] : []), violation: () => ['shop'] },
   list: { right: () => ['a'], violation: () => [] },
   view: { right: ({ id }) => ({ output: id }), violation: () => ({ output: 1 }) },
   step: {
@@ -195,6 +210,9 @@ export const ways = {
     atMostOnce: checked((key) => check.atMostOnce('booked', key)),
     atMostOnceAnswered: checked((key) => check.atMostOnceAnswered('own', key)),
   },
+  claim: { oneLeader: ofMembers((holds) => check.oneLeader(holds, within)) },
+  possession: { reachesAll: ofMembers((has) => check.reachesAll(has, within)) },
+  names: { agreeOnMembers: ofMembers((alive) => check.agreeOnMembers(alive, within)) },
   link: {
     leadsToRecord: checked((key) => check.leadsToRecord('booked', 'sent', { key, ...within })),
   },

@@ -12,6 +12,10 @@ export interface NodeView<P = any> {
   readonly twinOf?: string | undefined
   /** Whether it runs beside a cluster, and is no member. @internal */
   readonly isBeside?: boolean
+  /** Whether it is paused, or so slow that events wait for it. @internal */
+  readonly isHeldUp?: boolean
+  /** The time at which the last pause of its process has ended, ms. @internal */
+  readonly resumedAt?: number
   /** Whether its process is running. */
   readonly up: boolean
   /** The process itself; null while the node is down. */
@@ -45,6 +49,14 @@ export interface MessageView<B = any> {
   readonly call?: number
   /** The message of the error that `serve` threw. */
   readonly error?: string
+}
+
+/** The beginning of an operation, or its end if it has an outcome. @internal */
+export interface OperationStep {
+  readonly client: string
+  readonly input?: unknown
+  readonly outcome?: Operation['outcome']
+  readonly output?: unknown
 }
 
 /** The data for checks during a run. @public */
@@ -165,7 +177,7 @@ export interface Monitor {
   /** Called before a node handles a message. */
   received?(message: MessageView): Finding
   /** Called when an operation of a client begins, and when it ends. @internal */
-  operates?(isBegun: boolean): void
+  operates?(isBegun: boolean, step: OperationStep): void
   /** Returns the `details` of the violation that another function has just reported. @internal */
   detailsOfFinding?(): unknown
   /**

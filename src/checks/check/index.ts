@@ -3,6 +3,7 @@ export { drawHistory, type DrawOptions } from './draw-history.js'
 export * from './linearizability/index.js'
 export * from './transactions/index.js'
 export * from './weaker/index.js'
+export * from './members/index.js'
 export * from './models/index.js'
 export {
   nondeterministic,

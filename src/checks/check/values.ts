@@ -29,3 +29,9 @@ const MARK = '\u0000'
 export function isCollection(value: unknown): value is Iterable<unknown> {
   return typeof value === 'object' && value !== null && Symbol.iterator in value
 }
+
+/** The largest number of items that a message lists. */
+const MOST_LISTED = 5
+
+export const listed = (items: readonly string[]): string =>
+  items.slice(0, MOST_LISTED).join(', ') + (items.length > MOST_LISTED ? `, … (${items.length})` : '')

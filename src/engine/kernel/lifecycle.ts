@@ -125,6 +125,7 @@ export class Lifecycle {
     return () => {
       if (!node.pauses.includes(pause)) return
       node.pauses = node.pauses.filter((other) => other !== pause)
+      node.resumedAt = this.scheduler.now
       this.turn.record(EventKind.resume, node.index, NONE, node.parked.length, null)
       this.goOnLater(node)
     }
@@ -181,6 +182,7 @@ export class Lifecycle {
     node.env = null
     node.timers = new Map()
     node.pauses = []
+    node.resumedAt = -Infinity
     node.goingOn = false
     node.busyUntil = 0
     node.waiting = 0

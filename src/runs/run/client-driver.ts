@@ -1,3 +1,4 @@
+import type { OperationStep } from '../../checks/check/index.js'
 import type { HistoryRecorder, Outcome } from '../../checks/history/index.js'
 import { toMicros, toMillis, type Micros, type SimNode, type World } from '../../engine/kernel/index.js'
 import { NONE } from '../../engine/kernel/observer.js'
@@ -48,7 +49,7 @@ export class ClientDriver {
     private readonly history: HistoryRecorder,
     private readonly node: SimNode,
     /** Is called when an operation begins, and when it ends. */
-    private readonly operates: (isBegun: boolean) => void,
+    private readonly operates: (isBegun: boolean, step: OperationStep) => void,
   ) {}
 
   /** Adds a request of a story. It begins when the earlier ones have ended. */
@@ -112,7 +113,7 @@ export class ClientDriver {
     const { now } = this.world
     this.history.complete(this.open, outcome, output, toMillis(now))
     this.open = null
-    this.operates(false)
+    this.operates(false, { client: this.node.id, outcome, output })
     this.request?.ended(outcome, output)
     if (outcome === 'info') this.incarnations++
     if (outcome === 'ok' && this.probing) {
@@ -177,7 +178,7 @@ export class ClientDriver {
     const input = operation === undefined ? this.nextProbe!() : operation.input
     if (operation?.server !== undefined) this.choice?.turnTo(operation.server)
     this.begun = world.now
-    this.operates(true)
+    this.operates(true, { client: node.id, input })
     // A story has seen the answers of all clients, so its next request is not concurrent with them.
     if (this.request !== undefined) this.history.separate(toMillis(world.now))
     this.open = this.history.invoke(this.process, input, toMillis(world.now))

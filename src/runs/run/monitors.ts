@@ -73,7 +73,7 @@ export class Monitors {
     waits: [],
     end: [],
   }
-  private readonly operating: ((isBegun: boolean) => void)[] = []
+  private readonly operating: NonNullable<Monitor['operates']>[] = []
   /** The receivers of each kind of fact. */
   private readonly receiversByKind = new Map<string, readonly Hook[]>()
   private readonly notedKinds = new Set<string>()
@@ -197,8 +197,8 @@ export class Monitors {
   }
 
   /** Is called when an operation of a client begins, and when it ends. */
-  readonly operates = (isBegun: boolean): void => {
-    for (const call of this.operating) call(isBegun)
+  readonly operates: NonNullable<Monitor['operates']> = (isBegun, step) => {
+    for (const call of this.operating) call(isBegun, step)
   }
 
   /** Returns whether a check waits for an event. */

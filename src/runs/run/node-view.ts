@@ -42,6 +42,14 @@ export class CurrentNodeView implements NodeView {
     return this.#node.up
   }
 
+  get isHeldUp(): boolean {
+    return this.#node.pauses.length > 0 || this.#node.parked.length > 0
+  }
+
+  get resumedAt(): number {
+    return toMillis(this.#node.resumedAt)
+  }
+
   get process(): unknown {
     const { process } = this.#node
     // For checks, a member of a cluster runs when it has its first view.

@@ -7,9 +7,9 @@ import {
   type RunView,
   sameValue,
 } from '../../../checks/check/index.js'
-import { showValue } from '../../../checks/check/values.js'
+import { listed, showValue } from '../../../checks/check/values.js'
 import { NOTE, type Operation } from './device.js'
-import { differences, idsIn, listed } from './states.js'
+import { differences, idsIn } from './states.js'
 
 /** The last state that a device has shown. */
 interface Reading {

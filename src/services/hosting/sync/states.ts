@@ -1,15 +1,10 @@
-import { sameValue, showValue } from '../../../checks/check/values.js'
+import { listed, sameValue, showValue } from '../../../checks/check/values.js'
 
-/** The largest number of items that a message lists. */
-const MOST = 5
 /** The longest text of a value in a message. */
 const LONGEST = 100
 
 /** Returns the ids of changes in a state: in keys, in values, and within texts. */
 export const idsIn = (state: unknown): Set<string> => new Set(JSON.stringify(state).match(/c\d+-\d+/g))
-
-export const listed = (items: readonly string[]): string =>
-  items.slice(0, MOST).join(', ') + (items.length > MOST ? `, … (${items.length})` : '')
 
 /** Devices with one state. */
 interface Group {

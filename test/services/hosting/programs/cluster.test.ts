@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { at, callers, ensure, nemesis, run, scenario, type ScenarioOptions } from 'seedbed'
+import { oneLeader } from 'seedbed/check'
 import { cluster, memberClient, type MemberClientOptions, programs, stub, visitors } from 'seedbed/node'
 import { paxosInvariants } from 'seedbed/protocols/paxos'
 import { asRaft, electionSafety } from 'seedbed/protocols/raft'
@@ -54,6 +55,17 @@ describe('a cluster', () => {
     const result = await ran(cluster(leaders({ n1: 2, n2: 2 }), options), parts)
     expect(result.violations[0].message).toBe('n1 and n2 were both elected leader in term 2')
     expect(decisiveLines(result).join('\n')).toMatch(/n2 .*role follower → Leader, term 0 → 2/)
+  })
+
+  it('shows its views, or else its exports, to the checks of members', async () => {
+    const [file, beside] = [leaders({ n1: 1, n3: 2 }), { other: stub({ 'GET /': {} }) }]
+    const leads = ({ role }: { role: string }) => role === 'Leader'
+    for (const [servers, check] of [
+      [cluster(file, { view, beside }), oneLeader(leads)],
+      [cluster(file), oneLeader(({ state }) => leads(state))],
+      [programs({ n1: file, n3: file }), oneLeader(({ state }) => leads(state))],
+    ] as const)
+      expect((await ran(servers, { checks: [check] })).violations[0].message).toContain('two members lead')
   })
 
   it('shows its views to the checks of Paxos', async () => {

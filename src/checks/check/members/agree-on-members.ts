@@ -1,0 +1,99 @@
+import { shown } from '../../../engine/input/index.js'
+import { giving, UnusableCheck, WrongAnswer } from '../answers.js'
+import { type Check, type NodeView, PASS, type RunView } from '../check.js'
+import { canJudge } from '../judged.js'
+import { Origin } from '../origin.js'
+import { isCollection, listed } from '../values.js'
+import {
+  afterFaults,
+  connected,
+  type MemberOptions,
+  membersIn,
+  obstacleIn,
+  stateOf,
+  timeLimitOf,
+  undecided,
+} from './members.js'
+
+const NAME = 'agree-on-members'
+const EXPECTED = 'a list or a Set with the names of members, such as ["n1", "n3"]'
+
+/**
+ * Checks that the members know who is alive, `within` ms after the faults. Each must name all others that it can reach, and none that is
+ * down. It may name itself, and members that are still cut off.
+ *
+ * A member that has restarted or was paused must be named again. A campaign is undecided unless a list has lacked a member in some run.
+ *
+ * @param alive - gets the view of a cluster's member, or a process. Returns the names of the members that it considers alive, such as `n2`
+ * @throws InputError for an invalid option
+ *
+ * @example
+ * ```ts
+ * import { agreeOnMembers } from 'seedbed/check'
+ * agreeOnMembers(({ peers }) => peers.filter(({ isUp }) => isUp).map(({ name }) => name)).name // => 'agree-on-members'
+ * ```
+ * @public
+ */
+export function agreeOnMembers<S = any>(
+  alive: (state: S) => Iterable<string>,
+  options: MemberOptions = {},
+): Check {
+  const within = timeLimitOf('agreeOnMembers', alive, '({ peers }) => peers', options)
+  const ask = giving(alive, EXPECTED)
+
+  function namesAt(member: NodeView, { nodes }: RunView): readonly string[] {
+    const answer = ask(stateOf(member) as S)
+    if (!isCollection(answer)) throw new WrongAnswer(answer, EXPECTED)
+    const names = [...answer]
+    const unknown = names.findIndex((name) => !nodes.some(({ id }) => id === name))
+    if (unknown === -1) return names
+    throw new UnusableCheck(
+      `returned ${shown(names[unknown])} for ${member.id}, which is no node; expected ${EXPECTED}`,
+    )
+  }
+
+  const gap = canJudge(NAME, 'a list that lacks a member', (run) => {
+    const members = membersIn(run, options)
+    return {
+      changed(node) {
+        const names = members.includes(node) && stateOf(node) !== undefined && namesAt(node, run)
+        return names && members.some((other) => other !== node && !names.includes(other.id))
+      },
+    }
+  })
+
+  function mistakesOf(member: NodeView, run: RunView, members: readonly NodeView[]): string[] {
+    const names = namesAt(member, run)
+    const missing = connected(run, members).filter((other) => other !== member && !names.includes(other.id))
+    const dead = members.filter(({ id, up }) => !up && names.includes(id))
+    const text = (some: readonly NodeView[]): string => listed(some.map(({ id }) => id))
+    return [
+      ...(missing.length > 0 ? [`${member.id} does not know that these are alive: ${text(missing)}`] : []),
+      ...(dead.length > 0 ? [`${member.id} does not know that these are down: ${text(dead)}`] : []),
+    ]
+  }
+
+  return {
+    name: NAME,
+    origin: new Origin(),
+    readsNodes: true,
+    // It needs the whole time: members that have not yet noticed a fault agree too.
+    fairPhase: within,
+    reaches: [gap],
+    monitor(run) {
+      const members = membersIn(run, options)
+      return {
+        end() {
+          const obstacle = obstacleIn(run, members)
+          if (obstacle !== undefined) return undecided(NAME, obstacle)
+          const mistakes = connected(run, members).flatMap((member) => mistakesOf(member, run, members))
+          if (mistakes.length === 0) return PASS
+          return {
+            verdict: 'fail',
+            message: [`the members were still wrong ${afterFaults(run)}`, ...mistakes.slice(0, 5)].join('\n'),
+          }
+        },
+      }
+    },
+  }
+}

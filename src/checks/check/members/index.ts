@@ -1,0 +1,3 @@
+export { agreeOnMembers } from './agree-on-members.js'
+export { oneLeader } from './one-leader.js'
+export { reachesAll } from './reaches-all.js'

@@ -1,0 +1,128 @@
+import { giving, WrongAnswer } from '../answers.js'
+import { type Check, type NodeView, PASS, type RunView } from '../check.js'
+import { canJudge } from '../judged.js'
+import { Origin } from '../origin.js'
+import { type MemberOptions, membersIn, stateOf, timeLimitOf, undecided } from './members.js'
+
+const NAME = 'one-leader'
+const EXPECTED = 'true or false, or the name of what the member holds, or a list of such names'
+
+type Name = string | number
+type Holds<S> = (state: S, member: NodeView) => boolean | Name | readonly Name[] | null | undefined
+type Claim = Name | true
+
+const isName = (value: unknown): value is Name => typeof value === 'string' || Number.isFinite(value)
+
+/** Returns a function that gives what a member holds. */
+function claimsBy<S>(holds: Holds<S>): (member: NodeView) => readonly Claim[] {
+  const ask = giving(holds, EXPECTED)
+  return (member) => {
+    const state = stateOf(member) as S | undefined
+    const answer: unknown = state === undefined ? false : ask(state, member)
+    if (Array.isArray(answer) && answer.every(isName)) return answer
+    if (answer === true || (answer && isName(answer))) return [answer]
+    if (answer || Number.isNaN(answer)) throw new WrongAnswer(answer, EXPECTED)
+    return []
+  }
+}
+
+/**
+ * Checks that no two members lead, or hold the same lock, at the same time.
+ *
+ * A member that is down holds nothing. One that is paused cannot know that its time is over, so it does not count until `within` ms after the
+ * pause. A campaign is undecided unless two different members have led in some run.
+ *
+ * @param holds - gets the view of a cluster's member, or a process, and its node. Returns whether it leads. It may instead return the name
+ * of its lock or its term, or a list of names. Then only members with the same name conflict
+ * @throws InputError for an invalid option
+ *
+ * @example
+ * ```ts
+ * import { oneLeader } from 'seedbed/check'
+ * oneLeader(({ isLeader }) => isLeader).name // => 'one-leader'
+ * oneLeader(({ expires }, member) => member.now!() < expires).name // => 'one-leader'
+ * ```
+ * @public
+ */
+export function oneLeader<S = any>(holds: Holds<S>, options: MemberOptions = {}): Check {
+  const within = timeLimitOf('oneLeader', holds, '({ isLeader }) => isLeader', options)
+  const claimsOf = claimsBy(holds)
+  const secondLeader = canJudge(NAME, 'a second leader', (run) => {
+    const [members, leaders] = [membersIn(run, options), new Set<NodeView>()]
+    return {
+      changed: (node) => members.includes(node) && claimsOf(node).length > 0 && leaders.add(node).size > 1,
+    }
+  })
+  return {
+    name: NAME,
+    origin: new Origin(),
+    readsNodes: true,
+    fairPhase: within,
+    reaches: [secondLeader],
+    monitor(run) {
+      const leaders = new Leaders(run, membersIn(run, options), claimsOf, within)
+      return {
+        changed: (node) => leaders.changed(node),
+        waits: () =>
+          leaders.hasJudged ? leaders.hasExcusedRival() : run.now() < run.fairPhase!.from + within,
+        end() {
+          const message = leaders.conflict()
+          if (message !== undefined) return { verdict: 'fail', message }
+          if (leaders.members.length < 2) return undecided(NAME, 'there are fewer than two members')
+          return leaders.hasJudged ? PASS : undecided(NAME, 'no member has ever led')
+        },
+      }
+    },
+  }
+}
+
+class Leaders {
+  hasJudged = false
+  /** For each member, the time at which it was first seen with each of its claims. */
+  private readonly since = new Map<NodeView, ReadonlyMap<Claim, number>>()
+
+  constructor(
+    private readonly run: RunView,
+    readonly members: readonly NodeView[],
+    private readonly claimsOf: (member: NodeView) => readonly Claim[],
+    private readonly within: number,
+  ) {}
+
+  /** A member begins to lead in an event of its own. A lease may end at any time, so the others are asked again. */
+  changed(node: NodeView): string | undefined {
+    if (!this.members.includes(node)) return undefined
+    const [claims, before] = [this.claimsOf(node), this.since.get(node)]
+    this.since.set(node, new Map(claims.map((claim) => [claim, before?.get(claim) ?? this.run.now()])))
+    if (claims.length === 0) return undefined
+    this.hasJudged = true
+    return this.conflictOf(node, claims)
+  }
+
+  conflict(): string | undefined {
+    return this.members.map((member) => this.conflictOf(member, this.claimsOf(member))).find(Boolean)
+  }
+
+  /** Returns whether two members lead, which only a pause excuses. */
+  hasExcusedRival(): boolean {
+    const claims = this.members.flatMap((member) => [...new Set(this.claimsOf(member))])
+    return new Set(claims).size < claims.length && this.members.some((member) => this.isExcused(member))
+  }
+
+  private conflictOf(member: NodeView, claims: readonly Claim[]): string | undefined {
+    if (claims.length === 0 || this.isExcused(member)) return undefined
+    for (const other of this.members) {
+      const claim = other === member ? undefined : this.claimsOf(other).find((one) => claims.includes(one))
+      if (claim === undefined || this.isExcused(other)) continue
+      const [first, second] = [other, member].map(
+        (one) => `${one.id} since ${Math.round(this.since.get(one)?.get(claim) ?? this.run.now())} ms`,
+      )
+      return `two members ${claim === true ? 'lead' : `hold ${JSON.stringify(claim)}`} at the same time: ${first}, and ${second}`
+    }
+    return undefined
+  }
+
+  /** Events that wait at a slow member may include the timer that ends its lease. */
+  private isExcused({ isHeldUp, resumedAt = -Infinity }: NodeView): boolean {
+    return isHeldUp === true || this.run.now() < resumedAt + this.within
+  }
+}

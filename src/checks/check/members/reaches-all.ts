@@ -1,0 +1,218 @@
+import { holds } from '../answers.js'
+import { BOOLEAN, FUNCTION } from '../assert-options.js'
+import {
+  type Check,
+  type CheckResult,
+  type MessageView,
+  type NodeView,
+  type OperationStep,
+  PASS,
+  type RunView,
+} from '../check.js'
+import { isConfirmed } from '../confirmed.js'
+import type { Operation } from '../../history/index.js'
+import { Origin } from '../origin.js'
+import { listed, showValue } from '../values.js'
+import {
+  afterFaults,
+  connected,
+  type MemberOptions,
+  membersIn,
+  obstacleIn,
+  stateOf,
+  timeLimitOf,
+  undecided,
+} from './members.js'
+
+const NAME = 'reaches-all'
+
+interface ReachOptions<R> extends MemberOptions {
+  /** Returns whether a request is a write. Default: each is. */
+  readonly only?: (request: R) => boolean
+  /**
+   * Whether writes must survive restarts. With false, a member need not have a write from before its last start, and a write may end with
+   * the member that has acknowledged it. Default: a run in which this matters is undecided.
+   */
+  readonly isDurable?: boolean
+}
+
+/**
+ * Checks that each write or message that a client saw acknowledged is on every member, `within` ms after the faults. Each write needs an
+ * id of its own, and no later request may overwrite it. A write whose outcome is unknown may be anywhere. One that only a member has which
+ * stays down or cut off is not required.
+ *
+ * @param has - gets the view of a cluster's member, or a process, and the request of a client. Returns whether the member has that write
+ * @throws InputError for an invalid option
+ *
+ * @example
+ * ```ts
+ * import { reachesAll } from 'seedbed/check'
+ * reachesAll(({ seen }, { id }) => seen.includes(id), { isDurable: false }).name // => 'reaches-all'
+ * ```
+ * @public
+ */
+export function reachesAll<S = any, R = any>(
+  has: (state: S, request: R) => unknown,
+  options: ReachOptions<R> = {},
+): Check {
+  const within = timeLimitOf('reachesAll', has, '({ seen }, { id }) => seen.includes(id)', options, {
+    only: FUNCTION,
+    isDurable: BOOLEAN,
+  })
+  return {
+    name: NAME,
+    origin: new Origin(),
+    readsNodes: true,
+    needsClients: true,
+    fairPhase: within,
+    monitor(run) {
+      const writes = new Writes(run, has, { ...options, within })
+      return {
+        operates: (_, step) => writes.operates(step),
+        changed: (node) => writes.changed(node),
+        received: (message) => writes.received(message),
+        waits: () => writes.isAwaited(),
+        end: () => writes.result(),
+      }
+    },
+  }
+}
+
+interface Write {
+  readonly client: string
+  readonly request: any
+  readonly begun: number
+  /** Whether it is a write that some member lacked when it began. Undefined until that has been examined. */
+  isTelling?: boolean
+  /** The node that has last sent something to the client. */
+  answeredBy?: string
+  acknowledged?: number
+}
+
+/** A member that lacks an acknowledged write. */
+interface Gap {
+  readonly write: Write
+  readonly member: NodeView
+  /** The member whose later start would explain it, if writes are only in memory. */
+  readonly started: NodeView | undefined
+}
+
+class Writes {
+  private readonly members: readonly NodeView[]
+  private readonly open = new Map<string, Write>()
+  private readonly acknowledged: Write[] = []
+  /** For each member, its incarnation, and the time from which that has had a state. */
+  private readonly starts = new Map<NodeView, { readonly incarnation: number; readonly at: number }>()
+
+  constructor(
+    private readonly run: RunView,
+    private readonly has: (state: any, request: any) => unknown,
+    private readonly options: ReachOptions<any> & { readonly within: number },
+  ) {
+    this.members = membersIn(run, options)
+  }
+
+  operates({ client, input, outcome, output }: OperationStep): void {
+    const [write, now] = [this.open.get(client), this.run.now()]
+    if (outcome === undefined) return void this.open.set(client, { client, request: input, begun: now })
+    if (write === undefined || !isConfirmed({ outcome, output } as Operation)) return
+    write.acknowledged = now
+    this.acknowledged.push(write)
+  }
+
+  received({ from, to }: MessageView): undefined {
+    const write = this.open.get(to)
+    if (write !== undefined && write.acknowledged === undefined) write.answeredBy = from
+  }
+
+  /** Examines a request in the event in which its client sends it. A function that is true for every request then tells nothing. */
+  changed(node: NodeView): undefined {
+    const { incarnation } = node
+    if (
+      this.starts.get(node)?.incarnation !== incarnation &&
+      this.members.includes(node) &&
+      stateOf(node) !== undefined
+    )
+      this.starts.set(node, { incarnation, at: this.run.now() })
+    const [write, { only = () => true }] = [this.open.get(node.id), this.options]
+    if (write === undefined || write.isTelling !== undefined) return
+    const running = this.members.filter((member) => stateOf(member) !== undefined)
+    write.isTelling =
+      holds(only(write.request), only) &&
+      (running.length === 0 || running.some((member) => this.lacks(member, write)))
+  }
+
+  isAwaited(): boolean {
+    const { run, members, options } = this
+    if (obstacleIn(run, members) !== undefined || this.writes.length === 0)
+      return run.now() < run.fairPhase!.from + options.within
+    return this.gaps().some(({ write }) => !this.isDue(write))
+  }
+
+  result(): CheckResult {
+    const { run, members, writes, acknowledged } = this
+    const obstacle = obstacleIn(run, members)
+    if (obstacle !== undefined) return undecided(NAME, obstacle)
+    if (acknowledged.length === 0) return undecided(NAME, 'no request was acknowledged')
+    if (writes.length === 0)
+      return undecided(
+        NAME,
+        'each acknowledged request was no write, or every member had it before it was sent',
+      )
+    const gaps = this.gaps().filter(({ write }) => this.isDue(write))
+    const certain = gaps.filter(({ started }) => started === undefined || this.options.isDurable === true)
+    if (certain.length > 0) return { verdict: 'fail', message: this.describe(certain) }
+    if (gaps.length === 0) return PASS
+    const question = `${gaps[0].started!.id} has started since. Must writes survive restarts? Give reachesAll the option isDurable: true or false`
+    return { verdict: 'undecided', reason: `${NAME}: ${this.describe(gaps)}. ${question}` }
+  }
+
+  private get writes(): Write[] {
+    return this.acknowledged.filter(({ isTelling }) => isTelling)
+  }
+
+  private lacks(member: NodeView, { request }: Write): boolean {
+    return !holds(this.has(stateOf(member), request), this.has)
+  }
+
+  private isDue({ acknowledged }: Write): boolean {
+    return (
+      Math.round(this.run.now() - Math.max(acknowledged!, this.run.fairPhase!.from)) >= this.options.within
+    )
+  }
+
+  private gaps(): Gap[] {
+    const members = connected(this.run, this.members)
+    // A member that stays cut off cannot pass on what it has acknowledged.
+    const isCutOff = ({ answeredBy }: Write): boolean =>
+      this.members.some((one) => one.id === answeredBy && !members.includes(one))
+    const owed = this.writes.filter(
+      (write) => !isCutOff(write) || members.some((member) => !this.lacks(member, write)),
+    )
+    const gaps = owed.flatMap((write) =>
+      members
+        .filter((member) => this.lacks(member, write))
+        .map((member) => ({ write, member, started: this.startedAfter(write, member) })),
+    )
+    return this.options.isDurable === false ? gaps.filter(({ started }) => started === undefined) : gaps
+  }
+
+  /** Returns the member if it has started after the write began, or else the one that has acknowledged the write if it has ended since. */
+  private startedAfter({ begun, answeredBy }: Write, member: NodeView): NodeView | undefined {
+    if (this.starts.get(member)!.at > begun) return member
+    const origin = this.members.find(({ id }) => id === answeredBy)
+    if (origin === undefined) return undefined
+    const start = this.starts.get(origin)
+    return origin.up && start?.incarnation === origin.incarnation && start.at <= begun ? undefined : origin
+  }
+
+  private describe(gaps: readonly Gap[]): string {
+    const { write } = gaps[0]
+    const lacking = gaps.filter((gap) => gap.write === write).map(({ member }) => member.id)
+    const others = new Set(gaps.map((gap) => gap.write)).size - 1
+    return (
+      `${write.answeredBy ?? write.client} acknowledged ${showValue(write.request)} at ${Math.round(write.acknowledged!)} ms, ` +
+      `but ${listed(lacking)} still lacked it ${afterFaults(this.run)}${others > 0 ? ` (further such writes: ${others})` : ''}`
+    )
+  }
+}
