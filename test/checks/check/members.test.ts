@@ -17,6 +17,7 @@ import { logClient } from 'seedbed/protocols/replicated-log'
 import { recordLog } from 'seedbed/protocols/state-machines'
 import { broadcast, heartbeats, leaderLease, raftKv, swim } from 'seedbed/scenarios'
 import { campaign } from 'seedbed/search'
+import { unjudged } from '../../../src/runs/search/campaign-result.js'
 
 const seeds = Number(process.env.MEMBER_SEEDS ?? 4)
 const only = (given: Scenario<any>, check: Check) => variant(given, { checks: [check] })
@@ -151,14 +152,14 @@ describe('oneLeader', () => {
         ),
       ),
     ).toBe('undecided: one-leader judged nothing: no member has ever led')
-    const { neverReached } = await campaign(
+    const result = await campaign(
       of(
         inTurn(1),
         oneLeader((_, { id }) => id === 'n1'),
       ),
       { seeds: 2 },
     )
-    expect(neverReached).toEqual(['a second leader that one-leader can judge'])
+    expect(unjudged(result)).toEqual(['a second leader that one-leader can judge'])
   })
 
   it('refuses an unknown member and an invalid option', async () => {
@@ -276,14 +277,14 @@ describe('agreeOnMembers', () => {
         ),
       ),
     ).toContain('undecided')
-    const { neverReached } = await campaign(
+    const result = await campaign(
       of(
         watching(),
         agreeOnMembers(() => ['n1', 'n2', 'n3'], { within: 100 }),
       ),
       { seeds: 2 },
     )
-    expect(neverReached).toEqual(['a list that lacks a member that agree-on-members can judge'])
+    expect(unjudged(result)).toEqual(['a list that lacks a member that agree-on-members can judge'])
   })
 
   it('refuses an address in place of a name', async () => {
