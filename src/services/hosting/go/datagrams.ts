@@ -54,12 +54,8 @@ export function datagramCalls(machine: Machine, memory: Memory, fds: Descriptors
   const ipAt = (at: number, length: number): string => canonical(memory.text(at, length))
   return {
     udp_bind(at: number, length: number, port: number, shares: number, out: number) {
-      const bound = new UdpSocket(
-        machine.udp,
-        { ip: ipAt(at, length), port },
-        { isShared: shares === 1 },
-        wake,
-      )
+      const bound = new UdpSocket(machine.udp, (atOnce) => (atOnce ? wake() : machine.loop.add('poll', wake)))
+      bound.bind({ ip: ipAt(at, length), port }, { isShared: shares === 1 })
       // Go allows broadcasts on every socket.
       bound.mayBroadcast = true
       return memory.setU32(out, fds.add(new Datagrams(bound)))

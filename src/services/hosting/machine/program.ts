@@ -219,7 +219,7 @@ export class Program implements Machine, HostHooks, ClientProcess {
 
   receive(message: unknown, from: NodeId): Promise<void> {
     return this.act(() => {
-      if (isUdp(message)) this.#udp.receive(message, from)
+      if (isUdp(message)) this.#udp.receive(message, from, true)
       if (!isSegment(message)) return
       const deliver = (): void => this.#tcp.receive(message, from)
       if (this.#runtime.receive === undefined) deliver()
@@ -253,8 +253,9 @@ export class Program implements Machine, HostHooks, ClientProcess {
     return this.#tcp.cut()
   }
 
-  whilePaused(...given: Parameters<Tcp['whilePaused']>): (() => void) | undefined {
-    return this.#tcp.whilePaused(...given)
+  whilePaused(event: Parameters<Tcp['whilePaused']>[0]): (() => void) | undefined {
+    if ('timer' in event || !isUdp(event.message)) return this.#tcp.whilePaused(event)
+    return this.#udp.receive.bind(this.#udp, event.message, event.from, false)
   }
 
   atRest(): void {

@@ -9,6 +9,8 @@ import type { Incarnation } from './incarnation.js'
 
 /** The flags of `uv_udp_bind`. */
 const [IPV6_ONLY, REUSE_ADDRESS, REUSE_PORT] = [1, 4, 256]
+/** The most datagrams that libuv reads from a socket in one turn of the loop. */
+const BATCH = 32
 
 /** The handle of a socket of `node:dgram`. Node's own code runs on top of it, and expects 0 or a negative error number from most methods. */
 export class UdpHandle {
@@ -17,6 +19,8 @@ export class UdpHandle {
   private socket: UdpSocket | undefined
   private isReceiving = false
   private isReferenced = true
+  /** Whether the loop has a call of `read`. */
+  private isDue = false
 
   constructor(
     private readonly incarnation: Incarnation,
@@ -26,17 +30,16 @@ export class UdpHandle {
   /** Node does not validate the port, which may be a string. */
   bind(address: string, port: number, flags: number): number {
     return statusOf(() => {
-      if (this.socket !== undefined) throw new Failure('EINVAL')
-      const { udp, loop, main, leftovers, census } = this.incarnation
+      const { udp, leftovers, census } = this.incarnation
       const options = {
         isShared: (flags & (REUSE_ADDRESS | REUSE_PORT)) > 0,
         isV6Only: (flags & IPV6_ONLY) > 0,
       }
       if (options.isV6Only && !this.isV6) throw new Failure('ENOPROTOOPT')
-      // A worker runs only in events of its own loop.
-      this.socket = new UdpSocket(udp, this.endpoint(address, port & 0xffff), options, (isAlone) =>
-        isAlone && main === this.incarnation ? loop.input(this.read) : void loop.add('poll', this.read),
-      )
+      const endpoint = this.endpoint(address, port & 0xffff)
+      // The socket stays open if its port is taken.
+      this.socket ??= new UdpSocket(udp, this.wake)
+      this.socket.bind(endpoint, options)
       census.binds(this.socket)
       leftovers.add(this)
     })
@@ -64,7 +67,9 @@ export class UdpHandle {
   }
 
   getsockname(found: object): number {
-    return this.call(({ local }) => Object.assign(found, addressInfo(local, this.isV6)))
+    return this.call(({ local, isBound }) =>
+      Object.assign(found, addressInfo(!isBound && this.isV6 ? { ...local, ip: '::' } : local, this.isV6)),
+    )
   }
 
   getpeername(found: object): number {
@@ -106,15 +111,14 @@ export class UdpHandle {
   bufferSize(size: number, isForReceiving: boolean, context: object): number | undefined {
     const buffer = isForReceiving ? 'receive' : 'send'
     const syscall = `uv_${isForReceiving ? 'recv' : 'send'}_buffer_size`
-    if (this.socket === undefined)
-      Object.assign(context, {
-        errno: errnoOf('EBADF'),
-        code: 'EBADF',
-        message: 'bad file descriptor',
-        syscall,
-      })
-    else if (size > 0) this.socket.resize(buffer, size)
-    return this.socket?.buffers[buffer]
+    if (this.socket !== undefined && size < 2 ** 31) {
+      if (size > 0) this.socket.resize(buffer, size)
+      return this.socket.buffers[buffer]
+    }
+    const [code, message] =
+      size < 2 ** 31 ? (['EBADF', 'bad file descriptor'] as const) : (['EINVAL', 'invalid argument'] as const)
+    Object.assign(context, { errno: errnoOf(code), code, message, syscall })
+    return undefined
   }
 
   getSendQueueSize = (): number => 0
@@ -141,18 +145,31 @@ export class UdpHandle {
     this.incarnation.handles[isReceiving && isReferenced ? 'add' : 'delete'](this)
   }
 
-  private readonly read = (): void => {
+  private readonly wake = (atOnce: boolean): void => {
+    if (this.isDue) return
+    this.isDue = true
+    const { loop, main } = this.incarnation
+    // A worker runs only in events of its own loop.
+    if (atOnce && main === this.incarnation) loop.input(this.read)
+    else loop.add('poll', this.read)
+  }
+
+  private readonly read = (left = BATCH): void => {
+    this.isDue = false
     if (!this.isReceiving || !this.socket!.isReadable) return
     let next: Datagram | undefined
     const status = this.call((socket) => (next = socket.read()))
+    if (this.socket!.isReadable && status === 0 && left > 1) {
+      this.isDue = true
+      this.incarnation.loop.continueWith(() => this.read(left - 1))
+    } else if (this.socket!.isReadable) this.wake(false)
     const data = next && Buffer.alloc(next.data.length, next.data, 'latin1')
     const from = next && addressInfo({ ip: next.source, port: next.fromPort }, this.isV6)
     this.scope.runInAsyncScope(() => this.onmessage(status, this, data, from))
   }
 
   private setMembership(joins: boolean, group: string, at?: string, source?: string): number {
-    if (this.socket === undefined && isIP(group) > 0)
-      this.bind(this.isV6 ? '::' : '0.0.0.0', 0, REUSE_ADDRESS)
+    if (!this.socket?.isBound && isIP(group) > 0) this.bind(this.isV6 ? '::' : '0.0.0.0', 0, REUSE_ADDRESS)
     return statusOf(() => {
       const given = [parsed(group), parsed(at ?? '0.0.0.0'), source && parsed(source)] as const
       this.socket!.setMembership(joins, ...given)

@@ -102,7 +102,7 @@ describe.skipIf(!hasGo)('a Go program', { timeout: COLD }, () => {
         'ques true',
         '0 <nil>',
         'write: message too long',
-        '2 read udp [::]:53: i/o timeout',
+        '1 read udp [::]:53: i/o timeout',
         'read: connection refused',
         '239. 32 10.0.0.1',
         '10.2 32 10.0.0.1',

@@ -1,4 +1,4 @@
-import { always, nemesis, run, scenario } from 'seedbed'
+import { always, at, nemesis, run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
 import { redis } from 'seedbed/redis'
 import { describe, expect, it } from 'vitest'
@@ -81,6 +81,16 @@ describe('a datagram', () => {
     const worker = `require('dgram').createSocket('udp4', () => process.exit(5)).bind(7)`
     const b = `new (require('worker_threads').Worker)("${worker}", { eval: true }).on('exit', (code) => require('dgram').createSocket('udp4').bind(7, () => log(code)))`
     expect(await linesOf({ a: `udp(0, (s) => s.send('x', 7, 'b'))`, b })).toEqual(['b: 5'])
+  })
+
+  it.each([
+    ['', 92],
+    ['s.setRecvBufferSize(50_000)', 43],
+    ['s.setRecvBufferSize(2 ** 20)', 300],
+  ])('for a paused program waits in its buffer (%s)', async (option, count) => {
+    const a = `udp(0, (s) => setTimeout(() => { for (let n = 0; n < 300; n++) s.send('x'.repeat(1200), 7, 'b') }, 50))`
+    const faults = at(20).pause('b').lasting(500)
+    expect(await linesOf({ a, b: `udp(7, (s) => { ${option} })` }, { faults })).toHaveLength(count)
   })
 
   const counting = {

@@ -28,23 +28,35 @@ export interface UdpHost {
 
 /** The most bytes in a datagram. */
 const LARGEST = { v4: 65_507, v6: 65_527 }
-/** `rmem_default`, `rmem_max` and the same for sending in Linux, bytes. */
+/** `rmem_default` and `wmem_default` of Linux, bytes. */
 const BUFFER = 212_992
+/** `rmem_max` and `wmem_max` of recent kernels, bytes. A lower limit would drop datagrams that a configured machine keeps. */
+const LARGEST_BUFFER = 4_194_304
 const LEAST_BUFFER = { receive: 2304, send: 4608 }
-/** The approximate memory that Linux needs for a datagram besides its data, bytes. */
-const OVERHEAD = 832
+/** The blocks in which Linux allocates a packet, bytes. These sizes and the next ones were measured on the loopback interface of x86-64. */
+const BLOCKS = [576, 1024, 2048, 4096, 8192, 16_384]
+/** The part of a block that headers take, bytes. */
+const HEADERS = { v4: 379, v6: 392 }
+/** The size of `sk_buff`, bytes. */
+const DESCRIPTOR = 256
 
-/** A bound UDP socket. It takes canonical addresses, and its methods throw a `Failure` with the error of Linux. */
+/** Returns the part of a receive buffer that a datagram takes, bytes. Data that fits no block lies in pages beside the smallest one. */
+function memoryOf({ data, target }: Datagram): number {
+  const needed = data.length + HEADERS[isV6(target) ? 'v6' : 'v4']
+  return DESCRIPTOR + (BLOCKS.find((block) => block >= needed) ?? BLOCKS[0] + data.length)
+}
+
+/** A UDP socket. It takes canonical addresses, and its methods throw a `Failure` with the error of Linux. */
 export class UdpSocket {
   peer: Endpoint | undefined
   mayBroadcast = false
   readonly multicast = { loops: true, ttl: 1, isOnLoopback: false }
   readonly buffers = { receive: BUFFER, send: BUFFER }
   /** The address at which it receives. */
-  readonly scope: string
-  readonly isShared: boolean
-  private readonly asked: Endpoint
-  private port: number
+  scope = '0.0.0.0'
+  isShared = false
+  private asked: Endpoint = { ip: '0.0.0.0', port: 0 }
+  private port = 0
   /** The own address while it is connected. */
   private source: string | undefined
   /** The accepted sources by group and interface. `*` stands for all. */
@@ -53,19 +65,14 @@ export class UdpSocket {
   private filled = 0
   private isRefused = false
 
-  /** @param notify - is called for each datagram or error that can be read. Its argument says whether no other socket gets that datagram */
+  /** @param notify - is called for each datagram or error that can be read. Its argument says whether the program may read it in this event */
   constructor(
     private readonly host: UdpHost,
-    { ip, port }: Endpoint,
-    { isShared = false, isV6Only = false },
-    private readonly notify: (isAlone: boolean) => void,
-  ) {
-    if (isUnicast(ip) && !host.addresses.isOwn(ip)) throw new Failure('EADDRNOTAVAIL')
-    this.scope = ip === LOOPBACK && host.localhost.isReachable ? '0.0.0.0' : scopeOf(ip, isV6Only)
-    this.isShared = isShared
-    this.asked = { ip, port }
-    this.port = host.claim(port, this.scope, isShared)
-    host.sockets.add(this)
+    private readonly notify: (atOnce: boolean) => void,
+  ) {}
+
+  get isBound(): boolean {
+    return this.host.sockets.has(this)
   }
 
   get local(): Endpoint {
@@ -74,6 +81,18 @@ export class UdpSocket {
 
   get isReadable(): boolean {
     return this.isRefused || this.unread.length > 0
+  }
+
+  bind({ ip, port }: Endpoint, { isShared = false, isV6Only = false }): void {
+    const { host } = this
+    if (this.isBound) throw new Failure('EINVAL')
+    if (isUnicast(ip) && !host.addresses.isOwn(ip)) throw new Failure('EADDRNOTAVAIL')
+    const scope = ip === LOOPBACK && host.localhost.isReachable ? '0.0.0.0' : scopeOf(ip, isV6Only)
+    this.port = host.claim(port, scope, isShared)
+    this.scope = scope
+    this.isShared = isShared
+    this.asked = { ip, port }
+    host.sockets.add(this)
   }
 
   /** Sets the only peer, or removes it. Then Linux takes back a port that it has chosen. */
@@ -102,13 +121,13 @@ export class UdpSocket {
     this.reportRefusal()
     const next = this.unread.shift()
     if (next === undefined) throw new Failure('EAGAIN')
-    this.filled -= next.data.length + OVERHEAD
+    this.filled -= memoryOf(next)
     return next
   }
 
   /** Linux doubles the size. */
   resize(buffer: 'receive' | 'send', size: number): void {
-    this.buffers[buffer] = Math.max(LEAST_BUFFER[buffer], 2 * Math.min(size, BUFFER))
+    this.buffers[buffer] = Math.max(LEAST_BUFFER[buffer], 2 * Math.min(size, LARGEST_BUFFER))
   }
 
   /** Selects the interface with this address for multicasts. */
@@ -133,17 +152,18 @@ export class UdpSocket {
     return sources?.size ? sources.has('*') || sources.has(source) : undefined
   }
 
-  /** Keeps a datagram for the program, unless the buffer is full. */
-  take(datagram: Datagram, isAlone: boolean): void {
-    if (this.filled >= this.buffers.receive) return
-    this.filled += datagram.data.length + OVERHEAD
+  /** Keeps a datagram for the program, if it fits into the buffer. An empty buffer takes one of any size. */
+  take(datagram: Datagram, atOnce: boolean): void {
+    const filled = this.filled + memoryOf(datagram)
+    if (this.filled > 0 && filled > this.buffers.receive) return
+    this.filled = filled
     this.unread.push(datagram)
-    this.notify(isAlone)
+    this.notify(atOnce)
   }
 
-  refused(): void {
+  refused(atOnce: boolean): void {
     this.isRefused = true
-    this.notify(true)
+    this.notify(atOnce)
   }
 
   close(): void {

@@ -47,28 +47,35 @@ export class Udp implements UdpHost {
     const { target, toPort } = datagram
     if (isUnicast(target)) {
       const to = addresses.nodeAt(target)
-      return to === undefined ? void this.unknownHosts.add(target) : effects.send(to, datagram)
+      return to === undefined ? void this.unknownHosts.add(target) : this.transmit(to, datagram)
     }
     // Nodes that have never used the port would only discard the datagram.
     for (const to of addresses.nodes) {
       const listens = effects.attempt(() => env.belongingsOf(to).has(used(toPort)), false)
-      if (listens && (to === env.id ? reach.own : reach.others)) effects.send(to, datagram)
+      if (listens && (to === env.id ? reach.own : reach.others)) this.transmit(to, datagram)
     }
   }
 
-  receive(message: UdpMessage, from: NodeId): void {
+  /** @param isIdle - whether the program waits for input, and so may read the message in this event */
+  receive(message: UdpMessage, from: NodeId, isIdle: boolean): void {
     const { target, fromPort, toPort } = message
     if (message.type === 'udp refused')
       return this.at(fromPort)
         .find(({ peer }) => peer?.ip === target && peer.port === toPort)
-        ?.refused()
+        ?.refused(isIdle)
     const receivers = this.receiversOf(message)
-    for (const socket of receivers) socket.take(message, receivers.length === 1)
+    for (const socket of receivers) socket.take(message, isIdle && receivers.length === 1)
     if (receivers.length > 0 || !isUnicast(target)) return
     const hidden = this.at(toPort).find(({ scope }) => isLoopback(scope))
     if (hidden && !isLoopback(target)) this.localhost.refused(from, toPort, hidden.scope)
     const refusal = refusalOfDatagram(message)
-    if (refusal !== undefined) this.effects.send(from, refusal)
+    if (refusal !== undefined) this.transmit(from, refusal)
+  }
+
+  /** Within one machine, Linux delivers during the call that sends. So a burst fills the buffer, and a refusal fails the next call. */
+  private transmit(to: NodeId, message: UdpMessage): void {
+    if (to === this.effects.env.id) this.receive(message, to, false)
+    else this.effects.send(to, message)
   }
 
   private receiversOf(datagram: Datagram): UdpSocket[] {
