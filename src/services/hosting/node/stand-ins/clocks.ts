@@ -1,10 +1,12 @@
 import { wrapping } from '../../../../engine/kernel/guard/wrappers.js'
 import type { Effects } from '../../machine/effects.js'
 import { current, currentEffects, type Incarnation } from '../incarnation.js'
+import { parseDate } from './parse-date.js'
 import { localeOf, routeLocales } from './locales.js'
 import { type Answer, type AnyFunction, type Realm, replace, route, routeAlsoInServers } from './route.js'
 import { Zone } from './zone.js'
 import buffer from 'node:buffer'
+import { types } from 'node:util'
 
 const NANOS_A_SECOND = 1_000_000_000n
 
@@ -44,12 +46,15 @@ export function routeDate(realm: Realm): void {
   const time = (effects: Effects): number => Math.floor(effects.now())
   routeAlsoInServers(RealDate, 'now', time)
   const { parse } = route(RealDate, {
-    parse: (incarnation, text: unknown) => parseDate(incarnation, parse, String(text)),
+    parse: (incarnation, text: string) => read(incarnation, ''.concat(text)),
   }) as { readonly parse: DateConstructor['parse'] }
+  const read = (incarnation: Incarnation, text: string): number =>
+    parseDate(text, parse, (local) => new RealDate(toUtc(incarnation, local)).getTime())
   const given = (incarnation: Incarnation, [first, ...rest]: readonly unknown[]): unknown => {
     if (rest.length > 0)
       return toUtc(incarnation, RealDate.UTC(...([first, ...rest] as Parameters<DateConstructor['UTC']>)))
-    return typeof first === 'string' ? parseDate(incarnation, parse, first) : first
+    const value = types.isDate(first) ? first : primitiveOf(first)
+    return typeof value === 'string' ? read(incarnation, value) : value
   }
   const put = {
     value: new Proxy(RealDate, {
@@ -71,6 +76,14 @@ export function routeDate(realm: Realm): void {
   wrapping(RealDate, put.value)
   Object.defineProperty(RealDate.prototype, 'constructor', put)
   replace(realm, 'Date', put)
+}
+
+/** Converts an object as `new Date` does. A list or a `String` gives a text, which V8 would read in the time zone of the host. */
+function primitiveOf(value: unknown): unknown {
+  if (Object(value) !== value) return value
+  const convert = (value as Partial<Date>)[Symbol.toPrimitive]
+  // The method of dates works for any object, and tries `valueOf` before `toString`.
+  return convert ? convert.call(value, 'default') : Date.prototype[Symbol.toPrimitive].call(value, 'number')
 }
 
 /** Replaces the class `File`, whose default modification time is the current time. */
@@ -152,16 +165,6 @@ function nameOf(incarnation: Incarnation, zone: Zone | undefined, moment: number
   if (zone === undefined && locale.startsWith('en')) return 'Coordinated Universal Time'
   const format = new Intl.DateTimeFormat(locale, { timeZone: zone?.name ?? 'UTC', timeZoneName: 'long' })
   return format.formatToParts(moment).find(({ type }) => type === 'timeZoneName')!.value
-}
-
-/** Matches texts whose meaning does not depend on the local time zone: ISO 8601 dates without a time, which are in UTC, and texts with a time zone. */
-const namesZone =
-  /^\s*[+-]?\d{4,6}(?:-\d\d){0,2}\s*$|(?:Z|UTC?|GMT|[ECMP][SD]T|(?::\d\d(?:\.\d+)?|GMT|UTC)\s*[+-]\d\d?:?\d\d)\s*(?:\(.*\))?\s*$/i
-
-/** Parses a date as `Date.parse` does, in the time zone of a program. */
-function parseDate(incarnation: Incarnation, parse: (text: string) => number, text: string): number {
-  if (namesZone.test(text)) return parse(text)
-  return toUtc(incarnation, parse(/^\S*\dT\d/.test(text) ? `${text}Z` : `${text} UTC`))
 }
 
 /** Converts a program's local time to UTC, both in ms since 1970. */

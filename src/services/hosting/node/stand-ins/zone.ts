@@ -8,6 +8,12 @@ const DAY = 24 * 3_600_000
 /** The maximum number of cached offsets. */
 const REMEMBERED = 10_000
 
+/** Returns the zone for an offset of POSIX, such as `JST-9`. Node knows only whole hours. As in `Etc/GMT-9`, the sign is negative in the east. */
+function withoutPosixOffset(name: string): string {
+  const hours = Number(/^[A-Z]{3,}([+-]?\d\d?)$/i.exec(name)?.[1])
+  return hours ? `Etc/GMT${hours > 0 ? '+' : ''}${hours}` : name
+}
+
 /** A time zone, including daylight saving time. */
 export class Zone {
   private static readonly known = new Map<string, Zone>()
@@ -16,12 +22,12 @@ export class Zone {
 
   /** Returns the zone that `TZ` names in the environment of a program; undefined for UTC, the default, and for unknown names. */
   static of({ globals }: Incarnation): Zone | undefined {
-    const name = (globals.process as NodeJS.Process).env.TZ?.replace(/^:/, '')
+    const name = (globals.process as NodeJS.Process).env.TZ?.replace(/^:?(posix\/)?/, '')
     if (name === undefined || name === '' || name === 'UTC') return undefined
     let zone = this.known.get(name)
     if (zone === undefined) {
       try {
-        zone = new Zone(name)
+        zone = new Zone(withoutPosixOffset(name))
       } catch {
         return undefined
       }
@@ -44,8 +50,15 @@ export class Zone {
 
   /** Returns the offset from UTC at a moment, ms. */
   offsetAt(time: number): number {
-    // Offsets change only at full quarters of an hour.
     const quarter = Math.floor(time / QUARTER)
+    const offset = this.offsetAtQuarter(quarter)
+    // Few offsets change within a quarter of an hour, such as those of local mean time.
+    return offset === this.offsetAtQuarter(quarter + 1)
+      ? offset
+      : this.calculated(Math.floor(time / 1000) * 1000)
+  }
+
+  private offsetAtQuarter(quarter: number): number {
     let offset = this.offsets.get(quarter)
     if (offset !== undefined) return offset
     if (this.offsets.size >= REMEMBERED) this.offsets.clear()
