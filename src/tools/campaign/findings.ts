@@ -6,6 +6,8 @@ import type { Recorded } from './story.js'
 /** A cause of a failed run. It is plain data, which threads send and journals store. */
 export interface RunCause {
   readonly id: string
+  /** The id with the name of its client. Files of accepted causes may have it in place of `id`. */
+  readonly idWithClient?: string
   /** Causes with the same group probably need the same repair. */
   readonly group: string
   /** The server whose faults it needs. It divides a group. */

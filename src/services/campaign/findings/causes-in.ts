@@ -2,6 +2,7 @@ import { type Mutant, run, type RunResult, type Scenario, type ScenarioOptions }
 import { type Failure, serverIds } from 'seedbed/search'
 import { clusterOf } from '../../../engine/kernel/member-state.js'
 import { WITHOUT_SPLITS } from '../../../engine/kernel/splits.js'
+import { clientIds, withCrowd } from '../../../runs/scenario/node-ids.js'
 import { Wire } from '../../report/wire/wire.js'
 import { causesOfRun, groupOf } from './causes-of-run.js'
 import type { RunCause } from '../../../tools/campaign/findings.js'
@@ -24,14 +25,14 @@ export async function causesIn(result: RunResult, scenario: Scenario, mutant?: M
     ({ check, node, place, at = 0 }) =>
       check !== first.check || node !== first.node || place !== first.place || at > first.at! + SOON,
   )
-  return causes.map((cause) =>
-    ofAnyMember(
+  const clients = clientIds(withCrowd(parts, plan.crowd))
+  return causes
+    .map((cause) =>
       needsSplit && cause.violation === 0
         ? { ...cause, group: `${cause.group} split`, detail: BY_SPLIT }
         : cause,
-      parts,
-    ),
-  )
+    )
+    .map((cause) => ofAnyClient(ofAnyMember(cause, parts), clients))
 }
 
 export const BY_SPLIT = `needs a split TCP write, which arrives as two chunks; ${WITHOUT_SPLITS}`
@@ -49,13 +50,21 @@ function followsSplit({ trace, violations }: RunResult): boolean {
   )
 }
 
+/** Replaces the name of each node in a group by one name for the group, such as `n*`. */
+const renamed = (text: string, groups: readonly (readonly string[])[] = []): string =>
+  text.replace(
+    /[\w.-]*\w/g,
+    (word) => groups.find((ids) => ids.includes(word))?.[0].replace(/\d+$/, '*') ?? word,
+  )
+
+/** Gives a cause the same id and group at all clients, such as devices. They run the same code. */
+function ofAnyClient(cause: RunCause, clients: readonly string[]): RunCause {
+  const [id, group] = [cause.id, cause.group].map((text) => renamed(text, [clients]))
+  return { ...cause, id, group, ...(id !== cause.id && { idWithClient: cause.id }) }
+}
+
 /** Gives a cause the same group at all nodes that run one file. Only with `cluster` the id is the same too, because accepted ids of `programs` name the node. */
 function ofAnyMember(cause: RunCause, { servers }: ScenarioOptions): RunCause {
-  const renamed = (text: string, groups: readonly (readonly string[])[] = []): string =>
-    text.replace(
-      /[\w.-]*\w/g,
-      (word) => groups.find((ids) => ids.includes(word))?.[0].replace(/\d+$/, '*') ?? word,
-    )
   const { id, group, server } = cause
   const members = clusterOf(servers.process)?.members ?? []
   // An id begins with its check and the failing program. The peers of another program stay apart, because it may use each in its own way.

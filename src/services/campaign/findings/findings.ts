@@ -22,10 +22,14 @@ const MILDER: readonly string[] = [RECOVERS, NO_LEAKS, ANSWERS]
 const causesOf = (run: Explained): readonly RunCause[] =>
   run.violations.length === 0 ? [] : (run.causes ?? observedCauses(run))
 
+/** Returns the lines of a file of accepted causes that match a cause. */
+const acceptedIdsOf = ({ id, idWithClient }: RunCause, accepted: readonly string[]): string[] =>
+  accepted.filter((one) => one === id || one === idWithClient)
+
 /** Returns whether a run has failed, and all its causes are accepted. */
 export function isAccepted(run: Explained, accepted: readonly string[]): boolean {
   const causes = accepted.length === 0 ? [] : causesOf(run)
-  return causes.length > 0 && causes.every(({ id }) => accepted.includes(id))
+  return causes.length > 0 && causes.every((cause) => acceptedIdsOf(cause, accepted).length > 0)
 }
 
 /** Returns the distinct causes, the worst first. Among equally bad ones, the most frequent is first. */
@@ -43,14 +47,15 @@ export function findingsOf(
     for (const cause of causesOf(run)) {
       const { id, violation, detail } = cause
       const group = groupOf(cause.group, cause.server ?? servers.get(cause.group))
-      const isAccepted = accepted.includes(id)
+      const matching = acceptedIdsOf(cause, accepted)
+      const isAccepted = matching.length > 0
       const key = `${isAccepted} ${group}`
       const finding = byGroup.get(key) ?? {
         ...{ group, isAccepted, example: run, violation: run.violations[violation], detail },
         ...{ ids: new Set(), seeds: new Set(), outages: new Set() },
       }
       byGroup.set(key, finding)
-      finding.ids.add(id)
+      for (const one of isAccepted ? matching : [id]) finding.ids.add(one)
       if ('seed' in run) finding.seeds.add(run.seed)
       else finding.outages.add(`${run.node} ${run.outage}`)
     }
