@@ -197,6 +197,8 @@ class Reads {
   private look({ process, role }: NodeView<object>): void {
     if (process === null) return
     if (!isProgram(process)) return this.lookAt(process, '', role)
+    // A check may look for these fields at all nodes, also at clients and simulated servers.
+    for (const key of ['exports', 'view']) if (key in process) this.known.add(key)
     this.lookAt(process.exports, 'exports.', role)
     this.lookAt(process.view, 'view.', role)
   }
