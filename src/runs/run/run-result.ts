@@ -100,6 +100,8 @@ export interface SmokeResult {
   readonly warnings: readonly string[]
   /** The servers that have answered only before the first request of a client. @internal */
   readonly usedOnlyAtStart?: readonly string[]
+  /** Whether it has failed because a program does not start. @internal */
+  readonly failsAtStart?: boolean
   readonly traffic?: Traffic
   /** The run with its last events, if it did not pass. `failureOf` makes its failure file. */
   readonly run?: RunResult

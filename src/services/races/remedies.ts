@@ -48,7 +48,8 @@ export const lackedTable = (error: string): string | undefined =>
   )?.[0]
 
 /** The last request of a route, and what else is known about the service. */
-export interface Failed extends Pick<Visit, 'request' | 'answer' | 'statements' | 'unset' | 'base'>, Setting {
+export interface Failed
+  extends Pick<Visit, 'request' | 'answer' | 'statements' | 'unset' | 'base' | 'error' | 'outcome'>, Setting {
   readonly cause: string
   /** Whether any route has answered with another status than 404. */
   readonly hasRoutes: boolean
@@ -106,8 +107,8 @@ export const REMEDIES: readonly Decision<Failed, Remedy>[] = [
   {
     name: 'unset variable',
     reason: 'The code has read it before its error.',
-    decide: ({ unset: [name], cause }) =>
-      when(cause.endsWith(' is not set'), {
+    decide: ({ unset: [name], error, outcome }) =>
+      when(name !== undefined && error !== undefined && !outcome.steps.some(isRefused), {
         advice: `Give ${name} a value in the \`env\` of the scenario`,
         line: `${name}: 'VALUE',`,
       }),

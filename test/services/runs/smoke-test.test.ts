@@ -125,6 +125,14 @@ describe('the smoke test', () => {
       'app does not stay up',
     ],
     [
+      'a service whose output has the words for a failed start',
+      system({
+        app: moody({ port: 80, says: ['mail does not start, going on\n'], exits: 1, exitsAfter: 900 }),
+      }),
+      'fail',
+      'app does not stay up',
+    ],
+    [
       'a job that fails once',
       system({ app, job: moody({ exits: 2 }, { restartAfter: Infinity }) }),
       'fail',
@@ -176,6 +184,7 @@ describe('the smoke test', () => {
       verdicts: [verdict],
     })
     for (const text of texts) expect(smokeTest!.message).toContain(text)
+    expect(smokeTest!.failsAtStart ?? false).toBe(texts[0].includes('does not start'))
   })
 
   it.each<[string, Scenario, string?]>([

@@ -125,7 +125,7 @@ export function verifyViolation(
 }
 
 /** The result of {@link verifyViolation} if it cannot decide. */
-const TOO_MANY = 'the operations are too many to verify that they have no linearization'
+export const TOO_MANY = 'the operations are too many to verify that they have no linearization'
 
 function byOtherParts(sub: readonly Operation[], model: Model): boolean | undefined {
   const { growth, lookahead, proven } = model

@@ -172,7 +172,7 @@ const flowJson = (found: FoundFlow | undefined): object | undefined =>
   }
 
 function smokeLines(result: KeptSmokeTest, isBrief: boolean): string[] {
-  if (result.message?.includes(' does not start, ')) return ['', ...startLines(result)]
+  if (result.failsAtStart) return ['', ...startLines(result)]
   const failure = isBrief ? briefLines(result) : smokeFailureLines(result)
   return [
     ...trafficLines(result.traffic, smokeWarnings(result)),

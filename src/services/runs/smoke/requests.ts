@@ -10,6 +10,8 @@ export interface Problem {
   readonly sentence: string
   /** The programs whose output may explain it. Default: all. */
   readonly programs?: readonly string[]
+  /** Whether a program has ended with an error before its first answer. */
+  readonly isStart?: boolean
   /** Further lines: an example, and advice. */
   readonly advice?: readonly string[]
 }

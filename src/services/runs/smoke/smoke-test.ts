@@ -17,6 +17,8 @@ export interface SmokeFindings {
   readonly warnings: readonly string[]
   /** The servers that have answered only before the first request of a client. @internal */
   readonly usedOnlyAtStart?: readonly string[]
+  /** Whether the test has failed because a program does not start. */
+  readonly failsAtStart?: boolean
 }
 
 /** The times that a program has ended by itself. */
@@ -103,8 +105,9 @@ export class SmokeTest {
   ): SmokeFindings {
     if (violations.length > 0) {
       const { hasSucceeded } = this.requests()
-      violations[0] = this.explained(violations[0])
-      return { endsCampaign: !hasSucceeded, warnings: [] }
+      const failsAtStart = !hasSucceeded && this.isBeforeRequests(violations[0])
+      violations[0] = this.explained(violations[0], failsAtStart)
+      return { endsCampaign: !hasSucceeded, warnings: [], ...(failsAtStart && { failsAtStart }) }
     }
     // A limit of the scenario has ended the run, which is undecided already.
     if (this.now < duration) return { endsCampaign: false, warnings: [] }
@@ -119,7 +122,8 @@ export class SmokeTest {
     const node = problems[0].programs?.[0]
     if (isFailure(problems[0])) violations.push({ check: SMOKE_TEST, message, ...(node && { node }) })
     else undecided.push(message)
-    return { endsCampaign: true, warnings: [] }
+    const failsAtStart = problems.some(({ isStart }) => isStart)
+    return { endsCampaign: true, warnings: [], ...(failsAtStart && { failsAtStart }) }
   }
 
   private get now(): number {
@@ -171,9 +175,11 @@ export class SmokeTest {
     // A program may try to connect for a long time before it gives up again.
     const isStuck = this.connections.isIsolated(node) && this.obstacles.missedBy(node).length > 0
     if (node.up && this.now - ends.at >= UP && !isStuck) return undefined
-    const what = this.hasAnswered(node) ? 'does not stay up' : 'does not start'
+    const isStart = !this.hasAnswered(node)
+    const what = isStart ? 'does not start' : 'does not stay up'
     return {
       verdict: 'fail',
+      isStart,
       sentence: `${node.id} ${what}, even without faults: it ${endsText(ends)}`,
       programs: [node.id],
       advice: [`if this is expected, add smokeTest({ optional: ['${node.id}'] }) to the checks`],
@@ -293,14 +299,18 @@ export class SmokeTest {
     ].join('\n')
   }
 
+  /** Returns whether a violation is an uncaught error of a program that has had no request. */
+  private isBeforeRequests({ check, node }: Violation): boolean {
+    const wasAsked = this.connections.links.some(({ to, askedAt }) => to.id === node && askedAt !== undefined)
+    return check === 'no-uncaught-errors' && this.programs.some(({ id }) => id === node) && !wasAsked
+  }
+
   /** Adds the circumstances to a violation that every run reports, such as an uncaught error. */
-  private explained(violation: Violation): Violation {
+  private explained(violation: Violation, failsAtStart: boolean): Violation {
     const node = this.programs.find(({ id }) => id === violation.node)
-    const wasAsked = this.connections.links.some(({ to, askedAt }) => to === node && askedAt !== undefined)
-    const isStart = node !== undefined && violation.check === 'no-uncaught-errors' && !wasAsked
-    const hasWorked = isStart && this.requests().hasSucceeded
-    const lead =
-      isStart && !hasWorked ? `${node.id} does not start, even without faults: ` : 'even without faults, '
+    const lead = failsAtStart
+      ? `${violation.node} does not start, even without faults: `
+      : 'even without faults, '
     const facts = node === undefined ? [] : [...this.obstacles.of(node), ...outputOf([node])]
     return { ...violation, message: [lead + violation.message, ...facts].join('\n') }
   }

@@ -7,6 +7,7 @@ import {
   type Model,
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
+import { TOO_MANY } from '../../../checks/check/linearizability/verify.js'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { count, wrapped } from '../output/table.js'
 import { since, type Judge, type Judged } from './judged.js'
@@ -28,7 +29,7 @@ export function linearizabilityJudge(model: Model, { every, verify, steps }: Jud
     const ms = since(begun)
     const { verdict, algorithm, operations } = result
     const wrong = verify ? verifyResult(history, model, result) : undefined
-    const isTooMuch = wrong?.startsWith('the operations are too many') ?? false
+    const isTooMuch = wrong === TOO_MANY
     if (wrong !== undefined && !isTooMuch)
       throw new InputError(source, `a mistake in seedbed: the certificate does not verify: ${wrong}`)
     const counterexample = explained(result)

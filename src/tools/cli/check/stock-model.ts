@@ -1,5 +1,6 @@
 import { type Model, modelByName } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
+import { isUnknownOperation } from '../../../checks/check/model.js'
 import { InputError, shown } from '../../../engine/input/index.js'
 
 /** The models that accept `--initial`. */
@@ -76,8 +77,7 @@ function attempt(model: Model, input: unknown, output: unknown, place: string): 
     if (model.steps) Array.from(model.steps(model.init(), input, output))
     else model.step(model.init(), input, output)
   } catch (error) {
-    const { message } = error as Error
-    if (/^the model .* knows /.test(message)) throw new InputError(place, message)
+    if (isUnknownOperation(error)) throw new InputError(place, error.message)
     const answered = output === undefined ? '' : ` answered ${shown(output)}`
     throw new InputError(
       place,
