@@ -241,6 +241,8 @@ export interface Check {
   readonly writtenFor?: readonly unknown[]
   /** Requests a fair phase of this length after the faults have ended, ms. A monitor with `waits` may end it earlier; see `recovers`. */
   readonly fairPhase?: number
+  /** Whether a scenario keeps the default check `recovers` although this one has a fair phase. @internal */
+  readonly keepsRecovers?: boolean
   /**
    * Whether it judges the operations of clients. A scenario without clients rejects such a check, because it would have nothing to judge.
    */

@@ -49,7 +49,9 @@ export function withDefaultChecks(options: ScenarioOptions): ScenarioOptions {
 }
 
 function checksOf({ clients, checks }: ScenarioOptions): readonly Check[] {
-  const livenessIsJudged = checks.some(({ fairPhase }) => fairPhase !== undefined)
+  const livenessIsJudged = checks.some(
+    ({ fairPhase, keepsRecovers }) => fairPhase !== undefined && !keepsRecovers,
+  )
   return clients === undefined || livenessIsJudged
     ? checks
     : [...checks, recoversWithin(DEFAULT_RECOVERY_MS, BY_DEFAULT)]

@@ -16,8 +16,7 @@ import { raft } from 'seedbed/protocols/raft'
 import { logClient } from 'seedbed/protocols/replicated-log'
 import { recordLog } from 'seedbed/protocols/state-machines'
 import { broadcast, heartbeats, leaderLease, raftKv, swim } from 'seedbed/scenarios'
-import { campaign } from 'seedbed/search'
-import { unjudged } from '../../../src/runs/search/campaign-result.js'
+import { campaign, unreached } from 'seedbed/search'
 
 const seeds = Number(process.env.MEMBER_SEEDS ?? 4)
 const only = (given: Scenario<any>, check: Check) => variant(given, { checks: [check] })
@@ -27,7 +26,6 @@ const of = (process: (env: Env) => object, check: Check, parts: Partial<Scenario
     servers: { count: 3, quorum: 3, process },
     duration: 3000,
     checks: [check],
-    defaultChecks: false,
     ...parts,
   })
 
@@ -99,6 +97,15 @@ it.each([
     ]).toEqual([seed, 'pass'])
 })
 
+it('a scenario with these checks must still recover', () => {
+  const checks = [oneLeader(() => true), reachesAll(() => true), agreeOnMembers(() => [])]
+  expect(
+    variant(raftKv, { checks })
+      .options(raftKv.parameters)
+      .checks.map(({ name }) => name),
+  ).toContain('recovers')
+})
+
 describe('oneLeader', () => {
   /** The servers lead one after the other, each for `length` ms. With `until`, they also know the end of their lease. */
   const inTurn = (length: number) => (env: Env) => ({
@@ -157,9 +164,9 @@ describe('oneLeader', () => {
         inTurn(1),
         oneLeader((_, { id }) => id === 'n1'),
       ),
-      { seeds: 2 },
+      { seeds: 100 },
     )
-    expect(unjudged(result)).toEqual(['a second leader that one-leader can judge'])
+    expect(unreached(result)).toEqual(['a second leader that one-leader can judge'])
   })
 
   it('refuses an unknown member and an invalid option', async () => {
@@ -202,7 +209,7 @@ describe('reachesAll', () => {
     const faults = at(0).partition(['n1', 'n2', 'c1'], ['n3']).until(2999)
     expect(await outcomeOf(of(spreading(true), check(), { clients, faults }))).toBe('pass')
     expect(await outcomeOf(of(spreading(false), check(), { clients, faults }))).toMatch(
-      /^fail: n1 acknowledged .*0.* ms, but n3 still lacked it 2 s after the faults had ended/,
+      /^fail: n1 acknowledged \{"id":1\} at \d+ ms, but n3 still lacked it \d s after the faults had ended/,
     )
   })
 
@@ -224,7 +231,10 @@ describe('reachesAll', () => {
   it('is undecided if no write was acknowledged, or if its function is always true', async () => {
     expect(
       await outcomeOf(
-        of(() => ({ seen: [], serve: () => Promise.reject(new Error('no')) }), check(), { clients }),
+        of(() => ({ seen: [], serve: () => Promise.reject(new Error('no')) }), check(), {
+          clients,
+          defaultChecks: false,
+        }),
       ),
     ).toContain('no request was acknowledged')
     for (const blind of [reachesAll(() => true), check({ only: () => false })])
@@ -282,9 +292,9 @@ describe('agreeOnMembers', () => {
         watching(),
         agreeOnMembers(() => ['n1', 'n2', 'n3'], { within: 100 }),
       ),
-      { seeds: 2 },
+      { seeds: 100 },
     )
-    expect(unjudged(result)).toEqual(['a list that lacks a member that agree-on-members can judge'])
+    expect(unreached(result)).toEqual(['a list that lacks a member that agree-on-members can judge'])
   })
 
   it('refuses an address in place of a name', async () => {

@@ -22,7 +22,7 @@ const EXPECTED = 'a list or a Set with the names of members, such as ["n1", "n3"
  * Checks that the members know who is alive, `within` ms after the faults. Each must name all others that it can reach, and none that is
  * down. It may name itself, and members that are still cut off.
  *
- * A member that has restarted or was paused must be named again. A campaign is undecided unless a list has lacked a member in some run.
+ * A member that has restarted or was paused must be named again. A campaign must have a run in which a list lacks a member.
  *
  * @param alive - gets the view of a cluster's member, or a process. Returns the names of the members that it considers alive, such as `n2`
  * @throws InputError for an invalid option
@@ -79,6 +79,7 @@ export function agreeOnMembers<S = any>(
     readsNodes: true,
     // It needs the whole time: members that have not yet noticed a fault agree too.
     fairPhase: within,
+    keepsRecovers: true,
     reaches: [gap],
     monitor(run) {
       const members = membersIn(run, options)

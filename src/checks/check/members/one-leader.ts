@@ -30,7 +30,7 @@ function claimsBy<S>(holds: Holds<S>): (member: NodeView) => readonly Claim[] {
  * Checks that no two members lead, or hold the same lock, at the same time.
  *
  * A member that is down holds nothing. One that is paused cannot know that its time is over, so it does not count until `within` ms after the
- * pause. A campaign is undecided unless two different members have led in some run.
+ * pause. A campaign must have a run in which two different members lead in turn.
  *
  * @param holds - gets the view of a cluster's member, or a process, and its node. Returns whether it leads. It may instead return the name
  * of its lock or its term, or a list of names. Then only members with the same name conflict
@@ -58,6 +58,7 @@ export function oneLeader<S = any>(holds: Holds<S>, options: MemberOptions = {})
     origin: new Origin(),
     readsNodes: true,
     fairPhase: within,
+    keepsRecovers: true,
     reaches: [secondLeader],
     monitor(run) {
       const leaders = new Leaders(run, membersIn(run, options), claimsOf, within)

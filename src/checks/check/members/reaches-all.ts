@@ -65,6 +65,7 @@ export function reachesAll<S = any, R = any>(
     readsNodes: true,
     needsClients: true,
     fairPhase: within,
+    keepsRecovers: true,
     monitor(run) {
       const writes = new Writes(run, has, { ...options, within })
       return {
