@@ -1,6 +1,7 @@
 import { adaptable, type Env, type NodeId, type Process, type Makes, type ProcessFactory } from 'seedbed'
 import {
   answerOf,
+  isKnown,
   isRequest,
   redirect,
   whyUnfit,
@@ -146,7 +147,8 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
    * applied commands are final.
    */
   protected override applied(client: NodeId, session: Session | undefined): void {
-    if (session !== undefined && this.role === 'leader') this.answer(client, session)
+    if (session !== undefined && this.role === 'leader' && isKnown(this.env, client))
+      this.answer(client, session)
   }
 
   /** Answers a retry with the stored result. */

@@ -1,4 +1,4 @@
-/** What every replicated log does so that no request ends or blocks its servers. */
+/** Checks requests and limits messages, so that no request ends or blocks the servers of a replicated log. */
 import type { Env, NodeId } from 'seedbed'
 import { encodedSize, fitsIn, rejectionOf } from 'seedbed/kernel'
 import type { Json } from 'seedbed/protocols/state-machines'
@@ -37,6 +37,10 @@ export function answerOf(
     reason: `the answer has ${encodedSize(answer)} bytes; expected at most ${maxMessageBytes}`,
   }
 }
+
+/** Returns whether a node can get a message. A stored log may name a client that a real server no longer lists. @internal */
+export const isKnown = (env: Env, id: NodeId): boolean =>
+  (env as { knows?(id: NodeId): boolean }).knows?.(id) ?? true
 
 /** Returns the other servers that may still answer. The list of a real server also has those that have left for good. @internal */
 export const remainingPeers = (env: Env): readonly NodeId[] =>

@@ -11,6 +11,7 @@ export {
 export {
   answerOf,
   batchOf,
+  isKnown,
   isRequest,
   outcomeOf,
   pieceOf,

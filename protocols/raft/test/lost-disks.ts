@@ -33,7 +33,7 @@ import { withoutOperator } from '../../common/workloads.js'
 
 const FILES = ['state', 'log', 'snapshot', 'recovery']
 
-/** What the adapter of a server stores. */
+/** The facts that the adapter of a server stores. */
 interface Identity {
   /** The number of disks that n1 has lost, as far as this server has heard. */
   readonly lost: number

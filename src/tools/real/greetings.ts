@@ -162,7 +162,7 @@ export class Greetings {
     else {
       if (content.objection !== undefined) node.warn(`is refused by ${from}: ${String(content.objection)}`)
       identity.heard(content.disk, start, flushes)
-      // What it has learned may speak against a node that it had accepted.
+      // A new disk may replace that of an accepted node.
       if (identity.learn(from, content)) for (const [name, other] of this.peers) this.judge(name, other)
     }
     if (isNew || content.asks) this.greet(from)

@@ -16,7 +16,7 @@ const [IDENTITY, SEEN] = ['seedbed/identity', 'seedbed/seen']
 
 type Disks = Readonly<Record<string, string | undefined>>
 
-/** The last that was heard of a disk: the start of its node, and its number of flushes. */
+/** The latest news of a disk: the start of its node, and its number of flushes. */
 type Seen = readonly [start: string, flushes: number]
 
 /** The servers that a node counts. */
@@ -26,7 +26,7 @@ export interface List {
   readonly isFirst: boolean
 }
 
-/** What a node tells another before any message. */
+/** The facts that a node sends to another before any message. */
 export interface Greeting {
   readonly isServer: boolean
   /** Undefined for a client that does not number its operations by a folder. */
@@ -37,7 +37,7 @@ export interface Greeting {
   readonly servers: Disks
   /** A client gets only its own entry. */
   readonly clients: Disks
-  /** The last that the sender has heard of the receiver's disk. */
+  /** The sender's latest news of the receiver's disk. */
   readonly seen: Seen | undefined
 }
 
@@ -72,11 +72,11 @@ const GROW = 'To change the servers, see docs/guides/real.md#add-replace-and-rem
 const howToAdmit = (name: string, disk: string): string =>
   `Give ${name} its folder back. If that is lost, start ${name} with admit: '${disk}'`
 
-/** What a node knows of its own disk and of all others. */
+/** A node's record of its own disk and of all others. */
 export class Identity {
   /** A random name of this run of the node. */
   readonly start = randomName(6)
-  /** Grows with each change of what it knows. */
+  /** A number that grows with each change of the record. */
   version = 0
   /** Whether this start is the first after an operator has admitted the node. */
   isAdmitted = false
@@ -144,7 +144,7 @@ export class Identity {
     this.hasNumbers = hasNumbers
   }
 
-  /** Makes what it knows durable, before anything that depends on it happens. */
+  /** Makes the record durable, before anything that depends on it happens. */
   store(): void {
     if (JSON.stringify(this.disk.read(IDENTITY).at(0)) === JSON.stringify(this.stored)) return
     this.disk.replace(IDENTITY, [this.stored])
@@ -216,7 +216,7 @@ export class Identity {
   }
 
   /**
-   * Examines what a server says about this node. If this node's folder is certainly the wrong one, that is stored. Otherwise, two servers
+   * Compares this node's folder with a server's record of it. If this node's folder is certainly the wrong one, that is stored. Otherwise, two servers
    * that have lost their folders could go on as a majority.
    *
    * @throws InputError in this case
@@ -258,7 +258,7 @@ export class Identity {
     return seen !== undefined && seen[0] !== this.start && seen[1] > this.since
   }
 
-  /** Adopts what an accepted node knows. Returns whether that was new. A client cannot tell a server anything but its own disk. */
+  /** Adopts the ids in the greeting of an accepted node. Returns whether any was new. A client cannot tell a server anything but its own disk. */
   learn(name: string, greeting: Greeting): boolean {
     const [servers, clients] = [{ ...this.stored.servers }, { ...this.stored.clients }]
     const told = greeting.isServer ? greeting : { servers: {}, clients: { [name]: greeting.disk } }

@@ -66,7 +66,7 @@ class IncompleteJournalError extends CorruptRecordError {
   }
 }
 
-/** What a journal says about itself. */
+/** The facts about a journal that has been read. */
 export interface Reading {
   readonly version: number
   readonly flushes: number

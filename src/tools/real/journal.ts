@@ -97,7 +97,7 @@ export class Journal {
     fs.writeFileSync(this.file!.appending, line)
     fs.fsyncSync(this.file!.appending)
     this.size += line.length
-    // Of two processes that write to the file, only the first acknowledges its line. This holds whatever has happened to the lock.
+    // Of two processes that write to the file, only the first acknowledges its line. This does not depend on the lock.
     if (fs.statSync(this.path).size !== this.size) throw new Error('another process has changed the file')
     this.flushes++
   }

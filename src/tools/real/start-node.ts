@@ -73,7 +73,7 @@ const MOST_WAITING = 100_000
 /** The same warning is repeated only after this time, ms. At most so many different ones are given in it. */
 const [QUIET, MOST_WARNINGS] = [30_000, 30]
 
-/** What a process may tell its node, besides what a simulation uses. */
+/** The parts of a process that only a real node uses. */
 interface Member extends Process {
   readonly firstMembers?: readonly string[]
   admitted?(): void
@@ -97,7 +97,7 @@ class RunningNode implements RealNode {
   private warned = { since: 0, texts: new Set<string>() }
   private lock: FolderLock | undefined
   private isStopping = false
-  /** What has arrived before the process has started. */
+  /** The messages and greetings that have arrived before the process has started. */
   private early: Arrival[] | undefined = []
   /** Settles when everything is released. */
   private closed: Promise<void> | undefined

@@ -1,4 +1,4 @@
-/** Decides whom a node trusts with TLS. Node's own defaults trust all public authorities. */
+/** Decides which certificates a node trusts. Node's own defaults trust all public authorities. */
 import tls from 'node:tls'
 import { InputError } from '../../engine/input/input-error.js'
 import { reasonOf } from '../../engine/kernel/reason-of.js'

@@ -218,3 +218,16 @@ it.each([
   await start('c', server, { servers, admit: tokenIn(await reasonOf(start('c', server, { servers }))) })
   await gives({ f: 'get', key: 'x' }, 1)
 })
+
+it('Multi-Paxos applies the stored commands of a client that it does not know', async () => {
+  const { start, ports } = await localNodes()
+  const options = { servers: { a: ports.a }, clients: [] }
+  const value = { client: 'gone', serial: 1, input: { f: 'put', key: 'x', value: 1 } }
+  const writer = ({ disk }: Env) => ({
+    start: () => disk.append('votes', { slot: 1, ballot: { round: 1, node: 'a' }, value }),
+  })
+  await (await start('a', writer, options)).stop()
+  await start('a', multiPaxos({ stateMachine: kv }), options)
+  const client = await start('app', logClient(patient), { ...options, folder: undefined })
+  expect(await client.invoke({ f: 'get', key: 'x' })).toEqual({ outcome: 'ok', output: 1 })
+})

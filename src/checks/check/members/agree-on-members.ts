@@ -19,8 +19,8 @@ const NAME = 'agree-on-members'
 const EXPECTED = 'a list or a Set with the names of members, such as ["n1", "n3"]'
 
 /**
- * Checks that the members know who is alive, `within` ms after the faults. Each must name all others that it can reach, and none that is
- * down. It may name itself, and members that are still cut off.
+ * Checks the lists of live members, `within` ms after the faults. Each member must name all members that it can reach, and no member
+ * that is down. It may name itself, and members that are still cut off.
  *
  * A member that has restarted or was paused must be named again. A campaign must have a run in which a list lacks a member.
  *

@@ -1,4 +1,4 @@
-/** What the checks of members share: who is a member, and what its state is. */
+/** Finds the members of a run and their states, for all checks of members. */
 import { unknownWord } from '../../../engine/input/index.js'
 import { assertFunction, UnusableCheck } from '../answers.js'
 import { assertOptions, type OptionRule } from '../assert-options.js'

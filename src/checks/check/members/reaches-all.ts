@@ -184,7 +184,7 @@ class Writes {
 
   private gaps(): Gap[] {
     const members = connected(this.run, this.members)
-    // A member that stays cut off cannot pass on what it has acknowledged.
+    // A member that stays cut off cannot pass on its acknowledged writes.
     const isCutOff = ({ answeredBy }: Write): boolean =>
       this.members.some((one) => one.id === answeredBy && !members.includes(one))
     const owed = this.writes.filter(
