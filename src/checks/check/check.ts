@@ -14,8 +14,8 @@ export interface NodeView<P = any> {
   readonly isBeside?: boolean
   /** Whether it is paused, or so slow that events wait for it. @internal */
   readonly isHeldUp?: boolean
-  /** The time at which the last pause of its process has ended, ms. @internal */
-  readonly resumedAt?: number
+  /** The last pause of its process that has ended, ms. @internal */
+  readonly lastPause?: { readonly from: number; readonly until: number } | undefined
   /** Whether its process is running. */
   readonly up: boolean
   /** The process itself; null while the node is down. */

@@ -119,13 +119,19 @@ export class Lifecycle {
   pause(node: SimNode, waits: () => void): () => void {
     if (!node.up) return () => undefined
     const pause = (): void => waits()
+    const from = this.scheduler.now
     node.pauses.push(pause)
     node.hindered = true
     this.turn.record(EventKind.pause, node.index, NONE, 0, null)
     return () => {
       if (!node.pauses.includes(pause)) return
       node.pauses = node.pauses.filter((other) => other !== pause)
-      node.resumedAt = this.scheduler.now
+      // Pauses that overlap count as one.
+      const before = node.lastPause
+      node.lastPause = {
+        from: before && before.until >= from ? Math.min(from, before.from) : from,
+        until: this.scheduler.now,
+      }
       this.turn.record(EventKind.resume, node.index, NONE, node.parked.length, null)
       this.goOnLater(node)
     }
@@ -182,7 +188,7 @@ export class Lifecycle {
     node.env = null
     node.timers = new Map()
     node.pauses = []
-    node.resumedAt = -Infinity
+    node.lastPause = undefined
     node.goingOn = false
     node.busyUntil = 0
     node.waiting = 0

@@ -86,8 +86,8 @@ export class SimNode {
   hindered = false
   /** The active pauses. Each is called for every event that has to wait. */
   pauses: (() => void)[] = []
-  /** The end of the last pause of its process. */
-  resumedAt: Micros = -Infinity
+  /** The last pause of its process that has ended. */
+  lastPause: { readonly from: Micros; readonly until: Micros } | undefined
   /** The end of the current event on a slow disk or node. Until then the node handles no other event. */
   busyUntil: Micros = 0
   /** The record of the event that keeps the node busy. */

@@ -46,8 +46,9 @@ export class CurrentNodeView implements NodeView {
     return this.#node.pauses.length > 0 || this.#node.parked.length > 0
   }
 
-  get resumedAt(): number {
-    return toMillis(this.#node.resumedAt)
+  get lastPause(): NodeView['lastPause'] {
+    const pause = this.#node.lastPause
+    return pause && { from: toMillis(pause.from), until: toMillis(pause.until) }
   }
 
   get process(): unknown {

@@ -94,6 +94,8 @@ const noLeaks = (): Check => ({
         operations += Number(isBegun)
         if (isBegun) for (const { census } of programs.values()) census.asked()
       },
+      // A run without a cut connection is no reason to doubt this check.
+      doubts: () => [],
       kinds: ['seedbed/cut'],
       noted({ id: server }, _kind, { client, connection }: Record<string, string>) {
         const watched = programs.get(client)

@@ -150,6 +150,18 @@ describe('oneLeader', () => {
     )
   })
 
+  it('lets an earlier pause excuse no more than its length', async () => {
+    const faults = at(100).pause('n1').until(150)
+    const patient = oneLeader(({ leads }) => leads, { among: ['n1', 'n2'] })
+    const beating = (length: number) => (env: Env) => ({
+      ...inTurn(length)(env),
+      serve() {},
+    })
+    const clients = callers('n2', { count: 1, requests: 300, request: () => 0 })
+    expect(await outcomeOf(of(beating(1040), patient, { faults, clients }))).toBe('pass')
+    expect(await outcomeOf(of(beating(1500), patient, { faults, clients }))).toContain('two members lead')
+  })
+
   it('is undecided without a leader, and a campaign needs two', async () => {
     expect(
       await outcomeOf(
@@ -226,6 +238,11 @@ describe('reachesAll', () => {
     expect(await outcomeWith()).toMatch(/^undecided: .*Must writes survive restarts\?/)
     expect(await outcomeWith(true)).toMatch(/^fail: /)
     expect(await outcomeWith(false)).toBe('pass')
+  })
+
+  it('points to its function if no member has any write', async () => {
+    const misspelt = reachesAll(({ seen }, { key }) => seen.includes(key), { within: 100 })
+    expect(await outcomeOf(of(spreading(true), misspelt, { clients }))).toContain('read the right fields?')
   })
 
   it('is undecided if no write was acknowledged, or if its function is always true', async () => {

@@ -29,8 +29,8 @@ function claimsBy<S>(holds: Holds<S>): (member: NodeView) => readonly Claim[] {
 /**
  * Checks that no two members lead, or hold the same lock, at the same time.
  *
- * A member that is down holds nothing. One that is paused cannot know that its time is over, so it does not count until `within` ms after the
- * pause. A campaign must have a run in which two different members lead in turn.
+ * A member that is down holds nothing. If a leader is replaced while it is paused, it has `within` ms after the pause to find that out.
+ * A campaign must have a run in which two different members lead in turn. The check does not require that a leader returns after a fault.
  *
  * @param holds - gets the view of a cluster's member, or a process, and its node. Returns whether it leads. It may instead return the name
  * of its lock or its term, or a list of names. Then only members with the same name conflict
@@ -64,8 +64,7 @@ export function oneLeader<S = any>(holds: Holds<S>, options: MemberOptions = {})
       const leaders = new Leaders(run, membersIn(run, options), claimsOf, within)
       return {
         changed: (node) => leaders.changed(node),
-        waits: () =>
-          leaders.hasJudged ? leaders.hasExcusedRival() : run.now() < run.fairPhase!.from + within,
+        waits: () => (leaders.hasJudged ? leaders.hasRivals() : run.now() < run.fairPhase!.from + within),
         end() {
           const message = leaders.conflict()
           if (message !== undefined) return { verdict: 'fail', message }
@@ -103,27 +102,35 @@ class Leaders {
     return this.members.map((member) => this.conflictOf(member, this.claimsOf(member))).find(Boolean)
   }
 
-  /** Returns whether two members lead, which only a pause excuses. */
-  hasExcusedRival(): boolean {
+  /** Returns whether two members lead, so that a pause may excuse it only for now. */
+  hasRivals(): boolean {
     const claims = this.members.flatMap((member) => [...new Set(this.claimsOf(member))])
-    return new Set(claims).size < claims.length && this.members.some((member) => this.isExcused(member))
+    return new Set(claims).size < claims.length
   }
 
   private conflictOf(member: NodeView, claims: readonly Claim[]): string | undefined {
-    if (claims.length === 0 || this.isExcused(member)) return undefined
-    for (const other of this.members) {
+    for (const other of claims.length === 0 ? [] : this.members) {
       const claim = other === member ? undefined : this.claimsOf(other).find((one) => claims.includes(one))
-      if (claim === undefined || this.isExcused(other)) continue
-      const [first, second] = [other, member].map(
-        (one) => `${one.id} since ${Math.round(this.since.get(one)?.get(claim) ?? this.run.now())} ms`,
-      )
+      if (claim === undefined) continue
+      const both = [other, member]
+      const times = both.map((one) => this.since.get(one)?.get(claim) ?? this.run.now())
+      if (both.some((one) => this.isExcused(one, Math.max(...times)))) continue
+      const [first, second] = both.map(({ id }, i) => `${id} since ${Math.round(times[i])} ms`)
       return `two members ${claim === true ? 'lead' : `hold ${JSON.stringify(claim)}`} at the same time: ${first}, and ${second}`
     }
     return undefined
   }
 
-  /** Events that wait at a slow member may include the timer that ends its lease. */
-  private isExcused({ isHeldUp, resumedAt = -Infinity }: NodeView): boolean {
-    return isHeldUp === true || this.run.now() < resumedAt + this.within
+  /**
+   * Returns whether a pause explains that a member still leads. If its rival has begun during the pause, it needs time to find that out.
+   * Otherwise, the pause can only have delayed its timers by its own length. Events that wait at a slow member may include such a timer.
+   *
+   * @param begun - the time since which both lead
+   */
+  private isExcused({ isHeldUp, lastPause }: NodeView, begun: number): boolean {
+    if (isHeldUp === true || lastPause === undefined) return isHeldUp === true
+    const { from, until } = lastPause
+    const end = until + this.within
+    return this.run.now() < (begun <= until ? end : Math.min(end, begun + until - from))
   }
 }

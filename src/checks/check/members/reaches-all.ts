@@ -162,10 +162,18 @@ class Writes {
       )
     const gaps = this.gaps().filter(({ write }) => this.isDue(write))
     const certain = gaps.filter(({ started }) => started === undefined || this.options.isDurable === true)
-    if (certain.length > 0) return { verdict: 'fail', message: this.describe(certain) }
+    if (certain.length > 0) return { verdict: 'fail', message: this.describe(certain) + this.hint() }
     if (gaps.length === 0) return PASS
     const question = `${gaps[0].started!.id} has started since. Must writes survive restarts? Give reachesAll the option isDurable: true or false`
     return { verdict: 'undecided', reason: `${NAME}: ${this.describe(gaps)}. ${question}` }
+  }
+
+  private hint(): string {
+    const members = connected(this.run, this.members)
+    const isNowhere = this.writes.every((write) => members.every((member) => this.lacks(member, write)))
+    return isNowhere
+      ? '. No member has any write: does the function of reachesAll read the right fields?'
+      : ''
   }
 
   private get writes(): Write[] {

@@ -25,6 +25,22 @@ const holders: ReadonlySet<object> = new Set(
   shared.flatMap((one) => ('prototype' in one ? [one, one.prototype as object] : [one])),
 )
 
+/** Globals that are no classes. A library may keep its state in their properties, such as `setTimeout.queue`. They are read late, because programs get replacements. */
+const GLOBALS = [
+  'setTimeout',
+  'setInterval',
+  'setImmediate',
+  'clearTimeout',
+  'clearInterval',
+  'clearImmediate',
+  'queueMicrotask',
+  'structuredClone',
+  'fetch',
+  'performance',
+  'crypto',
+  'Intl',
+] as const
+
 /** Returns whether programs have their own view of this object's properties. */
 export const isBuiltIn = (value: unknown): boolean => holders.has(value as object)
 
@@ -42,10 +58,12 @@ type Snapshot = ReadonlyMap<object, ReadonlyMap<PropertyKey, PropertyDescriptor>
 
 const snapshot = (): Snapshot =>
   new Map(
-    Array.from(holders, (holder) => [
-      holder,
-      new Map(ownKeys(holder).map((key) => [key, getOwnPropertyDescriptor(holder, key)!])),
-    ]),
+    [...holders, ...GLOBALS.flatMap((name) => (globalThis[name] as object | undefined) ?? [])].map(
+      (holder) => [
+        holder,
+        new Map(ownKeys(holder).map((key) => [key, getOwnPropertyDescriptor(holder, key)!])),
+      ],
+    ),
   )
 
 /** Returns the properties that differ from a snapshot now, with their descriptors in it. */

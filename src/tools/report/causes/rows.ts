@@ -132,10 +132,13 @@ function repetition(first: Step, again: readonly Step[], texts: StepTexts, { fol
   const line = last.logs.find(({ text }, i) => text !== first.logs[i]?.text)
   const news = [texts.changes(counters), line && `logs ${brief(line.text, OF_LINE)}`].filter(Boolean)
   const state = news.length === 0 ? '' : `; last: ${news.join(' · ')}`
-  const when = Math.round(last.event.at)
+  const senders = new Set(again.map(({ event }) => event.peer).filter((peer) => peer !== first.event.peer))
+  const others =
+    senders.size === 0 || first.received === undefined ? '' : `, from ${[...senders].join(' and ')} too`
+  const when = `${Math.round(last.event.at)} ms${others}`
   return again.length === 1
-    ? ` (again at ${when} ms${state})`
-    : ` (${again.length + 1} times until ${when} ms${state})`
+    ? ` (again at ${when}${state})`
+    : ` (${again.length + 1} times until ${when}${state})`
 }
 
 /** The largest number of calls of a story that are shown. */

@@ -35,6 +35,7 @@ it('changes of built-in objects belong to one incarnation of one program, and no
     false,
     false,
   ])
+  expect([setTimeout, setImmediate, performance].filter((one) => 'queue' in one)).toEqual([])
   expect(String(Function.prototype.toString)).toContain('[native code]')
 })
 

@@ -8,10 +8,12 @@ const atStart = {
   registry: Reflect[registry],
   text: String(() => {}),
   late: JSON.late,
+  queue: setTimeout.queue ?? setImmediate.queue ?? performance.queue,
 }
 
 if (name !== 'plain') {
   Array.prototype.owner = name
+  setTimeout.queue = setImmediate.queue = performance.queue = name
   Object.defineProperty(Reflect, registry, { value: name, configurable: false })
   const { toString } = Function.prototype
   Function.prototype.toString = function () {
