@@ -32,7 +32,7 @@ export interface FaultModel {
 }
 
 /** The kinds of incidents that a scenario gets only if it names them. */
-export type IncidentName = 'crowds' | 'quietTimes'
+export type IncidentName = 'crowds' | 'quietTimes' | 'reconnects'
 
 /**
  * Returns a fault model with all faults except these kinds and families. `new-disk`, `twins` and the faults of machines are not included: name

@@ -135,7 +135,7 @@ export default scenario({
 ${servers.join('\n')}
   }${options}),
 ${clients}  faults: nemesis(),
-  faultModel: inProductionWith({ crowds: true, quietTimes: true }),
+  faultModel: inProductionWith({ crowds: true, quietTimes: true, reconnects: true }),
   duration: seconds(${duration}),
   checks: [${checks.join(', ')}],
 })

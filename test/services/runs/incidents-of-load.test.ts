@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { callers, type FaultModel, nemesis, type Plan, recovers, run, type Scenario, scenario } from 'seedbed'
 import { client, inProduction, inProductionWith, programs } from 'seedbed/node'
-import { campaign, failureOf, replay, shrink } from 'seedbed/search'
+import { campaign, failureOf, replay, searchNearby, shrink } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { NAMED_KINDS, offerFor } from '../../../src/services/runs/incidents/named.js'
 import { standardOutages } from '../../../src/services/runs/incidents/standard.js'
@@ -13,8 +13,8 @@ import { memberOf } from '../../../src/runs/run/strategies/strategy.js'
 import { scenarioText } from '../../../src/services/init/scenario-text.js'
 import { subjectOf } from '../../../src/runs/run/subject.js'
 
-const file = '../hosting/node/programs/load-app.cjs'
 const withLoad = inProductionWith({ crowds: true, quietTimes: true })
+const withReconnects = inProductionWith({ crowds: true, quietTimes: true, reconnects: true })
 
 async function visit(): Promise<void> {
   const answer = await fetch('http://app:3000/')
@@ -26,6 +26,7 @@ const service = (
   env: Record<string, string> = {},
   faultModel: FaultModel = withLoad,
   nameOf = (id: string): string => id,
+  file = '../hosting/node/programs/load-app.cjs',
 ): Scenario =>
   scenario({
     name: 'load',
@@ -37,7 +38,16 @@ const service = (
     ...{ faults: nemesis(), faultModel, duration: 4000, checks: [recovers({ within: 10_000 })] },
   })
 
-const link = { client: 'app', server: 'store', answers: 1, handshake: 0, canFailOver: true, connections: 1 }
+const pool = { size: 5, filledBy: 5, timeLimits: [2500] }
+const link = {
+  client: 'app',
+  server: 'store',
+  answers: 1,
+  handshake: 0,
+  canFailOver: true,
+  connections: 1,
+  pool,
+}
 /** Has a target for each kind of incident. */
 const SURVEY: Survey = {
   dependencies: [true, false].map((isHttp) => ({ ...link, isHttp })),
@@ -116,11 +126,47 @@ describe('crowds and quiet times', { timeout: 120_000 }, () => {
   })
 })
 
+describe('slow reconnects', { timeout: 120_000 }, () => {
+  const OUTAGE = 'reconnects slowly under a crowd'
+  const pooled = (env: Record<string, string>, model = withReconnects): Scenario =>
+    service(env, model, undefined, '../hosting/node/programs/pool-app.cjs')
+
+  it('find a pool that opens a connection for a request that has given up, and pass a correct one', async () => {
+    const flawed = pooled({ FLAW: '1', LIMIT: '1234' })
+    const survey = (await fullSurveyOf(subjectOf(flawed, {})))!
+    expect(survey.dependencies[0].pool).toMatchObject({ size: 3, timeLimits: [1234] })
+    const options = { seed: 0, plan: planOf(flawed, OUTAGE, survey) }
+    expect((await run(flawed, options)).violations[0].message).toMatch(/^c1 and c2 got nothing/)
+    expect((await run(pooled({ LIMIT: '1234' }), options)).verdict).toBe('pass')
+  })
+
+  it('need crowds, and a pool with a time limit', () => {
+    const has = (of: Scenario, survey?: Survey) =>
+      outagesOf(of, survey).some(({ outage }) => outage === OUTAGE)
+    const unlimited = { ...link, isHttp: false, pool: { size: 5, filledBy: 5 } }
+    expect(has(pooled({}))).toBe(true)
+    expect(has(pooled({}), { ...SURVEY, dependencies: [unlimited] })).toBe(false)
+    expect(has(pooled({}, inProductionWith({ crowds: false, reconnects: true })))).toBe(false)
+  })
+
+  it('keep their crowd in similar plans, which find the bug in a larger pool', async () => {
+    const flawed = pooled({ FLAW: '1', LIMIT: '2500' })
+    const whole = planOf(flawed, OUTAGE)
+    const operations = whole.operations.filter(({ client, at }) => /^c[1-6]$/.test(client) && at < 5000)
+    const plan = { ...whole, crowd: 4, operations, duration: 9000 }
+    const failure = failureOf(await run(flawed, { seed: 0, plan, trace: true }), flawed.name)
+    const larger = pooled({ FLAW: '1', LIMIT: '2500', POOL: '4' }, inProduction)
+    expect((await replay(failure, larger)).result.verdict).toBe('pass')
+    expect((await searchNearby(failure, larger)).failed?.plan.crowd).toBeGreaterThan(4)
+  })
+})
+
 describe('a new kind of incident', () => {
   // Do not update these hashes. A new kind belongs into NAMED_KINDS, and gets a further row.
   it.each([
     ['none', inProduction, '243bd29d4232'],
     ['crowds and quiet times', withLoad, 'dd540dd4f1f0'],
+    ['these and reconnects', withReconnects, '239c21a24cc5'],
   ])('changes no plan of a scenario that names %s', (_, model, hash) => {
     const old = service({}, model)
     const plans = JSON.stringify([outagesOf(old), seedsOf(old), seedsOf(old, 'incidents')])

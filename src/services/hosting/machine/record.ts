@@ -33,6 +33,7 @@ export class RecordOfProgram implements ProgramRecord {
   readonly http2Ports = new Set<number>()
   readonly unknownHosts = new Set<string>()
   readonly delays = new Set<number>()
+  readonly timeLimits = new Map<number, number>()
   refused: string | undefined
   observer: Observer | undefined
   private readonly lines: string[] = []
@@ -64,6 +65,9 @@ export class RecordOfProgram implements ProgramRecord {
   /** Notes the delay of a timer, ms. Short ones say nothing about outages, and many have a random part. */
   waits(ms: number): void {
     if (ms >= 2000 && ms <= 3_600_000 && this.delays.size < 100) this.delays.add(Number(ms.toPrecision(2)))
+    const count = this.timeLimits.get(ms) ?? 0
+    if (ms >= 100 && ms <= 120_000 && (count > 0 || this.timeLimits.size < 1000))
+      this.timeLimits.set(ms, count + 1)
   }
 
   /** Returns a function that returns the lines from now on, as far as they are kept. */

@@ -29,8 +29,8 @@ import { leakChecks } from '../../runs/leaks.js'
 export const inProduction: FaultModel = inProductionWith({})
 
 /**
- * Returns `inProduction` with further kinds of incidents: `crowds` that are larger than a pool of connections, and `quietTimes` within outages.
- * A campaign offers each kind that is neither true nor false.
+ * Returns `inProduction` with further kinds of incidents: `crowds` that are larger than a pool of connections, `quietTimes` within outages, and slow
+ * `reconnects` of a pool while a crowd waits, which need `crowds`. A campaign offers each kind that is neither true nor false.
  *
  * @throws InputError for an unknown kind, or another value
  * @public
@@ -38,8 +38,9 @@ export const inProduction: FaultModel = inProductionWith({})
 export function inProductionWith(incidents: {
   readonly crowds?: boolean
   readonly quietTimes?: boolean
+  readonly reconnects?: boolean
 }): FaultModel {
-  const known: Record<IncidentName, true> = { crowds: true, quietTimes: true }
+  const known: Record<IncidentName, true> = { crowds: true, quietTimes: true, reconnects: true }
   refuseUnknownFields('inProductionWith', incidents, known)
   for (const [name, value] of Object.entries(incidents))
     if (value !== undefined && typeof value !== 'boolean')

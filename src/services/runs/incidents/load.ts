@@ -4,7 +4,7 @@ import { serverIds } from '../../../runs/scenario/index.js'
 import { MOST_IN_CROWD } from '../../../runs/scenario/node-ids.js'
 import type { Plan } from '../../../runs/run/plan.js'
 import { allowsCrowds, type Arrival, burst, interlude } from './crowd.js'
-import { ABSENCES, LONGEST, MINUTE, type Scene, SECOND } from './incidents.js'
+import { ABSENCES, handshakeOf, LONGEST, MINUTE, type Scene, SECOND } from './incidents.js'
 
 export type Absence = keyof typeof ABSENCES
 
@@ -12,6 +12,8 @@ export type Absence = keyof typeof ABSENCES
 export const WAVES = [12, 128] as const
 /** The delay of a slow server, ms. It makes the requests of a crowd overlap, and is below the usual time limits. */
 export const SLOW = 200
+/** The time in which a pool opens its connections to a slow server, ms. */
+export const FILLING = 2 * SECOND
 
 export const slowness = (from: readonly string[], at: number, until: number, ms: number): Fault => ({
   at,
@@ -64,11 +66,51 @@ function faultsOf(scene: Scene, { is, length, delay = 0 }: Trouble): Fault[] {
   return delay === 0 ? absence : [slowness([node], at, at + delay, SLOW), ...absence]
 }
 
-/** Sends a crowd to a server in trouble. A time without requests follows, in which a correct program works off its queue. */
+/** Returns the time without requests after a crowd, in which a correct program works off its queue, ms. */
+const restAfterCrowd = (scene: Scene): number => Math.min(2 * MINUTE, affordable(scene, 2, 10 * SECOND))
+
+/** Sends a crowd to a server in trouble. */
 export function crowded(scene: Scene, size: number, trouble: Trouble): Plan {
-  const length =
-    (trouble.delay ?? 0) + trouble.length + Math.min(2 * MINUTE, affordable(scene, 2, 10 * SECOND))
+  const length = (trouble.delay ?? 0) + trouble.length + restAfterCrowd(scene)
   return { faults: faultsOf(scene, trouble), ...interlude(scene, length, burst(size, scene.at + 1)) }
+}
+
+/** The most time limits of a pool that are tried. */
+const MOST_LIMITS = 3
+
+export const timeLimitsOf = ({ links }: Pick<Scene, 'links'>): number[] =>
+  [...new Set(links.flatMap(({ pool }) => pool?.timeLimits ?? []))].slice(0, MOST_LIMITS)
+
+/**
+ * Lets the requests that wait for a pool give up while it opens connections for them. In each round, a first crowd fills the pool. A second one
+ * finds the server stalled. Just before its time limit, the busy connections break, and new ones open slowly.
+ * Idle connections stay open, because their end could give a lost place back to the pool.
+ *
+ * @param limits - the time limit at which each round aims, ms
+ */
+export function reconnecting(scene: Scene, limits: readonly number[], by: 'reset' | 'close'): Plan {
+  const { server: node, links } = scene
+  const size = crowdSize(scene)
+  const faults: Fault[] = []
+  const arrivals: Arrival[] = []
+  let { at } = scene
+  for (const limit of limits) {
+    // A connection must open within the limit, because a pool may use the same one for that.
+    const delay = Math.min(SLOW, Math.ceil(limit / (2 * (handshakeOf(scene) + 1))))
+    const stall = at + FILLING + SECOND
+    // The break takes one delay to arrive, and a new connection takes at least another.
+    const end = stall + Math.round(limit - 1.5 * delay)
+    const cut = { at: end - 1, until: end + delay, fault: 'cut-answers', node, by, times: size } as const
+    faults.push(
+      slowness([node], at, at + FILLING, delay),
+      { at: stall, until: end, fault: 'pause', node },
+      ...links.map(({ client }) => ({ ...cut, client })),
+      slowness([node], end - 1, end + FILLING, delay),
+    )
+    arrivals.push(...burst(crowdSize(scene, 1), at + 1), ...burst(size, stall + 1))
+    at = end + FILLING
+  }
+  return { faults, ...interlude(scene, at - scene.at + restAfterCrowd(scene), arrivals) }
 }
 
 /** The traffic within an outage. */

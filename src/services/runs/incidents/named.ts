@@ -13,7 +13,9 @@ import {
   crowdSize,
   mixedCrowdSize,
   quietOutage,
+  reconnecting,
   SLOW,
+  timeLimitsOf,
   type Trouble,
 } from './load.js'
 
@@ -92,8 +94,29 @@ const quietTimes: NamedKind = {
     }),
 }
 
+/** The rounds of a seed. Where only some requests lose their place, each round loses a part of the pool. */
+const ROUNDS = 3
+
+const reconnects: NamedKind = {
+  summary: 'slow reconnects under a crowd',
+  appliesTo: (scene) => canBeCrowded(scene) && timeLimitsOf(scene).length > 0,
+  standard: {
+    'reconnects slowly under a crowd': (scene) => reconnecting(scene, timeLimitsOf(scene), 'reset'),
+  },
+  draw(scene, random, turn) {
+    const limits = timeLimitsOf(scene)
+    const limit = limits[turn % limits.length]
+    const length = Math.min(ROUNDS, Math.ceil(affordable(scene, 4, MINUTE / 2) / limit))
+    return reconnecting(
+      scene,
+      Array.from({ length }, () => limit),
+      random.pick(['reset', 'close'] as const),
+    )
+  },
+}
+
 /** New kinds go to the end, because the order decides which seed has which kind. */
-export const NAMED_KINDS: Readonly<Record<IncidentName, NamedKind>> = { crowds, quietTimes }
+export const NAMED_KINDS: Readonly<Record<IncidentName, NamedKind>> = { crowds, quietTimes, reconnects }
 
 const NAMES = Object.keys(NAMED_KINDS) as readonly IncidentName[]
 
@@ -102,10 +125,12 @@ export const namedKindsOf = ({ faultModel }: ScenarioOptions): NamedKind[] =>
 
 /** Returns the sentence that offers the kinds which a scenario neither takes nor declines. */
 export function offerFor({ faultModel }: ScenarioOptions): string | undefined {
-  const named = faultModel?.namedIncidents ?? {}
+  const given = faultModel?.namedIncidents ?? {}
+  // Reconnects need crowds.
+  const named = given.crowds === false ? { ...given, reconnects: false } : given
   const open = NAMES.filter((name) => named[name] === undefined)
   if (open.length === 0) return undefined
   const fields = NAMES.map((name) => `${name}: ${named[name] ?? true}`).join(', ')
-  const summaries = open.map((name) => NAMED_KINDS[name].summary).join(' and ')
+  const summaries = new Intl.ListFormat('en-GB').format(open.map((name) => NAMED_KINDS[name].summary))
   return `to test ${summaries}, write \`faultModel: inProductionWith({ ${fields} })\`; false declines`
 }

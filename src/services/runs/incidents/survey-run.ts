@@ -4,8 +4,8 @@ import { onceForSubject } from '../../../runs/run/once-for-subject.js'
 import { drawPlan, type Plan } from '../../../runs/run/plan.js'
 import { simulate } from '../../../runs/run/simulate.js'
 import { burst, interlude } from './crowd.js'
-import { SECOND, usualStart } from './incidents.js'
-import { canBeCrowded, SLOW, slowness, WAVES } from './load.js'
+import { usualStart } from './incidents.js'
+import { canBeCrowded, FILLING, SLOW, slowness, WAVES } from './load.js'
 import { namedKindsOf } from './named.js'
 import { type Dependency, IDLE, type Survey } from './survey.js'
 import { type Subject, subjectOf } from '../../../runs/run/subject.js'
@@ -32,9 +32,6 @@ async function observe(subject: Subject, plan: Plan): Promise<Survey> {
   const unchecked = { ...subject, parts: { ...subject.parts, checks: [], sometimes: [], story: undefined } }
   return observedIn(await simulate(unchecked, plan, 0, { quiet: true, observes: 'survey' })).survey!
 }
-
-/** The time in which a pool opens its connections to a slow server, ms. */
-const FILLING = 2 * SECOND
 
 /** Adds what only load shows: the limits of pools, and the timers of programs that wait or have met errors. */
 async function underLoad(subject: Subject, survey: Survey): Promise<Survey> {
@@ -69,12 +66,22 @@ async function underLoad(subject: Subject, survey: Survey): Promise<Survey> {
 
 /** A program has a pool if its connections grow clearly less than the number of clients. */
 function withPool(link: Dependency, ...waves: readonly Survey[]): Dependency {
-  const [few, many] = waves.map(
-    ({ dependencies }) =>
-      dependencies.find(({ client, server }) => client === link.client && server === link.server)
-        ?.connections ?? 0,
+  const seen = waves.map(({ dependencies }) =>
+    dependencies.find(({ client, server }) => client === link.client && server === link.server),
   )
+  const [few, many] = seen.map((one) => one?.connections ?? 0)
   // Less than one connection for each client shows that only some of them need the server.
   const filledBy = Math.ceil(many * Math.max(1, WAVES[0] / Math.max(1, few)))
-  return filledBy < 0.85 * WAVES[1] ? { ...link, pool: { size: many, filledBy } } : link
+  if (filledBy >= 0.85 * WAVES[1]) return link
+  return { ...link, pool: { size: many, filledBy, timeLimits: timeLimitsOfWaiting(seen[1], filledBy) } }
+}
+
+/** Each waiting request starts the timer of its time limit. So that timer is frequent in a crowd, unlike those of connections and of periodic work. */
+function timeLimitsOfWaiting(crowded: Dependency | undefined, filledBy: number): number[] {
+  const { timers = [], connections = 0 } = crowded ?? {}
+  const waiting = (connections * (WAVES[1] - filledBy)) / Math.max(1, filledBy)
+  return timers
+    .filter(([, count]) => count >= waiting / 2)
+    .sort(([a, ofA], [b, ofB]) => ofB - ofA || a - b)
+    .map(([ms]) => ms)
 }

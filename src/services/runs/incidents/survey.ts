@@ -17,8 +17,18 @@ export interface Dependency {
   readonly canFailOver: boolean
   /** The largest number of connections that were open at once. */
   readonly connections: number
-  /** The limit of connections if a crowd has shown one, and the number of simultaneous clients that reach it. */
-  readonly pool?: { readonly size: number; readonly filledBy: number }
+  /** The number of the program's timers with each delay in ms that could be a time limit. */
+  readonly timers?: readonly (readonly [ms: number, count: number])[]
+  /** Present if a crowd has shown a limit of connections. */
+  readonly pool?: Pool
+}
+
+export interface Pool {
+  readonly size: number
+  /** The number of simultaneous clients that use all its connections. */
+  readonly filledBy: number
+  /** The times after which a request may give up its wait for a connection, ms. The most likely comes first. */
+  readonly timeLimits?: readonly number[]
 }
 
 export interface Survey {
@@ -79,6 +89,7 @@ export function watchSurvey(
           isHttp,
           handshake,
           connections: mostOpen,
+          timers: [...(recordOf(from)?.timeLimits ?? [])],
           canFailOver: canFailOver(to),
           answers: answers / Math.max(1, operations.length),
         })),

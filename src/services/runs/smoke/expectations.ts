@@ -80,6 +80,8 @@ export interface ProgramRecord {
   readonly isFile: boolean
   /** The long delays of its timers, ms. */
   readonly delays: ReadonlySet<number>
+  /** The number of its timers with each delay in ms that could be the time limit of a request. */
+  readonly timeLimits: ReadonlyMap<number, number>
   /** Whether its options allow it to end with an error. */
   readonly mayFail: boolean
   /** The ports at which it has listened. */
