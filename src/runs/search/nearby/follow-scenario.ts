@@ -4,6 +4,7 @@ import type { RandomStream } from '../../../engine/kernel/index.js'
 import type { Plan, PlannedOperation } from '../../run/index.js'
 import { valuesIn } from '../../run/trial.js'
 import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
+import { Crowd } from './crowd.js'
 
 /**
  * Returns a function that adapts the plan in another way each time. Some results keep a part as it is, because shrinking may have given it that form.
@@ -25,16 +26,22 @@ export function follower(
     operations.slice(0, MOST_COMPARED).map(({ input }) => input),
   )
   const shapes = new Set(inputs.map(shapeOf))
-  const isOutdated = stored.operations.some(({ input }) => !shapes.has(shapeOf(input)))
-  return (random) => {
+  const isOutdated = ({ input }: PlannedOperation): boolean => !shapes.has(shapeOf(input))
+  const hasOutdated = stored.operations.some(isOutdated)
+  const crowd = new Crowd(parts, stored.crowd)
+  const follow = (random: RandomStream): Plan => {
     const faults = random.chance(0.5)
       ? stored.faults.map((fault) => joined(fault, servers, random))
       : stored.faults
-    if (!isOutdated || random.chance(0.25)) return { ...stored, faults }
+    if (!hasOutdated || random.chance(0.25)) return { ...stored, faults }
     // The first sample is the plan of the failure's own seed.
     const { operations } = random.chance(0.7) ? samples[0] : random.pick(samples)
-    return { ...stored, faults, operations: redrawn(stored.operations, operations) }
+    const renewed = stored.operations.map((one) =>
+      crowd.has(one) && isOutdated(one) ? crowd.renewed(one) : one,
+    )
+    return { ...stored, faults, operations: redrawn(renewed, operations, crowd) }
   }
+  return (random) => (stored.crowd && random.chance(0.3) ? crowd.doubled(follow(random)) : follow(random))
 }
 
 /** The number of operations of each sample that show the requests of a workload. */
@@ -64,13 +71,20 @@ export function sharedValues(one: PlannedOperation, other: PlannedOperation): nu
   return valuesOf(one).filter((value) => values.includes(value)).length
 }
 
-/** Gives each operation the drawn input of its client that shares most of its values. All come from one plan and keep their order, so unique values stay unique. */
+/**
+ * Gives each operation the drawn input of its client that shares most of its values. All come from one plan and keep their order, so unique values stay unique.
+ *
+ * @param crowd - keeps its inputs, with ids above the drawn ones
+ */
 export function redrawn(
   operations: readonly PlannedOperation[],
   drawn: readonly PlannedOperation[],
+  crowd?: Crowd,
 ): PlannedOperation[] {
   const used = new Map<string, number>()
+  let lastId = drawn.reduce((most, { id }) => Math.max(most, id), 0)
   return operations.flatMap((operation, i) => {
+    if (crowd?.has(operation)) return { ...operation, id: ++lastId }
     const { client } = operation
     const own = drawn.filter((one) => one.client === client)
     const later = operations.slice(i + 1).filter((one) => one.client === client).length

@@ -2,6 +2,7 @@ import { RandomStreams } from '../../../engine/kernel/index.js'
 import { drawPlan, type Plan } from '../../run/index.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { Claims } from './claims.js'
+import { Crowd } from './crowd.js'
 import { follower } from './follow-scenario.js'
 import type { Happenings } from '../../run/further/happenings.js'
 import { retimed, type Timed, timesOf, withTimes } from './retime.js'
@@ -40,6 +41,7 @@ export class SimilarPlans {
   private readonly random = new RandomStreams(0).get('nearby')
   private readonly samples: readonly Plan[]
   private readonly claims: Claims
+  private readonly crowd: Crowd
   private readonly follow: ReturnType<typeof follower>
   private readonly factors: readonly number[]
   private readonly wanted: ReadonlySet<string>
@@ -55,6 +57,7 @@ export class SimilarPlans {
     const [{ plan }] = first
     this.samples = Array.from({ length: SAMPLED }, (_, i) => drawPlan(parts, i === 0 ? seed : i))
     this.claims = new Claims(parts, plan, this.samples)
+    this.crowd = new Crowd(parts, plan.crowd)
     this.follow = follower(plan, parts, this.samples)
     this.factors = situation === undefined ? [] : first.flatMap(({ run }) => factorsIn(run, situation))
     this.wanted = new Set(situation?.steps.map(({ text }) => text))
@@ -137,8 +140,8 @@ export class SimilarPlans {
   }
 
   private siteOf(parent: Tried): Site {
-    const { random, claims, samples, wanted } = this
-    return { random, claims, samples, wanted, run: parent.run, focus: this.focusIn(parent) }
+    const { random, claims, crowd, samples, wanted } = this
+    return { random, claims, crowd, samples, wanted, run: parent.run, focus: this.focusIn(parent) }
   }
 
   /** Draws the time at which the run has left the stored steps, or that of one of its steps. */

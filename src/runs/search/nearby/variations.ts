@@ -6,6 +6,7 @@ import type { RandomStream } from '../../../engine/kernel/index.js'
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { Plan, PlannedOperation } from '../../run/index.js'
 import type { Claims } from './claims.js'
+import type { Crowd } from './crowd.js'
 import { redrawn, sharedValues } from './follow-scenario.js'
 import type { Happenings } from '../../run/further/happenings.js'
 import { faultAt, rounded, type Timed, timesOf, withTimes } from './retime.js'
@@ -13,6 +14,7 @@ import { faultAt, rounded, type Timed, timesOf, withTimes } from './retime.js'
 export interface Site {
   readonly random: RandomStream
   readonly claims: Claims
+  readonly crowd: Crowd
   /** Plans that the scenario draws now. The first is that of the failure's seed. */
   readonly samples: readonly Plan[]
   /** The run of the plan that is changed. */
@@ -194,11 +196,11 @@ const CHOICES = 100
  */
 function drawMore(
   present: Plan['operations'],
-  { random, samples }: Site,
+  { random, samples, crowd }: Site,
   areEarlier: boolean,
 ): [same: PlannedOperation[], more: PlannedOperation[]] {
   const drawn = random.pick(samples).operations.slice(0, CHOICES)
-  const same = redrawn(present, drawn.slice(areEarlier ? Math.ceil(drawn.length / 4) : 0))
+  const same = redrawn(present, drawn.slice(areEarlier ? Math.ceil(drawn.length / 4) : 0), crowd)
   const isFree = ({ id, client }: PlannedOperation): boolean =>
     same.every((one) => one.client !== client || (areEarlier ? id < one.id : id !== one.id))
   const scored = drawn.filter(isFree).map((one) => ({
@@ -217,7 +219,7 @@ function drawMore(
 const byId = (a: PlannedOperation, b: PlannedOperation): number => a.id - b.id
 
 const addOperations: Variation = (plan, site) => {
-  if (plan.operations.length > CHOICES / 4) return undefined
+  if (plan.operations.filter((one) => !site.crowd.has(one)).length > CHOICES / 4) return undefined
   const [same, more] = drawMore(plan.operations, site, false)
   const added = more.map((one) => {
     // It must not hold up a later operation of its client.

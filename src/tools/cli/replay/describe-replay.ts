@@ -56,13 +56,13 @@ export function asJson(
   }
 }
 
-export function printReplay(file: string, failure: Failure, again: Replay, withoutMutant: boolean): void {
+/** @param goesOn - whether a search follows the run, so that the run has no verdict of its own */
+export function printReplay(failure: Failure, again: Replay, withoutMutant: boolean, goesOn: boolean): void {
   const { result, divergence } = again
   const mutant = result.mutant === undefined ? '' : ` with the mutant ${result.mutant}`
-  print(
-    `${colour.bold(`${result.scenario}${mutant}`)} · seed ${result.seed} · ${verdictWord(result.verdict)}`,
-  )
-  print(`  ${outcome(failure, again, withoutMutant)}`)
+  const title = goesOn ? 'the stored plan and similar ones' : verdictWord(result.verdict)
+  print(`${colour.bold(`${result.scenario}${mutant}`)} · seed ${result.seed} · ${title}`)
+  print(`  ${goesOn ? beforeSearch(failure) : outcome(failure, again, withoutMutant)}`)
   print()
   print(`${label('digest')}${result.digest}${again.sameDigest ? '' : ` (was ${failure.digest})`}`)
   for (const line of softwareLines(result.plan.software)) print(line)
@@ -85,6 +85,9 @@ export function printReplay(file: string, failure: Failure, again: Replay, witho
   // Without the mutant, other messages are sent, so entries without effect are no mistake in the file.
   if (!withoutMutant) for (const line of unusedLines(result.unused)) print(line)
 }
+
+const beforeSearch = ({ violation }: Failure): string =>
+  `the stored plan alone no longer violates "${violation.check}"; the line "nearby" has the answer`
 
 function outcome(
   failure: Failure,

@@ -107,7 +107,7 @@ async function replayOne(stored: StoredFailure, options: ReplayArguments): Promi
       for (const line of traceLines(result.trace, { last: trace })) print(line)
       print()
     }
-    printReplay(file, failure, again, withoutMutant)
+    printReplay(failure, again, withoutMutant, searches)
     if (trace === undefined && !hasSecrets) {
       const { storyIn, withExperiments } = await import('../../campaign/story.js')
       const story = storyIn(result, undefined, options.allSteps === true ? Infinity : undefined)

@@ -1,0 +1,49 @@
+import { RandomStreams } from '../../../engine/kernel/index.js'
+import type { Plan, PlannedOperation } from '../../run/index.js'
+import { clientIds, type ScenarioOptions } from '../../scenario/index.js'
+import { MOST_IN_CROWD, withCrowd } from '../../scenario/node-ids.js'
+
+/** The number of the first new request. Those of incidents and of the fair phase have lower ones. */
+const FIRST_ASKED = 100_000
+
+/** The further clients of a stored plan. The workload draws no operations for them, so similar plans keep the stored ones. */
+export class Crowd {
+  private readonly own: readonly string[]
+
+  constructor(
+    private readonly parts: ScenarioOptions,
+    private readonly size = 0,
+  ) {
+    this.own = clientIds(parts)
+  }
+
+  has({ client }: PlannedOperation): boolean {
+    return this.size > 0 && !this.own.includes(client)
+  }
+
+  /** Returns the operation with a new and unique input. The workload may know only the names of its own clients. */
+  renewed(operation: PlannedOperation): PlannedOperation {
+    const { parts, own } = this
+    const { id } = operation
+    const input = parts.clients!.workload.probe({
+      client: own[id % own.length],
+      random: new RandomStreams(0).get(`nearby/crowd/${id}`),
+      duration: parts.duration,
+      asked: FIRST_ASKED + id,
+    })
+    return { ...operation, input }
+  }
+
+  /** Gives each client a double that asks at the same times. Shrinking leaves just enough clients to fill a pool, so a larger pool would hide the bug. */
+  doubled(plan: Plan): Plan {
+    const { parts, size } = this
+    const crowd = Math.min(MOST_IN_CROWD, 2 * size + this.own.length)
+    const ids = clientIds(withCrowd(parts, crowd))
+    const lastId = Math.max(0, ...plan.operations.map(({ id }) => id))
+    const added = plan.operations.flatMap((one, i) => {
+      const client = ids.at(ids.indexOf(one.client) + this.own.length + size)
+      return client === undefined ? [] : this.renewed({ ...one, client, id: lastId + 1 + i })
+    })
+    return { ...plan, crowd, operations: [...plan.operations, ...added] }
+  }
+}

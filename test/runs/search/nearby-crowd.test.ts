@@ -1,0 +1,53 @@
+import { describe, expect, it } from 'vitest'
+import { callers, type Plan, scenario } from 'seedbed'
+import { RandomStreams } from '../../../src/engine/kernel/index.js'
+import { drawPlan } from '../../../src/runs/run/plan.js'
+import { Crowd } from '../../../src/runs/search/nearby/crowd.js'
+import { follower } from '../../../src/runs/search/nearby/follow-scenario.js'
+import { afterHistory, type Site } from '../../../src/runs/search/nearby/variations.js'
+
+const parts = scenario({
+  name: 'crowded',
+  servers: { count: 1, process: () => ({}) },
+  clients: callers(() => ({ invoke: () => undefined }), {
+    count: 2,
+    request: ({ client, n }) => `get ${client}-${n}`,
+  }),
+  duration: 1000,
+  checks: [],
+}).options({})
+
+const samples = [0, 1].map((seed) => drawPlan(parts, seed))
+const random = new RandomStreams(0).get('test')
+const clients = ['c1', 'c2', 'c3', 'c4']
+const stored = (verb: string) => ({
+  ...{ faults: [], crowd: 2, duration: 500 },
+  operations: clients.map((client, i) => ({ id: i + 1, client, at: 100, input: `${verb} ${client}-1000` })),
+})
+
+function expectCrowdIn({ operations }: Plan): void {
+  expect(operations.map(({ client }) => client)).toEqual(expect.arrayContaining(clients))
+  for (const field of ['id', 'input'] as const)
+    expect(new Set(operations.map((one) => one[field])).size).toBe(operations.length)
+}
+
+describe('a similar plan keeps a crowd, with unique ids and inputs', () => {
+  it('after a history', () => {
+    const site = {
+      random,
+      samples,
+      crowd: new Crowd(parts, 2),
+      claims: {},
+      run: { latency: 1 },
+    } as unknown as Site
+    expectCrowdIn(afterHistory(stored('get'), site)[0])
+  })
+
+  it('if the workload has other requests now', () => {
+    const follow = follower(stored('fetch'), parts, samples)
+    const plans = Array.from({ length: 20 }, () => follow(random))
+    plans.forEach(expectCrowdIn)
+    expect(plans.some(({ operations }) => !JSON.stringify(operations).includes('fetch'))).toBe(true)
+    expect(new Set(plans.map(({ crowd }) => crowd))).toEqual(new Set([2, 6]))
+  })
+})
