@@ -1,5 +1,5 @@
 import type { HostHooks } from './host-env.js'
-import type { Turn } from './turn.js'
+import type { Steps, Turn } from './turn.js'
 
 /**
  * The current turn of the world that is running. Code that runs meanwhile was called by that world. The turn is stored on the global object
@@ -21,6 +21,8 @@ type Position = [file: number, line: number, column: number]
 /** Compiled code subtracts its steps from `left`. Below 0 it calls `refill` with the offset of the loop or function in its file. */
 class Counter {
   left = BATCH
+  /** The limit of a handler that runs without a world, as in an exploration. */
+  withoutWorld: Pick<Steps, 'refill'> | undefined = undefined
   /** Receives the conditions and the errors of programs, once something observes them. */
   watcher:
     | { took(holds: boolean, ...at: Position): void; caught(error: unknown, ...at: Position): void }
@@ -42,7 +44,8 @@ class Counter {
 
   refill(offset: number): void {
     const { turn } = present
-    if (turn === null || turn.watched) this.left = BATCH
+    if (turn === null && this.withoutWorld !== undefined) this.withoutWorld.refill(offset)
+    else if (turn === null || turn.watched) this.left = BATCH
     else turn.steps.refill(offset)
   }
 }

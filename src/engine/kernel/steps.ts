@@ -9,7 +9,7 @@ import type { Steps } from './turn.js'
 export const MOST_STEPS = 2_000_000_000
 
 /** The steps that an effect costs, such as a message or a log line. A loop that only sends messages reaches `limits.pending` first. */
-const EFFECT = 1_000
+export const EFFECT = 1_000
 /** The part of the limit, at its end, in which each step is examined to find the loop. */
 const EXAMINED = 0.01
 
@@ -49,10 +49,14 @@ export class StepLimit implements Steps {
   /** The stacks of the loops and functions that ran just before the limit, by offset. */
   private examined: Map<number, readonly string[]> | undefined
 
-  /** @param endless - reports the error, and stops the node. It ignores a node that has crashed during its event: that gets no real answers, so its loop is not a mistake */
+  /**
+   * @param endless - reports the error, and stops the node. It ignores a node that has crashed during its event: that gets no real answers, so its loop is not a mistake
+   * @param acting - returns the node whose code is running
+   */
   constructor(
     readonly limit: number,
     private readonly endless: (node: NodeId, error: EndlessError) => void,
+    private readonly acting = actingNode,
   ) {
     this.batch = Math.min(BATCH, Math.floor(limit * EXAMINED))
   }
@@ -77,7 +81,7 @@ export class StepLimit implements Steps {
   }
 
   refill(offset: number): void {
-    const isOfHandler = actingNode() !== undefined || watchedLightly()?.handles === true
+    const isOfHandler = this.acting() !== undefined || watchedLightly()?.handles === true
     const rest = isOfHandler ? this.spend(this.granted - counter.left) : Infinity
     const examines = rest < 2 * this.batch + this.limit * EXAMINED
     counter.left = this.granted = examines ? 0 : this.batch
@@ -91,7 +95,7 @@ export class StepLimit implements Steps {
   }
 
   stop(frames: readonly string[]): never {
-    const node = actingNode()
+    const node = this.acting()
     this.hasStopped = true
     // A light watch does not know which node has started a promise. The run is repeated with a close watch.
     if (node === undefined) watchedLightly()?.suspect()

@@ -1,4 +1,5 @@
 import { type ClientEnv, type Disk, type NodeId, RandomStream, seal } from '../../../engine/kernel/index.js'
+import { LoopGuard } from './loop-guard.js'
 import type { Step } from './step.js'
 import type { Outcome } from '../../../checks/history/index.js'
 import { PlainStyleError } from './snapshots.js'
@@ -60,6 +61,7 @@ export class ExploredEnv implements ClientEnv {
   readonly peers: readonly NodeId[]
   readonly disk: Disk
   private current: Step | null = null
+  private readonly loops: LoopGuard
   private readonly streams = new Map<string, RandomStream>()
 
   constructor(
@@ -68,15 +70,18 @@ export class ExploredEnv implements ClientEnv {
     private readonly world: Surroundings,
   ) {
     this.peers = Object.freeze(this.nodes(role).filter((node) => node !== id))
+    this.loops = new LoopGuard(id, world.random.length > 1)
     this.disk = new ExploredDisk(() => this.step())
   }
 
   begin(step: Step): void {
     this.current = step
+    this.loops.begin(step)
   }
 
   end(): void {
     this.current = null
+    this.loops.end()
   }
 
   nodes(role: string): readonly NodeId[] {
@@ -85,6 +90,7 @@ export class ExploredEnv implements ClientEnv {
 
   send(to: NodeId, message: unknown): void {
     const step = this.step()
+    if (step !== this.current) return
     const all = Object.values(this.world.roles).flat()
     if (!all.includes(to)) throw new RangeError(`there is no node "${to}"; there are ${all.join(', ')}`)
     seal(message)
@@ -94,6 +100,7 @@ export class ExploredEnv implements ClientEnv {
 
   setTimer(name: string, ms: number): void {
     const step = this.step()
+    if (step !== this.current) return
     if (!(ms >= 0 && ms < Infinity))
       throw new RangeError(`timer "${name}" of ${this.id}: ${ms} is not a number of ms from 0 on`)
     step.timers.add(name)
@@ -113,6 +120,7 @@ export class ExploredEnv implements ClientEnv {
 
   private clock(): number {
     const step = this.step()
+    if (step !== this.current) return this.world.now ?? 0
     if (this.world.now === undefined)
       return this.refuse(
         step,
@@ -123,6 +131,7 @@ export class ExploredEnv implements ClientEnv {
 
   random(stream: string): RandomStream {
     const step = this.step()
+    if (step !== this.current) return this.loops.random
     let known = this.streams.get(stream)
     if (known === undefined) {
       known = new RandomStream(stream, () => () => this.draw(stream))
@@ -167,18 +176,18 @@ export class ExploredEnv implements ClientEnv {
     )
   }
 
+  /** Returns the step that records an effect. It is not the current one if the handler goes on after its crash. */
   private step(): Step {
-    const step = this.current
-    if (step === null)
+    if (this.current === null)
       throw new Error(
         `${this.id} acted outside of its handlers: its environment was kept and used from elsewhere`,
       )
-    step.guard()
-    return step
+    return this.loops.use()
   }
 
   private draw(stream: string): number {
     const step = this.step()
+    if (step !== this.current) return this.loops.random.next()
     const { random } = this.world
     return random.length === 0 ? this.refuseRandom(step, stream) : random[step.choose()]
   }
@@ -193,6 +202,7 @@ export class ExploredEnv implements ClientEnv {
 
   private complete(outcome: Outcome, output: unknown): void {
     const step = this.step()
+    if (step !== this.current) return
     if (!step.open) throw new Error(`${this.id} ended an operation while it had none in progress`)
     seal(output)
     step.open = false

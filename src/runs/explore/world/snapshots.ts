@@ -1,8 +1,8 @@
 import { RandomStream } from '../../../engine/kernel/index.js'
 
 /**
- * The error for a process that cannot be explored: part of its state is not accessible (a private field, a closure, a promise), or it uses
- * a function that is not available in an exploration. The message contains the node, the problem and the solution.
+ * The error for a process that cannot be explored: part of its state is not accessible (a private field, a closure, a promise), it uses
+ * a function that is not available in an exploration, or a handler does not return. The message contains the node, the problem and the solution.
  * @public
  */
 export class PlainStyleError extends Error {

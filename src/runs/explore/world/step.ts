@@ -1,9 +1,5 @@
 import type { Outcome } from '../../../checks/history/index.js'
-
-/** The error that unwinds a handler whose node crashes between two effects. */
-const CRASHED: Error = Object.freeze(
-  new Error('this node has crashed: nothing it does has an effect any more'),
-)
+import { CRASH_SIGNAL } from '../../../engine/kernel/index.js'
 
 /** An operation that a client started, or its outcome, in one step. */
 export type ClientEvent =
@@ -42,12 +38,12 @@ export class Step {
     this.effects++
     if (this.effects < this.fuse) return
     this.crashed = true
-    throw CRASHED
+    throw CRASH_SIGNAL
   }
 
-  /** Throws if the node has crashed, so that a handler that catches all errors cannot act after its crash. */
-  guard(): void {
-    if (this.crashed) throw CRASHED
+  /** Whether the result of the step is settled, although its handler may have caught the error and go on. */
+  get isOver(): boolean {
+    return this.crashed || this.refusal !== null
   }
 
   /** Returns the index of the next draw's result. */

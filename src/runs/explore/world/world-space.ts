@@ -123,9 +123,12 @@ export class WorldSpace {
   /** Creates the process twice and discards both. Values that both share are the ones that every process receives. */
   private learnConstants({ id, env, factory }: Site): void {
     const make = (): unknown => {
-      env.begin(new Step(new Set(), EMPTY_DISK, false, [], Infinity))
+      const step = new Step(new Set(), EMPTY_DISK, false, [], Infinity)
+      env.begin(step)
       try {
         return createProcess(factory, env)
+      } catch (error) {
+        throw step.refusal ?? error
       } finally {
         env.end()
       }
