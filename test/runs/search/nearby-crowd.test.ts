@@ -9,7 +9,7 @@ import { afterHistory, type Site } from '../../../src/runs/search/nearby/variati
 const parts = scenario({
   name: 'crowded',
   servers: { count: 1, process: () => ({}) },
-  clients: callers(() => ({ invoke: () => undefined }), {
+  clients: callers(() => ({ start: () => undefined }), {
     count: 2,
     request: ({ client, n }) => `get ${client}-${n}`,
   }),

@@ -131,6 +131,6 @@ export function offerFor({ faultModel }: ScenarioOptions): string | undefined {
   const open = NAMES.filter((name) => named[name] === undefined)
   if (open.length === 0) return undefined
   const fields = NAMES.map((name) => `${name}: ${named[name] ?? true}`).join(', ')
-  const summaries = new Intl.ListFormat('en-GB').format(open.map((name) => NAMED_KINDS[name].summary))
+  const summaries = open.map((name) => NAMED_KINDS[name].summary).join(open.length > 2 ? ', ' : ' and ')
   return `to test ${summaries}, write \`faultModel: inProductionWith({ ${fields} })\`; false declines`
 }

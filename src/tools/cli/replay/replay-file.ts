@@ -91,7 +91,7 @@ async function replayOne(stored: StoredFailure, options: ReplayArguments): Promi
     observed.push(...(await writeExports(exports, played, result)))
   }
   const isOpen = result.verdict === 'pass' && !again.sameDigest
-  const searches = options.nearby && result.verdict === 'pass' && failure.verdict === undefined
+  const searches = options.nearby === true && result.verdict === 'pass' && failure.verdict === undefined
   const nearby = searches ? await (await import('./nearby-plans.js')).tryNearby(stored, played) : undefined
   const exit =
     nearby?.answer === 'fails'

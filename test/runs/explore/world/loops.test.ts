@@ -36,19 +36,17 @@ const retrying =
 const crashes = { budgets: { crashes: 1, betweenEffects: true } }
 
 describe('a retry loop', () => {
-  it('ends after a crash, and has no further effect', async () => {
+  it('ends after a crash, and has no further effect', () => {
     const save: Handler = ({ disk }) => {
       disk.replace('log', [1])
       disk.flush()
     }
-    const [plain, retried] = [await exploring(save, crashes), await exploring(retrying(save), crashes)]
+    const [plain, retried] = [exploring(save, crashes), exploring(retrying(save), crashes)]
     expect(retried).toMatchObject({ states: plain.states, verdict: plain.verdict })
   })
 
-  it('does not hide that a function is unavailable', async () => {
-    await expect(async () => exploring(retrying((env) => void env.now()))).rejects.toThrow(
-      'it reads its clock',
-    )
+  it('does not hide that a function is unavailable', () => {
+    expect(() => exploring(retrying((env) => void env.now()))).toThrow('it reads its clock')
   })
 })
 
@@ -78,9 +76,9 @@ describe('an endless loop is an error', () => {
       /at \S*loops.test.ts:\d+.*: it has taken more than 2000000000 steps/,
     ],
     ['only computes', counted(computes), {}, /taken more than 2000000000 steps/],
-  ])('if it %s', { timeout: 60_000 }, async (_, handler, options, message) => {
-    const result = (async () => exploring(handler, options))()
-    await expect(result).rejects.toThrow(/^n1 cannot be explored: it does not return from the loop/)
-    await expect(result).rejects.toThrow(message)
+  ])('if it %s', { timeout: 60_000 }, (_, handler, options, message) => {
+    expect(() => exploring(handler, options)).toThrow(
+      new RegExp(`^n1 cannot be explored: it does not return from the loop.*${message.source}`),
+    )
   })
 })

@@ -1,0 +1,27 @@
+import { expect, it, vi } from 'vitest'
+import { invariant, run, scenario } from 'seedbed'
+import { failureOf, replay } from 'seedbed/search'
+import { printReplay } from '../../../src/tools/cli/replay/describe-replay.js'
+
+const lines = vi.hoisted((): string[] => [])
+vi.mock('../../../src/tools/cli/output/print.js', async (original) => ({
+  ...(await original<object>()),
+  print: (line = '') => lines.push(line),
+}))
+
+const holding = (holds: boolean) =>
+  scenario({
+    name: 'title',
+    servers: { count: 1, process: () => ({ start: () => undefined }) },
+    duration: 10,
+    checks: [invariant('holds', () => () => holds)],
+  })
+
+it('a replay claims no pass if a search follows it', async () => {
+  const failure = failureOf(await run(holding(false), { seed: 0, trace: true }), 'title')
+  const again = await replay(failure, holding(true))
+  printReplay(failure, again, false, true)
+  expect(lines.join('\n')).not.toContain('pass')
+  printReplay(failure, again, false, false)
+  expect(lines.join('\n')).toContain('passed')
+})
