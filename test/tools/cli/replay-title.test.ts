@@ -1,5 +1,5 @@
-import { expect, it, vi } from 'vitest'
-import { invariant, run, scenario } from 'seedbed'
+import { assert, expect, it, vi } from 'vitest'
+import { run, scenario } from 'seedbed'
 import { failureOf, replay } from 'seedbed/search'
 import { printReplay } from '../../../src/tools/cli/replay/describe-replay.js'
 
@@ -12,9 +12,9 @@ vi.mock('../../../src/tools/cli/output/print.js', async (original) => ({
 const holding = (holds: boolean) =>
   scenario({
     name: 'title',
-    servers: { count: 1, process: () => ({ start: () => undefined }) },
+    servers: { count: 1, process: () => ({ start: () => assert(holds) }) },
     duration: 10,
-    checks: [invariant('holds', () => () => holds)],
+    checks: [],
   })
 
 it('a replay claims no pass if a search follows it', async () => {
