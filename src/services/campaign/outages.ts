@@ -19,6 +19,13 @@ const endsAtOutage = ({ stopsAt, accepted }: OutageJob, failed: readonly FailedO
 export async function keepOutages(job: OutageJob): Promise<{ outages: KeptOutage[]; endsCampaign: boolean }> {
   const { scenario, parameters, mutant } = job.code
   const failures = new Map<OutageResult, NonNullable<KeptOutage['failed']>>()
+  const files = new Map<OutageResult, string | undefined>()
+  const fileOf = (result: OutageResult): string | undefined => {
+    const { outage, node, failure } = result
+    if (failure !== undefined && !files.has(result))
+      files.set(result, job.files?.keep(failure, `${node}-${outage.replaceAll(' ', '-')}`))
+    return files.get(result)
+  }
   const counts = countsOutages(job)
   const results = await runOutages(scenario, {
     parameters,
@@ -31,6 +38,8 @@ export async function keepOutages(job: OutageJob): Promise<{ outages: KeptOutage
     },
     onRun: (of) => job.listener.onOutage?.(of),
     async onFailed(result, run) {
+      // Ctrl-C may end the command during a later outage.
+      fileOf(result)
       if (!counts || run.outsideModel.some((kind) => !OF_INCIDENTS.includes(kind))) return
       const { causesIn } = await import('./findings/causes-in.js')
       const { recordOf } = await import('../../tools/campaign/story.js')
@@ -40,10 +49,7 @@ export async function keepOutages(job: OutageJob): Promise<{ outages: KeptOutage
     },
   })
   const outages = results.map((result): KeptOutage => {
-    const { outage, node, failure } = result
-    if (failure === undefined) return result
-    const file = job.files?.keep(failure, `${node}-${outage.replaceAll(' ', '-')}`)
-    const failed = failures.get(result)
+    const [file, failed] = [fileOf(result), failures.get(result)]
     return { ...result, ...(file !== undefined && { file }), ...(failed && { failed }) }
   })
   return { outages, endsCampaign: endsAtOutage(job, [...failures.values()]) }

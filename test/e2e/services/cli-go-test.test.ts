@@ -1,11 +1,11 @@
 // @module-tag long
-import { cpSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'shell-quote'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { bugs, plant } from '../../../bench/go-test/bugs.mjs'
 import { COLD, folderOf, hasGo } from '../../services/hosting/go/installed.js'
-import { folder, seedbed, text as read, warm } from '../command.js'
+import { folder, seedbed, struck, text as read, warm } from '../command.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
@@ -28,7 +28,9 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
   beforeAll(async () => {
     cpSync(folderOf('tested'), bank, { recursive: true })
     writeFileSync(join(bank, 'go.mod'), 'module example.com/bank\n\ngo 1.22\n')
-    all = await goTest('./... -skip "MuchWork|Hurried|Owner|Collector" --steps 1 --junit tests.xml')
+    all = await goTest(
+      './... -skip "MuchWork|Hurried|FewCalls|EarlyLook|Owner|Collector" --steps 1 --junit tests.xml',
+    )
   }, COLD)
 
   it('counts each verdict, and exits with 1', () => {
@@ -110,6 +112,25 @@ describe.skipIf(!hasGo)('seedbed go test', { timeout: COLD }, () => {
     expect(Number(passed) + Number(undecided)).toBe(8)
     expect(text).toMatch(/also fails when the whole machine pauses \(3 of [^]*Replay: /)
     expect(code).toBe(3)
+  })
+
+  it('leaves a limit on calls and an early look undecided, with a file for each', async () => {
+    const found = await goTest('-run "FewCalls|EarlyLook" --seeds 6 --out limits --json')
+    expect(objectIn(found).tests.map(({ others }: { others: object[] }) => others[0])).toMatchObject([
+      { needsSpeed: { by: 'stalls' } },
+      { needsSpeed: { by: 'release' } },
+    ])
+    expect(readdirSync(join(bank, 'limits'))).toHaveLength(2)
+    expect(found.code).toBe(3)
+  })
+
+  it('has written a failure when Ctrl-C ends its further seeds', async () => {
+    const args = 'go test -run Table/bad --seeds 1000000 --no-bail --workers 1 --out early'.split(' ')
+    let looks = 0
+    // Only one signal, and not before the command has reported its result so far.
+    const isDue = (): boolean => existsSync(join(bank, 'early')) && ++looks === 100
+    expect(await struck(args, bank, 'SIGINT', isDue)).toBe(1)
+    expect(readdirSync(join(bank, 'early'))).toEqual([expect.stringMatching(/-seed-0\.json$/)])
   })
 
   it('runs parallel tests together, in a package that is named through a link', async () => {

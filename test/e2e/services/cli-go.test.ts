@@ -86,6 +86,9 @@ describe.skipIf(!hasGo)('the packed command with a Go module', { timeout: 300_00
     const same = await seedbed(`replay ${file}`)
     expect(same.text).toContain('reproduced: same digest, same violation')
     expect(same.text).not.toContain('when the failure was found')
+    // Another version of seedbed may build another module from the same source.
+    project.write('counter/out/old.json', project.read(`counter/${file}`).replace(/module \w+/, 'module 0'))
+    expect((await seedbed('replay out/old.json')).text).toBe(same.text.replaceAll(file, 'out/old.json'))
     project.write('counter/main.go', SERVER.replace('os.Mkdir(', 'os.MkdirAll('))
     const { code, text } = await seedbed(`replay ${file}`)
     expect(text).toMatch(/changed +counter ran Go 1\..* \(module \w+\) when the failure was found/)

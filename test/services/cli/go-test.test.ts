@@ -77,21 +77,52 @@ describe('the experiment with the speed of the machine', () => {
   const late = failure('a.go:1: took 70 ms')
   type Runs = (seed: number) => TestedSeed | false
   const never: Runs = () => false
-  const explain = (one: TestedSeed, paused: Runs, fast: Runs) =>
+  const always: Runs = () => late
+  type More = Partial<Record<'stalled' | 'allStalled' | 'calm' | 'released', Runs>>
+  const explain = (one: TestedSeed, paused: Runs, fast: Runs, more: More = {}) =>
     new SpeedExperiment(
-      async (seed, { pause }) => (pause ? paused : fast)(seed) || failure('', { end: 'passed' }),
+      async (seed, { pause, stall, release, longest }) => {
+        const ofStalls = pause ? more.allStalled : more.stalled
+        const ofDelays = longest === 0 ? more.calm : fast
+        const runs = release ? more.released : stall ? ofStalls : pause ? paused : ofDelays
+        return runs?.(seed) || failure('', { end: 'passed' })
+      },
       600,
       10,
     ).explain(one)
 
   it('explains a failure that pauses cause too, with other values', async () =>
     expect(await explain(late, () => failure('a.go:1: took 90 ms'), never)).toEqual({
+      by: 'pauses',
       paused: 3,
       failed: 3,
       fast: 10,
     }))
 
-  it.each<[string, TestedSeed, Runs, Runs]>([
+  it('explains a limit on work, even if delays of 1 ms exceed it', async () =>
+    expect(await explain(late, never, always, { stalled: always })).toMatchObject({ by: 'stalls' }))
+
+  const early = { ...late, earlyLook: 50 }
+  it('explains a look that comes too early', async () =>
+    expect(await explain(early, never, never)).toMatchObject({ by: 'release' }))
+
+  it.each<[string, TestedSeed, Runs, Runs, More?]>([
+    [
+      'stalls of the whole machine cause it too',
+      late,
+      never,
+      always,
+      { stalled: always, allStalled: always },
+    ],
+    [
+      'a limit is exceeded without delays',
+      late,
+      never,
+      never,
+      { stalled: always, calm: (n) => n === 7 && late },
+    ],
+    ['it outlasts the delays', early, never, never, { released: always }],
+    ['a look fails with delays of 1 ms too', early, never, (seed) => seed === 10 && late],
     ['pauses break another check', late, () => failure('a.go:2: took 70 ms'), never],
     ['pauses cause it only once', late, (seed) => seed === 2 && late, never],
     ['delays of 1 ms cause it too', late, () => late, (seed) => seed === 10 && late],

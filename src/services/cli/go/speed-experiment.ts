@@ -2,19 +2,24 @@
 import type { Parameters } from 'seedbed'
 import type { TestedSeed } from './worker-tasks.js'
 
-/** The most runs of each half of the experiment. */
+/** The most runs of each series of the experiment. */
 export const MOST_TRIES = 60
-/** The runs with pauses that must have the failure. A rare bug may strike in one of them by chance. */
+/** The runs with pauses or stalls that must have the failure. A rare bug may strike in one of them by chance. */
 const REPEATS = 3
 /** The longest pause of a run, in longest delays. Several delays add up, but with long pauses an earlier assertion may always fail first. */
 const PAUSES = [1 / 3, 1, 4]
+/** The length of the stalls of a run, in longest delays. Periodic work must have the time to exceed a limit. */
+const STALLS = [1, 4, 16]
+const [NONE, SHORT] = [{ longest: 0 }, { longest: 1 }]
 
 /** The evidence that a failure depends on the speed of the machine. */
 export interface NeedsSpeed {
-  /** The runs with pauses of the whole machine, and those of them with the same failure. */
+  /** The rule that applies. */
+  readonly by: 'release' | 'pauses' | 'stalls'
+  /** The runs with pauses or stalls, and those of them with the same failure. */
   readonly paused: number
   readonly failed: number
-  /** The runs with delays of 1 ms, none of which has it. */
+  /** The runs with delays of 1 ms, none of which has it. After stalls, they have no delays. */
   readonly fast: number
 }
 
@@ -29,9 +34,12 @@ const isReported = ({ end, code, log, message }: TestedSeed): boolean =>
   !/^(panic|fatal error): /.test(message) &&
   log.some((line) => line.includes('--- FAIL: '))
 
+/** A series of runs. It yields after each try, and returns its evidence. */
+type Series = AsyncGenerator<void, NeedsSpeed | undefined>
+
 /**
- * A delay has two effects: time is lost, and other goroutines overtake the delayed one. The experiment separates them. Pauses of the whole machine only
- * lose time, and delays of 1 ms only change the order. A race that needs a long delay needs both, so it stays a failure.
+ * A delay has two effects: time is lost, and other goroutines overtake the delayed one. The experiment separates them, by three rules. A race that needs
+ * a long delay satisfies none of them, so it stays a failure.
  */
 export class SpeedExperiment {
   /** The assertions that have failed, by run. All failures of a test share these runs. */
@@ -44,29 +52,76 @@ export class SpeedExperiment {
     private readonly tries: number,
   ) {}
 
-  /** Returns the evidence if lost time alone causes the failure, and another order alone does not. */
+  /** Returns the evidence if the failure shows only a limit on time or on work. */
   async explain(one: TestedSeed): Promise<NeedsSpeed | undefined> {
     if (!isReported(one) || one.delays === 0) return undefined
-    const { longest, tries } = this
-    const recurs = async (seed: number, changes: Parameters): Promise<boolean> =>
-      (await this.assertionIn(seed, changes)) === assertionOf(one)
-    if (await recurs(one.seed, { longest: 1 })) return undefined
-    let [paused, failed] = [0, 0]
-    while (failed < REPEATS) {
-      if (++paused > tries) return undefined
-      const pause = Math.ceil(longest * PAUSES[paused % PAUSES.length])
-      if (await recurs(paused, { longest: 0, pause })) failed++
-    }
-    for (let seed = 1; seed <= tries; seed++) if (await recurs(seed, { longest: 1 })) return undefined
-    return { paused, failed, fast: tries }
+    const isOfOrder = await this.recurs(one, one.seed, SHORT)
+    const early = isOfOrder ? undefined : await this.byRelease(one)
+    if (early !== undefined) return early
+    // The series take turns, because one that finds nothing uses all its tries.
+    const open = new Set(isOfOrder ? [this.byStalls(one)] : [this.byPauses(one), this.byStalls(one)])
+    while (open.size > 0)
+      for (const series of open) {
+        const { done, value } = await series.next()
+        if (value !== undefined) return value
+        if (done) open.delete(series)
+      }
+    return undefined
   }
 
-  private assertionIn(seed: number, changes: Parameters): Promise<string | undefined> {
+  /** The test has looked too early: the same run passes if the delayed goroutines continue just before. Damage that a race has done would remain. */
+  private async byRelease(one: TestedSeed): Promise<NeedsSpeed | undefined> {
+    if (one.earlyLook === undefined) return undefined
+    const { end } = await this.run(one.seed, { release: one.earlyLook })
+    return end === 'passed' ? this.unless(one, SHORT, { by: 'release', paused: 0, failed: 0 }) : undefined
+  }
+
+  /** A limit on time: pauses of the whole machine only lose time, and cause the failure. Delays of 1 ms only change the order, and do not. */
+  private async *byPauses(one: TestedSeed): Series {
+    for (let [paused, failed] = [1, 0]; paused <= this.tries; paused++) {
+      const pause = Math.ceil(this.longest * PAUSES[paused % PAUSES.length])
+      if ((await this.recurs(one, paused, { ...NONE, pause })) && ++failed === REPEATS)
+        return this.unless(one, SHORT, { by: 'pauses', paused, failed })
+      yield
+    }
+    return undefined
+  }
+
+  /**
+   * A limit on work, such as calls or bytes: the check fails if the undisturbed code goes on while the test function stalls, but not if both stall. Any
+   * other order of goroutines may do more work, so only a failure without delays counts against this rule.
+   */
+  private async *byStalls(one: TestedSeed): Series {
+    for (let [paused, failed, lead] = [1, 0, 0]; paused <= this.tries && lead > -2; paused++) {
+      const stalls = { ...NONE, stall: this.longest * STALLS[paused % STALLS.length] }
+      if (await this.recurs(one, paused, stalls)) {
+        failed++
+        // A stall of the whole machine may cause some work too, such as an election.
+        lead += (await this.recurs(one, paused, { ...stalls, pause: 1 })) ? -1 : 1
+        if (lead === REPEATS) return this.unless(one, NONE, { by: 'stalls', paused, failed })
+      }
+      yield
+    }
+    return undefined
+  }
+
+  /** Returns the evidence, unless a run on a fast machine has the failure too. */
+  private async unless(
+    one: TestedSeed,
+    fast: Parameters,
+    evidence: Omit<NeedsSpeed, 'fast'>,
+  ): Promise<NeedsSpeed | undefined> {
+    if (await this.recurs(one, one.seed, fast)) return undefined
+    for (let seed = 1; seed <= this.tries; seed++) if (await this.recurs(one, seed, fast)) return undefined
+    return { ...evidence, fast: this.tries }
+  }
+
+  private async recurs(one: TestedSeed, seed: number, changes: Parameters): Promise<boolean> {
     const key = JSON.stringify([seed, changes])
     const found =
       this.known.get(key) ??
-      this.run(seed, changes).then((one) => (one.end === 'failed' ? assertionOf(one) : undefined))
+      this.run(seed, changes).then((other) => (other.end === 'failed' ? assertionOf(other) : undefined))
     this.known.set(key, found)
-    return found
+    return (await found) === assertionOf(one)
   }
 }

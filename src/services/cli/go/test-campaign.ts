@@ -1,8 +1,11 @@
 /** Runs the seeds of Go tests in worker threads. The results do not depend on the number of threads. */
+import { existsSync, rmSync } from 'node:fs'
 import type { Parameters } from 'seedbed'
 import { PARALLEL, TEST_DEFAULTS } from '../../hosting/go/tests/parameters.js'
 import type { Kept } from '../../../tools/campaign/kept.js'
-import { keepFailure, keepShrunk } from '../../../tools/cli/files/keep-failures.js'
+import type { Recorded } from '../../../tools/campaign/story.js'
+import { keepFailureAs, keepShrunk } from '../../../tools/cli/files/keep-failures.js'
+import { failurePath } from '../../../tools/files/failure-files.js'
 import { startThreads, type Threads } from '../../../tools/cli/threads/pool.js'
 import type { Selected } from './select-tests.js'
 import { MOST_TRIES, type NeedsSpeed, SpeedExperiment } from './speed-experiment.js'
@@ -14,7 +17,7 @@ import type { ServiceTasks } from '../worker.js'
 const USUAL_PERIOD = 20
 /** The longest delay, in periods. Protocols suspect a peer after several periods, and a delay must be able to span that. */
 const PERIODS = 6
-/** The steps for shrinking a failure or for half of an experiment, and those that the start of a run counts as. */
+/** The steps for shrinking a failure or for one series of an experiment, and those that the start of a run counts as. */
 const [WORK, WORK_OF_START] = [10e9, 20e6]
 /** The runs that this work always allows. */
 const FEWEST_RUNS = 10
@@ -56,14 +59,17 @@ export interface Outcome {
   test: GoTest
   /** The runs, in the order of their seeds. */
   runs: JudgedSeed[]
+  /** The failed runs whose experiment has not ended. */
+  open: JudgedSeed[]
   /** The failure of the decisive run. */
-  kept?: Kept
+  kept?: Kept | undefined
 }
 
 /** Returns the run that decides the verdict of a test. */
-export function decisive({ runs }: Outcome): JudgedSeed | undefined {
+export function decisive({ runs, open }: Outcome): JudgedSeed | undefined {
+  const all = [...open, ...runs]
   return (['failed', 'undecided', 'passed', 'skipped'] as const)
-    .map((wanted) => runs.find(({ end }) => end === wanted))
+    .map((wanted) => all.find(({ end }) => end === wanted))
     .find((one) => one !== undefined)
 }
 
@@ -72,11 +78,13 @@ export class TestCampaign {
   private readonly turns: Turns
   /** The runs with seed 0. */
   private readonly trials = new Map<GoTest, Promise<TestedSeed | undefined>>()
+  /** The failure files that did not exist before this campaign. */
+  private readonly created = new Set<string>()
   private begun: number | undefined
   /** The position of the first test that has failed. */
   private firstFailed = Infinity
 
-  /** @param onProgress - is called after each run, and after each failure that was saved */
+  /** @param onProgress - is called after each run, and when the failure of a test has changed */
   constructor(
     private readonly options: CampaignOptions,
     private readonly onProgress: (outcome: Outcome, shrinkingRuns?: number) => void,
@@ -108,15 +116,14 @@ export class TestCampaign {
       this.turns.take(budget === undefined ? [position, seed] : [seed, position], async () => {
         if (seed >= end || this.isOver(position)) return undefined
         const one = await runWith(seed, scale)
-        const needsSpeed = await experiment?.explain(one)
-        return needsSpeed === undefined ? one : { ...one, end: 'undecided', needsSpeed }
+        return experiment && one.end === 'failed' ? this.judge(outcome, one, experiment) : one
       })
     const add = (one: JudgedSeed): void => {
       outcome.runs.splice(outcome.runs.findLastIndex(({ seed }) => seed < one.seed) + 1, 0, one)
       if (one.end === 'failed') this.firstFailed = Math.min(this.firstFailed, position)
       if (bail && !one.needsSpeed && (one.end === 'failed' || one.end === 'undecided'))
         end = Math.min(end, one.seed + 1)
-      this.onProgress(outcome)
+      this.keepDecisive(outcome)
     }
     this.trials.set(outcome.test, inTurn(0, {}))
     const trial = await this.trials.get(outcome.test)
@@ -137,7 +144,18 @@ export class TestCampaign {
     await Promise.all(Array.from({ length: workers }, work))
     // Other threads may have run later seeds.
     outcome.runs = outcome.runs.filter(({ seed }) => seed < end)
-    await this.keepFirstFailure(outcome, trial)
+    this.keepDecisive(outcome)
+    await this.shrink(outcome, trial)
+  }
+
+  /** Runs the experiment for a failed run. Until it ends, the run is undecided and has a file. */
+  private async judge(outcome: Outcome, one: TestedSeed, experiment: SpeedExperiment): Promise<JudgedSeed> {
+    const open: JudgedSeed = { ...one, end: 'undecided' }
+    outcome.open.push(open)
+    this.keepDecisive(outcome)
+    const needsSpeed = await experiment.explain(one)
+    outcome.open.splice(outcome.open.indexOf(open), 1)
+    return needsSpeed === undefined ? one : { ...open, needsSpeed }
   }
 
   /** Returns the function that runs a seed of a test. Seed 0 must come first. */
@@ -178,15 +196,30 @@ export class TestCampaign {
     return elapsed >= budget || (failfast && isAfterFailure)
   }
 
-  private async keepFirstFailure(outcome: Outcome, trial: TestedSeed): Promise<void> {
-    const { out, shrink, shrinkFor } = this.options
-    const { recorded, needsSpeed, steps = 0 } = decisive(outcome) ?? {}
-    if (recorded === undefined) return
-    const reference = { goPackage: outcome.test.folder }
-    const failure = { ...recorded.failure, scenario: outcome.test.name }
-    const kept = (outcome.kept = { ...recorded, failure, file: keepFailure(failure, reference, out) })
+  /** Writes the failure of the run that is decisive so far, so that Ctrl-C cannot lose it. Removes the file that it replaces. */
+  private keepDecisive(outcome: Outcome): void {
+    const { recorded } = decisive(outcome) ?? {}
+    const { kept: before, test } = outcome
+    if (recorded?.failure.seed !== before?.failure.seed) {
+      outcome.kept = recorded && this.write(recorded, test)
+      if (before?.file !== undefined && this.created.delete(before.file)) rmSync(before.file, { force: true })
+    }
     this.onProgress(outcome)
-    if (!shrink || needsSpeed || failure.plan.faults.length === 0) return
+  }
+
+  private write(recorded: Recorded, { name, folder }: GoTest): Kept {
+    const [failure, reference] = [{ ...recorded.failure, scenario: name }, { goPackage: folder }]
+    const path = failurePath(failure, reference, this.options.out)
+    if (!existsSync(path)) this.created.add(path)
+    return { ...recorded, failure, file: keepFailureAs(path, failure, reference) }
+  }
+
+  private async shrink(outcome: Outcome, trial: TestedSeed): Promise<void> {
+    const { shrink, shrinkFor } = this.options
+    const { needsSpeed, steps = 0 } = decisive(outcome) ?? {}
+    const { kept } = outcome
+    if (!shrink || needsSpeed || kept === undefined || kept.failure.plan.faults.length === 0) return
+    const [{ failure }, reference] = [kept, { goPackage: outcome.test.folder }]
     // Most runs of shrinking pass, and so take longer than a failure that comes early.
     const runs = runsWithin(Math.max(steps, trial.steps))
     const task = { reference, failure, limits: shrinkFor === undefined ? { runs } : { time: shrinkFor } }

@@ -9,7 +9,7 @@ import { colour } from '../../../tools/cli/output/print.js'
 import { amount, count } from '../../../tools/cli/output/table.js'
 import { continueCommand } from '../../../tools/cli/shrink/shrunk-line.js'
 import type { NeedsSpeed } from './speed-experiment.js'
-import { decisive, type Outcome } from './test-campaign.js'
+import { decisive, type JudgedSeed, type Outcome } from './test-campaign.js'
 
 export type Verdict = 'FAIL' | 'UNDECIDED' | 'PASS' | 'SKIP'
 
@@ -57,22 +57,33 @@ function delayLines(kept: Kept): string[] {
   ]
 }
 
-const speedLines = ({ paused, failed, fast }: NeedsSpeed): string[] => [
+const speedLines = ({ by, paused, failed, fast }: NeedsSpeed): string[] => [
   'This check assumes a fast machine, so its failure does not prove a bug.',
-  `It also fails when the whole machine pauses (${failed} of ${paused} runs), but not with delays of 1 ms (0 of ${fast}).`,
+  {
+    release: `It passes if the delayed goroutines continue just before it, and does not fail with delays of 1 ms (0 of ${fast} runs).`,
+    pauses: `It also fails when the whole machine pauses (${failed} of ${paused} runs), but not with delays of 1 ms (0 of ${fast}).`,
+    stalls: `It limits work, such as calls: it also fails when only the test function is slow (${failed} of ${paused} runs), but not without delays (0 of ${fast}).`,
+  }[by],
   'If it must hold on a machine of any speed, it is a bug.',
 ]
+
+const INTERRUPTED = 'The runs that show whether this check assumes a fast machine were interrupted.'
+
+function reasonLines(kept: Kept, { end, needsSpeed }: JudgedSeed): string[] {
+  if (needsSpeed !== undefined) return speedLines(needsSpeed)
+  return end === 'failed' ? delayLines(kept) : [INTERRUPTED]
+}
 
 function failureLines(kept: Kept, outcome: Outcome): string[] {
   const first = decisive(outcome)!
   const { needsSpeed } = first
   const { shrunk, story, file } = kept
-  const others = outcome.runs.filter(({ end }) => end === first.end).slice(1)
+  const others = outcome.runs.filter((one) => one !== first && one.end === first.end)
   const named = others
     .slice(0, MOST_NAMED)
     .map(
       ({ seed, message }) =>
-        `Seed ${seed} ${needsSpeed ? 'is undecided' : 'fails'} too: ${message.split('\n')[0]}`,
+        `Seed ${seed} ${first.end === 'failed' ? 'fails' : 'is undecided'} too: ${message.split('\n')[0]}`,
     )
   const smallest = shrunk?.file ?? file
   return [
@@ -80,7 +91,7 @@ function failureLines(kept: Kept, outcome: Outcome): string[] {
       .filter((line) => outcome.test.together !== undefined || !line.startsWith('--- FAIL'))
       .map((line) => line.replace(/^ {4}(?=\S+\.go:\d+: |--- )/, '')),
     '',
-    ...(needsSpeed ? speedLines(needsSpeed) : delayLines(kept)),
+    ...reasonLines(kept, first),
     ...(smallest === undefined ? [] : [`Replay: ${replayCommand(smallest)}`]),
     ...(smallest !== undefined && (needsSpeed || shrunk?.exhausted)
       ? [`${needsSpeed ? 'Find its lines' : 'Shrink further'}: ${continueCommand(smallest)}`]

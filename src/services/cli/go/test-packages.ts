@@ -60,7 +60,7 @@ export async function testPackages(
         tests.push({ name: 'ParallelTests', run: '', together: [], folder, package: name })
     }
     if (list !== undefined && tests.length > 0) return listTests(tests, given)
-    output.outcomes = tests.map((test) => ({ test, runs: [] }))
+    output.outcomes = tests.map((test) => ({ test, runs: [], open: [] }))
     await Promise.all(
       output.outcomes.map((one, i) => campaign.complete(one, i).then(() => output.ended(one))),
     )
@@ -183,7 +183,6 @@ class Output {
   private readonly finished = new Set<Outcome>()
   private readonly printed = new Set<Outcome>()
   private next = 0
-  private runs = 0
   private packageBegun = performance.now()
 
   constructor(private readonly given: GoTestArguments) {}
@@ -200,10 +199,12 @@ class Output {
   }
 
   progress({ test, kept }: Outcome, shrinkingRuns?: number): void {
-    if (kept === undefined) this.runs++
-    else if (shrinkingRuns === undefined) this.saveInterim()
-    const work = kept === undefined ? `${this.runs} runs` : `shrinking, ${shrinkingRuns ?? 0} runs`
-    this.line.show(() => `${this.finished.size} of ${this.outcomes.length} tests · ${test.name} · ${work}`)
+    if (kept !== undefined && shrinkingRuns === undefined) this.saveInterim()
+    const work = (): string =>
+      shrinkingRuns === undefined
+        ? `${this.outcomes.reduce((sum, { runs }) => sum + runs.length, 0)} runs`
+        : `shrinking, ${shrinkingRuns} runs`
+    this.line.show(() => `${this.finished.size} of ${this.outcomes.length} tests · ${test.name} · ${work()}`)
   }
 
   ended(outcome: Outcome): void {
@@ -240,7 +241,7 @@ class Output {
     const texts = failed.filter((one) => !this.printed.has(one)).map((one) => testText(one, false))
     saveInterimResult(
       this.given.json ? jsonText({ ...jsonOf(failed), interrupted: true }) : printable(texts.join('\n')),
-      EXITS[worstOf(failed)],
+      worstOf(failed) === 'FAIL' ? Exit.failed : Exit.interrupted,
     )
   }
 }

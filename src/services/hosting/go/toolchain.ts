@@ -237,7 +237,16 @@ export class Go {
         return listed([file, ...built.filter((name) => !hasMain(name))])
     }
     // Outside a module, Go builds only lists of files.
-    return inModule ? ['.'] : listed(names)
+    if (!inModule) return listed(names)
+    const files = this.settings.GOMOD === '' ? this.filesOutsideGopath() : undefined
+    return files === undefined ? ['.'] : listed([...files])
+  }
+
+  /** Returns the files of a package outside of GOPATH. Go would name it after its absolute path, so each checkout would have other runs. */
+  private filesOutsideGopath(): readonly string[] | undefined {
+    const [{ ImportPath, GoFiles, SFiles }] = this.list(['.'], ['ImportPath', 'GoFiles', 'SFiles'])
+    // A list of files cannot contain assembly.
+    return ImportPath.startsWith('_/') && SFiles === undefined ? GoFiles : undefined
   }
 
   /** Throws the error for a folder that is no program. It names the programs below the folder. */

@@ -80,6 +80,8 @@ function partsOf(folder: string, given: TestParameters): ScenarioOptions {
     longest,
     most: given.delays,
     pause: given.pause,
+    stall: given.stall,
+    release: given.release,
     tasks: textsIn('tasks', given.tasks),
     steps: given.steps * 1e9,
     isDelayed,

@@ -14,11 +14,15 @@ interface ChangedSoftware {
   readonly now: string
 }
 
-function changedSoftware({ plan }: Failure, result: RunResult): ChangedSoftware[] {
+/** The hash of a Go module. It also covers seedbed's changes to Go's library, so it counts only if the run differs too. */
+const MODULE_HASH = /\(module \w+\)/g
+
+function changedSoftware({ plan, digest }: Failure, result: RunResult): ChangedSoftware[] {
+  const compared = (name: string): string => (digest === result.digest ? name.replace(MODULE_HASH, '') : name)
   const changes: ChangedSoftware[] = []
   for (const [node, before] of Object.entries(plan.software ?? {})) {
     const now = result.plan.software?.[node] ?? before
-    if (now === before) continue
+    if (compared(now) === compared(before)) continue
     const same = changes.find((one) => one.before === before && one.now === now)
     if (same === undefined) changes.push({ nodes: [node], before, now })
     else same.nodes.push(node)

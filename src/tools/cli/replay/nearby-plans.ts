@@ -19,7 +19,7 @@ import { keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
 import { Progress } from '../output/progress.js'
 import { amount, wrapped } from '../output/table.js'
-import { saveInterimResult } from '../supervised/known.js'
+import { announceFailure, saveInterimResult } from '../supervised/known.js'
 
 /** The result of `replay --nearby`, as text and for `--json`. */
 export interface Searched {
@@ -85,23 +85,29 @@ async function search({ failure, reference }: StoredFailure, { scenario, mutant 
   }
 }
 
-/** Shrinks a new failure, and writes it as `NAME.nearby.json`. */
+/** Writes a new failure as `NAME.nearby.json`: at once, so that Ctrl-C cannot lose it, and again after shrinking. */
 async function keep(
   failed: RunResult,
   { file, reference, test, isLine, ...stored }: StoredFailure,
   { scenario, mutant }: Played,
 ): Promise<Kept> {
-  const whole = unexplained(failed).failure
-  const small = (await shrinkWithin(whole, scenario, mutant, {}, {})) ?? recordOf(failed)
   const stem = isLine
     ? join(FAILURES, `${scenario.name}-${idOf(stored.failure)}`)
     : file.replace(/(\.min|\.nearby)*(\.json)?$/, '')
-  const failure: Failure = {
-    ...small.failure,
-    scenario: scenario.name,
-    ...(test && { test: { ...test, file: writeReference({ file: test.file }, dirname(stem)) } }),
+  const write = (found: Omit<Failure, 'scenario'>): Kept => {
+    const failure: Failure = {
+      ...found,
+      scenario: scenario.name,
+      ...(test && { test: { ...test, file: writeReference({ file: test.file }, dirname(stem)) } }),
+    }
+    return { failure, file: keepFailureAs(`${stem}.nearby.json`, failure, reference) }
   }
-  return { failure, story: small.story, file: keepFailureAs(`${stem}.nearby.json`, failure, reference) }
+  const whole = unexplained(failed).failure
+  const early = write(whole)
+  announceFailure(early.failure, early.file)
+  saveInterimResult('', Exit.failed)
+  const small = (await shrinkWithin(whole, scenario, mutant, {}, {})) ?? recordOf(failed)
+  return { ...write(small.failure), story: small.story }
 }
 
 /** Writes a line beside the test of a failure, if the failure is stored there. Returns that file. */

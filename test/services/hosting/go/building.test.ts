@@ -211,6 +211,12 @@ describe.skipIf(!hasGo)('the build of a package', { timeout: COLD }, () => {
     expect(await printed('one/src/app')).toBe('one')
   })
 
+  it('gives the same module in each folder outside of GOPATH', () => {
+    vi.stubEnv('GO111MODULE', 'off')
+    write({ 'app/main.go': main('panic(1)'), 'elsewhere/main.go': main('panic(1)') })
+    expect(loadGo('app', join(folder, 'elsewhere')).name).toBe(loadGo('app', join(folder, 'app')).name)
+  })
+
   it('takes the given one of several programs in a folder without go.mod', async () => {
     write({
       'app/a.go': main('println("a", shared)'),

@@ -7,6 +7,7 @@ import { type Frame, parseReport } from '../internals.js'
 import type { Calls, Memory } from '../memory.js'
 import { Pauses } from './pauses.js'
 import { Rhythm } from './rhythm.js'
+import { TestFunction } from './test-function.js'
 
 /** The answers for a point without delays, for one that counts as a point of its caller, for a line of a tester, and for the start of a test function. */
 const [NONE, OF_CALLER, OF_TESTER, OF_TEST] = [-1, -2, -3, -4]
@@ -20,6 +21,8 @@ const FEW_POINTS = 12
 const SHARE = 2
 /** The chance that a line with enough credit delays a goroutine. Below 1, so that goroutines which arrive together can change their order. */
 const CHANCE = 0.4
+/** Released goroutines continue so long before the given time, ms. A timer may fire 2 ms late. */
+const LEAD = 5
 
 /** The scale of delays, ms. */
 export interface Scale {
@@ -33,6 +36,10 @@ export interface Scale {
   readonly most: number
   /** The longest pause of the whole machine. Above 0, pauses replace the delays. */
   readonly pause: number
+  /** The length of the stalls of the test function. Above 0, they replace the delays. With `pause`, the whole machine stalls. */
+  readonly stall: number
+  /** The time before which all delays end. With 0, there is no such time. */
+  readonly release: number
 }
 
 export interface Files {
@@ -73,6 +80,8 @@ export class LineDelays {
   /** The lines of the tested code that have started goroutines. */
   private readonly starts: string[] = []
   private pauses: Pauses | undefined
+  private readonly testFunction = new TestFunction()
+  private processes = 0
   private used = 0
   /** The end of the latest delay of more than a period, ms. */
   private longUntil = 0
@@ -87,6 +96,7 @@ export class LineDelays {
   ) {}
 
   calls(memory: Memory): Calls {
+    const isOfTests = this.processes++ === 0
     return {
       line_of_point: (kind: number, at: number, length: number) => {
         const frame = parseReport(memory.text(at, length)).frames.at(0)
@@ -94,15 +104,29 @@ export class LineDelays {
       },
       delay_at_line: (line: number, goroutine: number, locks: number, points: number, creator: number) => {
         const now = this.effects.uptime()
+        const isTest = points === 0 ? undefined : creator === OF_TEST
+        const isOwn = this.testFunction.passed({ goroutine, isOfTests, isTest }, now)
+        if (this.scale.stall > 0) return this.stall(line, now, goroutine, isOwn && locks === 0)
         if (this.scale.pause > 0) return this.pause(line, now, goroutine, creator)
         if (line === OF_TESTER) this.testerAt = now
         else if (this.scale.longest === 0) this.rhythm.passed(line, now, goroutine, this.starts[creator])
-        else if (this.lines[line].longest > 0)
-          return this.delay(this.lines[line], now, goroutine, this.limitFor(now, locks, points, creator))
+        else if (this.lines[line].longest > 0) {
+          const ms = this.delay(this.lines[line], now, goroutine, this.limitFor(now, locks, points, creator))
+          if (isOwn && ms > 0) this.testFunction.delayed(now + ms)
+          return ms
+        }
         return 0
       },
       goroutine_ends: (goroutine: number) => (this.rhythm.ended(goroutine), 0),
     }
+  }
+
+  /** The time at which the test function has woken up, if it has run since for at most a period, and a goroutine was delayed then, ms. */
+  get earlyLook(): number | undefined {
+    const now = this.effects.uptime()
+    const look = this.testFunction.lookAt(now)
+    if (look === undefined || now - look > this.scale.period) return undefined
+    return this.all.some(({ at, ms }) => at < look && at + ms >= look) ? Math.floor(look) : undefined
   }
 
   private answerFor(kind: (typeof KINDS)[number], frame: Frame): number {
@@ -131,13 +155,20 @@ export class LineDelays {
 
   private pause(line: number, now: number, goroutine: number, creator: number): number {
     const pauses = (this.pauses ??= new Pauses(this.effects.env.random('pauses'), this.scale.pause))
-    const ms = pauses.waitOf(
-      goroutine,
-      now,
-      line === OF_TESTER || this.lines[line].place.startsWith('before'),
-    )
+    const ms = pauses.waitOf(goroutine, now, this.mayWaitAt(line))
     if (line !== OF_TESTER) pauses.passed(line, now, creator === OF_TEST)
     return ms
+  }
+
+  /** Stalls the test function only in the code of testers, so the tested code is never interrupted. */
+  private stall(line: number, now: number, goroutine: number, mayStall: boolean): number {
+    const pauses = (this.pauses ??= new Pauses(this.effects.env.random('pauses'), this.scale.stall))
+    const ms = this.scale.pause > 0 ? pauses.waitOf(goroutine, now, this.mayWaitAt(line)) : 0
+    return ms === 0 && mayStall && line === OF_TESTER ? pauses.stall(now) : ms
+  }
+
+  private mayWaitAt(line: number): boolean {
+    return line === OF_TESTER || this.lines[line].place.startsWith('before')
   }
 
   /** Returns the longest delay that a goroutine may get now, ms. */
@@ -149,7 +180,7 @@ export class LineDelays {
   }
 
   private delay(line: Line, now: number, goroutine: number, limit: number): number {
-    const { period, most } = this.scale
+    const { period, most, release } = this.scale
     const { place, random, accounts } = line
     const longest = Math.min(line.longest, limit)
     const isLong = longest > period
@@ -175,7 +206,8 @@ export class LineDelays {
     const delay = { place, at: Math.round(now), ms }
     this.all.push(delay)
     this.onDelay(delay)
-    return ms
+    // Only the sleep is shorter, so the run stays the same until then.
+    return release === 0 ? ms : Math.max(0, Math.min(ms, Math.floor(release - LEAD - now)))
   }
 }
 

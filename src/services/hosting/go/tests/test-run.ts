@@ -55,6 +55,8 @@ export interface TestFacts {
   readonly tasks: readonly string[]
   /** The number of delays. */
   readonly delays: number
+  /** The time at which the test function woke up for the check that has failed, if a goroutine was still delayed then, ms. */
+  readonly earlyLook?: number | undefined
 }
 
 export class TestRun implements Supervisor {
@@ -66,6 +68,7 @@ export class TestRun implements Supervisor {
   private readonly output = new Output((text) => this.add({ text, at: this.now }))
   private readonly delays: LineDelays
   private failure: { readonly message: string; readonly at: number } | undefined
+  private earlyLook: number | undefined
   private undecided: string | undefined
   private refusal: string | undefined
   private code: number | undefined
@@ -160,10 +163,10 @@ export class TestRun implements Supervisor {
   }
 
   get facts(): TestFacts {
-    const { delays } = this
+    const { delays, code, earlyLook } = this
     const log = this.lines().map(({ text }) => text)
     const { period, tasks } = delays.rhythm
-    return { ...this.ending(), code: this.code, log, period, tasks, delays: delays.all.length }
+    return { ...this.ending(), code, log, period, tasks, delays: delays.all.length, earlyLook }
   }
 
   get result(): CheckResult {
@@ -211,6 +214,7 @@ export class TestRun implements Supervisor {
   }
 
   private fail(message = 'the test has failed without a message'): void {
+    if (this.failure === undefined) this.earlyLook = this.delays.earlyLook
     this.failure ??= [...this.panics.values()].at(0) ?? { message, at: this.now }
   }
 

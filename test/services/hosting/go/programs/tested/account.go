@@ -70,3 +70,37 @@ func (w *Watchdog) feed() {
 	w.Barked = w.Barked || time.Since(w.fed) > 350*time.Millisecond
 	w.fed = time.Now()
 }
+
+// Sender sends its queue every 100 ms. It is correct, but sends an item in a call of its own if no other is waiting.
+type Sender struct {
+	mu    sync.Mutex
+	queue int
+	Call  func(items int)
+}
+
+func (s *Sender) Start() {
+	go func() {
+		for {
+			time.Sleep(100 * time.Millisecond)
+			s.Call(s.take())
+		}
+	}()
+}
+
+func (s *Sender) take() (items int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	items, s.queue = s.queue, 0
+	return items
+}
+
+func (s *Sender) Add() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queue++
+	go func() {
+		if items := s.take(); items > 0 {
+			s.Call(items)
+		}
+	}()
+}
