@@ -70,6 +70,7 @@ describe('the experiment with the speed of the machine', () => {
       end: 'failed',
       code: 1,
       delays: 1,
+      wakeUps: 3,
       log: ['--- FAIL: T'],
       message,
       ...more,

@@ -3,6 +3,7 @@ import { type FaultModel, type Nemesis, nemesis, recovers, run, scenario } from 
 import { answersEveryRequest, inProduction, programs, visitors } from 'seedbed/node'
 import { campaign, failureOf, replay, runOutages, shrink } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
+import { keepOutages } from '../../../src/services/campaign/outages.js'
 
 function service(FLAW = '', count = 1, faults: Nemesis = nemesis(), faultModel: FaultModel = inProduction) {
   const names = count === 1 ? ['store'] : Array.from({ length: count }, (_, i) => `store-${i + 1}`)
@@ -71,6 +72,20 @@ describe('incidents', { timeout: 600_000 }, () => {
       (await run(service('', 1, ...given), { seed: 3, quiet: true })).strategy
     expect(await strategyOf(nemesis({ only: ['exit'] }), inProduction)).toBe('swarm')
     expect(await strategyOf(nemesis(), { ...inProduction })).toBe('swarm')
+  })
+
+  it('have their file before the next outage begins', async () => {
+    const events: string[] = []
+    const signal = { aborted: false }
+    const keep = (): string => ((signal.aborted = true), events.push('kept'), 'file')
+    const { outages } = await keepOutages({
+      code: { scenario: service('gives up'), parameters: {}, strategy: 'swarm' },
+      signal,
+      files: { keep, keepAs: keep },
+      listener: { onOutage: () => void events.push('begun') },
+    })
+    expect(outages.findIndex(({ file }) => file === 'file')).toBe(outages.length - 1)
+    expect(events).toEqual([...outages.map(() => 'begun'), 'kept'])
   })
 
   it('are among the standard outages, with a length from the timers of the program', async () => {

@@ -8,8 +8,10 @@ export const MOST_TRIES = 60
 const REPEATS = 3
 /** The longest pause of a run, in longest delays. Several delays add up, but with long pauses an earlier assertion may always fail first. */
 const PAUSES = [1 / 3, 1, 4]
-/** The length of the stalls of a run, in longest delays. Periodic work must have the time to exceed a limit. */
-const STALLS = [1, 4, 16]
+/** The length of a stall, in longest delays. Periodic work must have the time to exceed a limit. */
+const STALL = 16
+/** A stall follows one of the last times that the test function has woken up before the failure. */
+const LAST_WAKE_UPS = 12
 const [NONE, SHORT] = [{ longest: 0 }, { longest: 1 }]
 
 /** The evidence that a failure depends on the speed of the machine. */
@@ -92,14 +94,18 @@ export class SpeedExperiment {
    * other order of goroutines may do more work, so only a failure without delays counts against this rule.
    */
   private async *byStalls(one: TestedSeed): Series {
-    for (let [paused, failed, lead] = [1, 0, 0]; paused <= this.tries && lead > -2; paused++) {
-      const stalls = { ...NONE, stall: this.longest * STALLS[paused % STALLS.length] }
-      if (await this.recurs(one, paused, stalls)) {
+    const { wakeUps = 0 } = one
+    const places = Math.min(wakeUps, LAST_WAKE_UPS)
+    let [failed, lead, misses] = [0, 0, 0]
+    for (let paused = 1; paused <= this.tries && lead > -2 && misses < 2 * places; paused++) {
+      // The stall moves back from the failure, and stays where it causes it.
+      const stall = { ...NONE, stall: STALL * this.longest, 'stall-after': wakeUps - (misses % places) }
+      if (await this.recurs(one, paused, stall)) {
         failed++
         // A stall of the whole machine may cause some work too, such as an election.
-        lead += (await this.recurs(one, paused, { ...stalls, pause: 1 })) ? -1 : 1
+        lead += (await this.recurs(one, paused, { ...stall, pause: 1 })) ? -1 : 1
         if (lead === REPEATS) return this.unless(one, NONE, { by: 'stalls', paused, failed })
-      }
+      } else misses++
       yield
     }
     return undefined

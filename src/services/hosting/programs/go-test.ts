@@ -81,6 +81,7 @@ function partsOf(folder: string, given: TestParameters): ScenarioOptions {
     most: given.delays,
     pause: given.pause,
     stall: given.stall,
+    stallAfter: given['stall-after'],
     release: given.release,
     tasks: textsIn('tasks', given.tasks),
     steps: given.steps * 1e9,

@@ -36,8 +36,10 @@ export interface Scale {
   readonly most: number
   /** The longest pause of the whole machine. Above 0, pauses replace the delays. */
   readonly pause: number
-  /** The length of the stalls of the test function. Above 0, they replace the delays. With `pause`, the whole machine stalls. */
+  /** The length of one stall of the test function. Above 0, it replaces the delays. With `pause`, the whole machine stalls. */
   readonly stall: number
+  /** The number of times that the test function wakes up before this stall. */
+  readonly stallAfter: number
   /** The time before which all delays end. With 0, there is no such time. */
   readonly release: number
 }
@@ -73,6 +75,7 @@ interface Line {
 export class LineDelays {
   readonly all: GoDelay[] = []
   readonly rhythm = new Rhythm()
+  readonly testFunction = new TestFunction()
   private readonly lines: Line[] = []
   private readonly numbers = new Map<string, number>()
   /** The goroutines that were delayed, and the ends of their rests, ms. */
@@ -80,7 +83,7 @@ export class LineDelays {
   /** The lines of the tested code that have started goroutines. */
   private readonly starts: string[] = []
   private pauses: Pauses | undefined
-  private readonly testFunction = new TestFunction()
+  private hasStalled = false
   private processes = 0
   private used = 0
   /** The end of the latest delay of more than a period, ms. */
@@ -163,8 +166,12 @@ export class LineDelays {
   /** Stalls the test function only in the code of testers, so the tested code is never interrupted. */
   private stall(line: number, now: number, goroutine: number, mayStall: boolean): number {
     const pauses = (this.pauses ??= new Pauses(this.effects.env.random('pauses'), this.scale.stall))
-    const ms = this.scale.pause > 0 ? pauses.waitOf(goroutine, now, this.mayWaitAt(line)) : 0
-    return ms === 0 && mayStall && line === OF_TESTER ? pauses.stall(now) : ms
+    const isDue = !this.hasStalled && this.testFunction.wakeUps >= this.scale.stallAfter
+    if (isDue && mayStall && line === OF_TESTER) {
+      this.hasStalled = true
+      return pauses.begin(now)
+    }
+    return this.scale.pause > 0 ? pauses.waitOf(goroutine, now, this.mayWaitAt(line)) : 0
   }
 
   private mayWaitAt(line: number): boolean {

@@ -21,8 +21,10 @@ export const TEST_DEFAULTS = {
   delays: 0,
   /** The longest pause of the whole machine, ms. Above 0, pauses replace the delays. */
   pause: 0,
-  /** The length of the stalls of the test function, ms. Above 0, they replace the delays. With `pause`, the whole machine stalls. */
+  /** The length of one stall of the test function, ms. Above 0, it replaces the delays. With `pause`, the whole machine stalls. */
   stall: 0,
+  /** The number of times that the test function wakes up before this stall. */
+  'stall-after': 0,
   /** The time before which all delays end, ms. With 0, there is no such time. */
   release: 0,
   /** With 1, packages of the product have delays even if a tester imports them. Failures that were stored without it replay only without them. */

@@ -4,8 +4,6 @@ import type { RandomStream } from '../../../../engine/kernel/index.js'
 const [OF_TEST, OF_OTHERS] = [0.4, 0.1]
 /** The highest chance that such a line begins a pause. It applies if the line was last passed at least the length of a pause ago. */
 const CHANCE = 0.4
-/** The average number of points of the test function between two stalls. Each run draws one. */
-const STALL_EVERY = [8, 16, 64]
 
 /**
  * Stops the whole machine at times, with the tester and its network. The running goroutine continues until it waits, and all others start after the
@@ -16,7 +14,6 @@ export class Pauses {
   private readonly lines = new Map<number, number | null>()
   private running = { goroutine: -1, at: -1 }
   private until = -1
-  private stallEvery: number | undefined
 
   /** @param longest - ms */
   constructor(
@@ -32,13 +29,10 @@ export class Pauses {
     return 0
   }
 
-  /** May begin a pause of the full length at a point of the test function. Returns that length or 0, ms. */
-  stall(now: number): number {
-    const { random, longest } = this
-    this.stallEvery ??= STALL_EVERY[random.int(0, STALL_EVERY.length - 1)]
-    if (!random.chance(1 / this.stallEvery)) return 0
-    this.until = now + longest
-    return longest
+  /** Begins a pause of the full length. Returns that length, ms. */
+  begin(now: number): number {
+    this.until = now + this.longest
+    return this.longest
   }
 
   /** May begin a pause at a line of the tested code. Rare lines begin as many as busy ones. */

@@ -14,6 +14,8 @@ export interface Passer {
 
 /** Recognises the goroutine of the test function, and observes when it wakes up to look at the tested code. */
 export class TestFunction {
+  /** The number of times that its timers have woken it. */
+  wakeUps = 0
   /** The oldest goroutine that has passed only points of testers. A test function is older than the goroutines that it starts. */
   private oldest = Infinity
   /** The latest point of any goroutine. */
@@ -26,7 +28,10 @@ export class TestFunction {
   passed({ goroutine, isOfTests, isTest }: Passer, now: number): boolean {
     if (isOfTests && isTest !== false && goroutine !== MAIN) this.oldest = Math.min(this.oldest, goroutine)
     const isOwn = isOfTests && (isTest ?? goroutine === this.oldest)
-    if (isOwn && now > this.latest.at && now > this.delayedUntil + LATENESS) this.wokenAt = now
+    if (isOwn && now > this.latest.at && now > this.delayedUntil + LATENESS) {
+      this.wokenAt = now
+      this.wakeUps++
+    }
     this.latest = { at: now, isOwn }
     return isOwn
   }

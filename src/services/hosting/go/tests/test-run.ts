@@ -57,6 +57,8 @@ export interface TestFacts {
   readonly delays: number
   /** The time at which the test function woke up for the check that has failed, if a goroutine was still delayed then, ms. */
   readonly earlyLook?: number | undefined
+  /** The number of times that the test function has woken up before its failure. */
+  readonly wakeUps?: number
 }
 
 export class TestRun implements Supervisor {
@@ -68,7 +70,7 @@ export class TestRun implements Supervisor {
   private readonly output = new Output((text) => this.add({ text, at: this.now }))
   private readonly delays: LineDelays
   private failure: { readonly message: string; readonly at: number } | undefined
-  private earlyLook: number | undefined
+  private atFailure: Pick<TestFacts, 'earlyLook' | 'wakeUps'> = {}
   private undecided: string | undefined
   private refusal: string | undefined
   private code: number | undefined
@@ -163,10 +165,10 @@ export class TestRun implements Supervisor {
   }
 
   get facts(): TestFacts {
-    const { delays, code, earlyLook } = this
+    const { delays, code, atFailure } = this
     const log = this.lines().map(({ text }) => text)
     const { period, tasks } = delays.rhythm
-    return { ...this.ending(), code, log, period, tasks, delays: delays.all.length, earlyLook }
+    return { ...this.ending(), code, log, period, tasks, delays: delays.all.length, ...atFailure }
   }
 
   get result(): CheckResult {
@@ -214,7 +216,8 @@ export class TestRun implements Supervisor {
   }
 
   private fail(message = 'the test has failed without a message'): void {
-    if (this.failure === undefined) this.earlyLook = this.delays.earlyLook
+    const { earlyLook, testFunction } = this.delays
+    if (this.failure === undefined) this.atFailure = { earlyLook, wakeUps: testFunction.wakeUps }
     this.failure ??= [...this.panics.values()].at(0) ?? { message, at: this.now }
   }
 
