@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { Rhythm } from '../../../src/services/hosting/go/tests/rhythm.js'
+import { TestFunction } from '../../../src/services/hosting/go/tests/test-function.js'
 import { withGoFlags } from '../../../src/services/cli/go/command.js'
 import { levelsOf } from '../../../src/services/cli/go/select-tests.js'
 import { SpeedExperiment } from '../../../src/services/cli/go/speed-experiment.js'
@@ -131,6 +132,20 @@ describe('the experiment with the speed of the machine', () => {
     ['the program has crashed', { ...late, code: undefined }, () => late, never],
     ['the program has ended itself', { ...late, log: [] }, () => late, never],
   ])('keeps a failure if %s', async (_, ...given) => expect(await explain(...given)).toBeUndefined())
+})
+
+it('a test function that never enters the tested code is the oldest goroutine that a timer wakes', () => {
+  const test = new TestFunction()
+  const isOwn = (goroutine: number, now: number, isOfTests = true): boolean =>
+    test.passed({ goroutine, isOfTests, isTest: undefined }, now)
+  isOwn(8, 0)
+  expect([isOwn(2, 50, false), isOwn(9, 100), isOwn(10, 150), isOwn(9, 200)]).toEqual([
+    false,
+    true,
+    false,
+    true,
+  ])
+  expect([test.wakeUps, test.lookAt(200), test.lookAt(201)]).toEqual([2, 200, undefined])
 })
 
 it('a test with more work gets fewer runs of shrinking, but always some', () =>

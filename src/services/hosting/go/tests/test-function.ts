@@ -16,19 +16,21 @@ export interface Passer {
 export class TestFunction {
   /** The number of times that its timers have woken it. */
   wakeUps = 0
-  /** The oldest goroutine that has passed only points of testers. A test function is older than the goroutines that it starts. */
+  /** The oldest goroutine of a tester that a timer has woken. A test function is older than the goroutines that it starts. */
   private oldest = Infinity
   /** The latest point of any goroutine. */
-  private latest = { at: -1, isOwn: false }
+  private latest = { at: 0, isOwn: false }
   /** The time at which it last woke up while no other goroutine was running, and the end of its latest delay, ms. */
   private wokenAt: number | undefined
   private delayedUntil = -1
 
   /** Records a point. Returns whether the test function has passed it. */
   passed({ goroutine, isOfTests, isTest }: Passer, now: number): boolean {
-    if (isOfTests && isTest !== false && goroutine !== MAIN) this.oldest = Math.min(this.oldest, goroutine)
+    const hasWoken = now > this.latest.at
+    if (hasWoken && isOfTests && isTest !== false && goroutine !== MAIN)
+      this.oldest = Math.min(this.oldest, goroutine)
     const isOwn = isOfTests && (isTest ?? goroutine === this.oldest)
-    if (isOwn && now > this.latest.at && now > this.delayedUntil + LATENESS) {
+    if (isOwn && hasWoken && now > this.delayedUntil + LATENESS) {
       this.wokenAt = now
       this.wakeUps++
     }
