@@ -13,9 +13,9 @@ import {
 } from 'seedbed'
 import type { FaultSource } from 'seedbed/faults'
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
-import { atTheEnd, Neighbour } from '../common/clients'
+import { atTheEnd, manyRestarts, Neighbour } from '../common/clients'
 import { allComeBack, storm } from '../common/faults'
-import { CROWD, crowdsOf, large, LARGE, manyRestarts, OUTAGE } from '../common/large'
+import { CROWD, crowdsOf, large, LARGE, OUTAGE } from '../common/large'
 import { conversation, ever, LONG, MANY, PROMPT } from '../common/talk'
 import { countdown, NUMBERS } from '../common/values'
 

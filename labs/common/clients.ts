@@ -1,4 +1,6 @@
 import {
+  at,
+  constant,
   kvWorkload,
   linearizable,
   recovers,
@@ -15,6 +17,8 @@ import type { Part, Property } from 'seedbed/lab'
 import { mostComeBack, randomFaults, storm } from './faults'
 import { electionsGoOn, replicationGoesOn } from './raft-progress'
 import { electionRules, logRules } from './raft-rules'
+import { PROMPT } from './talk'
+import { countdown } from './values'
 
 /** How the clients of a store talk to the servers of a lab. */
 interface Dialect {
@@ -170,4 +174,33 @@ export const oneStore = (...more: readonly Part[]): Property => ({
         }),
     },
   ],
+})
+
+/** The time between two restarts of n1, ms. It is enough for an answer. */
+const LIFETIME = PROMPT + 50
+
+/** Restarts n1 again and again, and sends it one request after each start. After the faults, the client only reads. */
+export const manyRestarts = (count: number, request: (n: number) => object, check: Check): Part => ({
+  rule: 'A server may restart any number of times. No id repeats, and nothing that it has confirmed is lost.',
+  seeds: 1,
+  publicSeeds: true,
+  test: (process) =>
+    scenario({
+      name: 'many-restarts',
+      servers: { count: 3, process, quorum: 3 },
+      clients: {
+        count: 1,
+        process: Neighbour,
+        workload: {
+          draw: () => Array.from({ length: count }, (_, n) => ({ at: LIFETIME * n + 20, input: request(n) })),
+          probe: () => ({ f: 'read' }),
+        },
+      },
+      network: { latency: constant(1) },
+      faults: countdown(count - 1).map((n) => at(LIFETIME * n).crash('n1', { restartAfter: 10 })),
+      duration: LIFETIME * count,
+      schedules: false,
+      checks: [check],
+      defaultChecks: false,
+    }),
 })

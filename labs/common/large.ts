@@ -1,8 +1,5 @@
-import { at, constant, scenario, type Check } from 'seedbed'
 import { conversation, type ConversationOptions, type Part, type Talk } from 'seedbed/lab'
-import { Neighbour } from './clients'
-import { polling, PROMPT, type Sent } from './talk'
-import { countdown } from './values'
+import { polling, type Sent } from './talk'
 
 /** The number of requests, ids or entries in a large test. The guide states this size and the next two. */
 export const LARGE = 1100
@@ -57,32 +54,3 @@ export function answeringAll(
     )
   return polling(talk, together, isDone, { pause: 10, within })
 }
-
-/** The time between two restarts of n1, ms. It is enough for an answer. */
-const LIFETIME = PROMPT + 50
-
-/** Restarts n1 again and again, and sends it one request after each start. After the faults, the client only reads. */
-export const manyRestarts = (count: number, request: (n: number) => object, check: Check): Part => ({
-  rule: 'A server may restart any number of times. No id repeats, and nothing that it has confirmed is lost.',
-  seeds: 1,
-  publicSeeds: true,
-  test: (process) =>
-    scenario({
-      name: 'many-restarts',
-      servers: { count: 3, process, quorum: 3 },
-      clients: {
-        count: 1,
-        process: Neighbour,
-        workload: {
-          draw: () => Array.from({ length: count }, (_, n) => ({ at: LIFETIME * n + 20, input: request(n) })),
-          probe: () => ({ f: 'read' }),
-        },
-      },
-      network: { latency: constant(1) },
-      faults: countdown(count - 1).map((n) => at(LIFETIME * n).crash('n1', { restartAfter: 10 })),
-      duration: LIFETIME * count,
-      schedules: false,
-      checks: [check],
-      defaultChecks: false,
-    }),
-})

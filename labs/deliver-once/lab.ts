@@ -1,18 +1,8 @@
 import { at, callers, recovers, scenario, seconds, type Check, type ProcessFactory } from 'seedbed'
 import { lab, type Part, type Property, type Talk } from 'seedbed/lab'
-import { Neighbour } from '../common/clients'
+import { manyRestarts, Neighbour } from '../common/clients'
 import { allComeBack, randomFaults, storm } from '../common/faults'
-import {
-  AFTER_OUTAGE,
-  answeringAll,
-  CROWD,
-  crowdsOf,
-  ENDLESS,
-  large,
-  LARGE,
-  manyRestarts,
-  OUTAGE,
-} from '../common/large'
+import { AFTER_OUTAGE, answeringAll, CROWD, crowdsOf, ENDLESS, large, LARGE, OUTAGE } from '../common/large'
 import {
   allAnswered,
   answerTo,
