@@ -1,6 +1,5 @@
 import type { NodeId } from 'seedbed'
 import { encodedSize, fitsIn } from 'seedbed/kernel'
-import type { Proposal } from './leader.js'
 import type { Chosen } from './messages.js'
 import type { Snapshot, Value } from './storage.js'
 import { isRepeatedAfter, Transfers } from './transfers.js'
@@ -8,9 +7,7 @@ import { isRepeatedAfter, Transfers } from './transfers.js'
 /** Three rules for large state and large values. Small ones need none of them. */
 export abstract class LargeState extends Transfers {
   /** Volatile: the values of the last slots up to the snapshot's, without a gap. */
-  #replaced: { readonly value: Value; readonly bytes: number }[] = []
-  /** Volatile, on leaders: the heartbeat intervals since a large value was proposed. */
-  readonly #ages = new WeakMap<Proposal, number>()
+  declare private replacedValues: { readonly value: Value; readonly bytes: number }[] | undefined
 
   /**
    * 1. A server keeps replaced values in memory, until they are larger than the snapshot. Otherwise, a learner that is one
@@ -18,27 +15,29 @@ export abstract class LargeState extends Transfers {
    */
   protected override save(snapshot: Snapshot): void {
     const isSmall = snapshot.data.length <= this.largeFrom && fitsIn(snapshot.data, this.largeFrom)
-    if (isSmall || snapshot.slot > this.lastApplied) this.#replaced = []
-    else this.keepReplaced(snapshot)
+    if (!isSmall && snapshot.slot <= this.lastApplied) this.keepReplaced(snapshot)
+    else this.replacedValues &&= undefined
     super.save(snapshot)
   }
 
   private keepReplaced({ slot, data }: Snapshot): void {
+    const replaced = (this.replacedValues ??= [])
     for (let at = this.snapshotSlot + 1; at <= slot; at++) {
       const value = this.learned.get(at)!
-      this.#replaced.push({ value, bytes: encodedSize(value) })
+      replaced.push({ value, bytes: encodedSize(value) })
     }
     let room = data.length
-    this.#replaced.splice(
+    replaced.splice(
       0,
-      this.#replaced.findLastIndex(({ bytes }) => (room -= bytes) <= 0),
+      replaced.findLastIndex(({ bytes }) => (room -= bytes) <= 0),
     )
   }
 
   protected override sendChosen(to: NodeId, from: number): void {
-    const first = this.#replaced.length - (this.snapshotSlot + 1 - from)
+    const replaced = this.replacedValues ?? []
+    const first = replaced.length - (this.snapshotSlot + 1 - from)
     if (from > this.snapshotSlot || first < 0) return super.sendChosen(to, from)
-    const values = this.#replaced.slice(first, first + this.settings.catchUpLimit).map(({ value }) => value)
+    const values = replaced.slice(first, first + this.settings.catchUpLimit).map(({ value }) => value)
     this.sendBulk(to, { type: 'chosen', promised: this.promised, slot: from, values, more: true })
   }
 
@@ -52,8 +51,8 @@ export abstract class LargeState extends Transfers {
   /** 3. A large proposal is not repeated with every heartbeat, because it may still be on its way. */
   protected override sendAccept(slot: number): void {
     const proposal = this.proposals.get(slot)!
-    const age = this.#ages.get(proposal) ?? 0
-    if (age > 0 || !fitsIn(proposal.value, this.largeFrom)) this.#ages.set(proposal, age + 1)
+    const age = proposal.age ?? 0
+    if (age > 0 || !fitsIn(proposal.value, this.largeFrom)) proposal.age = age + 1
     if (isRepeatedAfter(age)) super.sendAccept(slot)
   }
 }

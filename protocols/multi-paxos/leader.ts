@@ -157,6 +157,8 @@ abstract class Proposer extends Replica {
 export interface Proposal {
   readonly value: Value
   readonly acceptors: NodeId[]
+  /** The heartbeat intervals since it was proposed. Only a large value has it. */
+  age?: number
 }
 
 /** Phase 2, slot by slot, in the leader's one ballot (§3). */

@@ -35,7 +35,7 @@ function addedBy({ value }: Vote): readonly NodeId[] {
  */
 export abstract class RecoveringServer extends LargeState {
   /** Volatile: the current round, while this server recovers. */
-  #round: Round | undefined
+  declare private recoveryRound: Round | undefined
 
   /** Tells this server, after its start, that its disk replaces a lost one. `seedbed/real` calls it for the option `admit`. */
   admitted(): void {
@@ -56,12 +56,12 @@ export abstract class RecoveringServer extends LargeState {
 
   private beginRound(informed: readonly NodeId[]): void {
     const nonce = this.env.random('recovery').int(0, 2 ** 30)
-    this.#round = { nonce, informed: new Set(informed), answered: new Set(), votes: new Map() }
+    this.recoveryRound = { nonce, informed: new Set(informed), answered: new Set(), votes: new Map() }
     this.askForRecovery()
   }
 
   protected askForRecovery(): void {
-    const { nonce, informed, answered } = this.#round!
+    const { nonce, informed, answered } = this.recoveryRound!
     // The first round needs no votes.
     const from = informed.size === 0 ? Number.MAX_SAFE_INTEGER : this.lastApplied + 1
     for (const peer of this.env.peers)
@@ -72,11 +72,13 @@ export abstract class RecoveringServer extends LargeState {
 
   /** Returns whether a message needs the promises and votes that this server has lost. */
   protected abstainsFrom({ type }: MultiPaxosMessage): boolean {
-    return this.#round !== undefined && (type === 'prepare' || type === 'accept' || type === 'recovery')
+    return (
+      this.recoveryRound !== undefined && (type === 'prepare' || type === 'accept' || type === 'recovery')
+    )
   }
 
   protected override mayLead(): boolean {
-    return this.#round === undefined && super.mayLead()
+    return this.recoveryRound === undefined && super.mayLead()
   }
 
   /** Forgets the votes of the lost disk, and answers. */
@@ -89,11 +91,11 @@ export abstract class RecoveringServer extends LargeState {
   protected override needs(offer: Offer, sender: NodeId): boolean {
     const { head } = offer
     if (head.type !== 'recoveryReply') return super.needs(offer, sender)
-    return head.nonce === this.#round?.nonce && !this.#round.answered.has(sender)
+    return head.nonce === this.recoveryRound?.nonce && !this.recoveryRound.answered.has(sender)
   }
 
   protected handleRecoveryReply({ nonce, ballot, votes, snapshot }: RecoveryReply, sender: NodeId): void {
-    const round = this.#round
+    const round = this.recoveryRound
     if (nonce !== round?.nonce) return
     this.observe(ballot)
     if (snapshot !== undefined) this.install(snapshot)
@@ -103,7 +105,7 @@ export abstract class RecoveringServer extends LargeState {
   }
 
   private endRound(): void {
-    const { informed, answered, votes } = this.#round!
+    const { informed, answered, votes } = this.recoveryRound!
     const open = [...votes.values()].filter(({ slot }) => slot > this.lastApplied)
     const witnesses = this.witnesses(open).filter((id) => id !== this.env.id)
     if (!witnesses.every((id) => answered.has(id))) return
@@ -135,7 +137,7 @@ export abstract class RecoveringServer extends LargeState {
     this.vote([...best.values()].filter((vote) => vote !== this.votes.voteIn(vote.slot)))
     this.env.disk.replace(RECOVERY, [])
     this.env.disk.flush()
-    this.#round = undefined
+    this.recoveryRound = undefined
     this.env.cancelTimer('recovery')
     this.env.log('takes part again')
   }

@@ -31,6 +31,14 @@ interface Incoming extends Transfer {
   readonly items: Item[]
 }
 
+interface UnderWay {
+  /** The offered messages, by their ids. */
+  readonly outgoing: Map<number, Outgoing>
+  /** The messages that this server fetches. It fetches chosen values from one sender at a time. */
+  readonly incoming: Map<string, Incoming>
+  isTimerSet: boolean
+}
+
 const dataOf = (message: Bulk): string => message.snapshot?.data ?? ''
 const itemsOf = (message: Bulk): readonly Item[] =>
   message.type === 'chosen' ? message.values : message.votes
@@ -52,11 +60,12 @@ export const isRepeatedAfter = (intervals: number): boolean =>
  * piece after the other. The receiver handles it when it is complete. For Paxos, this is just a slow message.
  */
 export abstract class Transfers extends Leader {
-  /** Volatile: the offered messages, by their ids. */
-  readonly #outgoing = new Map<number, Outgoing>()
-  /** Volatile: the messages that this server fetches. It fetches chosen values from one sender at a time. */
-  readonly #incoming = new Map<string, Incoming>()
-  #isTimerSet = false
+  /** Volatile: the transfers, once there has been one. */
+  declare private underWay: UnderWay | undefined
+
+  private transfers(): UnderWay {
+    return (this.underWay ??= { outgoing: new Map(), incoming: new Map(), isTimerSet: false })
+  }
 
   abstract receive(message: MultiPaxosMessage, from: NodeId): void
 
@@ -69,8 +78,8 @@ export abstract class Transfers extends Leader {
     if (!this.isLarge(message)) return this.env.send(to, message)
     // A counter would repeat its ids after a restart.
     const id = this.env.random('transfer').int(0, 2 ** 30)
-    if (this.#outgoing.has(id)) return this.sendBulk(to, message)
-    this.#outgoing.set(id, { message, idle: 0 })
+    if (this.transfers().outgoing.has(id)) return this.sendBulk(to, message)
+    this.transfers().outgoing.set(id, { message, idle: 0 })
     const sizes = { characters: dataOf(message).length, items: itemsOf(message).length }
     this.env.send(to, { type: 'offer', id, head: withContent(message, '', []), ...sizes })
     this.watchTransfers()
@@ -85,10 +94,10 @@ export abstract class Transfers extends Leader {
 
   protected handleOffer(offer: Offer, sender: NodeId): void {
     const key = keyOf(offer, sender)
-    const current = this.#incoming.get(key)
+    const current = this.transfers().incoming.get(key)
     if (!this.needs(offer, sender) || (current && this.needs(current.offer, current.sender))) return
     const transfer = { sender, offer, data: '', items: [], idle: 0 }
-    this.#incoming.set(key, transfer)
+    this.transfers().incoming.set(key, transfer)
     this.fetchPiece(transfer)
     this.watchTransfers()
   }
@@ -105,7 +114,7 @@ export abstract class Transfers extends Leader {
   }
 
   protected handleFetch({ id, offset }: Fetch, receiver: NodeId): void {
-    const transfer = this.#outgoing.get(id)
+    const transfer = this.transfers().outgoing.get(id)
     if (transfer !== undefined) transfer.idle = 0
     const content = transfer === undefined ? null : this.contentAt(transfer.message, offset)
     this.env.send(receiver, { type: 'piece', id, offset, content })
@@ -120,39 +129,43 @@ export abstract class Transfers extends Leader {
   }
 
   protected handlePiece({ id, offset, content }: Piece, sender: NodeId): void {
-    const transfer = [...this.#incoming.values()].find((one) => one.sender === sender && one.offer.id === id)
+    const transfer = [...this.transfers().incoming.values()].find(
+      (one) => one.sender === sender && one.offer.id === id,
+    )
     if (transfer === undefined || offset !== offsetOf(transfer)) return
     const { offer } = transfer
-    if (content === null) return void this.#incoming.delete(keyOf(offer, sender))
+    if (content === null) return void this.transfers().incoming.delete(keyOf(offer, sender))
     if (typeof content === 'string') transfer.data += content
     else transfer.items.push(...content)
     transfer.idle = 0
     if (offsetOf(transfer) < offer.characters + offer.items) return this.fetchPiece(transfer)
-    this.#incoming.delete(keyOf(offer, sender))
+    this.transfers().incoming.delete(keyOf(offer, sender))
     this.receive(withContent(offer.head, transfer.data, transfer.items), sender)
   }
 
   protected override askForChosen(leader: NodeId): void {
-    if (!this.#incoming.has('chosen')) super.askForChosen(leader)
+    if (!this.underWay?.incoming.has('chosen')) super.askForChosen(leader)
   }
 
   private watchTransfers(): void {
-    if (!this.#isTimerSet) this.env.setTimer('transfers', this.settings.heartbeat)
-    this.#isTimerSet = true
+    if (!this.transfers().isTimerSet) this.env.setTimer('transfers', this.settings.heartbeat)
+    this.transfers().isTimerSet = true
   }
 
   /** Asks again for lost pieces, and ends the transfers that are stuck or no longer needed. */
   protected checkTransfers(): void {
     const { heartbeat, electionTimeout } = this.settings
     const mostIdle = (PATIENCE * electionTimeout[1]) / heartbeat
-    for (const [id, transfer] of this.#outgoing) if (++transfer.idle > mostIdle) this.#outgoing.delete(id)
-    for (const [key, transfer] of this.#incoming)
+    for (const [id, transfer] of this.transfers().outgoing)
+      if (++transfer.idle > mostIdle) this.transfers().outgoing.delete(id)
+    for (const [key, transfer] of this.transfers().incoming)
       if (++transfer.idle > mostIdle || !this.needs(transfer.offer, transfer.sender))
-        this.#incoming.delete(key)
+        this.transfers().incoming.delete(key)
       else if (isRepeatedAfter(transfer.idle)) this.fetchPiece(transfer)
-    if ([...this.#incoming.values()].some(({ offer }) => offer.head.type === 'promise')) this.prolongBallot()
-    this.#isTimerSet = false
-    if (this.#outgoing.size + this.#incoming.size > 0) this.watchTransfers()
+    if ([...this.transfers().incoming.values()].some(({ offer }) => offer.head.type === 'promise'))
+      this.prolongBallot()
+    this.transfers().isTimerSet = false
+    if (this.transfers().outgoing.size + this.transfers().incoming.size > 0) this.watchTransfers()
   }
 
   /** Delays the next ballot on all servers. Otherwise, promises that take longer than an election timeout would never count. */

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { run, type Mutant, variant } from 'seedbed'
+import { explore, worldModel } from 'seedbed/explore'
 import { MultiPaxos, multiPaxos } from 'seedbed/protocols/multi-paxos'
+import { logClient } from 'seedbed/protocols/replicated-log'
 import { kv } from 'seedbed/protocols/state-machines'
 import { replay, type Failure } from 'seedbed/search'
 import { duellingProposers, multiPaxosMembership } from 'seedbed/scenarios'
@@ -57,4 +59,26 @@ describe('the duel', () => {
       /^for \d+ ms without a fault proposers overtook each other: n\d began \d+, n\d began \d+.* ballots, and 0 values were chosen; c1, c2, c3, c4 waited all the time$/,
     )
   })
+})
+
+it('can be explored, because all its state is in ordinary fields', () => {
+  const world = worldModel({
+    name: 'multi-paxos',
+    servers: { count: 2, process: multiPaxos({ stateMachine: kv, snapshotThreshold: 1 }) },
+    clients: { process: logClient(), operations: [[{ f: 'get', key: 'x' }]] },
+    random: [0],
+    budgets: {
+      timers: {
+        election: { total: 1 },
+        heartbeat: { total: 1 },
+        prepare: { total: 0 },
+        retry: { total: 0 },
+        timeout: { total: 0 },
+      },
+    },
+    properties: [
+      { name: 'applies', kind: 'sometimes', holds: ({ nodes }) => nodes[0].process.lastApplied > 0 },
+    ],
+  })
+  expect(explore(world).verdict).toBe('pass')
 })

@@ -15,14 +15,23 @@ interface Replaced {
   readonly bytes: number
 }
 
+/** The part of a leader's log that has been measured in a term, and its last entry that is not tiny. */
+interface Measured {
+  readonly term: number
+  first: number
+  last: number
+  notTiny: number
+}
+
+/** A cache, which is no state of a server: an exploration copies servers without it. */
+const measurements = new WeakMap<object, Measured>()
+
 /** Three rules that let a follower catch up with large state while clients go on writing. Small state needs none of them. */
 export abstract class RaftLargeState extends RaftSnapshots {
   /** Volatile, on leaders: the latest entries that snapshots have replaced, without a gap. */
   declare protected replacedEntries: Replaced[] | undefined
   /** Volatile, on leaders: for each follower, the beginning of the last large message and when it was sent. */
   declare protected largeSent: Record<NodeId, { readonly place: string; readonly at: number }> | undefined
-  /** Volatile, on leaders: the part of the log that has been measured in a term, and its last entry that is not tiny. */
-  #measured = { term: 0, first: 0, last: 0, notTiny: 0 }
 
   /**
    * 1. A leader keeps replaced entries in memory, until they are larger than the snapshot. Otherwise, a follower that is one entry
@@ -90,19 +99,18 @@ export abstract class RaftLargeState extends RaftSnapshots {
   private isTinyFrom(next: number): boolean {
     const { lastIndex } = this.log
     if (next > lastIndex) return true
-    if (this.#measured.term !== this.currentTerm)
-      this.#measured = { term: this.currentTerm, first: next, last: next - 1, notTiny: 0 }
-    const measured = this.#measured
-    while (measured.first > next) this.measure(--measured.first)
-    while (measured.last < lastIndex) this.measure(++measured.last)
+    let measured = measurements.get(this)
+    if (measured?.term !== this.currentTerm)
+      measurements.set(this, (measured = { term: this.currentTerm, first: next, last: next - 1, notTiny: 0 }))
+    while (measured.first > next) this.measure(--measured.first, measured)
+    while (measured.last < lastIndex) this.measure(++measured.last, measured)
     return next > measured.notTiny
   }
 
-  private measure(index: number): void {
+  private measure(index: number, measured: Measured): void {
     const { maxEntriesPerMessage, maxMessageBytes } = this.settings
     const tiny = Math.min(LARGE, maxMessageBytes / 2) / maxEntriesPerMessage - 1
-    if (index > this.#measured.notTiny && !fitsIn(this.log.entryAt(index), tiny))
-      this.#measured.notTiny = index
+    if (index > measured.notTiny && !fitsIn(this.log.entryAt(index), tiny)) measured.notTiny = index
   }
 
   /** 3. A follower that was down does not begin with a snapshot which is so old that it would need a second one. */

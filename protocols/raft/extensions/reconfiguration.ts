@@ -15,7 +15,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
   protected joining: readonly NodeId[] = []
   protected catchUp = { round: 0, target: 0, slow: false }
   /** Volatile, on leaders: how far each new server had got at the last look, and the entries that the last round began with. */
-  readonly #before = { progress: [] as number[], backlog: 0 }
+  declare private joined: { progress: number[]; backlog: number }
 
   protected handleChangeMembership(request: ChangeMembership): void {
     const { client, serial } = request
@@ -81,12 +81,13 @@ export abstract class RaftReconfiguration extends RaftMembership {
     this.joining = servers
     this.updatePeers()
     this.catchUp = { round: 0, target: 0, slow: false }
+    this.joined = { progress: [], backlog: 0 }
     this.awaitProgress()
     this.beginCatchUpRound()
   }
 
   private awaitProgress(): void {
-    this.#before.progress = this.joining.map((id) => this.progressOf(id))
+    this.joined.progress = this.joining.map((id) => this.progressOf(id))
     this.env.setTimer('catchUp', 10 * this.settings.electionTimeout[1])
   }
 
@@ -97,7 +98,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
 
   /** Goes on while each server that lacks entries of this round gets further. A large snapshot may take any time. */
   protected checkProgress(): void {
-    const still = this.joining.filter((id, i) => this.progressOf(id) === this.#before.progress[i])
+    const still = this.joining.filter((id, i) => this.progressOf(id) === this.joined.progress[i])
     const isBehind = (id: NodeId): boolean => this.matchIndex[id] < this.catchUp.target
     if (still.length === this.joining.length || still.some(isBehind)) this.abandonChange()
     else this.awaitProgress()
@@ -105,7 +106,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
 
   /** Each round replicates the entries that the log had when the round began. */
   protected beginCatchUpRound(): void {
-    this.#before.backlog = this.log.lastIndex - this.catchUp.target
+    this.joined.backlog = this.log.lastIndex - this.catchUp.target
     this.catchUp = { round: this.catchUp.round + 1, target: this.log.lastIndex, slow: false }
     this.env.setTimer('catchUpRound', this.settings.electionTimeout[0])
     for (const server of this.joining) this.sendAppendEntries(server)
@@ -128,7 +129,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
     const { target, slow, round } = this.catchUp
     if (this.joining.some((id) => this.matchIndex[id] < target)) return
     if (!slow) this.env.setTimer('reconfigure', 0)
-    else if (round < 10 || this.log.lastIndex - target < this.#before.backlog) this.beginCatchUpRound()
+    else if (round < 10 || this.log.lastIndex - target < this.joined.backlog) this.beginCatchUpRound()
     else this.abandonChange()
   }
 
