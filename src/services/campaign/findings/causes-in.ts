@@ -1,8 +1,7 @@
 import { type Mutant, run, type RunResult, type Scenario, type ScenarioOptions } from 'seedbed'
-import { type Failure, serverIds } from 'seedbed/search'
+import { clientIds, type Failure, serverIds } from 'seedbed/search'
 import { clusterOf } from '../../../engine/kernel/member-state.js'
 import { WITHOUT_SPLITS } from '../../../engine/kernel/splits.js'
-import { clientIds, withCrowd } from '../../../runs/scenario/node-ids.js'
 import { Wire } from '../../report/wire/wire.js'
 import { causesOfRun, groupOf } from './causes-of-run.js'
 import type { RunCause } from '../../../tools/campaign/findings.js'
@@ -25,7 +24,10 @@ export async function causesIn(result: RunResult, scenario: Scenario, mutant?: M
     ({ check, node, place, at = 0 }) =>
       check !== first.check || node !== first.node || place !== first.place || at > first.at! + SOON,
   )
-  const clients = clientIds(withCrowd(parts, plan.crowd))
+  const own = parts.clients
+  const clients = own
+    ? clientIds({ ...parts, clients: { ...own, count: own.count + (plan.crowd ?? 0) } })
+    : []
   return causes
     .map((cause) =>
       needsSplit && cause.violation === 0
