@@ -2,7 +2,7 @@ import { adaptable, type Env, type NodeId, type Process, type Makes, type Proces
 import {
   answerOf,
   isKnown,
-  isRequest,
+  isWellFormed,
   redirect,
   whyUnfit,
   whyUnknown,
@@ -32,7 +32,7 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
   }
 
   receive(message: MultiPaxosMessage, from: NodeId): void {
-    if (!this.isWellFormed(message, from) || this.abstainsFrom(message)) return
+    if (!isWellFormed(this.env, message, from, REQUESTS) || this.abstainsFrom(message)) return
     switch (message.type) {
       case 'prepare':
         return this.handlePrepare(message, from)
@@ -74,12 +74,6 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
       case 'recoveryReply':
         return this.handleRecoveryReply(message, from)
     }
-  }
-
-  /** Returns whether a message is of a server, or a valid request. A client may send anything. */
-  protected isWellFormed(message: MultiPaxosMessage, from: NodeId): boolean {
-    const { env } = this
-    return env.peers.includes(from) || from === env.id || isRequest(env, message, from, REQUESTS)
   }
 
   timeout(name: string): void {

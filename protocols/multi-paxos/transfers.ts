@@ -1,13 +1,11 @@
 import type { NodeId } from 'seedbed'
 import { encodedSize, fitsIn } from 'seedbed/kernel'
 import { compareBallots } from 'seedbed/protocols/paxos'
-import { batchOf, pieceOf } from 'seedbed/protocols/replicated-log'
+import { batchOf, LARGE, pieceOf } from 'seedbed/protocols/replicated-log'
 import { Leader } from './leader.js'
 import type { Bulk, Fetch, MultiPaxosMessage, Offer, Piece, Preparing } from './messages.js'
 import type { Value, Vote } from './storage.js'
 
-/** The size from which a message costs too much to be sent without need, in bytes. */
-const LARGE = 50_000
 /** The most votes or values in one piece. */
 const MOST_ITEMS = 4_096
 /** The number of election timeouts without progress after which a transfer is given up. */

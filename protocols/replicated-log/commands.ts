@@ -9,6 +9,8 @@ import type { Session } from './replicated-log.js'
 const ENVELOPE = 500
 /** The most bytes in a batch of several commands. A larger one would delay the heartbeats behind it. */
 const LARGEST_BATCH = 2 ** 20
+/** The size from which a message or a snapshot costs too much to be sent without need, in bytes or characters. @internal */
+export const LARGE = 50_000
 /** The deepest nesting of a command. A message may have 64 levels, and a log needs some of them. */
 const DEEPEST = 56
 
@@ -46,8 +48,9 @@ export const isKnown = (env: Env, id: NodeId): boolean =>
 export const remainingPeers = (env: Env): readonly NodeId[] =>
   env.peers.filter((id) => !(env as { hasLeft?(id: NodeId): boolean }).hasLeft?.(id))
 
-/** Returns whether a server can handle a message of a node that is none of its peers: it is a request that can be answered. @internal */
-export function isRequest(env: Env, message: unknown, from: NodeId, types: readonly string[]): boolean {
+/** Returns whether a message comes from a server, or is a request of these types that can be answered. A client may send anything. @internal */
+export function isWellFormed(env: Env, message: unknown, from: NodeId, types: readonly string[]): boolean {
+  if (env.peers.includes(from) || from === env.id) return true
   const {
     type,
     client,

@@ -1,7 +1,7 @@
 import type { Env, NodeId } from 'seedbed'
 import {
   answerOf,
-  isRequest,
+  isWellFormed,
   outcomeOf,
   redirect,
   Sessions,
@@ -51,10 +51,8 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     return this.env.nodes('server')
   }
 
-  /** Returns whether a message is of a server, or a valid request. A client may send anything. */
   protected isWellFormed(message: RaftMessage, from: NodeId): boolean {
-    const { env } = this
-    return env.peers.includes(from) || from === env.id || isRequest(env, message, from, REQUESTS)
+    return isWellFormed(this.env, message, from, REQUESTS)
   }
 
   /** Refuses a command that no message of the log could carry, because it would block all later ones. Returns whether it did. */

@@ -1,12 +1,9 @@
 import type { NodeId } from 'seedbed'
 import { encodedSize, fitsIn } from 'seedbed/kernel'
-import { batchOf } from 'seedbed/protocols/replicated-log'
+import { batchOf, LARGE } from 'seedbed/protocols/replicated-log'
 import type { LogEntry } from '../core/log.js'
 import type { AppendEntries } from '../messages.js'
 import { RaftSnapshots, type Snapshot } from './snapshots.js'
-
-/** The size from which a message or a snapshot costs too much to be sent without need, in bytes or characters. */
-const LARGE = 50_000
 
 /** The entries that one snapshot has replaced, and the term of the entry before them. */
 interface Replaced {

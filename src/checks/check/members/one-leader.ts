@@ -92,8 +92,8 @@ class Leaders {
   changed(node: NodeView): string | undefined {
     if (!this.members.includes(node)) return undefined
     const [claims, before] = [this.claimsOf(node), this.since.get(node)]
+    if (claims.length === 0) return void this.since.delete(node)
     this.since.set(node, new Map(claims.map((claim) => [claim, before?.get(claim) ?? this.run.now()])))
-    if (claims.length === 0) return undefined
     this.hasJudged = true
     return this.conflictOf(node, claims)
   }
