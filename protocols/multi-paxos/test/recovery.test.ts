@@ -109,7 +109,7 @@ describe('a server that has lost its disk', () => {
     expect(bench.answerTwice(['n2', 'n3', 'n4', 'n5']).takesPart).toBe(true)
   })
 
-  it('waits for a removed server while that one can still propose', () => {
+  it('waits for a removed server that can still propose', () => {
     const bench = new Admitted({ members: 4, window: 2 })
     bench.hear('n2', {
       type: 'chosen',

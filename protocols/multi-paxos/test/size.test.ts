@@ -68,7 +68,7 @@ describe.each([1, 2, 3])('with small messages, seed %i', (seed) => {
     expect(times.piece!.length).toBeLessThan(400)
   })
 
-  it('a learner needs one snapshot, although newer ones are taken while it fetches that one', async () => {
+  it('a learner needs one snapshot, although the sender takes newer snapshots meanwhile', async () => {
     const options = { members: 2, snapshotThreshold: 5, catchUpLimit: 1 }
     const faults = [at(100).crash('n3').until(2_500)]
     const times = await timesIn({ workload: writes(130, 35, 40), options, faults, duration: 5_000 }, seed)
@@ -92,7 +92,7 @@ describe('a large message', () => {
     expect(sendsAt(bench, 'heartbeat', 'accept', 20)).toEqual([2, 4, 8, 16])
   })
 
-  it('is fetched from one sender, until that one has been silent for ten election timeouts', () => {
+  it('is fetched from one sender, until the sender has been silent for ten election timeouts', () => {
     const bench = new Bench()
     expect(bench.hear('n2', offer)).toEqual([['n2', { type: 'fetch', id: 7, offset: 0 }]])
     expect(bench.hear('n3', offer)).toEqual([])

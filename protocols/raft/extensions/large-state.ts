@@ -5,7 +5,7 @@ import type { LogEntry } from '../core/log.js'
 import type { AppendEntries } from '../messages.js'
 import { RaftSnapshots, type Snapshot } from './snapshots.js'
 
-/** The entries that one snapshot has replaced, and the term of the entry before them. */
+/** The entries that a snapshot has replaced, and the term of the preceding entry. */
 interface Replaced {
   readonly prevLogTerm: number
   readonly entries: readonly LogEntry[]

@@ -111,7 +111,7 @@ export class Way {
 /** The radius of the letter on an arrow, and the places along an arrow that it can have. */
 const LETTER = 16
 const PARTS = Array.from({ length: 33 }, (_, i) => 0.1 + i / 40)
-/** With more arrows than this, the letters stay where they are. */
+/** The most arrows whose labels are moved apart. */
 const MOST_SPREAD = 16
 
 /** Moves each letter along its arrow to the nearest place at which it hides no other arrow or letter, or else to the place with the most room. */

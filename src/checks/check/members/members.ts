@@ -1,4 +1,4 @@
-/** Finds the members of a run and their states, for all checks of members. */
+/** Finds the members of a run and their states. All checks of members use this file. */
 import { unknownWord } from '../../../engine/input/index.js'
 import { assertFunction, UnusableCheck } from '../answers.js'
 import { assertOptions, type OptionRule } from '../assert-options.js'
