@@ -71,7 +71,7 @@ const modulesOf = {
     // Exercises for courses.
     lab: ['input', 'kernel', 'network', 'faults', 'check', 'scenario', 'run', 'search'],
     // Reads and writes the files of users.
-    files: ['input', 'search', 'report'],
+    files: ['input', 'search', 'system', 'report'],
     // Loads the modules of users.
     load: ['input', 'scenario', 'run', 'system', 'report', 'files'],
     // Runs a campaign and gives its verdict. The command and the adapters display it.

@@ -19,6 +19,8 @@ export const FAILURE_VERSION = 1
 export interface Failure {
   readonly seedbed: 'failure'
   readonly version: typeof FAILURE_VERSION
+  /** The version of seedbed that has made the run. Files of 1.1.0 and earlier lack it. */
+  readonly writtenBy?: string
   /** The name of a scenario, or its file. */
   readonly scenario: string
   readonly parameters: Record<string, number | string | boolean>
@@ -51,6 +53,7 @@ const seed = v.pipe(
 const failureSchema = v.strictObject({
   seedbed: v.literal('failure', '"failure"'),
   version: v.literal(FAILURE_VERSION, String(FAILURE_VERSION)),
+  writtenBy: v.optional(v.string('a version of seedbed')),
   scenario: v.string('the name of a scenario, or its file'),
   parameters: v.record(
     v.string(),

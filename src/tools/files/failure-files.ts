@@ -2,13 +2,17 @@ import { readFileSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Failure } from 'seedbed/search'
+import { version } from '../system/own-package.js'
 import { refuseTooLarge } from './read-failure.js'
 import { type Reference, writeReference } from './reference.js'
 import { statOf, writeWhole } from './write-whole.js'
 
+/** Marks a failure as a run of this version. Another version may run the same plan differently. */
+export const withVersion = (failure: Failure): Failure => ({ ...failure, writtenBy: version() })
+
 /** Writes a failure to this file. Throws the error of the operating system. */
 export function writeFailure(path: string, failure: Failure, reference: Reference): void {
-  const text = failureText({ ...failure, scenario: writeReference(reference, dirname(path)) })
+  const text = failureText({ ...withVersion(failure), scenario: writeReference(reference, dirname(path)) })
   refuseTooLarge(Buffer.byteLength(text))
   writeWhole(path, text)
 }
@@ -56,7 +60,7 @@ function contentOf(path: string): Partial<Failure> {
 
 /** Returns a failure as JSON that is easy to edit, with one line for each fault and operation. */
 function failureText(failure: Failure): string {
-  const { seedbed, plan, situation, trail, ...rest } = failure
+  const { seedbed, version: format, writtenBy, plan, situation, trail, ...rest } = failure
   const lines = (part: unknown): string =>
     Array.isArray(part) && part.length > 0
       ? `[\n${part.map((item) => `      ${JSON.stringify(item)}`).join(',\n')}\n    ]`
@@ -65,7 +69,7 @@ function failureText(failure: Failure): string {
     Object.entries(value)
       .flatMap(([key, part]) => (part === undefined ? [] : `${indent}"${key}": ${textOf(part)}`))
       .join(',\n')
-  const head = fieldsOf({ seedbed, ...rest }, '  ', JSON.stringify)
+  const head = fieldsOf({ seedbed, version: format, writtenBy, ...rest }, '  ', JSON.stringify)
   const lists = fieldsOf(
     { plan, situation },
     '  ',

@@ -105,13 +105,14 @@ export const storedLine = (testFile: string, line: Regression): Regression | und
 export const isStored = (testFile: string, line: Regression): boolean =>
   storedLine(testFile, line) !== undefined
 
-/** Adds a failure, or replaces its line. The line keeps its owner while its run stays the same. */
+/** Adds a failure, or replaces its line. The line keeps its owner and its version while its run stays the same. */
 export function keepRegression(testFile: string, line: Regression): void {
   change(testFile, (lines) => {
     const before = lines.find((one) => keyOf(one) === keyOf(line))
-    const owner =
-      before?.failure.digest === line.failure.digest ? before.owner : (line.owner ?? before?.owner)
-    return [...lines, { ...line, owner, shared: line.shared ?? before?.shared }]
+    const isSame = before?.failure.digest === line.failure.digest
+    const owner = isSame ? before.owner : (line.owner ?? before?.owner)
+    const failure = isSame ? { ...line.failure, writtenBy: before.failure.writtenBy } : line.failure
+    return [...lines, { ...line, failure, owner, shared: line.shared ?? before?.shared }]
   })
 }
 

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs'
 import type { Failure } from 'seedbed/search'
-import { failurePath, writeFailure } from '../files/failure-files.js'
+import { failurePath, withVersion, writeFailure } from '../files/failure-files.js'
 import { FAILURES, type Reference, writeReference } from '../files/reference.js'
 import {
   isStored,
@@ -50,7 +50,12 @@ export class TestFiles {
   /** Adds a failure to the file beside the test, and returns whether it has. A smoke test is not stored, because every campaign begins with it. */
   store(failure: Failure): boolean {
     const { testFile, test, owner } = this
-    const line: Regression = { test, failure, owner: owner.mark, ...(owner.isShared && { shared: true }) }
+    const line: Regression = {
+      test,
+      failure: withVersion(failure),
+      owner: owner.mark,
+      ...(owner.isShared && { shared: true }),
+    }
     const write = (): void => {
       const before = storedLine(testFile, line)
       if (before === undefined || !owner.mayBeOfOther(before)) keepRegression(testFile, line)

@@ -21,6 +21,6 @@ test('a nearby failure has its file before it is shrunk', async () => {
   const failure = failureOf(await run(wrong, { seed: 0, trace: true }), 'wrong')
   const stored = { file: join(folder, 'wrong.json'), failure, reference: { name: 'wrong' } } as StoredFailure
 
-  await tryNearby(stored, { scenario: wrong })
+  await tryNearby(stored, { scenario: wrong }, true)
   expect(hadFile).toBe(true)
 })

@@ -21,6 +21,6 @@ it('a replay claims no pass if a search follows it', async () => {
     write.mockRestore()
     return text
   }
-  expect(printed(true)).not.toContain('pass')
+  expect(printed(true)).not.toMatch(/passed|checks pass/)
   expect(printed(false)).toContain('passed')
 })

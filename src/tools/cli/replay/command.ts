@@ -20,9 +20,11 @@ Examples:
   seedbed replay pay.test.ts.seedbed.json         all failures that these tests have stored
   seedbed replay failure.json --without-mutant    checks that the correct protocol passes
 
+If another version of seedbed wrote the file and the run differs, a pass is followed by the search of --nearby.
+
 Exit codes:
   0  it passes now
-  1  it fails, in the same way or differently; or, with --nearby, a similar plan fails
+  1  it fails, in the same way or differently; or a similar plan fails
   2  the file cannot be used
   3  undecided`
 

@@ -3,6 +3,7 @@ import type { RunResult, RunVerdict } from 'seedbed'
 import type { Failure, Replay } from 'seedbed/search'
 import { shown } from '../../../engine/input/index.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
+import { version } from '../../system/own-package.js'
 import { softwareLines, unusedLines, verdictWord, violationLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
 import { colour, print } from '../output/print.js'
@@ -30,6 +31,24 @@ function changedSoftware({ plan, digest }: Failure, result: RunResult): ChangedS
   return changes
 }
 
+/** Returns whether a run passes on another path than the stored one, and seedbed itself may be the reason. */
+export const mayDifferByVersion = (
+  { writtenBy, violation }: Failure,
+  { sameDigest, result }: Replay,
+): boolean =>
+  writtenBy !== version() &&
+  !sameDigest &&
+  result.verdict === 'pass' &&
+  !result.skippedRules?.includes(violation.check)
+
+function versionLines({ writtenBy }: Failure): string[] {
+  const writer = writtenBy === undefined ? 'an earlier seedbed' : `seedbed ${writtenBy}`
+  return [
+    `${label('version')}${writer} wrote this file, and this is ${version()}.`,
+    `${label('')}The run has left its stored path, so its pass proves no fix`,
+  ]
+}
+
 const UNPRINTED = { details: undefined, openCalls: undefined, origin: undefined }
 
 export function asJson(
@@ -51,7 +70,7 @@ export function asJson(
     digest,
     violation: violation ? { ...violation, ...UNPRINTED } : null,
     ...(later && { later: { ...later, ...UNPRINTED } }),
-    expected: { digest: failure.digest, violation: failure.violation },
+    expected: { digest: failure.digest, violation: failure.violation, writtenBy: failure.writtenBy },
     divergence: divergence ?? null,
     ...(changed.length > 0 && { changedSoftware: changed }),
     ...(undecided.length > 0 && { reasons: undecided }),
@@ -69,6 +88,7 @@ export function printReplay(failure: Failure, again: Replay, withoutMutant: bool
   print(`  ${goesOn ? beforeSearch(failure) : outcome(failure, again, withoutMutant)}`)
   print()
   print(`${label('digest')}${result.digest}${again.sameDigest ? '' : ` (was ${failure.digest})`}`)
+  if (!withoutMutant && mayDifferByVersion(failure, again)) print(versionLines(failure).join('\n'))
   for (const line of softwareLines(result.plan.software)) print(line)
   for (const { nodes, before } of changedSoftware(failure, result))
     print(`${label('changed')}${nodes.join(' ')} ran ${before} when the failure was found`)

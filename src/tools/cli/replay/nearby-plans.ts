@@ -8,6 +8,7 @@ import { unexplained } from '../../campaign/runs.js'
 import { shrinkWithin } from '../../campaign/shrink-within.js'
 import { recordOf } from '../../campaign/story.js'
 import type { Played } from '../../campaign/with-states.js'
+import { withVersion } from '../../files/failure-files.js'
 import { FAILURES, writeReference } from '../../files/reference.js'
 import { idOf, isStored, keepRegression, type Regression, regressionsFile } from '../../files/regressions.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
@@ -30,16 +31,22 @@ export interface Searched {
 
 const WIDTH = 100
 
-/** Searches deeply near a failure whose own plan passes. If a test has stored the failure, the result is stored beside it. */
-export async function tryNearby(stored: StoredFailure, played: Played): Promise<Searched> {
+/**
+ * Searches deeply near a failure whose own plan passes.
+ *
+ * @param records - whether the result is stored beside the test that has stored the failure
+ */
+export async function tryNearby(stored: StoredFailure, played: Played, records: boolean): Promise<Searched> {
   const { failure } = stored
   saveInterimResult('', Exit.interrupted)
   const nearby = await search(stored, played)
   const { runs, tried, answer, failed, fix, missing = -1 } = nearby
   const kept = failed && (await keep(failed, stored, played))
-  const news = kept ? { failure: kept.failure } : fix && { failure, fixed: fix }
+  const news = kept ? { failure: withVersion(kept.failure) } : fix && { failure, fixed: fix }
   const recorded =
-    news && played.mutant?.name === failure.mutant ? record(stored, news, played.scenario.name) : undefined
+    records && news && played.mutant?.name === failure.mutant
+      ? record(stored, news, played.scenario.name)
+      : undefined
   const effect = kept
     ? 'its test now begins with this plan'
     : 'its test now needs only a few runs for this failure'

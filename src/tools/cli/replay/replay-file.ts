@@ -19,7 +19,7 @@ import { sentence } from '../sentence.js'
 import { saveInterimResult } from '../supervised/known.js'
 import { watchThisThread } from '../threads/watch.js'
 import { Breakpoint, isDebugged } from './breakpoint.js'
-import { asJson, printReplay } from './describe-replay.js'
+import { asJson, mayDifferByVersion, printReplay } from './describe-replay.js'
 
 /** Runs a failure file, or the stored failures of a test file. Returns the worst exit code. */
 export async function replayFile(file: string, options: ReplayArguments): Promise<Exit> {
@@ -91,8 +91,13 @@ async function replayOne(stored: StoredFailure, options: ReplayArguments): Promi
     observed.push(...(await writeExports(exports, played, result)))
   }
   const isOpen = result.verdict === 'pass' && !again.sameDigest
-  const searches = options.nearby === true && result.verdict === 'pass' && failure.verdict === undefined
-  const nearby = searches ? await (await import('./nearby-plans.js')).tryNearby(stored, played) : undefined
+  const canSearch = search === undefined && !hasSecrets && !isDebugged()
+  const isDoubtful = canSearch && !withoutMutant && mayDifferByVersion(failure, again)
+  const isAsked = options.nearby === true
+  const searches = (isAsked || isDoubtful) && result.verdict === 'pass' && failure.verdict === undefined
+  const nearby = searches
+    ? await (await import('./nearby-plans.js')).tryNearby(stored, played, isAsked)
+    : undefined
   const exit =
     nearby?.answer === 'fails'
       ? Exit.failed
