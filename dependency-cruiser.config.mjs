@@ -218,7 +218,8 @@ const alsoImported = {
   campaign: publicSources,
   'services/campaign': publicSources,
   ...Object.fromEntries(['programs', 'maelstrom', 'sync', 'server', 'races'].map((name) => [name, [plugIn]])),
-  test: publicSources,
+  // A test does the work of `replay` and `shrink` if the command has started its runner.
+  test: [...publicSources, '^src/tools/cli/runner/(answer-request|hold-timers)\\.ts$'],
   vitest: publicSources,
 }
 

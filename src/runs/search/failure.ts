@@ -10,6 +10,7 @@ import { planBounds, withCrowd } from '../scenario/node-ids.js'
 import { PARTS_OF_PLANS, planSchema, validateAskedServers, validateDecisions } from '../run/plan.js'
 import { withDurationOf } from '../run/simulate.js'
 import { fromEndOfStory, furtherFaultsOf } from '../run/story/plan-times.js'
+import { type FoundBy, foundBySchema } from './found-by.js'
 import { run } from '../run/run.js'
 
 /** The version of the failure file. Files of other versions are rejected. @public */
@@ -39,7 +40,7 @@ export interface Failure {
     readonly waits: Readonly<Record<string, number>>
   }
   /** The test that has found it. Its file is relative to the failure file. */
-  readonly test?: { readonly file: string; readonly name: string }
+  readonly test?: FoundBy
   /** Two hexadecimal digits for each of the first ten million events. They show where another run first differs from this one. */
   readonly trail: string
 }
@@ -76,9 +77,7 @@ const failureSchema = v.strictObject({
   }),
   plan: planSchema,
   situation: v.optional(situationSchema),
-  test: v.optional(
-    v.strictObject({ file: v.string('the path of a test file'), name: v.string('the name of a test') }),
-  ),
+  test: v.optional(foundBySchema),
   trail: v.pipe(
     v.string('hexadecimal digits'),
     // A regular expression with a repeated group would overflow the stack for long runs.

@@ -5,7 +5,6 @@ import { isHosting } from '../../engine/kernel/index.js'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
 import type { Reference } from '../files/reference.js'
 import { statOf } from '../files/write-whole.js'
-import { REPLACES_CODE } from '../load/tests.js'
 import type { Subject } from '../load/subject.js'
 import { differingSetting, outlineOf, type Settings, settingsOf } from './likeness.js'
 import { type FirstRun, type FirstTask, isSame, runAsFirst } from './runs.js'
@@ -146,8 +145,6 @@ export class GivenSource implements Source {
     if (typeof code.strategy !== 'string') return 'its strategy is an object'
     // Other threads find a mutant only by its name.
     if (code.mutant && this.guess?.file) return 'it has a mutant of its own scenario'
-    if (caller && statOf(caller)?.isFile() && REPLACES_CODE.test(readFileSync(caller, 'utf8')))
-      return 'its file uses mocks'
     const module = await this.locate()
     if (module === undefined || this.isClosed) return this.obstacle
     const ask = await module.startWorker()

@@ -6,8 +6,9 @@ import { spoilsPass } from '../../runs/run/run-result.js'
 import type { NearbyOptions } from '../../runs/search/nearby/search.js'
 import type { Examination } from './job.js'
 import { hooksOf } from './hooks.js'
+import type { Played } from './with-states.js'
 
-type Judged = Pick<Examination, 'code' | 'accepted'>
+type Judged = Pick<Examination, 'accepted'> & { readonly code: Played }
 
 /**
  * Returns whether a stored failure belongs to the current test: it must have the same mutant and parameters, except for those that shrinking

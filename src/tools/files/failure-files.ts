@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { dirname, join, sep } from 'node:path'
+import { dirname, isAbsolute, join, sep } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { Failure } from 'seedbed/search'
 import { version } from '../system/own-package.js'
@@ -10,9 +10,18 @@ import { statOf, writeWhole } from './write-whole.js'
 /** Marks a failure as a run of this version. Another version may run the same plan differently. */
 export const withVersion = (failure: Failure): Failure => ({ ...failure, writtenBy: version() })
 
+/** Returns the test of a failure with a path that is relative to a folder. */
+const testFrom = (folder: string, { test }: Failure): Failure['test'] =>
+  test && isAbsolute(test.file) ? { ...test, file: writeReference({ file: test.file }, folder) } : test
+
 /** Writes a failure to this file. Throws the error of the operating system. */
 export function writeFailure(path: string, failure: Failure, reference: Reference): void {
-  const text = failureText({ ...withVersion(failure), scenario: writeReference(reference, dirname(path)) })
+  const test = testFrom(dirname(path), failure)
+  const text = failureText({
+    ...withVersion(failure),
+    test,
+    scenario: writeReference(reference, dirname(path)),
+  })
   refuseTooLarge(Buffer.byteLength(text))
   writeWhole(path, text)
 }
@@ -29,7 +38,8 @@ export function shrunkPath(path: string): string {
  * @param failure - the failure, with the name of its scenario
  */
 export function failurePath(failure: Failure, reference: Reference, folder: string): string {
-  const { scenario: name, mutant, parameters, seed, test } = failure
+  const { scenario: name, mutant, parameters, seed } = failure
+  const test = testFrom(folder, failure)
   const identity = [writeReference(reference, folder), mutant, parameters]
   for (let number = 1; ; number++) {
     const parts = [name, mutant, number === 1 ? undefined : number, 'seed', seed]

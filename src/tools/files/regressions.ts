@@ -5,22 +5,21 @@ import { relative } from 'node:path'
 import { type Failure, failureIn, parseFix } from 'seedbed/search'
 import * as v from 'valibot'
 import { InputError, isObject, parseJson, schemaError, withLine } from '../../engine/input/index.js'
+import { type FoundBy, MARKS, type Marks } from '../../runs/search/found-by.js'
 import type { Fix } from '../../runs/search/nearby/search.js'
 import { withLock } from './lock.js'
 import { readWith } from './read-failure.js'
 import { writeWhole } from './write-whole.js'
 
 /** A failure that a test found earlier. */
-export interface Regression {
+export interface Regression extends Marks {
   /** The full name of the test. */
   readonly test: string
-  /** Hashes of the scenario when the failure was stored. They tell tests of one name apart, and find a test that has a new name. */
-  readonly owner?: string | undefined
-  /** Present if several tests of the file have this name. */
-  readonly shared?: true | undefined
   readonly failure: Failure
   /** Present if a deep search has not found the bug again. */
   readonly fixed?: Fix | undefined
+  /** Present if the plan is outdated, and a deep search has not found its bug again. */
+  readonly retired?: true | undefined
 }
 
 export const REGRESSIONS = '.seedbed.json'
@@ -33,8 +32,8 @@ export function regressionsFile(testFile: string): string {
 
 const lineSchema = v.object({
   test: v.string('the name of a test'),
-  owner: v.optional(v.string('a text')),
-  shared: v.optional(v.literal(true, 'true')),
+  ...MARKS,
+  retired: v.optional(v.literal(true, 'true')),
   failure: v.unknown(),
   fixed: v.optional(v.unknown()),
 })
@@ -75,8 +74,15 @@ function parseRegressions(text: string): Regression[] {
       throw withLine(new InputError(`regressions.${i}`, (error as Error).message), json)
     }
   })
-  lastRead = { text, lines }
-  return lines
+  lastRead = { text, lines: merged(lines) }
+  return lastRead.lines
+}
+
+/** Joins the lines of one failure, with the marks of each. A merge of two branches may leave both. */
+function merged(lines: readonly Regression[]): Regression[] {
+  const joined = new Map<string, Regression>()
+  for (const line of lines) joined.set(keyOf(line), { ...joined.get(keyOf(line)), ...line })
+  return [...joined.values()]
 }
 
 /** Repairs the commas that are wrong after someone has deleted the last line of the list, or has merged two lists. */
@@ -105,15 +111,38 @@ export const storedLine = (testFile: string, line: Regression): Regression | und
 export const isStored = (testFile: string, line: Regression): boolean =>
   storedLine(testFile, line) !== undefined
 
-/** Adds a failure, or replaces its line. The line keeps its owner and its version while its run stays the same. */
+/** Returns the line for a failure of a test. The test, `adopt` and `replay --nearby` all store this line. */
+export function lineOf(
+  failure: Failure,
+  { name, scenario = failure.scenario, owner, shared, uses, runner }: FoundBy,
+): Regression {
+  return { test: name, owner, shared, uses, runner, failure: { ...failure, scenario } }
+}
+
+/** Adds a failure, or replaces its line. While its run stays the same, a line keeps its version and what it says about its scenario. */
 export function keepRegression(testFile: string, line: Regression): void {
   change(testFile, (lines) => {
     const before = lines.find((one) => keyOf(one) === keyOf(line))
-    const isSame = before?.failure.digest === line.failure.digest
-    const owner = isSame ? before.owner : (line.owner ?? before?.owner)
-    const failure = isSame ? { ...line.failure, writtenBy: before.failure.writtenBy } : line.failure
-    return [...lines, { ...line, failure, owner, shared: line.shared ?? before?.shared }]
+    if (before === undefined) return [...lines, line]
+    const { owner = before.owner, uses = before.uses, shared = before.shared, runner = before.runner } = line
+    const same = before.failure.digest === line.failure.digest && {
+      owner: before.owner,
+      uses: before.uses,
+      // An upgrade alone changes no file.
+      runner: before.failure.writtenBy === undefined ? before.runner : runner,
+      failure: { ...line.failure, writtenBy: before.failure.writtenBy },
+    }
+    return [...lines, { ...line, owner, uses, shared, runner, ...same }]
   })
+}
+
+/** Adds a mark to the current line of a failure, if there is one. Its other marks stay. */
+export function markRegression(
+  testFile: string,
+  line: Regression,
+  mark: Pick<Regression, 'fixed' | 'retired' | 'shared'>,
+): void {
+  change(testFile, (lines) => lines.map((one) => (keyOf(one) === keyOf(line) ? { ...one, ...mark } : one)))
 }
 
 export function removeRegression(testFile: string, line: Regression): void {
@@ -134,9 +163,11 @@ function change(testFile: string, changed: (lines: readonly Regression[]) => rea
 /** The file is sorted and has one line per failure, so that its versions merge well. The trail is omitted: it is long, and the plan is sufficient. */
 function textOf(all: readonly Regression[]): string {
   const unique = new Map(all.map((line) => [keyOf(line), line]))
-  const lines = [...unique].sort(byKey).map(([, { test, owner, shared, failure, fixed }]) => {
-    const short = failureIn({ ...failure, test: undefined, trail: '' })
-    return `    ${JSON.stringify({ test, id: idOf(failure), owner, shared, failure: short, fixed })}`
-  })
+  const lines = [...unique]
+    .sort(byKey)
+    .map(([, { test, owner, shared, retired, runner, uses, failure, fixed }]) => {
+      const short = failureIn({ ...failure, test: undefined, trail: '' })
+      return `    ${JSON.stringify({ test, id: idOf(failure), owner, shared, retired, runner, uses, failure: short, fixed })}`
+    })
   return `{\n  "seedbed": "regressions",\n  "regressions": [\n${lines.join(',\n')}\n  ]\n}\n`
 }

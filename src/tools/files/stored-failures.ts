@@ -1,7 +1,8 @@
 /** Reads the failures that an argument of a command names. */
-import { dirname, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import type { Failure } from 'seedbed/search'
 import { InputError, unknownWord } from '../../engine/input/index.js'
+import { projectOf } from './project.js'
 import { readFailure } from './read-failure.js'
 import { FAILURES, parseReference, type Reference } from './reference.js'
 import { idOf, readRegressions, REGRESSIONS } from './regressions.js'
@@ -16,6 +17,7 @@ export interface StoredFailure {
   readonly test?: Failure['test']
   /** Whether it is a line in the file beside its test. */
   readonly isLine?: true
+  readonly retired?: true | undefined
 }
 
 /**
@@ -23,9 +25,9 @@ export interface StoredFailure {
  *
  * @throws InputError if there is no such failure
  */
-export function readStored(argument: string): StoredFailure[] {
+export function readStored(argument: string, cwd = process.cwd()): StoredFailure[] {
   const [, testFile, id] = /^(.*)\.seedbed\.json(?:#(\w+))?$/s.exec(argument) ?? []
-  if (testFile === undefined || isFailureFile(argument)) return [readFailureFile(argument)]
+  if (testFile === undefined || isFailureFile(argument)) return [readFailureFile(argument, cwd)]
   const file = testFile + REGRESSIONS
   if (statOf(file) === undefined) throw new InputError('', `there is no file ${file}`)
   const all = readRegressions(testFile)
@@ -38,11 +40,12 @@ export function readStored(argument: string): StoredFailure[] {
       all.map(({ failure }) => idOf(failure)),
       'the id of a stored failure',
     )
-  return lines.map(({ test, failure }) => ({
+  return lines.map(({ test, failure, fixed: _, retired, ...marks }) => ({
     file: `${file}#${idOf(failure)}`,
     failure,
     reference: { file: resolve(testFile), test },
-    test: { file: resolve(testFile), name: test },
+    test: { file: resolve(testFile), name: test, ...marks },
+    retired,
     isLine: true,
   }))
 }
@@ -55,14 +58,34 @@ function isFailureFile(file: string): boolean {
   }
 }
 
-/** Reads a failure file. If its paths lead nowhere, as after a download from CI, they are relative to the default folder for failures. */
-export function readFailureFile(file: string): StoredFailure {
+/**
+ * Reads a failure file. After a download from CI, its paths lead nowhere. Its test is then looked up from the root of the workspace, and other
+ * paths are relative to the default folder for failures.
+ */
+export function readFailureFile(file: string, cwd = process.cwd()): StoredFailure {
   const failure = readFailure(file)
-  const [here, usual] = [dirname(resolve(file)), resolve(FAILURES)].map((base): StoredFailure => {
-    const test = failure.test && { ...failure.test, file: resolve(base, failure.test.file) }
-    return { file, failure, reference: parseReference(failure.scenario, base), test }
+  const path = failure.test?.path && resolve(projectOf(join(cwd, 'package.json')), failure.test.path)
+  const [here, usual] = [dirname(resolve(file)), resolve(cwd, FAILURES)].map((base): StoredFailure => {
+    const reference = parseReference(failure.scenario, base)
+    const named = reference.test === undefined ? undefined : { file: reference.file!, name: reference.test }
+    return {
+      file,
+      failure,
+      reference,
+      test: failure.test ? { ...failure.test, file: resolve(base, failure.test.file) } : named,
+    }
   })
   const exists = ({ reference, test }: StoredFailure): boolean =>
     statOf(reference.file ?? reference.program ?? reference.goPackage ?? test?.file ?? '.') !== undefined
-  return exists(here) || !exists(usual) ? here : usual
+  const found = exists(here) || !exists(usual) ? here : usual
+  const { test, reference } = found
+  // Several packages of a workspace may have a test file of one name.
+  const isElsewhere =
+    test && path && statOf(path) && (!statOf(test.file) || resolve(projectOf(test.file), test.path!) === path)
+  if (!isElsewhere) return found
+  return {
+    ...found,
+    test: { ...test, file: path },
+    reference: reference.test === undefined ? reference : { ...reference, file: path },
+  }
 }

@@ -3,7 +3,6 @@ import { InputError, shown, unknownWord } from '../../engine/input/index.js'
 import { loadModule } from './module.js'
 import { parseReference, type Reference } from '../files/reference.js'
 import { loadScenario, scenarioIn, settings } from './scenario.js'
-import { loadTests } from './tests.js'
 
 /**
  * Finds a mutant in the package or among the exports of the scenario's file.
@@ -25,8 +24,6 @@ export async function loadMutant(name: string, reference: Reference, field: stri
 }
 
 async function ownMutants(reference: Reference, field: string): Promise<readonly Mutant[]> {
-  if (reference.test !== undefined)
-    return (await loadTests(reference, field)).flatMap(({ mutant }) => mutant ?? [])
   return reference.file === undefined ? [] : mutantsIn(await loadModule(reference.file, field))
 }
 

@@ -4,7 +4,6 @@ import { isScenario } from '../../runs/scenario/scenario.js'
 import { isInputError } from '../files/bad-input.js'
 import { errorText } from '../files/error-text.js'
 import { exported, loadModule } from './module.js'
-import { loadTests } from './tests.js'
 import type { Reference } from '../files/reference.js'
 
 const wanted = {
@@ -37,7 +36,6 @@ export async function loadScenario({ isRaces, ...reference }: Reference, field: 
   const { name, file, member, program, goPackage } = reference
   if (goPackage !== undefined) return (await entry('node')).goTestScenario(goPackage)
   if (program !== undefined) return (await entry('node')).maelstromScenario(program)
-  if (reference.test !== undefined) return (await loadTests(reference, field))[0].scenario
   if (file !== undefined) return scenarioIn(await loadModule(file, field), file, member, field)
   const { scenarioNamed } = await import('../../../scenarios/by-name.js')
   const found = await scenarioNamed(name!)

@@ -1,5 +1,6 @@
 import type { Mutant, Parameters, Scenario } from 'seedbed'
 import type { Reference } from '../files/reference.js'
+import { inlineScenario } from './inline-scenario.js'
 import { loadMutant } from './mutant.js'
 import { loadScenario } from './scenario.js'
 
@@ -32,6 +33,10 @@ export async function loaded(
 }
 
 async function load({ reference, mutant }: Subject): Promise<Code> {
+  if (reference.test !== undefined) {
+    const found = await inlineScenario(reference.file!, reference.test)
+    return { scenario: found.scenario, mutant: found.mutant }
+  }
   const scenario = await loadScenario(reference, 'scenario')
   return mutant === undefined
     ? { scenario }

@@ -1,18 +1,10 @@
 import { existsSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { dirname, relative, resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import type { Parameters, Scenario } from 'seedbed'
-import { type CampaignResult, parseShard, type Shard } from 'seedbed/search'
-import { InputError, shown } from '../../engine/input/index.js'
-import {
-  anything,
-  callback,
-  checkedOptions,
-  type Rule,
-  seedsIn,
-  text,
-  wholeNumber,
-} from '../../runs/run/check-options.js'
+import type { CampaignResult } from 'seedbed/search'
+import { InputError } from '../../engine/input/index.js'
+import { anything, callback, checkedOptions, type Rule, text } from '../../runs/run/check-options.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import type { Given } from '../../runs/scenario/types.js'
 import { callingFile, plainPath } from '../campaign/home.js'
@@ -21,60 +13,31 @@ import { type GivenJob, jobOf } from '../campaign/options.js'
 import { passLine } from '../campaign/pass-line.js'
 import { unreachedText } from '../campaign/plant/lines-text.js'
 import { unreachedLines } from '../campaign/plant/plant.js'
-import { saveBackgroundWork } from '../campaign/threads/engine-settings.js'
 import { Thread } from '../campaign/threads/thread.js'
 import { warningsOf } from '../campaign/warnings.js'
 import { readStored, type StoredFailure } from '../files/stored-failures.js'
 import type { Subject } from '../load/subject.js'
 import { judgeStored } from './judge-stored.js'
-import { reportCampaign, type Outcome, type TestContext, reportReplay } from './report-failure.js'
+import {
+  reportCampaign,
+  type Outcome,
+  type Printed,
+  type TestContext,
+  reportReplay,
+} from './report-failure.js'
 import { OPTIONS_OF_RUNNERS } from './options.js'
 import { Owner, type Position } from './owners.js'
 import { TestFiles } from './test-files.js'
+import { withoutTimeouts } from '../cli/runner/hold-timers.js'
+import { currentTest } from './current-test.js'
+import { describeRunner } from './describe-runner.js'
+import { testFileOf } from './test-file.js'
+import { TimeLimit } from './time-limit.js'
+import { asked, searchesDeeply } from './variables.js'
 import { startWatchdog } from './watchdog.js'
 import { subjectOf } from '../../runs/run/subject.js'
 import { hostingOf } from '../../runs/run/hosting.js'
 import { type JudgeOptions, usualSeedsOf } from '../campaign/declared-options.js'
-
-/** The seeds or the failure file that a test runs, after the environment variables were applied. */
-interface SeedSelection extends Pick<JudgeOptions, 'from' | 'seeds' | 'shard' | 'outages'> {
-  /** A failure file to run instead of seeds. */
-  readonly replay?: string
-}
-
-/**
- * Applies the environment variables `SEEDBED_SEED` (run only this seed), `SEEDBED_SEEDS` (number of seeds, or `auto`), `SEEDBED_FROM` (first seed),
- * `SEEDBED_SHARD` (`2/5`: the second of five parts) and `SEEDBED_REPLAY` (a failure file).
- *
- * @throws InputError when one of them is invalid
- */
-export function asked(
-  given: SeedSelection,
-  env: Readonly<Record<string, string | undefined>>,
-): SeedSelection {
-  const { SEEDBED_SEED: seed, SEEDBED_SEEDS: seeds, SEEDBED_SHARD: shard, SEEDBED_REPLAY: replay } = env
-  const { SEEDBED_FROM: from } = env
-  if (replay) return { ...given, replay }
-  if (seed && (seeds || shard || from))
-    throw new InputError(
-      'SEEDBED_SEED',
-      'it selects one seed and cannot be used with SEEDBED_SEEDS, SEEDBED_FROM or SEEDBED_SHARD',
-    )
-  if (seed)
-    return { from: wholeNumber('SEEDBED_SEED', seed, 0, Number.MAX_SAFE_INTEGER), seeds: 1, outages: false }
-  const all = {
-    ...given,
-    ...(seeds && { seeds: seedsIn('SEEDBED_SEEDS', seeds) }),
-    ...(from && { from: wholeNumber('SEEDBED_FROM', from, 0, Number.MAX_SAFE_INTEGER) }),
-  }
-  return shard ? { ...all, shard: withSeeds(parseShard(shard, 'SEEDBED_SHARD'), all.seeds) } : all
-}
-
-/** The variable applies to all tests. If one has fewer seeds than there are shards, the further shards repeat a seed, so that none passes without a run. */
-function withSeeds(shard: Shard, seeds: SeedSelection['seeds']): Shard {
-  if (typeof seeds !== 'number' || seeds >= shard.count) return shard
-  return { index: ((shard.index - 1) % seeds) + 1, count: seeds }
-}
 
 /** Options of `assertPasses`. @public */
 export interface AssertPassesOptions<G = Parameters> extends Omit<
@@ -85,13 +48,17 @@ export interface AssertPassesOptions<G = Parameters> extends Omit<
   readonly seeds?: number | 'auto'
   /** The first seed. Default: 0. `SEEDBED_FROM` replaces it, and `SEEDBED_SEED` runs only one seed. */
   readonly from?: number
+  /** The time for seeds, ms of real time. Without `seeds`, the test runs as many as fit. With `seeds`, it is undecided unless all fit. Default: none. */
+  readonly budget?: number
+  /** Whether the test writes files: its stored failures, a failure file and its report. It runs the failures that are stored in any case. Default: true. */
+  readonly store?: boolean
   /** Whether a failure gets an HTML report beside its failure file, or the path of that report. Default: true. */
   readonly report?: boolean | string
   /** Whether a test that passes repeats its runs, and lists the lines of your processes that none has reached. Default: false. */
   readonly lines?: boolean
-  /** The time after which the test runner ends the test, ms. Shrinking ends early enough for the message. Default: none. */
+  /** The time after which the test runner ends the test, ms. Shrinking ends early enough for the message. Default: that of the running test. */
   readonly timeout?: number
-  /** The test file, as a path or as `import.meta.url`. Failures are stored next to it. Default: the calling file. */
+  /** The test file, as a path or as `import.meta.url`. Failures are stored next to it. Default: the file that the runner has started. */
   readonly file?: string
   /** The name under which failures of this test are stored. Default: the name of the scenario. */
   readonly name?: string
@@ -143,73 +110,89 @@ export function assertPasses<P = Parameters, const G extends Parameters = Parame
 export async function assertPasses(scenario: Scenario, given: AssertPassesOptions = {}): Promise<void> {
   checkScenario(scenario)
   const options = checkedOptions('assertPasses', given, rules)
-  startWatchdog()
-  const caller = callingFile(assertPasses)
-  const testFile = options.file === undefined ? caller : pathOf(plainPath(options.file), caller)
-  if (testFile === undefined)
-    throw new InputError('file', 'the file of this test is not known: give its path, or import.meta.url')
   const call = { stack: '' }
   Error.captureStackTrace(call, assertPasses)
   const { name = scenario.name, position = { id: call.stack.split('\n')[1] } } = options
-  const outcome = await judge(
-    scenario,
-    { ...options, position },
-    new Owner(testFile, name, scenario, position),
+  const current = position.current ?? currentTest(position.task)
+  const caller = callingFile(assertPasses)
+  const testFile = testFileOf(options.file, caller, current, name)
+  // The option `file` may name a file that no runner has started.
+  const isStarted = options.file === undefined || relative(testFile, current.file ?? '') === ''
+  const runner = () => position.runner ?? (isStarted ? describeRunner(current, testFile, name) : undefined)
+  const files = new TestFiles(new Owner(testFile, name, scenario, position), runner, options.store ?? true)
+  const limit = new TimeLimit(current, options.timeout, position.task !== undefined)
+  const outcome = await withoutTimeouts(() =>
+    judge(
+      scenario,
+      { ...(options.file === undefined ? withPathsFrom(caller ?? testFile, options) : options), position },
+      files,
+      limit,
+    ),
   )
   if (outcome === undefined) return
-  const { message, verdict } = outcome
+  const { verdict } = outcome
+  const message = verdict === 'undecided' ? limit.withAdvice(outcome.message) : outcome.message
+  // The runner has already shown its own error, and jest refuses calls of `console` after a test.
+  if (limit.isLate) process.stderr.write(`seedbed: "${name}": ${message}\n`)
   const failure = Object.assign(new SimulationFailure(message), { verdict })
   // Use the stack of the call, which contains the line of the test. The current stack does not.
   failure.stack = `${failure.name}: ${message}\n${call.stack.split('\n').slice(1).join('\n')}`
   throw failure
 }
 
-/** Resolves the option `file`. Tests may start in any folder, so a relative path that leads nowhere is tried from the folders above the caller. */
-function pathOf(file: string, caller: string | undefined): string {
-  const paths = [resolve(file)]
-  for (let below = caller ?? '.'; dirname(below) !== below; below = dirname(below))
-    paths.push(resolve(dirname(below), file))
-  return paths.find((path) => existsSync(path)) ?? paths[0]
+/** Makes the paths of options absolute. They are relative to the calling file. */
+function withPathsFrom(
+  caller: string,
+  { module, accepted, ...others }: AssertPassesOptions,
+): AssertPassesOptions {
+  const absolute = (path: string): string => resolve(dirname(caller), plainPath(path))
+  return {
+    ...others,
+    module:
+      typeof module === 'string' ? absolute(module) : module && { ...module, file: absolute(module.file) },
+    accepted: typeof accepted === 'string' ? absolute(accepted) : accepted,
+  }
 }
-
-/** The part of a test's time after which a test that cannot pass stops its work. The rest is for its message. */
-const SHARE_OF_TIMEOUT = 0.8
 
 /** Runs the stored failures and the campaign, or the failure file. Returns undefined if the test passes. */
 async function judge(
   scenario: Scenario,
   options: AssertPassesOptions,
-  owner: Owner,
+  files: TestFiles,
+  signal: TimeLimit,
 ): Promise<Outcome | undefined> {
-  const { testFile } = owner
-  const { timeout = Infinity, report = true, rerun } = options
-  const { seeds = usualSeedsOf(subjectOf(scenario, { parameters: options.parameters }).parts) } = options
+  const { testFile, owner } = files
+  const { budget, report = true, rerun, parameters, workers = 1 } = options
+  const {
+    seeds = budget === undefined ? usualSeedsOf(subjectOf(scenario, { parameters }).parts) : undefined,
+  } = options
   const { replay, ...selected } = asked({ seeds }, process.env)
-  // For test runners, 0 means no limit.
-  const deadline = performance.now() + (timeout || Infinity) * SHARE_OF_TIMEOUT
-  let mayPass = true
-  const signal = {
-    get aborted() {
-      return !mayPass && performance.now() >= deadline
-    },
-  }
-  const files = new TestFiles(owner)
-  const job: GivenJob = await jobOf(scenario, { ...options, ...selected, signal }, testFile, {
-    // Shrinking makes as many runs as a long campaign.
-    onFound: () => void (job.accepted === undefined && saveBackgroundWork()),
+  const given = await jobOf(scenario, { ...options, ...selected, signal, workers }, testFile, {
     onKept(kept) {
-      mayPass &&= kept === undefined
+      signal.isFailing ||= kept !== undefined
       if (kept?.shrunk !== undefined) files.keepForNow(kept.shrunk.failure, job.source.guess)
     },
   })
+  const job: GivenJob = { ...given, budget, seeds: selected.seeds }
   const place: TestContext = { job, files, report, rerun }
   try {
     const subject =
       IS_SANDBOXED &&
       hostingOf(scenario.options(job.code.parameters)).isIsolated &&
       (await job.source.subject())
-    if (subject && typeof job.code.strategy === 'string')
-      return await outsideSandbox(subject, { ...options, file: testFile })
+    if (subject && typeof job.code.strategy === 'string') return await outsideSandbox(subject, options, place)
+    const { SEEDBED_REQUEST: request } = process.env
+    if (request) {
+      const { answerRequest } = await import('../cli/runner/answer-request.js')
+      return void (await answerRequest(request, {
+        ...job,
+        testFile,
+        name: files.test,
+        marksOf: owner.marksOf,
+        watch: startWatchdog,
+      }))
+    }
+    startWatchdog()
     if (replay !== undefined) return await replayFile(replay, place, options)
     owner.begin()
     return (await judgeStored(place, searchesDeeply())) ?? (await search(place, options))
@@ -218,23 +201,30 @@ async function judge(
   }
 }
 
-function searchesDeeply(): boolean {
-  const { SEEDBED_NEARBY: value = '' } = process.env
-  if (!['', '0', '1'].includes(value)) throw new InputError('SEEDBED_NEARBY', `${shown(value)} is not 0 or 1`)
-  return value === '1'
-}
-
 /** Whether the runner gives tests their own global object, as jest does. Programs need the real one, on which Node's own modules work. */
 const IS_SANDBOXED = runInThisContext('globalThis') !== globalThis
 
-function outsideSandbox(subject: Subject, given: AssertPassesOptions): Promise<Outcome | undefined> {
-  const options = { ...given, mutant: undefined, strategy: undefined, rerun: undefined, skip: undefined }
+function outsideSandbox(
+  subject: Subject,
+  given: AssertPassesOptions,
+  { files, job }: TestContext,
+): Promise<Outcome | undefined> {
+  const position = { ...given.position!, task: undefined, runner: files.runner() }
+  const options = {
+    ...given,
+    file: files.testFile,
+    position,
+    mutant: undefined,
+    strategy: undefined,
+    rerun: undefined,
+    skip: undefined,
+  }
   const thread = new Thread('cli/test-worker.js')
   return thread
-    .ask<Outcome | undefined, string>(
+    .ask<Outcome | undefined, Printed>(
       'test',
       { ...subject, options },
-      { onNews: (text) => console.warn(text) },
+      { onNews: ({ method, text }) => method && console[method](text), signal: job.signal },
     )
     .finally(() => thread.end())
 }
@@ -270,16 +260,20 @@ async function replayFile(
 
 async function search(place: TestContext, { lines }: AssertPassesOptions): Promise<Outcome | undefined> {
   const { job, files } = place
-  if (job.seeds === 'auto' && job.accepted === undefined) saveBackgroundWork()
   const judgement = await (await Judge.of(job)).run()
   for (const warning of warningsOf(files.test, judgement.result, job.source.warnings))
     console.warn(`seedbed: ${warning}`)
-  // Some projects fail a test that calls `console.warn`.
   const passes = judgement.verdict === 'pass' ? passLine(judgement.result) : undefined
   const unreached = passes && lines ? await linesText(place, judgement.result) : undefined
   for (const text of [judgement.result.offer, passes, unreached])
-    if (text) process.stdout.write(`seedbed: "${files.test}": ${text}\n`)
-  return judgement.verdict === 'pass' ? undefined : reportCampaign(judgement, place)
+    if (text) console.log(`seedbed: "${files.test}": ${text}`)
+  if (judgement.verdict === 'pass') return undefined
+  const { verdict, message } = await reportCampaign(judgement, place)
+  const isCut = judgement.ended === 'budget' && verdict === 'undecided'
+  return {
+    verdict,
+    message: isCut ? `${message}\n  For more time, set the option \`budget\`, in ms` : message,
+  }
 }
 
 /** Returns the output of the option `lines`. A scenario that no module exports is loaded from the test file. */

@@ -1,14 +1,16 @@
 import { existsSync } from 'node:fs'
-import { run, type RunResult, type Scenario } from 'seedbed'
-import { type Failure, storedPlan, validateFailure } from 'seedbed/search'
-import { InputError } from '../../engine/input/index.js'
+import { run, type RunResult } from 'seedbed'
+import { type Failure, storedPlan } from 'seedbed/search'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
 import { answerOf, isOf, judgeFix, unlessTolerated } from '../campaign/judge-fix.js'
-import { isInputError } from '../files/bad-input.js'
+import { type Outdated, outdatedLine } from '../campaign/outdated.js'
 import { replayCommand } from '../files/quoted.js'
-import { idOf, keepRegression, type Regression, regressionsFile } from '../files/regressions.js'
+import { idOf, type Regression, regressionsFile } from '../files/regressions.js'
 import type { Doubtful } from './owners.js'
 import { type TestContext, type Outcome, reportRun } from './report-failure.js'
+
+/** A line near which the test searches, because its own plan passes or is outdated. */
+type Searched = Regression & { readonly outdated?: Outdated }
 
 const nameOf = (failure: Failure): string =>
   `the stored failure ${idOf(failure)} (${failure.violation.check}, seed ${failure.seed})`
@@ -21,12 +23,11 @@ const warn = ({ test, failure }: Regression, text: string): void =>
  *
  * @param isDeep - whether to search as `seedbed replay --nearby` does
  * @returns undefined if none of them fails the test
- * @throws InputError if a stored plan no longer fits the scenario
  */
 export async function judgeStored(place: TestContext, isDeep: boolean): Promise<Outcome | undefined> {
   const { code } = place.job
   const file = regressionsFile(place.files.testFile)
-  const passing: Regression[] = []
+  const passing: Searched[] = []
   const { own, doubtful, ofOthers } = place.files.owner.lines()
   for (const line of ofOthers) place.files.markAsShared(line)
   for (const line of own.filter(({ failure }) => failure.mutant === code.mutant?.name)) {
@@ -38,7 +39,11 @@ export async function judgeStored(place: TestContext, isDeep: boolean): Promise<
       )
       continue
     }
-    assertValid(failure, code.scenario, file)
+    const outdated = await outdatedLine(line, code)
+    if (outdated !== undefined) {
+      if (!line.retired) passing.push({ ...line, outdated })
+      continue
+    }
     const { verdict, discarded, skippedRules = [] } = await runOf(failure, place)
     const failed =
       verdict !== 'pass' && (await unlessTolerated({ ...failure, plan: storedPlan(failure) }, place.job))
@@ -87,12 +92,7 @@ async function failsAgain(line: Regression, { job, files }: TestContext): Promis
   const { failure } = line
   const claims = files.owner.claimsAs(line)
   if (claims === false || !isOf(failure, job.code.scenario, job.code)) return undefined
-  try {
-    validateFailure(failure, job.code.scenario)
-  } catch (error) {
-    if (isInputError(error)) return undefined
-    throw error
-  }
+  if (await outdatedLine(line, job.code)) return undefined
   const failed = await unlessTolerated({ ...failure, plan: storedPlan(failure) }, job)
   const isSame = failed?.violations[0]?.check === failure.violation.check
   return isSame && (claims === true || failed.outsideModel.length === 0) ? failed : undefined
@@ -110,31 +110,42 @@ function reportStored(
 }
 
 async function judgeSimilar(
-  passing: readonly Regression[],
+  lines: readonly Searched[],
   place: TestContext,
   isDeep: boolean,
 ): Promise<Outcome | undefined> {
-  const { testFile } = place.files
-  const file = regressionsFile(testFile)
-  for (const line of passing) {
-    const { failure, fixed } = line
-    const nearby = await judgeFix(failure, place.job, { isDeep, fix: fixed })
+  const { job, files } = place
+  const file = regressionsFile(files.testFile)
+  for (const { outdated, ...line } of lines) {
+    const { failure } = line
+    const options = { isDeep, fix: outdated ? undefined : line.fixed, signal: job.signal }
+    const nearby = await judgeFix(outdated?.renewed ?? failure, job, options)
     const { failed, runs, fix } = nearby
-    if (failed !== undefined)
+    const command = `${replayCommand(`${file}#${idOf(failure)}`)} --nearby`
+    if (failed !== undefined) {
+      const state = outdated ? 'is outdated' : 'passes with the changed code'
       return reportRun(
         failed,
         place,
-        `the plan stored in ${file} passes with the changed code, but this similar plan fails (attempt ${runs})`,
+        `the plan stored in ${file} ${state}, but this similar plan fails (attempt ${runs})`,
       )
+    }
+    if (job.signal.aborted) {
+      const text = [
+        `${job.code.scenario.name} is undecided`,
+        `the search near ${nameOf(failure)} was interrupted after ${runs} runs`,
+        `This command makes it short: ${command}`,
+      ]
+      return { verdict: 'undecided', message: text.join('\n  ') }
+    }
+    const answer = outdated ? `is outdated: ${outdated.reason}` : answerOf(nearby, failure)
     if (fix === undefined)
       warn(
         line,
-        `${answerOf(nearby, failure)}. To test a fix deeply, once: ${replayCommand(`${file}#${idOf(failure)}`)} --nearby`,
+        `${answer}.\n  ${outdated ? 'To find its bug again, or to retire it' : 'To test a fix deeply, once'}: ${command}`,
       )
-    else if (isDeep) {
-      keepRegression(testFile, { ...line, fixed: fix })
-      warn(line, `${answerOf(nearby, failure)}. This is recorded in ${file}`)
-    }
+    else if (isDeep && files.mark(line, outdated ? { retired: true } : { fixed: fix }))
+      warn(line, `${answer}. This is recorded in ${file}`)
   }
   return undefined
 }
@@ -152,16 +163,4 @@ function runOf(failure: Failure, { job: { code } }: TestContext): Promise<RunRes
   }
   const work = (): Promise<RunResult> => run(code.scenario, options)
   return OuterState.of(code.scenario, code.parameters)?.asAtFirst(work) ?? work()
-}
-
-function assertValid(failure: Failure, scenario: Scenario, file: string): void {
-  try {
-    validateFailure(failure, scenario)
-  } catch (error) {
-    if (!isInputError(error)) throw error
-    throw new InputError(
-      file,
-      `${nameOf(failure)} no longer fits the scenario: ${error.message}. Change this field in its line`,
-    )
-  }
 }

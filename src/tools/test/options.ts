@@ -1,9 +1,11 @@
-import { flag, optional } from '../../runs/run/check-options.js'
+import { flag, optional, whole } from '../../runs/run/check-options.js'
 import { OPTIONS_OF_TESTS } from '../campaign/declared-options.js'
 
 /** The options that both `assertPasses` and `simTest` have. */
 export const OPTIONS_OF_RUNNERS = {
   ...OPTIONS_OF_TESTS,
+  budget: whole(1, 1e9),
+  store: flag,
   lines: flag,
   report: optional('true, false or the path of a file', (found) =>
     ['boolean', 'string'].includes(typeof found),

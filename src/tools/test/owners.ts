@@ -2,11 +2,16 @@
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import type { Scenario } from 'seedbed'
+import type { Failure } from 'seedbed/search'
+import type { Marks, TestRunner } from '../../runs/search/found-by.js'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
+import { usesOf } from '../campaign/outdated.js'
+import { textOf } from '../files/project.js'
 import { readRegressions, type Regression } from '../files/regressions.js'
 import { statOf } from '../files/write-whole.js'
+import type { CurrentTest, VitestTask } from './current-test.js'
 import { warnOfUnused } from './orphans.js'
-import { testFilesWithFailures, textOf } from './strays.js'
+import { testFilesWithFailures } from './strays.js'
 import { isWatching } from './typos.js'
 
 const hashOf = (value: unknown): string =>
@@ -31,6 +36,11 @@ export interface Position {
   readonly id: string
   /** The names of all tests of the file, if they are known. */
   readonly tests?: readonly string[]
+  /** Present for `simTest`. */
+  readonly task?: VitestTask
+  /** These two are present if the test has moved into a thread that cannot see its runner. */
+  readonly current?: CurrentTest
+  readonly runner?: TestRunner
 }
 
 /** A line that may be of another scenario. It counts only if its plan violates the same check again. */
@@ -72,7 +82,7 @@ export class Owner {
   constructor(
     readonly testFile: string,
     readonly test: string,
-    private readonly scenario: Scenario,
+    readonly scenario: Scenario,
     private readonly position: Position,
   ) {}
 
@@ -84,6 +94,13 @@ export class Owner {
   get mark(): string {
     return (this.known ??= markOf(this.scenario))
   }
+
+  /** Returns the facts about this test's scenario that are stored with a failure. */
+  readonly marksOf = (failure: Failure): Marks => ({
+    owner: this.mark,
+    ...(this.isShared && { shared: true }),
+    uses: usesOf(failure, this.scenario),
+  })
 
   /** The tests of this name that have begun with another scenario. */
   private get namesakes(): Owner[] {

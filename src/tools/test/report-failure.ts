@@ -11,7 +11,7 @@ import type { Kept } from '../campaign/kept.js'
 import type { GivenJob } from '../campaign/options.js'
 import { withStates } from '../campaign/with-states.js'
 import { quotedPath, replayCommand } from '../files/quoted.js'
-import { regressionsFile } from '../files/regressions.js'
+import { isStored as hasLine, regressionsFile } from '../files/regressions.js'
 import { writeWhole } from '../files/write-whole.js'
 import { failureMessage, type Notes } from './failure-message.js'
 import type { TestFiles } from './test-files.js'
@@ -28,6 +28,12 @@ export interface TestContext {
 
 /** The end of a test that has not passed. */
 export type Outcome = Pick<Reason, 'verdict' | 'message'>
+
+/** A call of `console` in the thread of a test. An empty one only asks whether the test may go on. */
+export interface Printed {
+  readonly method?: 'log' | 'warn'
+  readonly text?: string
+}
 
 /** Describes a campaign that has not passed. */
 export function reportCampaign(
@@ -74,18 +80,26 @@ async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Pr
   const { job, files, rerun } = place
   const { failure, story } = kept.shrunk ?? kept
   const { shrunk } = kept
-  const home = (await job.source.subject())?.reference
-  const isLeftOut = await isTypo(failure, job.code)
+  const runner = files.runner()
+  // The file of a built-in scenario replays without its test too.
+  const needsModule = files.writes && (runner === undefined || job.source.guess?.name !== undefined)
+  const home = needsModule ? (await job.source.subject())?.reference : undefined
+  const isLeftOut =
+    !hasLine(files.testFile, { test: files.test, failure }) && (await isTypo(failure, job.code))
   files.withdraw()
   const isStored = !isLeftOut && files.store(failure)
   const file = files.write(failure, home)
-  const command = home && file ? replayCommand(file) : (rerun?.(file) ?? runAgain(failure, isStored))
+  const command =
+    (runner ? !runner.partial : home) && file
+      ? replayCommand(file)
+      : (rerun?.(file) ?? runAgain(failure, isStored))
   const result = await repeated(failure, job)
   return failureMessage({
     ...{ failure, result, story, file, command, shrunk, shrunkMs: shrunk?.stop?.afterMs },
     notes: {
       report: result && writePage(result, file, place),
       ...notes,
+      ...(isLeftOut && { known: undefined }),
       ...(isStored && storage(files, notes)),
       ...(!(isLeftOut && isInStory(failure)) && adoption(file, isLeftOut)),
       unshrunk: kept.unshrunk,

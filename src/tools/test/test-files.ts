@@ -1,10 +1,14 @@
 import { rmSync } from 'node:fs'
 import type { Failure } from 'seedbed/search'
+import type { FoundBy, TestRunner } from '../../runs/search/found-by.js'
+import { projectOf } from '../files/project.js'
 import { failurePath, withVersion, writeFailure } from '../files/failure-files.js'
 import { FAILURES, type Reference, writeReference } from '../files/reference.js'
 import {
   isStored,
   keepRegression,
+  lineOf,
+  markRegression,
   type Regression,
   regressionsFile,
   removeRegression,
@@ -24,7 +28,15 @@ export class TestFiles {
   /** The name under which the failures of the test are stored. */
   readonly test: string
 
-  constructor(readonly owner: Owner) {
+  /**
+   * @param runner - describes the runner of the test; undefined if `seedbed replay` cannot start it
+   * @param writes - false with `store: false`
+   */
+  constructor(
+    readonly owner: Owner,
+    readonly runner: () => TestRunner | undefined,
+    readonly writes: boolean,
+  ) {
     this.testFile = owner.testFile
     this.test = owner.test
   }
@@ -34,7 +46,7 @@ export class TestFiles {
     const line = { test: this.test, failure }
     this.provisional ??= {
       line: !mayBeTypo(failure) && !isStored(this.testFile, line) && this.store(failure) && line,
-      file: this.write(failure, home),
+      file: this.write(failure, this.runner() ? undefined : home),
     }
   }
 
@@ -49,26 +61,38 @@ export class TestFiles {
 
   /** Adds a failure to the file beside the test, and returns whether it has. A smoke test is not stored, because every campaign begins with it. */
   store(failure: Failure): boolean {
-    const { testFile, test, owner } = this
-    const line: Regression = {
-      test,
-      failure: withVersion(failure),
-      owner: owner.mark,
-      ...(owner.isShared && { shared: true }),
-    }
+    const { testFile, owner } = this
+    const line = lineOf(withVersion(failure), this.foundBy(failure))
     const write = (): void => {
       const before = storedLine(testFile, line)
       if (before === undefined || !owner.mayBeOfOther(before)) keepRegression(testFile, line)
     }
-    return failure.plan.smoke !== true && this.attempt(regressionsFile(testFile), write)
+    return this.writes && failure.plan.smoke !== true && this.attempt(regressionsFile(testFile), write)
   }
 
   /** Records that a line has the name of several tests. A test that runs alone cannot know this. */
   markAsShared(line: Regression): void {
-    const { testFile } = this
     // In watch mode, the other test may be this one before an edit.
-    if (line.shared !== true && !isWatching())
-      this.attempt(regressionsFile(testFile), () => keepRegression(testFile, { ...line, shared: true }))
+    if (line.shared !== true && !isWatching()) this.mark(line, { shared: true })
+  }
+
+  /** Returns whether the mark was written. */
+  mark(line: Regression, mark: Parameters<typeof markRegression>[2]): boolean {
+    const { testFile } = this
+    return this.writes && this.attempt(regressionsFile(testFile), () => markRegression(testFile, line, mark))
+  }
+
+  private foundBy(failure: Failure): FoundBy {
+    const { testFile: file, test: name, owner } = this
+    const path = writeReference({ file }, projectOf(file))
+    return {
+      file,
+      name,
+      path,
+      scenario: owner.scenario.name,
+      ...owner.marksOf(failure),
+      runner: this.runner(),
+    }
   }
 
   /**
@@ -77,8 +101,8 @@ export class TestFiles {
    * @param home - the reference with which `seedbed replay` loads the scenario. Default: the test
    */
   write(failure: Failure, home: Reference = { file: this.testFile, test: this.test }): string | undefined {
-    const test = { file: writeReference({ file: this.testFile }, FAILURES), name: this.test }
-    const own = { ...failure, test }
+    if (!this.writes) return undefined
+    const own = { ...failure, test: this.foundBy(failure) }
     const file = failurePath(own, home, FAILURES)
     return this.attempt(file, () => writeFailure(file, own, home)) ? file : undefined
   }

@@ -2,6 +2,7 @@
 import { run } from 'seedbed'
 import { drawPlan, type Failure } from 'seedbed/search'
 import type { Code } from '../campaign/code.js'
+import { runnerArguments } from './runner-arguments.js'
 
 /** The errors with which JavaScript reports a misspelt name. */
 const MISSPELT =
@@ -10,7 +11,9 @@ const MISSPELT =
 export const isWatching = (): boolean =>
   process.env.VITEST_MODE === 'WATCH' ||
   process.env.WATCH_REPORT_DEPENDENCIES !== undefined ||
-  process.argv.some((option) => /^--watch(All)?$/.test(option))
+  ((process.env.JEST_WORKER_ID && runnerArguments('jest')) || process.argv).some((option) =>
+    /^--watch(-?all)?(=true)?$/i.test(option),
+  )
 
 /** Returns whether a story fails by itself, without a plan. */
 export const isInStory = ({ plan }: Failure): boolean =>

@@ -1,18 +1,24 @@
 /** Runs a whole test for a runner in whose sandbox programs cannot run. */
+import { format } from 'node:util'
+import type { Signal } from 'seedbed/search'
 import { assertPasses, type AssertPassesOptions, SimulationFailure } from 'seedbed/test'
 import { serve } from '../campaign/threads/thread.js'
 import { loaded, type Subject } from '../load/subject.js'
-import type { Outcome } from './report-failure.js'
+import type { Outcome, Printed } from './report-failure.js'
 
 async function test(
   { options, ...subject }: Subject & { readonly options: AssertPassesOptions },
-  onWarning: (text: string) => void,
+  onNews: (news: Printed) => void,
+  signal: Signal,
 ): Promise<Outcome | undefined> {
   const { scenario, ...code } = await loaded(subject)
   const { file, member } = subject.reference
-  console.warn = onWarning
+  for (const method of ['log', 'warn'] as const)
+    console[method] = (...values) => onNews({ method, text: format(...values) })
+  setInterval(onNews, 50, {})
+  const position = { ...options.position!, current: { signal } }
   try {
-    await assertPasses(scenario, { ...options, ...code, module: { file: file!, export: member } })
+    await assertPasses(scenario, { ...options, ...code, position, module: { file: file!, export: member } })
     return undefined
   } catch (error) {
     if (error instanceof SimulationFailure) return { verdict: error.verdict, message: error.message }

@@ -1,9 +1,11 @@
 import { relative } from 'node:path'
 import type { Parameters, Scenario, Sim } from 'seedbed'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
-import { test } from 'vitest'
-import { anything, checkedOptions, type Rule } from '../../runs/run/check-options.js'
+import { test, type TestContext } from 'vitest'
+import { InputError, shown } from '../../engine/input/index.js'
+import { anything, checkedOptions, record, type Rule } from '../../runs/run/check-options.js'
 import { quotedPath, quotedPattern } from '../files/quoted.js'
+import { namesOf, type VitestTask } from '../test/current-test.js'
 import { OPTIONS_OF_RUNNERS } from '../test/options.js'
 import { orphanWarnings } from '../test/orphans.js'
 import { readSimTest } from '../load/sim-test-call.js'
@@ -14,7 +16,7 @@ export interface SimTestOptions<G = Parameters> extends Omit<
   AssertPassesOptions<G>,
   'file' | 'name' | 'rerun' | 'skip' | 'position'
 > {
-  /** The timeout of the test runner, ms of real time. Shrinking ends early enough for the message. Default: ten minutes. */
+  /** The timeout of the test runner, ms of real time. Shrinking ends early enough for the message. Default: ten minutes, plus `budget`. */
   readonly timeout?: number
   /** For a story: whether the faults and the workload of the scenario follow it. A number is their duration, ms. Default: false. */
   readonly handOver?: boolean | number
@@ -57,33 +59,97 @@ export function simTest<
   script?: (sim: Sim<Scenario<P, N, C>>) => unknown,
 ): void
 export function simTest(...given: unknown[]): void {
+  define(test, given, new Error())
+}
+
+/** Defines a test that does not run. */
+simTest.skip = ((...given: unknown[]) => define(test.skip, given, new Error())) as Define
+
+/** Defines a test, and skips the tests of its file that have no `only`. */
+simTest.only = ((...given: unknown[]) => define(test.only, given, new Error())) as Define
+
+/**
+ * Defines a test for each row, and fills in its name as `test.each` does. Give a function that returns the scenario of a row. If you give a
+ * scenario instead, each row has its parameters. A story gets the row as its second argument.
+ */
+simTest.each =
+  <Row>(rows: readonly Row[]) =>
+  <P = Parameters, N = Record<string, any>, C = unknown>(
+    name: string,
+    scenario: Scenario<P, N, C> | ((row: Row) => Scenario<P, N, C>),
+    options?: SimTestOptions | ((sim: Sim<Scenario<P, N, C>>, row: Row) => unknown),
+    script?: (sim: Sim<Scenario<P, N, C>>, row: Row) => unknown,
+  ): void => {
+    if (!Array.isArray(rows) || rows.length === 0)
+      throw new InputError('simTest.each', `found ${shown(rows)}; expected a list with at least one row`)
+    const definition = new Error()
+    const timeout = timeoutOf(typeof options === 'object' ? options : {})
+    test.for<Row>(rows)(name, { timeout }, (row, { task, skip }) => {
+      const rest = [options, script].map((one) =>
+        typeof one === 'function' ? (sim: never) => one(sim, row) : one,
+      )
+      const call = readSimTest<SimTestOptions>([
+        name,
+        typeof scenario === 'function' ? scenario(row) : scenario,
+        ...rest,
+      ])
+      const ofRow = typeof scenario === 'function' ? {} : record(row, 'simTest.each')
+      const parameters = { ...call.options.parameters, ...(ofRow as Parameters) }
+      return runTest(call.scenario, { ...call.options, parameters }, { task, skip }, definition)
+    })
+  }
+
+/** The two forms of `simTest`. */
+interface Define {
+  <P = Parameters, const G extends Parameters = Parameters>(
+    scenario: Scenario<P>,
+    options?: SimTestOptions<Given<P, G>>,
+  ): void
+  <P = Parameters, N = Record<string, any>, C = unknown, const G extends Parameters = Parameters>(
+    name: string,
+    scenario: Scenario<P, N, C>,
+    options?: SimTestOptions<Given<P, G>> | ((sim: Sim<Scenario<P, N, C>>) => unknown),
+    script?: (sim: Sim<Scenario<P, N, C>>) => unknown,
+  ): void
+}
+
+const timeoutOf = ({ timeout, budget }: SimTestOptions): number => timeout ?? 600_000 + (Number(budget) || 0)
+
+function define(as: typeof test.skip, given: readonly unknown[], definition: Error): void {
   const { name, scenario, options } = readSimTest<SimTestOptions>(given)
-  const definition = new Error()
-  const { timeout = 600_000 } = options
-  test(name, { timeout }, async ({ task, skip }) => {
-    checkedOptions('simTest', options, rules)
-    const file = task.file.filepath
-    const names = namesOf(task)
-    const position = { id: task.id, tests: testsIn(task.file) }
-    warnOfOrphans(task.file)
-    try {
-      const rerun = (failure: string | undefined): string => vitestCommand(file, names, failure)
-      await assertPasses(scenario, {
-        ...options,
-        timeout,
-        file,
-        name: names.join(' '),
-        rerun,
-        skip,
-        position,
-      })
-    } catch (error) {
-      // Use the stack of the definition, which contains the line of the test. The current stack does not.
-      if (error instanceof Error && error.name === 'SimulationFailure')
-        error.stack = `${error.name}: ${error.message}\n${(definition.stack ?? '').split('\n').slice(2).join('\n')}`
-      throw error
-    }
-  })
+  as(name, { timeout: timeoutOf(options) }, ({ task, skip }) =>
+    runTest(scenario, options, { task, skip }, definition),
+  )
+}
+
+async function runTest(
+  scenario: Scenario,
+  options: SimTestOptions,
+  { task, skip }: Pick<TestContext, 'task' | 'skip'>,
+  definition: Error,
+): Promise<void> {
+  checkedOptions('simTest', options, rules)
+  const file = task.file.filepath
+  const names = namesOf(task)
+  const position = { id: task.id, tests: testsIn(task.file), task }
+  warnOfOrphans(task.file)
+  try {
+    const rerun = (failure: string | undefined): string => vitestCommand(file, names, failure)
+    await assertPasses(scenario, {
+      ...options,
+      timeout: timeoutOf(options),
+      file,
+      name: names.join(' '),
+      rerun,
+      skip,
+      position,
+    })
+  } catch (error) {
+    // Use the stack of the definition, which contains the line of the test. The current stack does not.
+    if (error instanceof Error && error.name === 'SimulationFailure')
+      error.stack = `${error.name}: ${error.message}\n${(definition.stack ?? '').split('\n').slice(2).join('\n')}`
+    throw error
+  }
 }
 
 /** Returns the command that runs one test again. On Windows, no syntax sets a variable in every shell, so it relies on the stored failures, which run first. */
@@ -97,21 +163,10 @@ function vitestCommand(file: string, names: readonly string[], failure: string |
 /** The test files whose stored failures have been compared with their tests. */
 const compared = new WeakSet<object>()
 
-function warnOfOrphans(file: Named & { readonly filepath: string }): void {
+function warnOfOrphans(file: VitestTask & { readonly filepath: string }): void {
   if (compared.has(file)) return
   compared.add(file)
   for (const warning of orphanWarnings(file.filepath, testsIn(file))) console.warn(warning)
 }
 
-const testsIn = (task: Named): string[] => task.tasks?.flatMap(testsIn) ?? [namesOf(task).join(' ')]
-
-interface Named {
-  readonly tasks?: readonly Named[]
-  readonly name: string
-  readonly suite?: Named | undefined
-}
-
-/** Returns the names of the suites of a test, then its own name. `vitest -t` joins them with a space, since vitest 5 with ` > `. */
-function namesOf({ suite, name }: Named): string[] {
-  return suite === undefined || suite.name === '' ? [name] : [...namesOf(suite), name]
-}
+const testsIn = (task: VitestTask): string[] => task.tasks?.flatMap(testsIn) ?? [namesOf(task).join(' ')]

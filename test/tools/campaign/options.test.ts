@@ -6,7 +6,7 @@ import { holds, planFor } from 'seedbed/fast-check'
 import { campaign, compare, hunt, seedRunner } from 'seedbed/search'
 import { assertPasses } from 'seedbed/test'
 import { readSimTest } from '../../../src/tools/load/sim-test-call.js'
-import { asked } from '../../../src/tools/test/assert-passes.js'
+import { asked } from '../../../src/tools/test/variables.js'
 import { matchers } from '../../../src/tools/vitest/matchers.js'
 
 const idle = scenario({

@@ -21,6 +21,7 @@ test('a nearby failure has its file before it is shrunk', async () => {
   const failure = failureOf(await run(wrong, { seed: 0, trace: true }), 'wrong')
   const stored = { file: join(folder, 'wrong.json'), failure, reference: { name: 'wrong' } } as StoredFailure
 
-  await tryNearby(stored, { scenario: wrong }, true)
+  const nothing = () => Promise.resolve(undefined)
+  await tryNearby(stored, { scenario: wrong, accepted: nothing, runFirst: nothing }, { records: true })
   expect(hadFile).toBe(true)
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { asked } from '../../../src/tools/test/assert-passes.js'
+import { asked } from '../../../src/tools/test/variables.js'
 
 const given = { from: 10, seeds: 100 }
 

@@ -3,6 +3,7 @@ import * as v from 'valibot'
 import type { Violation } from '../../../checks/check/index.js'
 import { InputError, schemaError } from '../../../engine/input/index.js'
 import { keepingTraps } from '../../../engine/kernel/guard/guard.js'
+import { macrotask } from '../../../engine/kernel/macrotask.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { planSchema } from '../../run/plan.js'
 import { Runner } from '../../run/run.js'
@@ -74,6 +75,8 @@ export interface NearbyOptions {
   readonly fix?: Fix | undefined
   /** Returns whether a failed run ends the search. Default: each does. */
   readonly confirms?: (failed: RunResult) => Promise<boolean>
+  /** Ends the search early. Its answer then says nothing, unless a run has failed. */
+  readonly signal?: { readonly aborted: boolean }
   /** Called after each run, with the part of the work that is done. */
   readonly onRun?: (runs: number, part: number) => void
 }
@@ -225,9 +228,13 @@ class Search {
 
   /** Lets stages take turns, each with the same work, until they have done this much or the search is over. */
   private async spend(work: number, stages: readonly Stage[], isDone = (): boolean => false): Promise<void> {
+    const { signal } = this.options
     const end = Math.min(this.mostWork, this.work + work)
     const turns = stages.map((stage) => ({ stage, work: 0 }))
     while (turns.length > 0 && this.failed === undefined && this.work < end && !isDone()) {
+      // A test runner needs turns of the event loop to cancel its test.
+      if (signal !== undefined) await macrotask()
+      if (signal?.aborted) return
       const [turn] = turns.sort((a, b) => a.work - b.work)
       const before = this.work
       if ((await turn.stage.next()).done) turns.shift()

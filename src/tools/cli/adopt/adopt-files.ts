@@ -1,18 +1,25 @@
 import { readdirSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { validateFailure } from 'seedbed/search'
 import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
-import { isOf } from '../../campaign/judge-fix.js'
 import { refused } from '../../files/bad-input.js'
 import { replayCommand } from '../../files/quoted.js'
-import { idOf, isStored, keepRegression, type Regression, regressionsFile } from '../../files/regressions.js'
+import {
+  idOf,
+  isStored,
+  keepRegression,
+  lineOf,
+  readRegressions,
+  type Regression,
+  regressionsFile,
+} from '../../files/regressions.js'
 import { readFailureFile, type StoredFailure } from '../../files/stored-failures.js'
 import { assertWritableFile, statOf } from '../../files/write-whole.js'
 import { loadScenario } from '../../load/scenario.js'
-import { type ListedTest, listTests } from '../../load/tests.js'
 import { Exit } from '../exit-code.js'
 import { label } from '../output/layout.js'
 import { print } from '../output/print.js'
+import { Answers } from '../runner/ask-runner.js'
+import type { ListedTest } from '../runner/request.js'
 
 /** The options of `seedbed adopt`. */
 export interface AdoptArguments {
@@ -27,15 +34,16 @@ interface Adoption extends Regression {
 /** Adds failure files to the stored failures of their tests. It checks all files before it writes any. */
 export async function adoptFiles(files: readonly string[], options: AdoptArguments): Promise<Exit> {
   const checked: (Adoption & { readonly isNew: boolean })[] = []
-  for (const stored of files.flatMap(expanded).map(readFailureFile)) {
+  for (const stored of files.flatMap(expanded).map((file) => readFailureFile(file))) {
     const one = await adoptionOf(stored, options).catch((error: unknown) => {
       throw refused(error, `${stored.file} cannot be adopted`, stored.file)
     })
     assertWritableFile(regressionsFile(one.testFile), '--into')
     checked.push({ ...one, isNew: !isStored(one.testFile, one) })
   }
-  for (const { testFile, test, failure, isNew } of checked) {
-    if (isNew) keepRegression(testFile, { test, failure })
+  for (const { testFile, isNew, ...line } of checked) {
+    const { test, failure } = line
+    if (isNew) keepRegression(testFile, line)
     const file = regressionsFile(testFile)
     print(
       `the test "${test}" ${isNew ? 'now' : 'already'} begins with this failure of ${failure.violation.check}`,
@@ -67,25 +75,55 @@ async function adoptionOf(stored: StoredFailure, { into, test: wanted }: AdoptAr
     throw new InputError('--into', 'no test has written this file; give the path of a test file')
   if (statOf(testFile) === undefined)
     throw new InputError('--into', `there is no file ${relative('', testFile)}; give the path of a test file`)
-  // Only its own runner may be able to load that test.
-  if (into === undefined && wanted === undefined) return { testFile, test: test!.name, failure }
-  const { name, scenario } = await testFor(stored, await listTests(testFile, '--into'), wanted)
-  validateFailure(failure, scenario)
-  return { testFile, test: name, failure: { ...failure, scenario: scenario.name } }
+  const isOwn = testFile === test?.file && (wanted ?? test.name) === test.name
+  if (isOwn && into === undefined && test.owner !== undefined) return { testFile, ...lineOf(failure, test) }
+  try {
+    return {
+      testFile,
+      ...(await askedLine(stored, testFile, wanted ?? (into === undefined ? test?.name : undefined))),
+    }
+  } catch (error) {
+    // The files of 1.1.0 and earlier have no marks, and their runner may not start here.
+    if (isOwn && into === undefined) return { testFile, ...lineOf(failure, test) }
+    throw error
+  }
+}
+
+/** Returns the line that the fitting test of a file would store. */
+async function askedLine(
+  stored: StoredFailure,
+  testFile: string,
+  wanted: string | undefined,
+): Promise<Regression> {
+  const known =
+    testFile === stored.test?.file ? stored.test : readRegressions(testFile).find((line) => line.runner)
+  const runner = known?.runner && { ...known.runner, title: undefined }
+  const answers = await Answers.find({ file: stored.file, testFile }, runner)
+  if (answers.tests.length === 0 || answers.isInterrupted) throw answers.silence(testFile)
+  const { name, scenario, marks, misfit } = await testFor(stored, answers.tests, wanted)
+  if (misfit !== undefined) throw new InputError('', misfit)
+  return lineOf(stored.failure, { ...marks, runner, file: testFile, name, scenario })
 }
 
 async function testFor(
-  { failure, reference }: StoredFailure,
+  { failure, reference, test }: StoredFailure,
   tests: readonly ListedTest[],
-  wanted: string | undefined,
+  given: string | undefined,
 ): Promise<ListedTest> {
   const namesOf = (some: readonly ListedTest[]): string[] => [...new Set(some.map(({ name }) => name))]
+  const wanted = given ?? tests.find(({ name }) => name === test?.name)?.name
   if (wanted !== undefined && !namesOf(tests).includes(wanted))
     throw unknownWord('--test', wanted, namesOf(tests), 'a test of this file')
-  const scenario = wanted ?? reference.name ?? (await loadScenario(reference, 'scenario')).name
+  const scenario =
+    wanted ??
+    test?.scenario ??
+    reference.name ??
+    reference.test ??
+    (await loadScenario(reference, 'scenario')).name
   const fitting = tests.filter(
     (one) =>
-      (wanted === undefined ? one.scenario.name : one.name) === scenario && isOf(failure, one.scenario, one),
+      (wanted === undefined ? one.scenario : one.name) === scenario &&
+      (one.marks ?? one.misfit) !== undefined,
   )
   if (namesOf(fitting).length === 1) return fitting[0]
   if (fitting.length > 0)

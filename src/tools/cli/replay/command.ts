@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import type { Exit } from '../exit-code.js'
 import { exportFile, wholeNumber } from '../options.js'
-import type { ReplayArguments } from './replay-file.js'
+import type { ReplayArguments } from './replay-loaded.js'
 
 /** The option `--trace`, with or without a number. */
 interface Traced {
@@ -20,13 +20,14 @@ Examples:
   seedbed replay pay.test.ts.seedbed.json         all failures that these tests have stored
   seedbed replay failure.json --without-mutant    checks that the correct protocol passes
 
+A replay executes the code that the file names. The failure of a test runs in the runner of that test.
 If another version of seedbed wrote the file and the run differs, a pass is followed by the search of --nearby.
 
 Exit codes:
   0  it passes now
   1  it fails, in the same way or differently; or a similar plan fails
   2  the file cannot be used
-  3  undecided`
+  3  undecided, or the stored plan of a test is outdated`
 
 export function replayCommand(done: (exit: Exit) => void): Command {
   return new Command('replay')

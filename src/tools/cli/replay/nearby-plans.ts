@@ -1,23 +1,31 @@
-import { dirname, join } from 'node:path'
+import { join, resolve } from 'node:path'
 import type { RunResult } from 'seedbed'
 import type { Failure, Nearby } from 'seedbed/search'
 import { answerOf, judgeFix } from '../../campaign/judge-fix.js'
 import type { Kept } from '../../campaign/kept.js'
-import { jobOf } from '../../campaign/options.js'
+import type { Outdated } from '../../campaign/outdated.js'
 import { unexplained } from '../../campaign/runs.js'
 import { shrinkWithin } from '../../campaign/shrink-within.js'
 import { recordOf } from '../../campaign/story.js'
-import type { Played } from '../../campaign/with-states.js'
 import { withVersion } from '../../files/failure-files.js'
-import { FAILURES, writeReference } from '../../files/reference.js'
-import { idOf, isStored, keepRegression, type Regression, regressionsFile } from '../../files/regressions.js'
+import { replayCommand } from '../../files/quoted.js'
+import { FAILURES } from '../../files/reference.js'
+import {
+  idOf,
+  isStored,
+  keepRegression,
+  lineOf,
+  markRegression,
+  regressionsFile,
+} from '../../files/regressions.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
-import { loadTests } from '../../load/tests.js'
 import { Exit } from '../exit-code.js'
 import { keepFailureAs, keptJson } from '../files/keep-failures.js'
+import type { Loaded } from '../files/loaded.js'
 import { attempt } from '../files/unwritten.js'
 import { keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
+import { print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import { amount, wrapped } from '../output/table.js'
 import { announceFailure, saveInterimResult } from '../supervised/known.js'
@@ -31,25 +39,54 @@ export interface Searched {
 
 const WIDTH = 100
 
-/**
- * Searches deeply near a failure whose own plan passes.
- *
- * @param records - whether the result is stored beside the test that has stored the failure
- */
-export async function tryNearby(stored: StoredFailure, played: Played, records: boolean): Promise<Searched> {
+interface SearchOptions {
+  /** Whether the result is stored beside the test that has stored the failure. */
+  readonly records: boolean
+  /** The failure with which the search begins, if the stored plan is outdated. */
+  readonly renewed?: Failure
+}
+
+/** Says that a stored plan is outdated. With `--nearby`, it searches for the bug with today's requests and faults, and retires the plan. */
+export async function replayOutdated(
+  stored: StoredFailure,
+  loaded: Loaded,
+  { reason, renewed }: Outdated,
+  options: { readonly nearby?: boolean; readonly json?: boolean },
+): Promise<Exit> {
+  const { file, failure, retired = false } = stored
+  const nearby =
+    options.nearby && !retired ? await tryNearby(stored, loaded, { records: true, renewed }) : undefined
+  const hint = retired
+    ? []
+    : [
+        `${label('hint')}to find its bug again, or to retire it:`,
+        `${label('')}${replayCommand(file)} --nearby`,
+      ]
+  const title = `${loaded.scenario.name} · seed ${failure.seed} · ${retired ? 'retired' : 'outdated'}`
+  if (options.json) printJson({ file, outdated: reason, retired, nearby: nearby?.json })
+  else print([title, `  ${reason}`, '', ...(nearby?.lines ?? hint)].join('\n'))
+  if (nearby?.answer === 'fails') return Exit.failed
+  return retired || (nearby && nearby.answer !== 'unchecked') ? Exit.passed : Exit.undecided
+}
+
+/** Searches deeply near a failure whose own plan passes or is outdated. */
+export async function tryNearby(
+  stored: StoredFailure,
+  loaded: Loaded,
+  { records, renewed }: SearchOptions,
+): Promise<Searched> {
   const { failure } = stored
   saveInterimResult('', Exit.interrupted)
-  const nearby = await search(stored, played)
+  const nearby = await search(renewed ?? failure, loaded)
   const { runs, tried, answer, failed, fix, missing = -1 } = nearby
-  const kept = failed && (await keep(failed, stored, played))
-  const news = kept ? { failure: withVersion(kept.failure) } : fix && { failure, fixed: fix }
-  const recorded =
-    records && news && played.mutant?.name === failure.mutant
-      ? record(stored, news, played.scenario.name)
-      : undefined
+  const kept = failed && (await keep(failed, stored, loaded))
+  const mark = renewed ? { retired: true as const } : { fixed: fix }
+  const recorded = records && (kept ?? fix) ? record(stored, loaded, mark, kept?.failure) : undefined
   const effect = kept
     ? 'its test now begins with this plan'
-    : 'its test now needs only a few runs for this failure'
+    : renewed
+      ? 'the outdated plan is retired'
+      : 'its test now needs only a few runs for this failure'
   const lines = [
     ...wrapped(answerOf(nearby, failure).split(' '), WIDTH).map(
       (line, i) => label(i === 0 ? 'nearby' : '') + line,
@@ -72,13 +109,8 @@ export async function tryNearby(stored: StoredFailure, played: Played, records: 
   }
 }
 
-async function search({ failure, reference }: StoredFailure, { scenario, mutant }: Played): Promise<Nearby> {
-  const { file, member, test } = reference
-  const own =
-    test === undefined
-      ? { module: file && { file, export: member } }
-      : { accepted: (await loadTests(reference, 'scenario'))[0].accepted }
-  const job = await jobOf(scenario, { ...own, mutant, parameters: failure.parameters, seeds: 1 }, file)
+async function search(failure: Failure, { scenario, mutant, accepted }: Loaded): Promise<Nearby> {
+  const job = { code: { scenario, mutant }, accepted: await accepted() }
   const progress = new Progress()
   const onRun = (runs: number, part: number): void =>
     progress.show(
@@ -88,7 +120,6 @@ async function search({ failure, reference }: StoredFailure, { scenario, mutant 
     return await judgeFix(failure, job, { isDeep: true, onRun })
   } finally {
     progress.clear()
-    await job.source.close()
   }
 }
 
@@ -96,17 +127,14 @@ async function search({ failure, reference }: StoredFailure, { scenario, mutant 
 async function keep(
   failed: RunResult,
   { file, reference, test, isLine, ...stored }: StoredFailure,
-  { scenario, mutant }: Played,
+  { scenario, mutant, marksOf, cwd = '' }: Loaded,
 ): Promise<Kept> {
   const stem = isLine
-    ? join(FAILURES, `${scenario.name}-${idOf(stored.failure)}`)
+    ? join(cwd, FAILURES, `${scenario.name}-${idOf(stored.failure)}`)
     : file.replace(/(\.min|\.nearby)*(\.json)?$/, '')
   const write = (found: Omit<Failure, 'scenario'>): Kept => {
-    const failure: Failure = {
-      ...found,
-      scenario: scenario.name,
-      ...(test && { test: { ...test, file: writeReference({ file: test.file }, dirname(stem)) } }),
-    }
+    const own = withVersion({ ...found, scenario: scenario.name })
+    const failure = { ...own, test: test && { ...test, ...marksOf?.(own), scenario: scenario.name } }
     return { failure, file: keepFailureAs(`${stem}.nearby.json`, failure, reference) }
   }
   const whole = unexplained(failed).failure
@@ -117,14 +145,20 @@ async function keep(
   return { ...write(small.failure), story: small.story }
 }
 
-/** Writes a line beside the test of a failure, if the failure is stored there. Returns that file. */
+/** Marks the line of a failure, if its test has stored it, and adds a line for a new failure. Returns that file. */
 function record(
   { test, failure }: StoredFailure,
-  news: Omit<Regression, 'test'>,
-  scenario: string,
+  { mutant, marksOf, cwd }: Loaded,
+  mark: Parameters<typeof markRegression>[2],
+  found: Failure | undefined,
 ): string | undefined {
-  if (test === undefined || !isStored(test.file, { test: test.name, failure })) return undefined
-  const file = regressionsFile(test.file)
-  const line = { ...news, test: test.name, failure: { ...news.failure, scenario } }
-  return attempt('--nearby', file, () => keepRegression(test.file, line)) ? file : undefined
+  if (test === undefined || marksOf === undefined || mutant?.name !== failure.mutant) return undefined
+  const line = lineOf(failure, test)
+  if (!isStored(test.file, line)) return undefined
+  const file = cwd ? resolve(regressionsFile(test.file)) : regressionsFile(test.file)
+  const write = (): void => {
+    if (found !== undefined) keepRegression(test.file, lineOf(found, found.test!))
+    markRegression(test.file, line, mark)
+  }
+  return attempt('--nearby', file, write) ? file : undefined
 }

@@ -1,25 +1,12 @@
-import type { Violation } from 'seedbed'
-import { type Failure, replay, type Replay, replayOnce } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import type { Played } from '../../campaign/with-states.js'
-import { refused } from '../../files/bad-input.js'
-import { publicMessage, usesRecording } from '../../files/private-text.js'
-import { quoted, quotedPath, replayCommand } from '../../files/quoted.js'
-import { writeReference } from '../../files/reference.js'
+import { quotedPath } from '../../files/quoted.js'
 import { readStored, type StoredFailure } from '../../files/stored-failures.js'
-import { assertWritableFile } from '../../files/write-whole.js'
-import { loadMutant } from '../../load/mutant.js'
-import { scenarioOf } from '../files/scenario-of.js'
 import { Exit } from '../exit-code.js'
-import { exitOfRun, fileLines, verdictWord, violationLines } from '../output/describe.js'
-import { label, storyLines } from '../output/layout.js'
-import { colour, jsonText, print, printable, printJson } from '../output/print.js'
-import { exportFiles, observationFiles } from '../run/prepare.js'
+import { loadFailure } from '../files/loaded.js'
+import { print } from '../output/print.js'
+import { throughRunner } from '../runner/through-runner.js'
 import { sentence } from '../sentence.js'
-import { saveInterimResult } from '../supervised/known.js'
-import { watchThisThread } from '../threads/watch.js'
-import { Breakpoint, isDebugged } from './breakpoint.js'
-import { asJson, mayDifferByVersion, printReplay } from './describe-replay.js'
+import { type ReplayArguments, replayLoaded } from './replay-loaded.js'
 
 /** Runs a failure file, or the stored failures of a test file. Returns the worst exit code. */
 export async function replayFile(file: string, options: ReplayArguments): Promise<Exit> {
@@ -39,8 +26,12 @@ export async function replayFile(file: string, options: ReplayArguments): Promis
   for (const one of all) {
     if (!options.json) print(`${exits.length > 0 ? '\n' : ''}${one.file} · ${one.test!.name}`)
     exits.push(await replayOne(one, options).catch(reportUnusable))
+    if (exits.includes(Exit.interrupted)) break
   }
-  return [Exit.failed, Exit.badInput, Exit.undecided].find((exit) => exits.includes(exit)) ?? Exit.passed
+  return (
+    [Exit.failed, Exit.interrupted, Exit.badInput, Exit.undecided].find((exit) => exits.includes(exit)) ??
+    Exit.passed
+  )
 }
 
 function reportUnusable(error: unknown): Exit {
@@ -48,191 +39,7 @@ function reportUnusable(error: unknown): Exit {
   return Exit.badInput
 }
 
-/** Runs a failure again and compares the result with the stored one. */
 async function replayOne(stored: StoredFailure, options: ReplayArguments): Promise<Exit> {
-  const { report, around, withoutMutant = false, trace, json = false } = options
-  const { file, failure } = stored
-  const breakpoint = options.break === undefined ? undefined : new Breakpoint(options.break)
-  const hasSecrets = usesRecording(failure)
-  if (hasSecrets) refuseTraces(options)
-  const search = searchOfGoTest(stored)
-  if (search !== undefined && options.nearby)
-    throw new InputError(
-      '--nearby',
-      `the plan of a Go test names lines, which a change may have moved; ${search}`,
-    )
-  if (report !== undefined) assertWritableFile(report, '--report')
-  const observations = observationFiles(options)
-  const exports = exportFiles(options)
-  const played = await load(stored, withoutMutant)
-  saveInterimOutput(file, failure, failure.violation, json, Exit.interrupted)
-  const watch = watchThisThread(failure.scenario)
-  watch(failure.seed)
-  const again = await rerun(stored, played, breakpoint).finally(() => watch(null))
-  breakpoint?.assertReached()
-  const { result } = again
-  if (result.verdict === 'fail') saveInterimOutput(file, failure, result.violations[0], json, Exit.failed)
-  const observed: string[] = []
-  if (report !== undefined) {
-    const { writeRunReport } = await import('../run/write-report.js')
-    const without = withoutMutant ? ' --without-mutant' : ''
-    const isWritten = await writeRunReport(report, played, result, {
-      command: `npx seedbed replay ${quotedPath(file)}${without} --report ${quotedPath(report)}`,
-      ...(around !== undefined && { around }),
-    })
-    if (isWritten) observed.push(`report to open: ${report}`)
-  }
-  if (observations !== undefined) {
-    const { writeObservations } = await import('../run/write-observations.js')
-    observed.push(...writeObservations(observations, result))
-  }
-  if (exports.length > 0) {
-    const { writeExports } = await import('../run/write-exports.js')
-    observed.push(...(await writeExports(exports, played, result)))
-  }
-  const isOpen = result.verdict === 'pass' && !again.sameDigest
-  const canSearch = search === undefined && !hasSecrets && !isDebugged()
-  const isDoubtful = canSearch && !withoutMutant && mayDifferByVersion(failure, again)
-  const isAsked = options.nearby === true
-  const searches = (isAsked || isDoubtful) && result.verdict === 'pass' && failure.verdict === undefined
-  const nearby = searches
-    ? await (await import('./nearby-plans.js')).tryNearby(stored, played, isAsked)
-    : undefined
-  const exit =
-    nearby?.answer === 'fails'
-      ? Exit.failed
-      : nearby?.answer === 'unchecked'
-        ? Exit.undecided
-        : exitOfRun(result)
-  saveInterimResult('', exit)
-  if (json) printJson({ ...asJson(file, failure, again), ...(nearby && { nearby: nearby.json }) })
-  else {
-    if (trace !== undefined) {
-      const { traceLines } = await import('seedbed/report')
-      for (const line of traceLines(result.trace, { last: trace })) print(line)
-      print()
-    }
-    printReplay(failure, again, withoutMutant, searches)
-    if (trace === undefined && !hasSecrets) {
-      const { storyIn, withExperiments } = await import('../../campaign/story.js')
-      const story = storyIn(result, undefined, options.allSteps === true ? Infinity : undefined)
-      // Further runs would hit each breakpoint again.
-      for (const line of storyLines(isDebugged() ? story : await withExperiments(story, result, played)))
-        print(line)
-    }
-    if (isOpen && search !== undefined)
-      print(`${label('hint')}this is another run, so the bug may still be there; ${search}`)
-    else if (nearby !== undefined) print(nearby.lines.join('\n'))
-    else if (isOpen && !withoutMutant) {
-      print(`${label('hint')}the run has changed, which may only hide the bug; to try similar plans:`)
-      print(`${label('')}${replayCommand(file)} --nearby`)
-    }
-    if (observed.length > 0) print(`\n${observed.join('\n')}`)
-  }
-  return exit
-}
-
-/** Returns the advice to search again, if the failure is that of a Go test. */
-function searchOfGoTest({
-  failure: { parameters, seed },
-  reference: { goPackage },
-}: StoredFailure): string | undefined {
-  if (goPackage === undefined) return undefined
-  const folder = quotedPath(writeReference({ file: goPackage }, process.cwd()))
-  // A bug that took n seeds to find is missed by 5n seeds with a chance of about 1 %.
-  const seeds = Math.max(100, 5 * seed)
-  return `search again: npx seedbed go test ${folder} -run ${quoted(String(parameters.run))} --seeds ${seeds}`
-}
-
-/** Refuses the options that show messages. Those of a race have the real values in place of the placeholders of its file. */
-function refuseTraces(options: ReplayArguments): void {
-  const option = (['report', 'trace', 'traces', 'export', 'nearby'] as const).find(
-    (name) => options[name] !== undefined,
-  )
-  if (option !== undefined)
-    throw new InputError(
-      `--${option}`,
-      'it would show a secret of the recording. Search again with a --value for that field, or with a recording that signs up',
-    )
-}
-
-/** Stores the text to print if the command is ended while it replays the failure or writes files about it. */
-function saveInterimOutput(
-  file: string,
-  { scenario, seed }: Failure,
-  violation: Violation,
-  json: boolean,
-  exit: Exit,
-): void {
-  const replayed = exit === Exit.failed
-  const title = `${colour.bold(scenario)} · seed ${seed} · ${replayed ? verdictWord('fail') : 'not replayed to its end; it had failed'}`
-  const text = json
-    ? jsonText({
-        file,
-        scenario,
-        seed,
-        interrupted: true,
-        ...(replayed ? { violation } : { expected: { violation } }),
-      })
-    : printable([title, '', ...violationLines(violation), ...fileLines(file)].join('\n'))
-  saveInterimResult(text, exit)
-}
-
-async function load({ failure, file, reference }: StoredFailure, withoutMutant: boolean): Promise<Played> {
-  try {
-    const scenario = await scenarioOf(failure, reference)
-    const wanted = withoutMutant ? undefined : failure.mutant
-    const mutant = wanted === undefined ? undefined : await loadMutant(wanted, reference, 'mutant')
-    return { scenario, mutant }
-  } catch (error) {
-    throw refused(error, `${file} cannot be run`, file)
-  }
-}
-
-async function rerun(
-  { failure, file }: StoredFailure,
-  { scenario, mutant }: Played,
-  breakpoint?: Breakpoint,
-): Promise<Replay> {
-  try {
-    const onStep = breakpoint?.onStep ?? (isDebugged() ? () => undefined : undefined)
-    const again = await (onStep
-      ? replayOnce(failure, scenario, mutant, onStep)
-      : replay(failure, scenario, mutant))
-    return usesRecording(failure) ? withoutMessages(again) : again
-  } catch (error) {
-    throw refused(error, `${file} cannot be run`, file)
-  }
-}
-
-/** Returns a replay without the parts that may have values of a recording. */
-function withoutMessages({ divergence, result, ...rest }: Replay): Replay {
-  const violations = result.violations.map((one) => ({ ...one, message: publicMessage(one.message) }))
-  const event = divergence?.event && { ...divergence.event, payload: 'not shown' }
-  return {
-    ...rest,
-    result: { ...result, violations },
-    ...(divergence && { divergence: { ...divergence, ...(event && { event }) } }),
-  }
-}
-
-/** The options of `seedbed replay`. */
-export interface ReplayArguments {
-  /** False with `--without-mutant`. */
-  readonly withoutMutant?: boolean
-  /** Whether to try similar plans if the run passes. */
-  readonly nearby?: boolean
-  /** The step before which a debugger stops. */
-  readonly break?: string
-  readonly report?: string
-  /** The time that the report shows, ms of virtual time. */
-  readonly around?: number
-  readonly metrics?: string
-  readonly traces?: string
-  readonly export?: readonly string[]
-  /** The number of events to list. */
-  readonly trace?: number
-  /** Whether no steps are folded. */
-  readonly allSteps?: boolean
-  readonly json?: boolean
+  const exit = await throughRunner(stored, { command: 'replay', options })
+  return exit ?? replayLoaded(stored, () => loadFailure(stored, options.withoutMutant), options)
 }

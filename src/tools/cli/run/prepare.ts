@@ -11,45 +11,7 @@ import type { Subject } from '../../load/subject.js'
 import { hostingOf } from '../../../runs/run/hosting.js'
 import type { Accepted } from '../../campaign/findings.js'
 import { type Settings, settingsIn } from '../../campaign/declared-options.js'
-
-/** The files of one run for tools that watch live systems. */
-export interface ObservationFiles {
-  readonly metrics?: string | undefined
-  readonly traces?: string | undefined
-}
-
-/**
- * Checks before the work begins that the requested files can be written.
- *
- * @returns undefined if no file is requested
- * @throws InputError when a file cannot be written
- */
-export function observationFiles({ metrics, traces }: ObservationFiles): ObservationFiles | undefined {
-  if (metrics !== undefined) assertWritableFile(metrics, '--metrics')
-  if (traces !== undefined) assertWritableFile(traces, '--traces')
-  if (metrics !== undefined && metrics === traces)
-    throw new InputError('--traces', `${traces} is the file for the metrics; give another one`)
-  return metrics === undefined && traces === undefined ? undefined : { metrics, traces }
-}
-
-/**
- * Checks before the work begins that the files for other tools can be written.
- *
- * @throws InputError when a file cannot be written, or is requested twice
- */
-export function exportFiles({
-  export: paths = [],
-  metrics,
-  traces,
-}: Pick<RunArguments, 'export' | 'metrics' | 'traces'>): readonly string[] {
-  const taken = new Set([metrics, traces])
-  for (const path of paths) {
-    assertWritableFile(path, '--export')
-    if (taken.has(path)) throw new InputError('--export', `${path} is requested twice; give another file`)
-    taken.add(path)
-  }
-  return paths
-}
+import { exportFiles, type ObservationFiles, observationFiles } from './output-files.js'
 
 /** @throws InputError when the file of `--junit` cannot be written, or would replace another one */
 function junitFile(

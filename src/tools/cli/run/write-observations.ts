@@ -13,7 +13,7 @@ import { isDevice, writeWhole } from '../../files/write-whole.js'
 import { attempt } from '../files/unwritten.js'
 import { colour } from '../output/print.js'
 import { table } from '../output/table.js'
-import type { ObservationFiles } from './prepare.js'
+import type { ObservationFiles } from './output-files.js'
 
 /** Runs the plan of a result again with a full trace. */
 export function tracedAgain(

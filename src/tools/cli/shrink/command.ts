@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander'
 import type { Exit } from '../exit-code.js'
 import { budget, wholeNumber } from '../options.js'
-import type { ShrinkArguments } from './shrink-file.js'
+import type { ShrinkArguments } from './shrink-loaded.js'
 import { campaignOption } from '../campaign-options.js'
 
 const help = `
@@ -19,7 +19,7 @@ Exit codes:
 export function shrinkCommand(done: (exit: Exit) => void): Command {
   return new Command('shrink')
     .description('reduce a failure to a small plan')
-    .argument('<failure>', 'a failure file written by `run` or `mutants`')
+    .argument('<failure>', 'a failure file written by `run`, `mutants` or a test')
     .option(
       '--out <file>',
       'the file for the result (default: NAME.min.json beside the failure; a .min.json file is replaced)',
@@ -34,7 +34,11 @@ export function shrinkCommand(done: (exit: Exit) => void): Command {
     .option('--json', 'print one JSON object')
     .addHelpText('after', help)
     .action(async (file: string, options: ShrinkArguments) => {
-      const { shrinkFile } = await import('./shrink-file.js')
-      done(await shrinkFile(file, options))
+      const stored = (await import('../../files/stored-failures.js')).readFailureFile(file)
+      const { throughRunner } = await import('../runner/through-runner.js')
+      const { loadFailure } = await import('../files/loaded.js')
+      const { shrinkLoaded } = await import('./shrink-loaded.js')
+      const exit = await throughRunner(stored, { command: 'shrink', options })
+      done(exit ?? (await shrinkLoaded(stored, () => loadFailure(stored), options)))
     })
 }

@@ -6,6 +6,13 @@ import { supervision, type Known } from './supervision.js'
 
 let known: Known | undefined
 
+let forward: ((known: Known) => void) | undefined
+
+/** Sets the receiver of interim results, for work inside a test runner. */
+export function forwardKnown(to: (known: Known) => void): void {
+  forward = to
+}
+
 /** The failure that the command has found and not yet printed, if there is one. */
 export function unprintedFailure(): Known | undefined {
   return known?.exit === Exit.failed && known.text !== '' ? known : undefined
@@ -19,6 +26,7 @@ export function forgetKnown(): void {
 /** Stores the text and the exit code for the case that the command is ended before it prints by itself. */
 export function saveInterimResult(text: string, exit: Exit, more: Omit<Known, 'text' | 'exit'> = {}): void {
   known = { text, exit, ...more }
+  forward?.(known)
   supervision?.report({ known })
 }
 

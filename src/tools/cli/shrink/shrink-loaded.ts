@@ -4,22 +4,14 @@ import { type Failure, outlives } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { notYetShrunk } from '../../campaign/kept.js'
 import { again, isSame } from '../../campaign/runs.js'
-import {
-  type LimitedShrunk,
-  type ShrinkLimits,
-  type ShrinkWatch,
-  shrinkWithin,
-} from '../../campaign/shrink-within.js'
-import { ModuleSource } from '../../campaign/source.js'
+import { type LimitedShrunk, type ShrinkWatch, shrinkWithin } from '../../campaign/shrink-within.js'
 import type { Story } from '../../campaign/story-layout.js'
 import { refused } from '../../files/bad-input.js'
 import { shrunkPath } from '../../files/failure-files.js'
 import { usesRecording } from '../../files/private-text.js'
-import type { Reference } from '../../files/reference.js'
-import { readFailureFile } from '../../files/stored-failures.js'
+import type { StoredFailure } from '../../files/stored-failures.js'
 import { assertWritableFile, isDevice, statOf } from '../../files/write-whole.js'
-import { loadMutant } from '../../load/mutant.js'
-import { scenarioOf } from '../files/scenario-of.js'
+import type { Loaded } from '../files/loaded.js'
 import { Exit } from '../exit-code.js'
 import { keepFailureAs } from '../files/keep-failures.js'
 import { failureLines, continueLine } from '../output/describe.js'
@@ -31,9 +23,12 @@ import { ShownShrinking, shrunkLine } from './shrunk-line.js'
 const NO_STORY: Story = { race: [], happened: [] }
 
 /** Shrinks a failure file and writes the result to another file. */
-export async function shrinkFile(file: string, options: ShrinkArguments): Promise<Exit> {
+export async function shrinkLoaded(
+  { file, failure, reference, test }: StoredFailure,
+  load: () => Promise<Loaded>,
+  options: ShrinkArguments,
+): Promise<Exit> {
   const { runs, shrinkFor = options.budget, json = false, out = defaultOut(file) } = options
-  const { failure, reference } = readFailureFile(file)
   if (failure.verdict === 'undecided')
     throw new InputError('', `${file} contains an undecided run: there is no violation to shrink`)
   if (options.out !== undefined && resolve(out) === resolve(file))
@@ -48,7 +43,7 @@ export async function shrinkFile(file: string, options: ShrinkArguments): Promis
   let written = false
   const keep = (shrunk: LimitedShrunk): string | undefined => {
     written = true
-    const kept = keepFailureAs(out, shrunk.failure, reference)
+    const kept = keepFailureAs(out, { ...shrunk.failure, test }, reference)
     saveInterimResult(textOf(shrunk, kept), Exit.passed, { isUnexplained: shrunk.story === undefined })
     return kept
   }
@@ -61,17 +56,19 @@ export async function shrinkFile(file: string, options: ShrinkArguments): Promis
   }
   try {
     saveInterimResult(textOf(notYetShrunk({ failure, story: NO_STORY }), file), Exit.interrupted)
-    const shrunk = await shrinkLoaded(
-      failure,
-      reference,
-      file,
-      { ...(runs !== undefined && { runs }), ...(shrinkFor !== undefined && { time: shrinkFor }) },
-      watch,
+    const loaded = await load()
+    const limits = {
+      ...(runs !== undefined && { runs }),
+      ...(shrinkFor !== undefined && { time: shrinkFor }),
+    }
+    const shrunk = await shrinkWithin(failure, loaded.scenario, loaded.mutant, limits, watch).catch(
+      (error: unknown) => {
+        throw refused(error, `${file} cannot be run`, file)
+      },
     )
     const kept = shrunk === null ? undefined : keep(shrunk)
     progress.clear()
-    if (shrunk !== null && !interrupt.aborted)
-      await assertFailsAlone(shrunk.failure, failure, reference, file)
+    if (shrunk !== null && !interrupt.aborted) await assertFailsAlone(shrunk.failure, loaded, file)
     const exit = shrunk === null ? Exit.failed : Exit.passed
     printResult(textOf(shrunk, kept), exit)
     return exit
@@ -98,43 +95,15 @@ function defaultOut(file: string): string {
 }
 
 /**
- * Checks that the shrunk plan fails in a new thread, because shrinking ran many other plans before it.
+ * Checks that the shrunk plan fails as a first run too, because shrinking ran many other plans before it.
  *
  * @throws InputError when it fails only because of state that other runs left
  */
-async function assertFailsAlone(
-  small: Failure,
-  { mutant }: Failure,
-  reference: Reference,
-  file: string,
-): Promise<void> {
-  const subject = {
-    reference,
-    parameters: small.parameters,
-    strategy: '',
-    ...(mutant !== undefined && { mutant }),
-  }
-  const [alone] = await new ModuleSource(subject).runFirst([again(small)])
-  if (isSame(small, alone)) return
+async function assertFailsAlone(small: Failure, { runFirst }: Loaded, file: string): Promise<void> {
+  const alone = await runFirst(again(small))
+  if (alone === undefined || isSame(small, alone)) return
   const why = outlives(alone.outliving)
   throw new InputError('', `${file} cannot be shrunk, as runs depend on those before them: ${why}`)
-}
-
-async function shrinkLoaded(
-  failure: Failure,
-  reference: Reference,
-  file: string,
-  limits: ShrinkLimits,
-  watch: ShrinkWatch,
-): Promise<LimitedShrunk | null> {
-  try {
-    const scenario = await scenarioOf(failure, reference)
-    const mutant =
-      failure.mutant === undefined ? undefined : await loadMutant(failure.mutant, reference, 'mutant')
-    return await shrinkWithin(failure, scenario, mutant, limits, watch)
-  } catch (error) {
-    throw refused(error, `${file} cannot be run`, file)
-  }
 }
 
 function asJson(

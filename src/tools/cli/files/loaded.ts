@@ -1,0 +1,52 @@
+import type { Failure } from 'seedbed/search'
+import type { Marks } from '../../../runs/search/found-by.js'
+import type { Accepted } from '../../campaign/findings.js'
+import { jobOf } from '../../campaign/options.js'
+import type { FirstRun, FirstTask } from '../../campaign/runs.js'
+import { ModuleSource } from '../../campaign/source.js'
+import type { Played } from '../../campaign/with-states.js'
+import { refused } from '../../files/bad-input.js'
+import type { StoredFailure } from '../../files/stored-failures.js'
+import { loadMutant } from '../../load/mutant.js'
+import { loadScenario } from '../../load/scenario.js'
+
+/** The code of a failure, as this command or the runner of its test has loaded it. */
+export interface Loaded extends Played {
+  readonly accepted: () => Promise<Accepted | undefined>
+  /** Runs a plan as if it were the first. Returns undefined if that is not possible. */
+  readonly runFirst: (task: FirstTask) => Promise<FirstRun | undefined>
+  /** Returns the address of the studio for a report. */
+  readonly studio?: (report: string) => Promise<{ readonly studio?: string }>
+  /** Present inside a test. Only then may the stored failures of the test change. */
+  readonly marksOf?: (failure: Failure) => Marks
+  /** The working directory of the command, if this process has another one. */
+  readonly cwd?: string
+}
+
+/** Loads the module that a failure file names. @throws InputError */
+export async function loadFailure(
+  { failure, file, reference }: StoredFailure,
+  withoutMutant = false,
+): Promise<Loaded> {
+  const { parameters } = failure
+  try {
+    const scenario = await loadScenario(reference, 'scenario')
+    const wanted = withoutMutant ? undefined : failure.mutant
+    const mutant = wanted === undefined ? undefined : await loadMutant(wanted, reference, 'mutant')
+    return {
+      scenario,
+      mutant,
+      async accepted() {
+        const module = reference.file && { file: reference.file, export: reference.member }
+        const job = await jobOf(scenario, { module, mutant, parameters, seeds: 1 }, reference.file)
+        await job.source.close()
+        return job.accepted
+      },
+      runFirst: async (task) =>
+        (await new ModuleSource({ reference, parameters, strategy: '', mutant: wanted }).runFirst([task]))[0],
+      studio: async (report) => (await import('../studio/studio-page.js')).studioFor(scenario, report),
+    }
+  } catch (error) {
+    throw refused(error, `${file} cannot be run`, file)
+  }
+}

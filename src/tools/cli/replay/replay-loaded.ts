@@ -1,0 +1,207 @@
+import type { Violation } from 'seedbed'
+import { type Failure, replay, type Replay, replayOnce } from 'seedbed/search'
+import { InputError } from '../../../engine/input/index.js'
+import { outdatedLine } from '../../campaign/outdated.js'
+import { type Played, withStates } from '../../campaign/with-states.js'
+import { refused } from '../../files/bad-input.js'
+import { publicMessage, usesRecording } from '../../files/private-text.js'
+import { quoted, quotedPath, replayCommand } from '../../files/quoted.js'
+import { writeReference } from '../../files/reference.js'
+import type { StoredFailure } from '../../files/stored-failures.js'
+import { assertWritableFile, writeWhole } from '../../files/write-whole.js'
+import type { Loaded } from '../files/loaded.js'
+import { attemptLater } from '../files/unwritten.js'
+import { Exit } from '../exit-code.js'
+import { exitOfRun, fileLines, verdictWord, violationLines } from '../output/describe.js'
+import { label, storyLines } from '../output/layout.js'
+import { colour, jsonText, print, printable, printJson } from '../output/print.js'
+import { exportFiles, observationFiles } from '../run/output-files.js'
+import { saveInterimResult } from '../supervised/known.js'
+import { watchThisThread } from '../threads/watch.js'
+import { Breakpoint, isDebugged } from './breakpoint.js'
+import { asJson, mayDifferByVersion, printReplay } from './describe-replay.js'
+
+/** Runs a failure again and compares the result with the stored one. */
+export async function replayLoaded(
+  stored: StoredFailure,
+  load: () => Promise<Loaded>,
+  options: ReplayArguments,
+): Promise<Exit> {
+  const { report, around, withoutMutant = false, trace, json = false } = options
+  const { file, failure } = stored
+  const breakpoint = options.break === undefined ? undefined : new Breakpoint(options.break)
+  const hasSecrets = usesRecording(failure)
+  if (hasSecrets) refuseTraces(options)
+  const search = searchOfGoTest(stored)
+  if (search !== undefined && options.nearby)
+    throw new InputError(
+      '--nearby',
+      `the plan of a Go test names lines, which a change may have moved; ${search}`,
+    )
+  if (report !== undefined) assertWritableFile(report, '--report')
+  const observations = observationFiles(options)
+  const exports = exportFiles(options)
+  const played = await load()
+  // A field of a failure file that does not fit is invalid input. People edit these files.
+  const outdated = stored.isLine && (await outdatedLine({ ...stored.test, failure }, played))
+  if (outdated) return (await import('./nearby-plans.js')).replayOutdated(stored, played, outdated, options)
+  saveInterimOutput(file, failure, failure.violation, json, Exit.interrupted)
+  const watch = watchThisThread(failure.scenario)
+  watch(failure.seed)
+  const again = await rerun(stored, played, breakpoint).finally(() => watch(null))
+  breakpoint?.assertReached()
+  const { result } = again
+  if (result.verdict === 'fail') saveInterimOutput(file, failure, result.violations[0], json, Exit.failed)
+  const observed: string[] = []
+  if (report !== undefined) {
+    const { runReport } = await import('seedbed/report')
+    const command = `${replayCommand(file)}${withoutMutant ? ' --without-mutant' : ''} --report ${quotedPath(report)}`
+    const isWritten = await attemptLater('--report', report, async () => {
+      const studio = await played.studio?.(report)
+      writeWhole(report, runReport(await withStates(played, result, around), { command, around, ...studio }))
+    })
+    if (isWritten) observed.push(`report to open: ${report}`)
+  }
+  if (observations !== undefined) {
+    const { writeObservations } = await import('../run/write-observations.js')
+    observed.push(...writeObservations(observations, result))
+  }
+  if (exports.length > 0) {
+    const { writeExports } = await import('../run/write-exports.js')
+    observed.push(...(await writeExports(exports, played, result)))
+  }
+  const isOpen = result.verdict === 'pass' && !again.sameDigest
+  const canSearch = search === undefined && !hasSecrets && !isDebugged()
+  const isDoubtful = canSearch && !withoutMutant && mayDifferByVersion(failure, again)
+  const isAsked = options.nearby === true
+  const searches = (isAsked || isDoubtful) && result.verdict === 'pass' && failure.verdict === undefined
+  const nearby = searches
+    ? await (await import('./nearby-plans.js')).tryNearby(stored, played, { records: isAsked })
+    : undefined
+  const exit =
+    nearby?.answer === 'fails'
+      ? Exit.failed
+      : nearby?.answer === 'unchecked'
+        ? Exit.undecided
+        : exitOfRun(result)
+  saveInterimResult('', exit)
+  if (json) printJson({ ...asJson(file, failure, again), ...(nearby && { nearby: nearby.json }) })
+  else {
+    if (trace !== undefined) {
+      const { traceLines } = await import('seedbed/report')
+      for (const line of traceLines(result.trace, { last: trace })) print(line)
+      print()
+    }
+    printReplay(failure, again, withoutMutant, searches)
+    if (trace === undefined && !hasSecrets) {
+      const { storyIn, withExperiments } = await import('../../campaign/story.js')
+      const story = storyIn(result, undefined, options.allSteps === true ? Infinity : undefined)
+      // Further runs would hit each breakpoint again.
+      for (const line of storyLines(isDebugged() ? story : await withExperiments(story, result, played)))
+        print(line)
+    }
+    if (isOpen && search !== undefined)
+      print(`${label('hint')}this is another run, so the bug may still be there; ${search}`)
+    else if (nearby !== undefined) print(nearby.lines.join('\n'))
+    else if (isOpen && !withoutMutant) {
+      print(`${label('hint')}the run has changed, which may only hide the bug; to try similar plans:`)
+      print(`${label('')}${replayCommand(file)} --nearby`)
+    }
+    if (observed.length > 0) print(`\n${observed.join('\n')}`)
+  }
+  return exit
+}
+
+/** Returns the advice to search again, if the failure is that of a Go test. */
+function searchOfGoTest({
+  failure: { parameters, seed },
+  reference: { goPackage },
+}: StoredFailure): string | undefined {
+  if (goPackage === undefined) return undefined
+  const folder = quotedPath(writeReference({ file: goPackage }, process.cwd()))
+  // A bug that took n seeds to find is missed by 5n seeds with a chance of about 1 %.
+  const seeds = Math.max(100, 5 * seed)
+  return `search again: npx seedbed go test ${folder} -run ${quoted(String(parameters.run))} --seeds ${seeds}`
+}
+
+/** Refuses the options that show messages. Those of a race have the real values in place of the placeholders of its file. */
+function refuseTraces(options: ReplayArguments): void {
+  const option = (['report', 'trace', 'traces', 'export', 'nearby'] as const).find(
+    (name) => options[name] !== undefined,
+  )
+  if (option !== undefined)
+    throw new InputError(
+      `--${option}`,
+      'it would show a secret of the recording. Search again with a --value for that field, or with a recording that signs up',
+    )
+}
+
+/** Stores the text to print if the command is ended while it replays the failure or writes files about it. */
+function saveInterimOutput(
+  file: string,
+  { scenario, seed }: Failure,
+  violation: Violation,
+  json: boolean,
+  exit: Exit,
+): void {
+  const replayed = exit === Exit.failed
+  const title = `${colour.bold(scenario)} · seed ${seed} · ${replayed ? verdictWord('fail') : 'not replayed to its end; it had failed'}`
+  const text = json
+    ? jsonText({
+        file,
+        scenario,
+        seed,
+        interrupted: true,
+        ...(replayed ? { violation } : { expected: { violation } }),
+      })
+    : printable([title, '', ...violationLines(violation), ...fileLines(file)].join('\n'))
+  saveInterimResult(text, exit)
+}
+
+async function rerun(
+  { failure, file }: StoredFailure,
+  { scenario, mutant }: Played,
+  breakpoint?: Breakpoint,
+): Promise<Replay> {
+  try {
+    const onStep = breakpoint?.onStep ?? (isDebugged() ? () => undefined : undefined)
+    const again = await (onStep
+      ? replayOnce(failure, scenario, mutant, onStep)
+      : replay(failure, scenario, mutant))
+    return usesRecording(failure) ? withoutMessages(again) : again
+  } catch (error) {
+    throw refused(error, `${file} cannot be run`, file)
+  }
+}
+
+/** Returns a replay without the parts that may have values of a recording. */
+function withoutMessages({ divergence, result, ...rest }: Replay): Replay {
+  const violations = result.violations.map((one) => ({ ...one, message: publicMessage(one.message) }))
+  const event = divergence?.event && { ...divergence.event, payload: 'not shown' }
+  return {
+    ...rest,
+    result: { ...result, violations },
+    ...(divergence && { divergence: { ...divergence, ...(event && { event }) } }),
+  }
+}
+
+/** The options of `seedbed replay`. */
+export interface ReplayArguments {
+  /** False with `--without-mutant`. */
+  readonly withoutMutant?: boolean
+  /** Whether to try similar plans if the run passes. */
+  readonly nearby?: boolean
+  /** The step before which a debugger stops. */
+  readonly break?: string
+  readonly report?: string
+  /** The time that the report shows, ms of virtual time. */
+  readonly around?: number
+  readonly metrics?: string
+  readonly traces?: string
+  readonly export?: readonly string[]
+  /** The number of events to list. */
+  readonly trace?: number
+  /** Whether no steps are folded. */
+  readonly allSteps?: boolean
+  readonly json?: boolean
+}

@@ -1,0 +1,147 @@
+/** The part of `replay`, `shrink` and `adopt` that runs inside a test. The command has started the runner only for this. */
+import { appendFileSync, existsSync, mkdirSync, readFileSync, realpathSync } from 'node:fs'
+import inspector from 'node:inspector'
+import { join, relative, resolve } from 'node:path'
+import { format } from 'node:util'
+import { type Failure, replay, validateFailure } from 'seedbed/search'
+import type { Marks } from '../../../runs/search/found-by.js'
+import type { Examination } from '../../campaign/job.js'
+import { isOf } from '../../campaign/judge-fix.js'
+import { runAsFirst } from '../../campaign/runs.js'
+import { isInputError } from '../../files/bad-input.js'
+import { errorText } from '../../files/error-text.js'
+import { readStored, type StoredFailure } from '../../files/stored-failures.js'
+import type { Exit } from '../exit-code.js'
+import type { Loaded } from '../files/loaded.js'
+import { type Answer, ANSWERS, type ListedTest, REQUEST, type Request, type Work } from './request.js'
+
+export interface AskedTest extends Pick<Examination, 'code' | 'accepted'> {
+  readonly testFile: string
+  readonly name: string
+  readonly marksOf: (failure: Failure) => Marks
+  /** Starts the watch for an event that never ends. */
+  readonly watch: () => void
+}
+
+const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path)
+
+/** @param folder - the value of `SEEDBED_REQUEST` */
+export async function answerRequest(folder: string, test: AskedTest): Promise<void> {
+  const request = JSON.parse(readFileSync(join(folder, REQUEST), 'utf8')) as Request
+  const send = (answer: Answer): void => appendFileSync(join(folder, ANSWERS), `${JSON.stringify(answer)}\n`)
+  if (relative(real(request.testFile), real(test.testFile)) !== '') return
+  const { work } = request
+  // A debugger may pause a handler for any time.
+  if (work === undefined || !('break' in work.options)) test.watch()
+  try {
+    send({ pid: process.pid })
+    const all = readStored(located(request.file, request), request.cwd)
+    const stored = all.find((one) => one.test?.name === test.name) ?? all[0]
+    const isWanted = test.name === request.test && test.code.mutant?.name === stored.failure.mutant
+    const number = isWanted ? nextNumber(folder) : undefined
+    const facts =
+      work === undefined &&
+      (isWanted || request.test === undefined) &&
+      (await factsOf(stored, test, isWanted))
+    send({ test: { name: test.name, scenario: test.code.scenario.name, number, ...facts } })
+    if (work !== undefined && work.by === number)
+      send({ exit: await doWork(work, stored, test, request, send) })
+  } catch (error) {
+    send({ error: isInputError(error) ? error.message : errorText(error) })
+  } finally {
+    send({ pid: 0 })
+  }
+}
+
+/** Returns a path of the command, as an absolute one if the runner has another working directory. */
+const located = (path: string, { cwd }: Request): string =>
+  relative(cwd, '.') === '' ? path : resolve(cwd, path)
+
+/** Counts by folders, because the projects of a runner share no variable. */
+function nextNumber(folder: string): number {
+  let number = 0
+  while (mkdirSync(join(folder, String(number)), { recursive: true }) === undefined) number++
+  return number
+}
+
+async function factsOf(
+  { failure }: StoredFailure,
+  { code, marksOf }: AskedTest,
+  runs: boolean,
+): Promise<Partial<ListedTest>> {
+  const { scenario, mutant } = code
+  if (!runs && !isOf(failure, scenario, code)) return {}
+  try {
+    validateFailure(failure, scenario)
+    if (!runs) return { marks: marksOf(failure) }
+    const { digest, verdict } = (await replay(failure, scenario, mutant)).result
+    return { run: { digest, verdict } }
+  } catch (error) {
+    if (isInputError(error)) return { misfit: error.message }
+    throw error
+  }
+}
+
+async function doWork(
+  work: Work,
+  stored: StoredFailure,
+  { code, accepted, marksOf }: AskedTest,
+  request: Request,
+  send: (answer: Answer) => void,
+): Promise<Exit> {
+  const wasDebugged = inspector.url() !== undefined
+  const restore = redirectOutput(request, send)
+  process.debugPort = request.debugPort
+  const paths = Object.entries(work.options)
+    .filter(([name]) => ['report', 'metrics', 'traces', 'export', 'out'].includes(name))
+    .map(
+      ([name, path]: [string, string | string[]]) =>
+        [
+          name,
+          Array.isArray(path) ? path.map((one) => located(one, request)) : located(path, request),
+        ] as const,
+    )
+  const options = { ...work.options, ...Object.fromEntries(paths) }
+  const loaded: Loaded = {
+    scenario: code.scenario,
+    mutant: 'withoutMutant' in options ? undefined : code.mutant,
+    accepted: () => Promise.resolve(accepted),
+    runFirst: (task) => runAsFirst(code, task),
+    marksOf,
+    cwd: located('', request),
+  }
+  try {
+    // These are imported only now, because colours depend on where the output goes.
+    const { forwardKnown } = await import('../supervised/known.js')
+    const { reportUnwritten } = await import('../files/unwritten.js')
+    const command =
+      work.command === 'replay'
+        ? (await import('../replay/replay-loaded.js')).replayLoaded
+        : (await import('../shrink/shrink-loaded.js')).shrinkLoaded
+    forwardKnown((known) => send({ known }))
+    return reportUnwritten(await command(stored, () => Promise.resolve(loaded), options))
+  } finally {
+    restore()
+    if (!wasDebugged && inspector.url() !== undefined) inspector.close?.()
+  }
+}
+
+/** Sends all output to the command, and returns a function that ends this. */
+function redirectOutput({ columns }: Request, send: (answer: Answer) => void): () => void {
+  const streamOf = (name: string): object => ({
+    isTTY: columns !== undefined,
+    columns,
+    write: (text: unknown) => (send({ [name]: String(text) }), true),
+  })
+  const log = (...values: unknown[]): void => send({ stderr: `${format(...values)}\n` })
+  // The reporter of the runner keeps the real streams.
+  const { stdout, stderr } = Object.getOwnPropertyDescriptors(process)
+  const methods = { ...console }
+  for (const name of ['stdout', 'stderr'])
+    Object.defineProperty(process, name, { value: streamOf(name), configurable: true })
+  Object.assign(console, { log, info: log, debug: log, warn: log, error: log })
+  return () => {
+    Object.defineProperties(process, { stdout, stderr })
+    Object.assign(console, methods)
+  }
+}

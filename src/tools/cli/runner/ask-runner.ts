@@ -1,0 +1,162 @@
+/** Starts a test runner with a request, and collects the answers of its tests. */
+import { spawn } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { stripVTControlCharacters } from 'node:util'
+import { InputError } from '../../../engine/input/index.js'
+import type { TestRunner } from '../../../runs/search/found-by.js'
+import { Exit } from '../exit-code.js'
+import { saveInterimResult } from '../supervised/known.js'
+import { Interrupt, type Known } from '../supervised/supervision.js'
+import { HOLD_TIMERS } from './hold-timers.js'
+import { type Launch, launchOf, likelyRunners, type Runner } from './launch.js'
+import { type Answer, ANSWERS, type ListedTest, REQUEST, type Request } from './request.js'
+
+export type Question = Omit<Request, 'cwd' | 'columns' | 'debugPort'>
+
+const POLL_MS = 20
+/** The length of the end of the runner's output that is kept, and the number of its lines in an error. */
+const LOG = { characters: 20_000, lines: 25 }
+
+/** One start of a runner. */
+export class Answers {
+  readonly tests: ListedTest[] = []
+  /** The output of the work. */
+  stdout = ''
+  exit: Exit | undefined
+  error: string | undefined
+  isInterrupted = false
+  private log = ''
+  private pid = 0
+  private known: Known | undefined
+  private bytesRead = 0
+
+  private constructor(
+    readonly runner: Runner,
+    private readonly launch: Launch,
+  ) {}
+
+  /** Asks the stored runner, or else the likely ones. It runs the other tests of the file only if the title does not lead to the wanted one. */
+  static async find(question: Question, stored: TestRunner | undefined): Promise<Answers> {
+    const { testFile, test } = question
+    let first: Answers | undefined
+    for (const runner of stored ? [stored] : likelyRunners(testFile))
+      for (const title of new Set([runner.title ?? test, undefined])) {
+        const answers = await new Answers(runner, launchOf(runner, testFile, title)).collect(question)
+        if (answers.isInterrupted || (title === undefined ? answers.tests : answers.wanted).length > 0)
+          return answers
+        if (title === undefined) first ??= answers
+      }
+    return first ?? Answers.find(question, { name: 'vitest' })
+  }
+
+  /** Starts the same runner again. */
+  again(question: Question): Promise<Answers> {
+    return new Answers(this.runner, this.launch).collect(question)
+  }
+
+  /** The tests with the wanted name and mutant. */
+  get wanted(): ListedTest[] {
+    return this.tests.filter(({ number }) => number !== undefined)
+  }
+
+  /** Returns the error for a runner that has ended without a result. */
+  silence(testFile: string): InputError {
+    const lines = stripVTControlCharacters(this.log)
+      .split('\n')
+      .filter((line) => line.trim() !== '')
+      .slice(-LOG.lines)
+    const what = `${this.runner.name} has ended without an answer from the tests of ${relative('', testFile)}`
+    return new InputError(
+      '',
+      this.error ?? [lines.length > 0 ? `${what}\nlast output:` : what, ...lines].join('\n  '),
+    )
+  }
+
+  private async collect(question: Question): Promise<this> {
+    const folder = mkdtempSync(join(tmpdir(), 'seedbed-runner-'))
+    const interrupt = new Interrupt()
+    try {
+      const child = this.start(question, folder)
+      let hasEnded = false
+      child.on('exit', () => (hasEnded = true)).on('error', ({ message }) => (this.error = message))
+      for (let isLast = false; !isLast;) {
+        isLast = hasEnded || child.pid === undefined || interrupt.aborted
+        await sleep(POLL_MS)
+        this.read(join(folder, ANSWERS))
+      }
+      child.kill()
+      // A process that the tests have left behind would keep these open.
+      for (const stream of [child.stdout, child.stderr]) stream.destroy()
+      if (interrupt.aborted) this.stop()
+      return this
+    } finally {
+      interrupt.release()
+      rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
+    }
+  }
+
+  private start(question: Question, folder: string) {
+    const { cwd, args, inherited } = this.launch
+    const { debugPort, stdout } = process
+    const request: Request = {
+      ...question,
+      cwd: process.cwd(),
+      debugPort,
+      columns: stdout.isTTY ? stdout.columns : undefined,
+    }
+    const preload = join(folder, 'hold-timers.cjs')
+    writeFileSync(join(folder, REQUEST), JSON.stringify(request))
+    writeFileSync(join(folder, ANSWERS), '')
+    writeFileSync(preload, HOLD_TIMERS)
+    // A test of another runner may have started this command.
+    const env = Object.fromEntries(
+      Object.entries(process.env).filter(
+        ([name]) => !/^(VITEST(_MODE|_\w+_ID)?|JEST_WORKER_ID|NODE_TEST_CONTEXT)$/.test(name),
+      ),
+    )
+    const options = [`--require=${preload}`, ...inherited].map((one) => JSON.stringify(one))
+    const child = spawn(process.execPath, args, {
+      cwd,
+      env: { ...env, SEEDBED_REQUEST: folder, NODE_OPTIONS: [env.NODE_OPTIONS ?? '', ...options].join(' ') },
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        this.log = (this.log + text).slice(-LOG.characters)
+        for (const line of text.match(
+          /^(Debugger listening|Starting inspector|Waiting for the debugger).*/gm,
+        ) ?? [])
+          process.stderr.write(`${line}\n`)
+      })
+    return child
+  }
+
+  private read(file: string): void {
+    const bytes = readFileSync(file)
+    const end = bytes.lastIndexOf('\n') + 1
+    for (const line of bytes.toString('utf8', this.bytesRead, end).split('\n').slice(0, -1)) {
+      const { test, stdout = '', stderr, ...state } = JSON.parse(line) as Answer
+      if (test !== undefined) this.tests.push(test)
+      if (stderr !== undefined) process.stderr.write(stderr)
+      if (state.known !== undefined) saveInterimResult(state.known.text, state.known.exit)
+      this.stdout += stdout
+      Object.assign(this, state)
+    }
+    this.bytesRead = end
+  }
+
+  /** Ends the work, which may be in a child process of the runner, and keeps its result so far. */
+  private stop(): void {
+    this.isInterrupted = true
+    if (this.known?.text) this.stdout ||= `${this.known.text}\n`
+    this.exit ??= this.known?.exit ?? Exit.interrupted
+    try {
+      if (this.pid !== 0) process.kill(this.pid, 'SIGKILL')
+    } catch {
+      // Ctrl-C has ended it.
+    }
+  }
+}

@@ -1,0 +1,27 @@
+/** Keeps a runner from ending a test while it works for the command. No option of a runner overrides the timeout of a single test. */
+import { runInThisContext } from 'node:vm'
+
+const KEY = 'seedbed/hold-timers'
+
+/** The module that Node loads before the runner. It offers a function that postpones all pending timers until some work is done. */
+export const HOLD_TIMERS = `
+const timers = []
+const hook = require('node:async_hooks').createHook({
+  init: (id, type, trigger, timer) => void (type === 'Timeout' && timers.push(timer)),
+}).enable()
+globalThis[Symbol.for('${KEY}')] = async (work) => {
+  await undefined
+  hook.disable()
+  let release
+  const released = new Promise((resolve) => (release = resolve))
+  for (const timer of timers.filter((one) => one._onTimeout && !one._repeat && !one._destroyed)) {
+    const callback = timer._onTimeout
+    timer._onTimeout = (...given) => void released.then(() => callback.apply(timer, given))
+  }
+  return work().finally(() => (hook.enable(), release()))
+}`
+
+export function withoutTimeouts<T>(work: () => Promise<T>): Promise<T> {
+  const hold = runInThisContext(`globalThis[Symbol.for('${KEY}')]`) as typeof withoutTimeouts | undefined
+  return hold?.(work) ?? work()
+}

@@ -1,0 +1,127 @@
+/** Turns the stored description of a runner into the arguments that start it. */
+import { existsSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { dirname, join, relative, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { InputError, shown } from '../../../engine/input/index.js'
+import type { TestRunner } from '../../../runs/search/found-by.js'
+import { isInProject, packageOf, textOf } from '../../files/project.js'
+import { writeReference } from '../../files/reference.js'
+
+/** A stored runner, or a guessed one. Files of mocha's tests name no runner. */
+export interface Runner extends Omit<TestRunner, 'name'> {
+  readonly name: TestRunner['name'] | 'mocha'
+}
+
+export interface Launch {
+  readonly cwd: string
+  /** The arguments of Node. */
+  readonly args: readonly string[]
+  /** The options of Node that the runner's child processes need too. */
+  readonly inherited: readonly string[]
+}
+
+/** Returns the main file of the command of an installed package. */
+function programOf(name: string, from: string): string | undefined {
+  const folders = createRequire(from).resolve.paths(name) ?? []
+  const manifest = folders.map((folder) => join(folder, name, 'package.json')).find(existsSync)
+  if (manifest === undefined) return undefined
+  const { bin } = JSON.parse(textOf(manifest)) as { bin: string | Record<string, string> }
+  return join(dirname(manifest), typeof bin === 'string' ? bin : bin[name])
+}
+
+/** Returns the runners to try if a file names none. Only the one in which the test answers is used. */
+export function likelyRunners(testFile: string): Runner[] {
+  const text = textOf(testFile)
+  const home = packageOf(testFile)
+  const isHere = !relative('', testFile).startsWith('..') && !relative(home, '.').startsWith('..')
+  const folder = isHere ? writeReference({ file: process.cwd() }, home) : undefined
+  const names: Runner['name'][] = /vitest['"]/.test(text)
+    ? ['vitest']
+    : text.includes('node:test') || !/\b(test|it|describe)[(.]/.test(text)
+      ? ['node', 'vitest', 'jest']
+      : ['jest', 'vitest', 'mocha', 'node']
+  const compiler = /\.[cm]?tsx?$/.test(testFile) ? [programOf('tsx', testFile) ? 'tsx' : OWN_COMPILER] : []
+  return names
+    .filter((name) => name === 'node' || programOf(name, testFile) !== undefined)
+    .map((name) => ({
+      name,
+      folder,
+      ...(name === 'jest' ? { features: ['vm-modules'] } : name !== 'vitest' && { import: compiler }),
+    }))
+}
+
+const OWN_COMPILER = 'jiti/register'
+
+/**
+ * @param title - the only test to run. Default: all tests of the file
+ * @throws InputError if the runner is not installed, or a path is missing or outside the project
+ */
+export function launchOf(runner: Runner, testFile: string, title: string | undefined): Launch {
+  const pathOf = (field: string, given: string): string => {
+    const path = resolve(packageOf(testFile), given)
+    if (existsSync(path) && isInProject(path, testFile)) return path
+    throw new InputError(
+      `runner.${field}`,
+      `found ${shown(given)}; expected the path of a file or folder inside the project of the test`,
+    )
+  }
+  const moduleOf = (field: string, given: string): string => {
+    if (given === OWN_COMPILER) return import.meta.resolve(given)
+    if (!given.startsWith('.')) return given
+    return field === 'require' ? pathOf(field, given) : pathToFileURL(pathOf(field, given)).href
+  }
+  const { name, folder = '.', conditions = [], features = [] } = runner
+  const cwd = pathOf('folder', folder)
+  const program = name === 'node' ? [] : (programOf(name, join(cwd, 'x')) ?? programOf(name, testFile))
+  if (program === undefined)
+    throw new InputError('runner.name', `the test needs ${name}, which is not installed in ${cwd}`)
+  const [root, config, file = testFile] = (['root', 'config', 'file'] as const).map(
+    (field) => runner[field] && pathOf(field, runner[field]),
+  )
+  const switches = features.map((one) => `--experimental-${one}`)
+  return {
+    cwd,
+    args: [...switches, program, ...optionsOf({ ...runner, root, config, title }), file].flat(),
+    inherited: [
+      ...conditions.map((one) => `--conditions=${one}`),
+      ...(['require', 'import', 'loader'] as const).flatMap((field) =>
+        (runner[field] ?? []).map((one) => `--${field}=${moduleOf(field, one)}`),
+      ),
+    ],
+  }
+}
+
+const flags = (values: Readonly<Record<string, string | undefined>>): string[] =>
+  Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`))
+
+/** Coverage and reporters are switched off, because they would replace the files of the last real test run. */
+function optionsOf({ name, root, config, project, mode, title }: Runner): string[] {
+  const pattern = title && `${title.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&').replaceAll(' ', ' (> )?')}$`
+  switch (name) {
+    case 'vitest':
+      return [
+        'run',
+        '--reporter=dot',
+        '--coverage.enabled=false',
+        '--bail=0',
+        '--retry=0',
+        '--no-file-parallelism',
+        ...flags({ root, config, project, mode, testNamePattern: pattern }),
+      ]
+    case 'jest':
+      return [
+        '--reporters=default',
+        '--coverage=false',
+        '--ci',
+        '--runInBand',
+        '--forceExit',
+        ...flags({ rootDir: root, config, testNamePattern: pattern }),
+        '--runTestsByPath',
+      ]
+    case 'mocha':
+      return ['--exit', ...flags({ grep: pattern })]
+    default:
+      return ['--test-reporter=spec', ...flags({ 'test-name-pattern': pattern })]
+  }
+}

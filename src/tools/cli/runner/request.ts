@@ -1,0 +1,53 @@
+/** The messages between the command and the tests of a runner that it has started. Both are files in a temporary folder. */
+import type { Marks } from '../../../runs/search/found-by.js'
+import type { Exit } from '../exit-code.js'
+import type { ReplayArguments } from '../replay/replay-loaded.js'
+import type { ShrinkArguments } from '../shrink/shrink-loaded.js'
+import type { Known } from '../supervised/supervision.js'
+
+export const REQUEST = 'request.json'
+export const ANSWERS = 'answers.jsonl'
+
+export type Work =
+  | { readonly command: 'replay'; readonly options: ReplayArguments }
+  | { readonly command: 'shrink'; readonly options: ShrinkArguments }
+
+export interface Request {
+  /** The argument that names the failure. */
+  readonly file: string
+  /** The working directory of the command. */
+  readonly cwd: string
+  readonly testFile: string
+  /** The name of the wanted test. Without it, each test only describes itself. */
+  readonly test?: string
+  /** The work, and which of the tests with that name does it, from 0. Without it, each of them tries the plan. */
+  readonly work?: Work & { readonly by: number }
+  /** The width of the command's terminal, if it has one. */
+  readonly columns?: number
+  readonly debugPort: number
+}
+
+/** A call of `simTest` or `assertPasses`. */
+export interface ListedTest {
+  readonly name: string
+  readonly scenario: string
+  /** Present if it has the wanted name and mutant. */
+  readonly number?: number
+  /** The result of the plan. Absent if it was not tried, or does not fit. */
+  readonly run?: { readonly digest: string; readonly verdict: string }
+  /** Present if the test describes itself, and has the parameters and the mutant of the failure. */
+  readonly marks?: Marks
+  /** The reason why the plan does not fit its scenario. */
+  readonly misfit?: string
+}
+
+export interface Answer {
+  readonly test?: ListedTest
+  /** The process that does the work; 0 when it has finished. */
+  readonly pid?: number
+  readonly stdout?: string
+  readonly stderr?: string
+  readonly known?: Known
+  readonly exit?: Exit
+  readonly error?: string
+}

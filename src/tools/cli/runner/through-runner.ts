@@ -1,0 +1,87 @@
+/** Lets the test of a failure replay or shrink it, so that the code is the one that its runner loads. */
+import { existsSync } from 'node:fs'
+import { relative } from 'node:path'
+import { InputError, unknownWord } from '../../../engine/input/index.js'
+import type { FoundBy } from '../../../runs/search/found-by.js'
+import { quotedPath } from '../../files/quoted.js'
+import type { StoredFailure } from '../../files/stored-failures.js'
+import { Exit } from '../exit-code.js'
+import { printNote } from '../output/print.js'
+import { saveInterimResult } from '../supervised/known.js'
+import { Answers, type Question } from './ask-runner.js'
+import type { ListedTest, Work } from './request.js'
+
+/** Returns undefined if no test can do the work, and the file names a module instead. @throws InputError */
+export async function throughRunner(stored: StoredFailure, work: Work): Promise<Exit | undefined> {
+  const { file, test, reference } = stored
+  if (test === undefined) return undefined
+  const question: Question = { file, testFile: test.file, test: test.name }
+  // Usually one test has the name, and does the work at once. `--nearby` writes a mark, so it must first know that.
+  const isEager = !('nearby' in work.options) && !test.shared && !test.runner?.partial
+  const first = existsSync(test.file)
+    ? await Answers.find({ ...question, ...(isEager && { work: { ...work, by: 0 } }) }, test.runner)
+    : undefined
+  if (first?.isInterrupted) return printed(first, test)
+  if (!first?.wanted.length) {
+    if (reference.test !== undefined) throw missing(first, stored, test)
+    printNote(
+      `the test "${test.name}" cannot be started. Its scenario is loaded without the aliases and mocks of its runner`,
+    )
+    return undefined
+  }
+  if (isEager && first.wanted.length === 1) return printed(first, test)
+  const tried = isEager ? await first.again(question) : first
+  if (tried.isInterrupted) return printed(tried, test)
+  const { number, run } = chosen(tried.wanted, stored, test)
+  if (test.runner?.partial && run?.verdict === 'pass') {
+    printNote(
+      `the plan passes, but ${test.runner.name} may have had options that the file cannot store, and so other code. Run the test as usual, with SEEDBED_REPLAY=${quotedPath(file)} or SEEDBED_NEARBY=1`,
+    )
+    return Exit.undecided
+  }
+  return printed(await first.again({ ...question, work: { ...work, by: number! } }), test)
+}
+
+function printed(answers: Answers, { file, runner }: FoundBy): Exit {
+  const { exit, stdout } = answers
+  saveInterimResult('', exit ?? Exit.badInput)
+  if (exit === undefined) throw answers.silence(file)
+  process.stdout.write(stdout)
+  if (runner === undefined && exit === Exit.passed)
+    printNote(
+      `the file names no runner, so its test ran in ${answers.runner.name} with the default configuration`,
+    )
+  return exit
+}
+
+function missing(
+  answers: Answers | undefined,
+  { failure }: StoredFailure,
+  { file, name }: FoundBy,
+): InputError {
+  const path = relative('', file)
+  if (answers === undefined) return new InputError('test', `there is no file ${path}`)
+  const names = [...new Set(answers.tests.map((one) => one.name))]
+  if (names.length === 0) return answers.silence(file)
+  if (!names.includes(name)) return unknownWord('test', name, names, `a test of ${path}`)
+  return new InputError(
+    'mutant',
+    `found ${failure.mutant ?? 'none'}; expected that of the test "${name}" of ${path}`,
+  )
+}
+
+/** Returns the test that repeats the failure, or any if all have the same run. @throws InputError otherwise */
+function chosen(
+  tests: readonly ListedTest[],
+  { failure }: StoredFailure,
+  { file, name }: FoundBy,
+): ListedTest {
+  const fitting = tests.filter(({ run }) => run !== undefined)
+  const same = fitting.find(({ run }) => run!.digest === failure.digest && run!.verdict !== 'pass')
+  if (same !== undefined || new Set(fitting.map(({ run }) => JSON.stringify(run))).size < 2)
+    return same ?? fitting.at(0) ?? tests[0]
+  throw new InputError(
+    'test',
+    `${tests.length} tests of ${relative('', file)} have the name "${name}", and none repeats this failure. Give each its own name, and write it into the field "test"`,
+  )
+}

@@ -1,0 +1,107 @@
+/** Reads the state of the running test from its runner. Runners have no public interface for this, so each fact may be missing. */
+import { executionAsyncResource } from 'node:async_hooks'
+import { existsSync, realpathSync } from 'node:fs'
+import { isMainThread } from 'node:worker_threads'
+import type { TestRunner } from '../../runs/search/found-by.js'
+
+export interface CurrentTest {
+  /** Absent in other runners. `node` stands for `node:test` and for plain scripts. */
+  readonly runner?: TestRunner['name']
+  /** The file that the runner has started. */
+  readonly file?: string
+  readonly title?: string
+  readonly project?: string
+  /** The time after which the runner ends the test, ms. */
+  readonly timeout?: number
+  /** Returns whether the runner has cancelled the test, or has ended it. */
+  readonly isOver?: () => boolean
+  /** The time limit of the thread that has passed on this test. */
+  readonly signal?: { readonly aborted: boolean }
+}
+
+export interface VitestTask {
+  readonly name: string
+  readonly type?: string
+  readonly suite?: VitestTask
+  readonly tasks?: readonly VitestTask[]
+  readonly concurrent?: boolean
+  readonly timeout?: number
+  readonly context?: { readonly signal?: AbortSignal }
+  readonly result?: { readonly duration?: number; readonly retryCount?: number }
+}
+
+interface VitestWorker {
+  readonly filepath?: string
+  readonly current?: VitestTask
+  readonly config: { readonly name?: string }
+}
+
+interface JestExpect {
+  readonly state?: { readonly testPath?: string; readonly currentTestName?: string }
+}
+
+interface JestCircus {
+  readonly testTimeout: number
+  readonly currentlyRunningTest: {
+    readonly timeout?: number
+    readonly concurrent?: boolean
+    readonly invocations: number
+  } | null
+}
+
+const globalOf = <T>(key: string | symbol): T | undefined => Reflect.get(globalThis, key) as T | undefined
+
+/** Returns the test that is running. `node:test` shows it only before the first `await`. @param task - the test, if the caller knows it */
+export const currentTest = (task?: VitestTask): CurrentTest => inVitest(task) ?? inJest() ?? inNode() ?? {}
+
+/** Returns the names of the suites of a test, then its own name. `vitest -t` joins them with a space, since vitest 5 with ` > `. */
+export function namesOf({ suite, name }: VitestTask): string[] {
+  return suite === undefined || suite.name === '' ? [name] : [...namesOf(suite), name]
+}
+
+function inVitest(given: VitestTask | undefined): CurrentTest | undefined {
+  const worker = globalOf<VitestWorker>('__vitest_worker__')
+  if (worker === undefined) return undefined
+  const ofFile: CurrentTest = {
+    runner: 'vitest',
+    file: worker.filepath,
+    project: worker.config.name || undefined,
+  }
+  // Among concurrent tests, the current one is only the last that has begun.
+  const task = given ?? (worker.current?.concurrent ? undefined : worker.current)
+  if (task?.type !== 'test') return ofFile
+  const attempt = task.result?.retryCount
+  // A retry keeps the aborted signal of the attempt before it.
+  const signal = task.context?.signal?.aborted ? undefined : task.context?.signal
+  const isOver = (): boolean =>
+    signal?.aborted === true || task.result?.duration !== undefined || task.result?.retryCount !== attempt
+  return { ...ofFile, title: namesOf(task).join(' '), timeout: task.timeout, isOver }
+}
+
+function inJest(): CurrentTest | undefined {
+  const { testPath: file, currentTestName: title } =
+    globalOf<JestExpect>(Symbol.for('$$jest-matchers-object'))?.state ?? {}
+  if (file === undefined) return undefined
+  const key = Object.getOwnPropertySymbols(globalThis).find((one) => one.description === 'JEST_STATE_SYMBOL')
+  const circus = key && globalOf<JestCircus>(key)
+  const test = circus?.currentlyRunningTest
+  if (!circus || !test || test.concurrent) return { runner: 'jest', file }
+  const { invocations } = test
+  const isOver = (): boolean => circus.currentlyRunningTest !== test || test.invocations !== invocations
+  return { runner: 'jest', file, title, timeout: test.timeout || circus.testTimeout, isOver }
+}
+
+function inNode(): CurrentTest | undefined {
+  const [, main = ''] = process.argv
+  if (!isMainThread || 'Bun' in globalThis || 'Deno' in globalThis || !existsSync(main)) return undefined
+  // A package that starts tests is another runner.
+  if (/[\\/]node_modules[\\/]/.test(main + realpathSync(main))) return undefined
+  const ofFile: CurrentTest = { runner: 'node', file: realpathSync(main) }
+  const { name, timeout, signal } = executionAsyncResource() as {
+    name?: string
+    timeout?: number | null
+    signal?: AbortSignal
+  }
+  if (typeof name !== 'string' || signal === undefined) return ofFile
+  return { ...ofFile, title: name, timeout: timeout ?? Infinity, isOver: () => signal.aborted }
+}

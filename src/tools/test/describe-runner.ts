@@ -1,0 +1,99 @@
+/** Describes the runner of a test, so that `seedbed replay` can start it in the same way. */
+import { existsSync, readdirSync } from 'node:fs'
+import { relative, resolve } from 'node:path'
+import { CONDITION, MODULE, NODE_FEATURES, type TestRunner } from '../../runs/search/found-by.js'
+import { plainPath } from '../campaign/home.js'
+import { isInProject, packageOf } from '../files/project.js'
+import { writeReference } from '../files/reference.js'
+import type { CurrentTest } from './current-test.js'
+import { commandsIn, runnerArguments, valuesOf } from './runner-arguments.js'
+
+/** The options of the three runners that change the loaded code, and that no file stores. */
+const UNSTORED =
+  /^--(automock|dom|env|environment|env-file.*|exec-?argv|globals|module.*|preset|projects|resolver|roots|setup-?files.*|test-?environment.*|transform.*|workspace)(=|$)/i
+
+/** A test may change the working directory later. */
+const STARTED_IN = process.cwd()
+
+/** Returns undefined for another runner. @param test - the name under which the failures are stored */
+export function describeRunner(current: CurrentTest, testFile: string, test: string): TestRunner | undefined {
+  const { runner: name, file, title, project } = current
+  if (name === undefined || file === undefined) return undefined
+  const description = new Description(testFile)
+  const ofNode = description.ofNode(name === 'vitest' ? [] : process.execArgv)
+  // A program such as ts-node has installed its compiler without an option of Node.
+  const hasCompiler =
+    ofNode.import ?? ofNode.require ?? ofNode.loader ?? Reflect.get(process.features, 'typescript')
+  if (name === 'node' && /\.[cm]?tsx?$/.test(file) && !hasCompiler) return undefined
+  return {
+    name,
+    folder: relative(packageOf(testFile), STARTED_IN) === '' ? undefined : description.path('.'),
+    ...(name !== 'node' && description.ofRunner(name)),
+    project,
+    file: relative(file, testFile) === '' ? undefined : description.path(file),
+    title: title === test ? undefined : title,
+    ...ofNode,
+    ...((description.isPartial || (name === 'node' && process.argv.length > 2)) && { partial: true }),
+  }
+}
+
+const unlessEmpty = <T>(list: readonly T[]): T[] | undefined =>
+  list.length > 0 ? [...new Set(list)] : undefined
+
+class Description {
+  /** Whether something had to be left out. */
+  isPartial = false
+
+  constructor(private readonly testFile: string) {}
+
+  path(given: string | undefined, base = '.'): string | undefined {
+    if (given === undefined) return undefined
+    const file = resolve(STARTED_IN, base, plainPath(given))
+    if (existsSync(file) && isInProject(file, this.testFile))
+      return writeReference({ file }, packageOf(this.testFile))
+    this.isPartial = true
+    return undefined
+  }
+
+  ofRunner(name: string): Partial<TestRunner> {
+    const words = runnerArguments(name)
+    if (words === undefined) {
+      // Each of several files may have been the configuration.
+      const isConfig = new RegExp(String.raw`^${name}(.*\.config|\.config\..*)\.\w+$`)
+      this.isPartial ||= readdirSync(STARTED_IN).some(
+        (file) => isConfig.test(file) && file.split(/[.-]/).length > 3,
+      )
+      return name === 'vitest' && process.env.MODE !== 'test' ? { mode: process.env.MODE } : {}
+    }
+    this.isPartial ||= words.some((word) => UNSTORED.test(word))
+    const root = valuesOf(words, '--root', '-r', '--rootDir').at(-1)
+    return {
+      root: this.path(root),
+      config: this.path(valuesOf(words, '--config', '-c').at(-1), name === 'vitest' ? root : undefined),
+      mode: valuesOf(words, '--mode').at(-1),
+    }
+  }
+
+  ofNode(execArgv: readonly string[]): Partial<TestRunner> {
+    const words = [...commandsIn(process.env.NODE_OPTIONS ?? '').flat(), ...execArgv]
+    const conditions = valuesOf(words, '--conditions', '-C')
+    this.isPartial ||=
+      words.some((word) => UNSTORED.test(word)) || !conditions.every((one) => CONDITION.test(one))
+    const modules = (...options: string[]): string[] | undefined =>
+      unlessEmpty(valuesOf(words, ...options).flatMap((one) => this.module(one) ?? []))
+    return {
+      conditions: unlessEmpty(conditions.filter((one) => CONDITION.test(one))),
+      import: modules('--import'),
+      require: modules('--require', '-r'),
+      loader: modules('--loader', '--experimental-loader'),
+      features: unlessEmpty(NODE_FEATURES.filter((one) => words.includes(`--experimental-${one}`))),
+    }
+  }
+
+  private module(given: string): string | undefined {
+    // The command `tsx` passes two of its files, whose paths may contain its version.
+    const [, ofTsx] = /[\\/]tsx[\\/]dist[\\/](loader|preflight)\./.exec(given) ?? []
+    if (ofTsx !== undefined) return ofTsx === 'loader' ? 'tsx' : undefined
+    return MODULE.test(given) && !given.startsWith('.') ? given : this.path(given)
+  }
+}

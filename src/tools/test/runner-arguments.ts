@@ -1,0 +1,77 @@
+/** Finds the arguments of vitest or jest. They run tests in child processes, and pass on neither the path of their configuration nor `--watch`. */
+import { execFileSync } from 'node:child_process'
+import { parse } from 'shell-quote'
+import { textOf } from '../files/project.js'
+
+/** Splits a line of a shell into its commands, and each into its words. */
+export function commandsIn(line: string): string[][] {
+  const commands: string[][] = [[]]
+  try {
+    for (const word of parse(line, process.env, process.platform === 'win32' ? { escape: '^' } : {}))
+      if (typeof word === 'string') commands.at(-1)!.push(word)
+      else if (!('pattern' in word)) commands.push([])
+  } catch {
+    // The line has a syntax that the parser does not know.
+  }
+  return commands
+}
+
+/** Returns the commands of a process, and the id of its parent. */
+function processOf(pid: number): { readonly commands: string[][]; readonly parent: number } {
+  const words = textOf(`/proc/${pid}/cmdline`).split('\0').filter(Boolean)
+  if (words.length > 0) {
+    const isLine = words.length === 1 || (words[1] === '-c' && words[0].endsWith('sh'))
+    const parent = Number(/^PPid:\s*(\d+)/m.exec(textOf(`/proc/${pid}/status`))?.[1])
+    return { commands: isLine ? commandsIn(words[2] ?? words[0]) : [words], parent }
+  }
+  try {
+    const line = execFileSync('/bin/ps', ['-ww', '-o', 'ppid=', '-o', 'args=', '-p', String(pid)], {
+      encoding: 'utf8',
+      stdio: 'pipe',
+    })
+    return { commands: commandsIn(line), parent: Number.parseInt(line) }
+  } catch {
+    // Windows has no such program.
+    return { commands: [], parent: 0 }
+  }
+}
+
+/** This process, the runner, and the shell that has started it. vitest 2 and 3 overwrite their own arguments. */
+const GENERATIONS = 3
+
+function* commandsAbove(): Generator<string[][]> {
+  yield [process.argv]
+  for (let i = 0, { pid } = process; i < GENERATIONS && pid > 0; i++) {
+    const { commands, parent } = processOf(pid)
+    // The title of vitest is `node (vitest)`.
+    if (commands[0]?.at(-1) !== 'node') yield commands
+    pid = parent
+  }
+  if (process.env.npm_command !== 'exec') yield commandsIn(process.env.npm_lifecycle_script ?? '')
+}
+
+const known = new Map<string, string[] | undefined>()
+
+/** Returns the arguments of the runner of this process; undefined if they cannot be read. */
+export function runnerArguments(runner: string): string[] | undefined {
+  if (!known.has(runner)) known.set(runner, search(new RegExp(String.raw`(^|[\\/])${runner}(\.m?js)?$`)))
+  return known.get(runner)
+}
+
+function search(program: RegExp): string[] | undefined {
+  for (const commands of commandsAbove()) {
+    const calls = commands.flatMap((words) => {
+      const at = words.findIndex((word) => program.test(word))
+      return at === -1 ? [] : [words.slice(at + 1)]
+    })
+    if (calls.length > 0) return calls.length === 1 ? calls[0] : undefined
+  }
+  return undefined
+}
+
+/** Returns the values of an option that is written as `--name value` or as `--name=value`. */
+export const valuesOf = (words: readonly string[], ...names: string[]): string[] =>
+  words.flatMap((word, i) => {
+    const [name] = word.split('=', 1)
+    return !names.includes(name) ? [] : name === word ? (words[i + 1] ?? '') : word.slice(name.length + 1)
+  })

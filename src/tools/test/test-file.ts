@@ -1,0 +1,38 @@
+import { existsSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { InputError } from '../../engine/input/index.js'
+import { plainPath } from '../campaign/home.js'
+import { readRegressions } from '../files/regressions.js'
+import type { CurrentTest } from './current-test.js'
+
+/**
+ * Returns the file beside which a test stores its failures.
+ *
+ * @param option - the option `file`
+ * @param caller - the file that has called `assertPasses`. It may be a module that several test files share
+ * @throws InputError if it is not known
+ */
+export function testFileOf(
+  option: string | undefined,
+  caller: string | undefined,
+  { file }: CurrentTest,
+  name: string,
+): string {
+  if (option !== undefined) return pathOf(plainPath(option), caller)
+  // Version 1.1.0 has stored failures beside the caller.
+  if (
+    caller !== undefined &&
+    (file === undefined || readRegressions(caller).some(({ test }) => test === name))
+  )
+    return caller
+  if (file !== undefined) return resolve(file)
+  throw new InputError('file', 'the file of this test is not known: give its path, or import.meta.url')
+}
+
+/** Tests may start in any folder, so a relative path that leads nowhere is tried from the folders above the caller. */
+function pathOf(file: string, caller: string | undefined): string {
+  const paths = [resolve(file)]
+  for (let below = caller ?? '.'; dirname(below) !== below; below = dirname(below))
+    paths.push(resolve(dirname(below), file))
+  return paths.find((path) => existsSync(path)) ?? paths[0]
+}

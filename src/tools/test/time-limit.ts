@@ -1,0 +1,53 @@
+import { performance } from 'node:perf_hooks'
+import type { CurrentTest } from './current-test.js'
+
+/** The part of a test's time after which a test that cannot pass stops its work. The rest is for its message. */
+const SHARE_IF_FAILING = 0.8
+
+/** Ends the work of a test just before its runner does, so that the test can say how far it came. */
+export class TimeLimit {
+  /** Whether the test has found a failure. */
+  isFailing = false
+  private readonly begun = performance.now()
+  private readonly ofRunner: number
+  private readonly ofFailure: number
+
+  /** @param timeout - the option of the test. For runners, 0 means no limit */
+  constructor(
+    private readonly test: CurrentTest,
+    timeout: number | undefined,
+    private readonly isSimTest: boolean,
+  ) {
+    this.ofRunner = (isSimTest ? timeout : test.timeout) || Infinity
+    this.ofFailure = SHARE_IF_FAILING * Math.min(timeout || Infinity, this.ofRunner)
+  }
+
+  private get elapsed(): number {
+    return performance.now() - this.begun
+  }
+
+  get aborted(): boolean {
+    const margin = Math.min(this.ofRunner / 20, 2000)
+    return (
+      this.test.signal?.aborted === true ||
+      this.isLate ||
+      this.elapsed >= (this.isFailing ? this.ofFailure : this.ofRunner - margin)
+    )
+  }
+
+  /** Whether the runner has ended the test, and so will not show its error. */
+  get isLate(): boolean {
+    return this.test.isOver?.() === true
+  }
+
+  /** Returns the message of an undecided test. If its time was up, a further line names the option for more. */
+  withAdvice(message: string): string {
+    if (!this.aborted || this.test.signal !== undefined) return message
+    const option = this.isSimTest
+      ? 'the option `timeout` of simTest'
+      : this.test.runner === 'node'
+        ? 'the option `timeout` of test()'
+        : 'the third argument of test()'
+    return `${message}\n  The test had to end after ${Math.round(this.elapsed / 100) / 10} s. For more time, set ${option}, in ms`
+  }
+}
