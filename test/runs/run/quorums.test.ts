@@ -1,8 +1,8 @@
 import { at, callers, callQuorum, kvWorkload, run, scenario, workloadOf } from 'seedbed'
 import { describe, expect, it } from 'vitest'
 
-/** Lets c1 call five servers, of which some refuse and some are down. */
-async function called(refusing: string[], down: string[], options = {}) {
+/** Lets c1 call all servers, of which some refuse and some are down. */
+async function called(refusing: string[], down: string[], options = {}, count = 5) {
   const server = (env: any) => ({
     serve() {
       if (refusing.includes(env.id)) throw new Error('no')
@@ -18,7 +18,7 @@ async function called(refusing: string[], down: string[], options = {}) {
   })
   const subject = scenario({
     name: 'quorum',
-    servers: { count: 5, process: server },
+    servers: { count, process: server },
     clients: { count: 1, process: client, workload: workloadOf(() => 'go', { requests: 0 }) },
     duration: 1000,
     defaultChecks: false,
@@ -35,6 +35,23 @@ describe('callQuorum', () => {
     const { output, completed, violations } = await called(['n1'], ['n2'])
     expect([output, violations]).toEqual([['n3', 'n4', 'n5'], []])
     expect(completed).toBeLessThan(50)
+  })
+
+  it.each([
+    [1, 1],
+    [2, 2],
+    [3, 2],
+    [4, 3],
+    [5, 3],
+    [6, 4],
+    [7, 4],
+  ])('the majority of %i servers is %i', async (count, majority) => {
+    const all = Array.from({ length: count }, (_, i) => `n${i + 1}`)
+    const outputWith = async (refusing: string[], down: string[]) =>
+      (await called(refusing, down, {}, count)).output
+    expect(await outputWith([], all.slice(majority))).toEqual(all.slice(0, majority))
+    expect(await outputWith([], all.slice(majority - 1))).toBe('CallTimeoutError')
+    expect(await outputWith(all.slice(majority - 1), [])).toBe('RemoteError')
   })
 
   it('rejects as soon as too many have refused', async () => {
