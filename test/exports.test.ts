@@ -142,6 +142,8 @@ describe('what was released', () => {
     'exports-5a2f816d.json',
     'exports-86e310b9.json',
     'exports-924e5bdf.json',
+    'exports-22554bad.json',
+    'exports-2834dd13.json',
   ])('each name in %s is still exported', (file) => {
     const released = JSON.parse(read(`test/released/${file}`)) as Names
     const missing = Object.entries(released).flatMap(([specifier, { values, types }]) => {

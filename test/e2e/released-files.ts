@@ -13,7 +13,7 @@ const optionsOf = (help: string): string[] => help.match(/^ {2}(?:-\w, )?--[\w-]
 
 /** Defines a test for each released page of help of the commands of this part. */
 export function optionsSuite(part: 'core' | 'services'): void {
-  const pages = ['help', 'help-924e5bdf']
+  const pages = ['help', 'help-924e5bdf', 'help-22554bad', 'help-2834dd13']
     .flatMap((folder) =>
       readdirSync(join(released, folder)).map((file) => [file.replace(/\.txt$/, ''), folder]),
     )

@@ -20,9 +20,10 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
     expect(last).toMatchObject({ seed: 51, strategy: 'swarm' })
   })
 
-  it.concurrent('a journal of 924e5bdf continues', async () => {
-    copyFileSync(join(released, 'journal-924e5bdf'), join(cwd, 'third'))
-    const printed = await warm(['run', 'raft-kv', '--seeds', '42', '--resume', 'third', '--json'], cwd)
+  // 22554bad wrote the same bytes as 924e5bdf.
+  it.concurrent.each(['journal-924e5bdf', 'journal-2834dd13'])('%s continues', async (journal) => {
+    copyFileSync(join(released, journal), join(cwd, journal))
+    const printed = await warm(['run', 'raft-kv', '--seeds', '42', '--resume', journal, '--json'], cwd)
     expect(objects(printed)[0]).toMatchObject({ runs: 42, known: 40, passed: 42 })
   })
 

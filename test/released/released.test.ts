@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { run, type Scenario } from 'seedbed'
@@ -9,6 +10,19 @@ import exported from './exports.json' with { type: 'json' }
 
 const here = (path: string) => new URL(path, import.meta.url)
 const files = (folder: string) => readdirSync(here(folder)).sort()
+
+it.each([
+  ['plans.txt', 'd0a92a660804'],
+  ['examples-2834dd13.jsonl', 'c1d6a07f6d18'],
+  ['tutorials-2834dd13/', '8c1721f7a54c'],
+])('released: %s has not been written again', (path, checksum) => {
+  const paths = path.endsWith('/') ? files(path).map((file) => path + file) : [path]
+  const text = paths.map((file) => readFileSync(here(file), 'utf8').replaceAll('\r', '')).join('')
+  const found = createHash('sha256').update(text).digest('hex').slice(0, 12)
+  expect(found, 'restore it, and list an exception with its reason: see test/released/README.md').toBe(
+    checksum,
+  )
+})
 
 describe('released: exported names', () => {
   it.each(Object.entries(exported))('%s still has every value', async (entry, { values }) => {

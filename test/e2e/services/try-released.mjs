@@ -27,7 +27,14 @@ const { values: options, positionals } = parseArgs({
 })
 const all = resolve(positionals[0])
 const root = process.cwd()
-const env = { ...process.env, NO_COLOR: '1', COLUMNS: '80' }
+// npx must download nothing.
+const env = {
+  ...process.env,
+  npm_config_offline: 'true',
+  npm_config_yes: 'false',
+  NO_COLOR: '1',
+  COLUMNS: '80',
+}
 
 const FIRST_RELEASE = 'd5708c6'
 /** The only failure whose recorded check no longer fires. Another check reports its run. */
@@ -50,6 +57,12 @@ const filesIn = (path) =>
 const work = realpathSync(mkdtempSync(join(tmpdir(), 'seedbed-released-')))
 mkdirSync(join(work, 'node_modules'))
 symlinkSync(root, join(work, 'node_modules/seedbed'))
+mkdirSync(join(work, 'node_modules/.bin'))
+writeFileSync(
+  join(work, 'node_modules/.bin/seedbed'),
+  `#!/bin/sh\nexec "${process.execPath}" "${join(root, 'dist/cli/main.js')}" "$@"\n`,
+  { mode: 0o755 },
+)
 for (const name of ['express', 'mongodb'])
   symlinkSync(join(root, 'node_modules', name), join(work, 'node_modules', name))
 
@@ -65,11 +78,14 @@ function projectWith(path) {
   return project
 }
 
-/** @param {string[]} args @param {string} cwd @returns {Printed} */
-function node(args, cwd) {
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' })
+/** @param {string} program @param {string[]} args @param {string} cwd @returns {Printed} */
+function execute(program, args, cwd) {
+  const { status, stdout, stderr } = spawnSync(program, args, { cwd, env, encoding: 'utf8' })
   return { code: status, stdout, stderr }
 }
+
+/** @param {string[]} args @param {string} cwd */
+const node = (args, cwd) => execute(process.execPath, args, cwd)
 
 /** Runs a command in a process of its own. @param {string[]} args @param {string} cwd */
 const seedbed = (args, cwd) => node([join(root, 'dist/cli/main.js'), ...args], cwd)
@@ -192,6 +208,8 @@ function tryAcceptedRaces(file) {
 function tryProject(folder) {
   const project = projectWith(folder)
   const names = readdirSync(project)
+  if (names.includes('cmd'))
+    return void endsWith(0, execute('bash', ['cmd'], project), /\d+ passed, 0 failed/)
   for (const file of filesIn(join(project, 'seedbed-failures')))
     assertReproduced(file, seedbed(['replay', file, '--json'], project))
   if (names.includes('app.accepted-causes.txt')) {
