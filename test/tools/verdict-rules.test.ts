@@ -57,9 +57,9 @@ const RULES: Record<string, readonly Rule[]> = {
   ],
   'a pass that runs again': [
     ['it has other events',                        'fail: violation',                () => judged(withChangingEvents())],
-    ['it has the same events, and is undecided',   'fail: violation',                () => judged(passingOnce(0, 'undecided'))],
+    ['it has the same events, and is undecided',   'fail: violation',                () => judged(passingOnce(0, 'undecided')), 'long'],
     ['seed 53 has the same events, and fails',     'fail: violation',                () => judged(passingOnce(53, 'fail'), { seeds: 54 })],
-    ['it differs from a journal of this version',  'undecided',                      () => withOtherDigest('this-version')],
+    ['it differs from a journal of this version',  'undecided',                      () => withOtherDigest('this-version'), 'long'],
     ['it differs from a journal of any version',   'pass',                           () => withOtherDigest('any-version')],
   ],
   'a test whose seeds pass, with a stored failure': [
