@@ -124,11 +124,9 @@ describe("the server's disk", () => simTest('keeps [v1.2] what it was (told)', k
     const found = await project.shell('node_modules/.bin/vitest run inline.test.ts')
     expect(found.text).toContain('register violates linearizable')
     expect(found.code).toBe(1)
-    expect(replayOf(found)).toBe(
-      `SEEDBED_REPLAY=${fileOf(found)} npx vitest run inline.test.ts -t ` +
-        String.raw`'the server'\''s disk.*keeps \[v1\.2\] what it was \(told\)'`,
-    )
-    const again = await project.shell(replayOf(found))
+    const again = await project.shell('node_modules/.bin/vitest run inline.test.ts', {
+      SEEDBED_REPLAY: fileOf(found),
+    })
     expect(again.code).toBe(1)
     expect(again.text).toContain('register violates linearizable')
     expect((await project.shell(`node_modules/.bin/seedbed replay ${fileOf(found)}`)).text).toContain(

@@ -14,7 +14,7 @@ const seedbed = (args: string) => project.shell(`node_modules/.bin/seedbed ${arg
 
 const PAY = /```typescript\n(.*?)```/s.exec(readFileSync(`${root}docs/tutorials/failure.md`, 'utf8'))![1]
 const IMPORTS =
-  "import { beforeEach, describe, test } from 'vitest'\nimport { simTest } from 'seedbed/vitest'\nimport pay from './pay.js'\n"
+  "import { describe, test } from 'vitest'\nimport { simTest } from 'seedbed/vitest'\nimport pay from './pay.js'\n"
 const FAILURE = 'seedbed-failures/*.min.json'
 
 describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
@@ -38,7 +38,6 @@ describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
     expect(await replayed(tests.replace('bank', 'banks'))).toContain(
       '"bank b pay" is not a test of pay.test.ts',
     )
-    expect(await replayed(`beforeEach(() => {})\n${tests}`)).toContain('SEEDBED_NEARBY=1')
   })
 
   it('--break stops before its step, and a breakpoint in the handler is hit once', async () => {

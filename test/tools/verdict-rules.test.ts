@@ -71,7 +71,8 @@ const RULES: Record<string, readonly Rule[]> = {
     ['a story now discards its seed',              'pass, with a warning',           () => stored(keepingSeedZero(), { plan: { faults: [], operations: [] } })],
     ['it has other parameters',                    'pass, with a warning',           () => stored(afterCrash('fail'), { parameters: { size: 2 } })],
     ['it is of a mutant',                          'pass',                           () => stored(afterCrash('fail'), { mutant: 'other' })],
-    ['its plan no longer fits the scenario',       'InputError',                     () => stored(afterCrash('pass'), { plan: crashOf('n9') })],
+    ['its plan no longer fits the scenario',       'pass, with a warning',           () => stored(afterCrash('pass'), { plan: crashOf('n9') }), 'long'],
+    ['its plan is outdated, and the bug remains',  'fail',                           () => stored(afterCrash('pass', 'fail'), { plan: crashOf('n9') })],
     ['it fails beside a test file that has moved', 'fail',                           () => stored(afterCrash('fail'), {}, 'gone.test.js')],
   ],
   // Hosted programs are too slow for this table, so these rows state the facts that their campaigns collect.
@@ -201,7 +202,7 @@ function abortedAfter(first: RunVerdict): Promise<string> {
   return judged(aborting, { seeds: 50, bail: false, signal: controller.signal })
 }
 
-/** Runs a correct protocol with the command, which alone has a budget. Each look at the clock takes a second. */
+/** Runs a correct protocol with the command. Each look at the clock takes a second. */
 async function command(options: string, { hasRuns = true } = {}): Promise<string> {
   let now = performance.now()
   vi.spyOn(performance, 'now').mockImplementation(() => (now += 1001))

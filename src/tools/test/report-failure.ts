@@ -92,7 +92,7 @@ async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Pr
   const command =
     (runner ? !runner.partial : home) && file
       ? replayCommand(file)
-      : (rerun?.(file) ?? runAgain(failure, isStored))
+      : ((file ?? isStored) && rerun?.(file)) || runAgain(failure, isStored)
   const result = await repeated(failure, job)
   return failureMessage({
     ...{ failure, result, story, file, command, shrunk, shrunkMs: shrunk?.stop?.afterMs },

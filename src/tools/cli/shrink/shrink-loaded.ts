@@ -133,7 +133,8 @@ function asJson(
 }
 
 function shrunkText(failure: Failure, shrunk: LimitedShrunk | null, file: string | undefined): string {
-  const { scenario, mutant, seed, violation } = failure
+  const { mutant, seed, violation } = failure
+  const scenario = failure.test?.scenario ?? failure.scenario
   const title = colour.bold(
     `${scenario}${mutant === undefined ? '' : ` with the mutant ${mutant}`} · seed ${seed}`,
   )

@@ -1,0 +1,186 @@
+// @module-tag long
+// The options of tests, and the commands that work inside a test. `.ci/run runners` tries other runners and versions.
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+import { attachDebugger } from './debugger.js'
+import { UserProject } from './user-project.js'
+
+const PRICES = `import { callers, scenario, services } from 'seedbed'
+import { eachAnswer } from 'seedbed/check'
+export const prices = (price, field = 'cents') => scenario({
+  name: 'prices',
+  servers: services({ till: class { serve(input) { return price(input[field].valueOf()) } } }),
+  clients: callers('till', { count: 1, requests: 3, request: ({ n }) => ({ [field]: n - 1 }) }),
+  duration: 1000,
+  checks: [eachAnswer('right-price', ({ input, output }) => (output === input[field] ? undefined : 'charged ' + output))],
+})
+export const [right, wrong] = [(cents) => cents, (cents) => cents || 100]
+`
+const IMPORTS = `import { assertPasses } from 'seedbed/test'\nimport { prices, right, wrong } from './prices.js'\n`
+const VITEST = `${IMPORTS}import { simTest } from 'seedbed/vitest'\nimport { expect, test } from 'vitest'\n`
+const NODE = `${IMPORTS}import { test } from 'node:test'\n`
+const STORED = 'a.test.js.seedbed.json'
+
+let project: UserProject
+beforeEach(() => (project = new UserProject()).write('prices.js', PRICES))
+afterEach(() => rmSync(project.folder, { recursive: true, force: true }))
+const sh = (command: string) => project.shell(`PATH="$PWD/node_modules/.bin:$PATH"; ${command}`)
+const ends = (code: number, text: string | RegExp) => ({ code, text: expect.stringMatching(text) })
+const lines = () => JSON.parse(project.read(STORED)).regressions
+const inNode = (call: string) => project.write('a.test.js', `${NODE}test('a', () => assertPasses(${call}))`)
+
+it('replays, shrinks and debugs with the configuration, mocks and hooks of vitest, and runs no other test', async () => {
+  project.write('price.js', "export { right as default } from './prices.js'")
+  project.write(
+    'setup.js',
+    "import { vi } from 'vitest'\nvi.mock('./price.js', () => ({ default: () => 100 }))",
+  )
+  project.write('sim.js', "export default { test: { setupFiles: 'setup.js' } }")
+  const other = "test('other', () => process.getBuiltinModule('fs').appendFileSync('calls', 'x'))"
+  const tests = (timeout: number) =>
+    `${VITEST}import price from './price.js'\n${other}\ntest('a (b)', () => assertPasses(prices(price)), ${timeout})`
+  project.write('a.test.js', tests(0))
+  await sh('vitest run -c sim.js')
+  expect(lines()[0].runner).toEqual({ name: 'vitest', config: './sim.js', title: 'a (b)' })
+  // The work of the command may take longer than the test.
+  project.write('a.test.js', tests(1))
+  expect(await sh('cd seedbed-failures && seedbed shrink *.json --out ../small.json')).toEqual(
+    ends(0, 'shrunk'),
+  )
+  const { violation, reproduced } = JSON.parse(
+    (await sh('seedbed replay small.json --json --report a.html')).text,
+  )
+  expect([reproduced, project.read('a.html').includes('right-price'), project.read('calls')]).toEqual([
+    true,
+    true,
+    'x',
+  ])
+  const args = [
+    '--inspect-port=0',
+    'node_modules/.bin/seedbed',
+    'replay',
+    STORED,
+    `--break=${violation.at ?? 0}`,
+  ]
+  const child = spawn(process.execPath, args, { cwd: project.folder, stdio: ['ignore', 'ignore', 'pipe'] })
+  const stops = attachDebugger(child)
+  expect([await once(child, 'close'), stops]).toEqual([[1, null], ['beforeStep']])
+  project.write('setup.js', "throw new Error('no database')")
+  expect(await sh(`seedbed replay ${STORED}`)).toEqual(
+    ends(2, /vitest has ended without an answer.*no database/s),
+  )
+})
+
+it('stores the conditions of Node, and refuses commands, flags and paths outside the project', async () => {
+  project.write(
+    'package.json',
+    '{ "type": "module", "imports": { "#price": { "source": "./new.js", "default": "./old.js" } } }',
+  )
+  project.write('old.js', "export { right as default } from './prices.js'")
+  project.write('new.js', "export { wrong as default } from './prices.js'")
+  project.write(
+    'a.test.js',
+    `${NODE}import price from '#price'\ntest('a', () => assertPasses(prices(price)))`,
+  )
+  await sh('node -C source --test a.test.js')
+  expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(1, 'reproduced: same digest'))
+  const [line] = lines()
+  for (const [field, value] of Object.entries({
+    name: 'sh',
+    flags: ['-e'],
+    folder: '..',
+    import: ['data:text/javascript,'],
+    features: ['eval'],
+  })) {
+    project.write(
+      STORED,
+      JSON.stringify({ regressions: [{ ...line, runner: { name: 'node', [field]: value } }] }),
+    )
+    expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(2, new RegExp(`runner.*${field}`)))
+  }
+})
+
+it('does not call a pass a fix if the runner had options that the file cannot store', async () => {
+  inNode('prices(process.argv[2] ? wrong : right)')
+  await sh('node a.test.js wrong')
+  expect(await sh(`seedbed replay ${STORED} --nearby`)).toEqual(ends(3, 'SEEDBED_NEARBY=1'))
+  expect(lines()[0].fixed).toBeUndefined()
+})
+
+it('finds the failing one among tests of one name', async () => {
+  inNode('prices(wrong)')
+  await sh('node a.test.js')
+  project.write(
+    'a.test.js',
+    `${NODE}for (const price of [right, wrong]) test('a', () => assertPasses(prices(price)))`,
+  )
+  expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(1, /^prices · seed 0 · failed/))
+})
+
+it('calls a plan outdated, finds its bug again with the new requests, and retires it', async () => {
+  inNode('prices(wrong)')
+  await sh('node a.test.js')
+  inNode("prices(wrong, 'amount')")
+  expect(await sh(`seedbed replay ${STORED}`)).toEqual(
+    ends(3, /outdated\n.*no longer has requests \{cents\}/),
+  )
+  expect(await sh(`seedbed replay ${STORED} --nearby`)).toEqual(ends(1, 'still fails'))
+  const byField = lines().map(({ failure, retired, runner }: any) => [
+    Object.keys(failure.plan.operations[0].input)[0],
+    [retired, runner.name],
+  ])
+  expect(Object.fromEntries(byField)).toEqual({ cents: [true, 'node'], amount: [undefined, 'node'] })
+})
+
+it('adopts the line that the test itself has stored, from the root of a workspace and through a shared function', async () => {
+  project.write('package.json', '{ "type": "module", "workspaces": ["shop"] }')
+  project.write('simulate.js', `${IMPORTS}export const simulate = () => assertPasses(prices(wrong))`)
+  project.write('a.test.js', '')
+  mkdirSync(join(project.folder, 'shop'))
+  project.write('shop/package.json', '{ "type": "module" }')
+  project.write('shop/a.test.js', "import { simulate } from '../simulate.js'\nawait simulate()")
+  await sh(`cd shop; node a.test.js; mv seedbed-failures ../downloads; mv ${STORED} ../own`)
+  await sh('seedbed adopt downloads/*.json')
+  expect(project.read(`shop/${STORED}`)).toBe(project.read('own'))
+})
+
+it('has skip, only, each, a budget and no files on request, stops with its test, and leaves a JSON report valid', async () => {
+  project.write(
+    'only.test.js',
+    `${VITEST}simTest.only('only', prices(right), { seeds: 1 })\nsimTest('not only', prices(wrong))`,
+  )
+  project.write(
+    'a.test.js',
+    `${VITEST}import { raftKv } from 'seedbed/scenarios'
+simTest.skip('skip', prices(wrong))
+simTest.each(['right', 'wrong'])('each %s', (row) => prices({ right, wrong }[row]), { seeds: 2, store: false })
+simTest.each([{ servers: 99999 }])('servers $servers', raftKv)
+simTest.each([7])('story %i', () => prices(right), { seeds: 1 }, async (sim, cents) => void expect(await sim.ask('c1', { cents })).toBe(7))
+simTest('budget', prices(right), { budget: 2000 })
+simTest('small budget', prices(right), { seeds: 1e6, budget: 1 })
+simTest('timeout', prices(right), { seeds: 1e6, timeout: 500 })
+test('runner', () => assertPasses(prices(right), { seeds: 1e6 }), 500)
+test('later', () => new Promise((resolve) => setTimeout(resolve, 500)))`,
+  )
+  const { text } = await sh('vitest run --allowOnly --reporter=json 2>errors')
+  const tests = JSON.parse(text).testResults.flatMap((file: any) => file.assertionResults)
+  const said = Object.fromEntries(tests.map((one: any) => [one.title, one.failureMessages[0] ?? one.status]))
+  expect(said).toMatchObject({
+    only: 'passed',
+    'not only': 'skipped',
+    skip: 'skipped',
+    'each right': 'passed',
+    'each wrong': expect.stringContaining('run this test again with SEEDBED_SEED=0'),
+    'servers 99999': expect.stringMatching(/servers.*99999/),
+    'story 7': 'passed',
+    budget: 'passed',
+    'small budget': expect.stringContaining('set the option `budget`'),
+  })
+  // On a busy machine, the runner ends the test first.
+  expect(said.timeout + project.read('errors')).toMatch(/after \d+ of 1000000 runs\n.*`timeout` of simTest/)
+  expect(said.runner + project.read('errors')).toContain('the third argument of test()')
+  expect(readdirSync(project.folder).filter((name) => name.includes('seedbed'))).toEqual([])
+})

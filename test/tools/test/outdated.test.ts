@@ -1,0 +1,77 @@
+import { callers, type Env, nemesis, run, scenario, services } from 'seedbed'
+import { recordedOnce } from 'seedbed/check'
+import { failureOf, validateFailure } from 'seedbed/search'
+import { expect, it } from 'vitest'
+import { outdatedLine, usesOf } from '../../../src/tools/campaign/outdated.js'
+
+/** A till that forgets its bills in a crash. */
+const billing = ({
+  node = 'till',
+  faults = {},
+  request = (n: number): unknown => ({ f: 'pay', bill: `b${n}` }),
+  read = (input: any) => input.bill,
+} = {}) =>
+  scenario({
+    name: 'billing',
+    servers: services({
+      [node]: (env: Env) => {
+        const seen = new Set()
+        return {
+          serve(input: unknown) {
+            if (!seen.has(read(input))) env.disk.append('bills', read(input))
+            env.disk.flush()
+            seen.add(read(input))
+          },
+        }
+      },
+    }),
+    clients: callers(node, {
+      count: 1,
+      requests: 3,
+      retries: 2,
+      timeout: 100,
+      request: ({ n }) => request(n),
+    }),
+    faults: nemesis({ only: ['loss', 'crash'], ...faults }),
+    duration: 1000,
+    checks: [recordedOnce('bills', (bill: string) => bill)],
+  })
+
+const plan = {
+  faults: [{ fault: 'crash' as const, node: 'till', at: 50, until: 60 }],
+  operations: [{ id: 1, client: 'c1', at: 10, input: { f: 'pay', bill: 'b77' } }],
+  losses: [{ link: 'till>c1', n: 0 }],
+}
+const failure = failureOf(await run(billing(), { seed: 0, plan, trace: true }), 'billing')
+const uses = usesOf(failure, billing())
+const invoices = { request: (n: number) => ({ invoice: { id: n } }), read: (input: any) => input.invoice.id }
+
+it.each([
+  ['another form of requests', invoices, 'requests {bill, f}'],
+  ['another word in its requests', { request: (n: number) => ({ f: 'book', bill: `b${n}` }) }, 'f: "pay"'],
+  ['another type in its requests', { request: (n: number) => ({ f: 'pay', bill: n }) }, 'bill: string'],
+  ['no crashes', { faults: { only: ['loss'] } }, 'the fault crash'],
+  ['no losses', { faults: { only: ['crash'] } }, 'lost messages'],
+  ['crashes only of clients', { faults: { nodes: ['client'] } }, 'faults of till'],
+  ['another node', { node: 'shop' }, '"till"'],
+])('a plan is outdated in a scenario with %s, and its renewed plan is not', async (_, change, reason) => {
+  const now = { scenario: billing(change) }
+  const outdated = await outdatedLine({ failure, uses }, now)
+  expect(outdated?.reason).toContain(reason)
+  validateFailure(outdated!.renewed, now.scenario)
+  expect(await outdatedLine({ failure: outdated!.renewed, uses }, now)).toBeUndefined()
+})
+
+it.each([
+  ['no change', {}],
+  ['more faults', { faults: { only: ['loss', 'crash', 'pause', 'duplicate'] } }],
+  ['further requests', { request: (n: number) => (n === 2 ? { f: 'pay', bill: 'x1' } : { f: 'list' }) }],
+])('a plan stays current in a scenario with %s', async (_, change) => {
+  expect(await outdatedLine({ failure, uses }, { scenario: billing(change) })).toBeUndefined()
+})
+
+it('a line of 1.1.0 is outdated only if its requests are gone and it fails in a new way', async () => {
+  expect((await outdatedLine({ failure }, { scenario: billing(invoices) }))?.reason).toContain('{bill, f}')
+  const withTip = billing({ request: (n) => ({ f: 'pay', bill: `b${n}`, tip: 1 }) })
+  expect(await outdatedLine({ failure }, { scenario: withTip })).toBeUndefined()
+})
