@@ -37,8 +37,14 @@ function tagOf(value: unknown): string | undefined {
   return value === undefined ? '~u' : undefined
 }
 
+const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
+  typeof value === 'object' && value !== null && 'toJSON' in value && typeof value.toJSON === 'function'
+
 /** @param withTexts - whether a text that looks like a tag counts */
-function needsTags(value: unknown, withTexts: boolean): boolean {
+function needsTags(given: unknown, withTexts: boolean): boolean {
+  if (given instanceof Uint8Array) return true
+  // JSON writes only the result of `toJSON`. The fields of such an object may have cycles.
+  const value = hasToJson(given) ? given.toJSON() : given
   if (typeof value === 'string' && !withTexts) return false
   if (typeof value !== 'object' || value === null) return tagOf(value) !== undefined
   if (value instanceof Uint8Array) return true
