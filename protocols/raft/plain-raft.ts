@@ -1,7 +1,7 @@
 import type { Env, NodeId, Process, View } from 'seedbed'
 import { rejectionOf } from 'seedbed/kernel'
 import { kv } from 'seedbed/protocols/state-machines'
-import { RaftClients } from './core/clients.js'
+import { hasTerm, RaftClients } from './core/clients.js'
 import { type Log, WholeLog } from './core/log.js'
 import type { RaftMessage } from './messages.js'
 import { plainSettings, type PlainOptions } from './options.js'
@@ -40,7 +40,7 @@ export class PlainRaft extends RaftClients implements Process<RaftMessage> {
 
   receive(message: RaftMessage, from: NodeId): void {
     if (!this.isWellFormed(message, from)) return
-    if ('term' in message) this.observeTerm(message.term)
+    if (hasTerm(message)) this.observeTerm(message.term)
     switch (message.type) {
       case 'appendEntries':
         return this.handleAppendEntries(message, from)

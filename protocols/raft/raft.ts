@@ -1,5 +1,6 @@
 import { adaptable, type Env, type Process, type Makes, type ProcessFactory, type View } from 'seedbed'
 import { kv } from 'seedbed/protocols/state-machines'
+import { hasTerm } from './core/clients.js'
 import type { RaftMessage } from './messages.js'
 import { hasty, settings, type RaftOptions, type RaftSettings } from './options.js'
 import { RaftRecovery } from './extensions/recovery.js'
@@ -28,7 +29,7 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
 
   receive(message: RaftMessage, from: string): void {
     if (!this.isWellFormed(message, from) || this.ignores(message)) return
-    if ('term' in message) this.observeTerm(message.term)
+    if (hasTerm(message)) this.observeTerm(message.term)
     switch (message.type) {
       case 'appendEntries':
         return this.handleAppendEntries(message, from)

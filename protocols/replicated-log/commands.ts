@@ -29,9 +29,11 @@ export function answerOf(
   maxMessageBytes: number,
 ): ClientReply | Refused | Failed {
   const type = rejection?.isCertain ? 'refused' : 'failed'
-  const answer: ClientReply | Refused | Failed = rejection
-    ? { type, serial, reason: rejection.reason }
-    : { type: 'clientReply', serial, result }
+  // The sessions of a subclass may have a field `rejection` of their own.
+  const answer: ClientReply | Refused | Failed =
+    rejection?.isCertain !== undefined
+      ? { type, serial, reason: rejection.reason }
+      : { type: 'clientReply', serial, result }
   if (fitsIn(answer, maxMessageBytes)) return answer
   return {
     type,
@@ -51,16 +53,10 @@ export const remainingPeers = (env: Env): readonly NodeId[] =>
 /** Returns whether a message comes from a server, or is a request of these types that can be answered. A client may send anything. @internal */
 export function isWellFormed(env: Env, message: unknown, from: NodeId, types: readonly string[]): boolean {
   if (env.peers.includes(from) || from === env.id) return true
-  const {
-    type,
-    client,
-    serial,
-    term,
-    session = 0,
-  } = Object(message) as NumberedRequest & Record<string, unknown>
-  if (!types.includes(type) || !Number.isFinite(serial) || term !== undefined) return false
-  // The session is copied into the log, where no check of its size or depth follows.
-  if (typeof session !== 'number') return false
+  const { type, client, serial, session } = Object(message) as NumberedRequest & Record<string, unknown>
+  if (!types.includes(type) || !Number.isFinite(serial)) return false
+  // The session may be copied into the log.
+  if (isDeeperThan(session, DEEPEST)) return false
   return client === from || env.nodes('client').includes(client) || env.nodes('server').includes(client)
 }
 

@@ -18,6 +18,10 @@ import { Figure2 } from './figure-2.js'
 
 const REQUESTS = ['clientRequest', 'registerClient', 'transferLeadership', 'changeMembership']
 
+/** Returns whether a message has the term of a server. A field `term` in a request belongs to the application. */
+export const hasTerm = (message: RaftMessage): message is Extract<RaftMessage, { term: number }> =>
+  'term' in message && !REQUESTS.includes(message.type)
+
 /** Client interaction (§8): the leader serves requests, and a command that a client repeats is applied once. */
 export abstract class RaftClients extends Figure2 implements ReplicatedLog {
   readonly stateMachine: StateMachine

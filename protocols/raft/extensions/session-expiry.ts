@@ -1,6 +1,7 @@
 import type { ClientRequest, RegisterClient, Session } from 'seedbed/protocols/replicated-log'
 import { RaftReconfiguration } from './reconfiguration.js'
 import type { Command, LogEntry } from '../core/log.js'
+import { fitsIn } from 'seedbed/kernel'
 
 /**
  * Sessions that clients open, and that expire (dissertation §6.3). Each entry carries the time at which the leader
@@ -26,7 +27,9 @@ export abstract class RaftSessionExpiry extends RaftReconfiguration {
   protected override commandOf(request: ClientRequest): Command {
     const command = super.commandOf(request)
     if (!this.sessionsExpire) return command
-    return { ...command, session: request.session ?? 0, time: this.env.now() }
+    // A large value names no session, and might fit into no message of the log.
+    const session = fitsIn(request.session, 100) ? request.session : 0
+    return { ...command, session: session ?? 0, time: this.env.now() }
   }
 
   protected override applyEntry(entry: LogEntry): void {

@@ -146,14 +146,23 @@ describe('a leader', () => {
     ['a text', 'put'],
     ['no serial', { ...valid, serial: undefined }],
     ['an unknown client', { ...valid, client: 'c7' }],
-    ['a term', { ...valid, term: 9 }],
     ['the type of a server', { ...valid, type: 'appendEntries' }],
-    ['a session that is no number', { ...valid, session: nested(62) }],
+    ['a session that is nested too deeply', { ...valid, session: nested(62) }],
   ])('ignores a request with %s', (_, message) => {
     const one = leader({ sessionTimeout: 1_000 })
     one.hear('c1', message as RaftMessage)
     expect(one.effects).toEqual([])
   })
+
+  it.each([{ term: 9 }, { session: 'x'.repeat(2_000) }])(
+    'neither adopts nor logs a foreign field of a request',
+    (fields) => {
+      const [one, other] = [leader({ sessionTimeout: 1_000 }), leader({ sessionTimeout: 1_000 })]
+      one.hear('c1', { ...valid, ...fields } as RaftMessage)
+      other.hear('c1', valid)
+      expect(one.effects).toEqual(other.effects)
+    },
+  )
 
   it.each([
     [nested(57), 'the command is nested more than 56 levels deep'],
