@@ -7,7 +7,7 @@ import {
   type ReplicatedLog,
   type Session,
 } from 'seedbed/protocols/replicated-log'
-import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
+import { asLogged, type Json, type StateMachine } from 'seedbed/protocols/state-machines'
 import { Configurations, isMembershipChange, type MembershipChange } from './configurations.js'
 import { Learner } from './acceptor.js'
 import type { MultiPaxosMessage } from './messages.js'
@@ -66,11 +66,15 @@ export abstract class Replica extends Learner implements ReplicatedLog {
    * Applies a command. It may be chosen in several slots (PMMC, §2.1): a repetition changes nothing, and returns the
    * same result.
    */
-  protected applyCommand({ client, serial, input }: LogCommand): Session | undefined {
+  protected applyCommand(command: LogCommand): Session | undefined {
+    const { client, serial, input } = command
     const last = this.sessions.of(client)
     if (last !== undefined && serial < last.serial) return undefined
     if (last !== undefined && serial === last.serial) return this.applyAgain(client, last)
-    const session: Session = { serial, ...outcomeOf(this.env, () => this.carryOut(input)) }
+    const session: Session = {
+      serial,
+      ...outcomeOf(this.env, () => asLogged(command, () => this.carryOut(input))),
+    }
     this.sessions.record(client, session)
     return session
   }

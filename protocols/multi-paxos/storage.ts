@@ -1,7 +1,7 @@
 import type { Disk } from 'seedbed'
 import { type Ballot, LOWEST } from 'seedbed/protocols/paxos'
 import type { LogCommand } from 'seedbed/protocols/replicated-log'
-import { sameJson } from 'seedbed/protocols/state-machines'
+import { markOldCommands, sameJson } from 'seedbed/protocols/state-machines'
 
 /** The value of a slot: a client's command, or null, a no-op that fills a gap ("Paxos Made Simple", §3). @internal */
 export type Value = LogCommand | null
@@ -79,7 +79,9 @@ export const VOTES = 'votes'
  * content: the error stops the server. Only a torn tail is cut off, because it was never flushed.
  */
 export class AcceptorStorage {
-  constructor(private readonly disk: Disk) {}
+  constructor(private readonly disk: Disk) {
+    markOldCommands(disk, VOTES, 'value')
+  }
 
   readPromise(): Ballot {
     return this.disk.read<Ballot>(PROMISE)[0] ?? LOWEST

@@ -1,9 +1,11 @@
 export {
+  asLogged,
   counter,
   type CounterCommand,
   type Json,
   kv,
   type KvCommand,
+  markOldCommands,
   recordLog,
   type RecordLogCommand,
   sameJson,

@@ -1,4 +1,4 @@
-import { Refusal } from 'seedbed'
+import { type Disk, Refusal } from 'seedbed'
 
 /** Plain data, as JSON has it. @public */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
@@ -41,8 +41,39 @@ export const NUMBER = ['number']
 /** The types of a name or a key. An object would never equal the same key of a later command. */
 export const NAME = ['string', 'number', 'boolean', 'bigint', 'undefined']
 
+const validation = { isOn: true }
+
+/** Applies a command of a log. One of version 1.0 may have been acknowledged in any form, so no ready-made state machine validates it. @internal */
+export function asLogged<T>(command: object, apply: () => T): T {
+  if (!('$isOfVersion1' in command)) return apply()
+  validation.isOn = false
+  try {
+    return apply()
+  } finally {
+    validation.isOn = true
+  }
+}
+
+/**
+ * Marks the commands in a file for `asLogged`, if version 1.0 has written this real disk. The marks become durable with the flush that
+ * converts the journal. They are replicated with their commands, so all servers agree on them.
+ *
+ * @param field - the field of a record that has its command, or null
+ * @internal
+ */
+export function markOldCommands(disk: Disk, file: string, field: string): void {
+  if (!(disk as { isOfVersion1?: boolean } | undefined)?.isOfVersion1) return
+  const marked = disk
+    .read<Record<string, object | null>>(file)
+    .map((record) =>
+      record[field] ? { ...record, [field]: { ...record[field], $isOfVersion1: true } } : record,
+    )
+  disk.replace(file, marked)
+}
+
 /** @throws Refusal unless the command has one of these forms */
 export function refuseUnless(forms: Forms, command: unknown): void {
+  if (!validation.isOn) return
   const fields = Object(command) as Record<string, unknown>
   const { f } = fields
   if (typeof f !== 'string' || !Object.hasOwn(forms, f))

@@ -1,5 +1,6 @@
 import type { LogCommand } from 'seedbed/protocols/replicated-log'
 import type { Disk } from 'seedbed'
+import { markOldCommands } from 'seedbed/protocols/state-machines'
 
 /** The id of a transaction: the epoch of the leader that proposed it, and its number in that epoch. @internal */
 export interface Zxid {
@@ -103,7 +104,9 @@ type Epoch = 'acceptedEpoch' | 'currentEpoch' | 'starts'
  * off.
  */
 export class ZabStorage {
-  constructor(private readonly disk: Disk) {}
+  constructor(private readonly disk: Disk) {
+    markOldCommands(disk, HISTORY, 'command')
+  }
 
   readNumber(file: Epoch): number {
     return this.disk.read<number>(file)[0] ?? 0

@@ -1,7 +1,7 @@
 import type { Env, NodeId } from 'seedbed'
 import { decodeSnapshot, encodeSnapshot } from 'seedbed/kernel'
 import { Sessions, type LogCommand, type ReplicatedLog, type Session } from 'seedbed/protocols/replicated-log'
-import type { Json, StateMachine } from 'seedbed/protocols/state-machines'
+import { asLogged, type Json, type StateMachine } from 'seedbed/protocols/state-machines'
 import { History, type Transaction, type ZabSnapshot, ZabStorage } from './history.js'
 import type { ZabMessage, ZabSettings } from './messages.js'
 
@@ -79,8 +79,9 @@ export abstract class Replica implements ReplicatedLog {
     if (this.snapshotIsDue()) this.env.setTimer('snapshot', 0)
   }
 
-  protected apply({ client, serial, input }: LogCommand): Session {
-    const session: Session = { serial, result: this.stateMachine.apply(input) }
+  protected apply(command: LogCommand): Session {
+    const { client, serial, input } = command
+    const session: Session = { serial, result: asLogged(command, () => this.stateMachine.apply(input)) }
     this.sessions.record(client, session)
     return session
   }

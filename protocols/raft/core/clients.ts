@@ -10,7 +10,7 @@ import {
   type ReplicatedLog,
   type Session,
 } from 'seedbed/protocols/replicated-log'
-import type { StateMachine } from 'seedbed/protocols/state-machines'
+import { asLogged, type StateMachine } from 'seedbed/protocols/state-machines'
 import type { RaftMessage } from '../messages.js'
 import type { RaftSettings } from '../options.js'
 import type { Command, LogEntry } from './log.js'
@@ -115,7 +115,9 @@ export abstract class RaftClients extends Figure2 implements ReplicatedLog {
     const last = this.sessions.of(client)
     if (last !== undefined && serial < last.serial) return undefined
     if (last !== undefined && serial === last.serial) return this.applyAgain(client, last)
-    const { result, rejection } = outcomeOf(this.env, () => this.stateMachine.apply(input))
+    const { result, rejection } = outcomeOf(this.env, () =>
+      asLogged(command, () => this.stateMachine.apply(input)),
+    )
     const applied = this.sessionAfter(command, serial, result)
     const session = rejection === undefined ? applied : { ...applied, rejection }
     this.sessions.record(client, session)

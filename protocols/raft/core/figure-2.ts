@@ -1,6 +1,7 @@
 import type { Env, NodeId } from 'seedbed'
 import { batchOf } from 'seedbed/protocols/replicated-log'
-import { type Command, Log, type LogEntry, Storage } from './log.js'
+import { markOldCommands } from 'seedbed/protocols/state-machines'
+import { type Command, Log, LOG, type LogEntry, Storage } from './log.js'
 import type {
   AppendEntries,
   AppendEntriesReply,
@@ -68,6 +69,7 @@ export abstract class Figure2 {
     protected readonly env: Env<RaftMessage>,
     protected readonly settings: RaftSettings,
   ) {
+    markOldCommands(env.disk, LOG, 'command')
     this.storage = new Storage(env.disk)
     this.peers = env.peers
     this.quorum = Math.floor((env.peers.length + 1) / 2) + 1

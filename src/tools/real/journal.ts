@@ -45,6 +45,8 @@ function overwrite(fd: number, bytes: Buffer, position: number): void {
 export class Journal {
   /** The number of flushes since the disk was created. */
   flushes = 0
+  /** Whether the file had version 1 when it was opened. */
+  wasOfVersion1 = false
   readonly path: string
   /** One descriptor only appends, so that a process that has lost its lock overwrites nothing. The other writes the mark. */
   private file: { readonly appending: number; readonly marking: number } | undefined
@@ -83,6 +85,7 @@ export class Journal {
     flushFolder(folder)
     ;[this.flushes, this.size, this.largest] = [flushes, size, SLACK]
     for (const text of this.current()) this.largest += 2 * text.length
+    this.wasOfVersion1 = version === 1
     // The first flush rewrites a journal of version 1.
     if (version === 1) this.close()
     else this.mark()

@@ -36,6 +36,11 @@ export class RealDisk implements Disk {
     return this.journal?.flushes ?? 0
   }
 
+  /** Whether version 1.0 was the last to write this disk before this start. Replicated logs read it. */
+  get isOfVersion1(): boolean {
+    return this.journal?.wasOfVersion1 ?? false
+  }
+
   /** @throws InputError if the folder belongs to another node; CorruptRecordError if it is damaged */
   open(lock: FolderLock, log: (text: string) => void): void {
     this.journal = new Journal(lock, this.id, () => this.current())
