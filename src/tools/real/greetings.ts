@@ -111,6 +111,10 @@ export class Greetings {
     for (const [to, text] of unsent) this.send(to, text)
   }
 
+  get isOpen(): boolean {
+    return this.unsent === undefined
+  }
+
   knows(name: string): boolean {
     return name.includes('~') || this.peers.has(name) || this.identity.knows(name)
   }
@@ -163,10 +167,14 @@ export class Greetings {
       if (content.objection !== undefined) node.warn(`is refused by ${from}: ${String(content.objection)}`)
       identity.heard(content.disk, start, flushes)
       // A new disk may replace that of an accepted node.
-      if (identity.learn(from, content)) for (const [name, other] of this.peers) this.judge(name, other)
+      if (identity.learn(from, content)) this.judgeAll()
     }
     if (isNew || content.asks) this.greet(from)
     for (const held of peer.held.splice(0)) if (held.start === start) node.events.add(() => this.handle(held))
+  }
+
+  judgeAll(): void {
+    for (const [name, peer] of this.peers) this.judge(name, peer)
   }
 
   private judge(name: string, peer: Peer): void {

@@ -34,6 +34,8 @@ export interface Greeting {
   /** The flushes that its disk had at its start. */
   readonly since: number
   readonly list: List
+  /** Whether its process has never read the list. Version 1.1 does not send this field. */
+  readonly ignoresList?: boolean
   readonly servers: Disks
   /** A client gets only its own entry. */
   readonly clients: Disks
@@ -46,6 +48,8 @@ interface Stored {
   readonly list: List
   readonly servers: Disks
   readonly clients: Disks
+  /** Whether the process has ever read the list. */
+  readonly counts?: true
   /** The reason why this folder must not be used until an operator admits it. */
   readonly refusal?: string
 }
@@ -81,6 +85,8 @@ export class Identity {
   /** Whether this start is the first after an operator has admitted the node. */
   isAdmitted = false
   private stored!: Stored
+  /** The list of this start, if the folder has another. The folder keeps its own, because a client may count on it. */
+  private otherList: List | undefined
   private since = 0
   private isCreated = false
   private hasNumbers = false
@@ -131,17 +137,37 @@ export class Identity {
 
   /**
    * @param hasNumbers - whether this is a client whose folder keeps the numbers of its operations
-   * @throws InputError if a server's folder was written with another list
+   * @throws InputError if a server counts, and its folder was written with another list
    */
   describe(list: List, hasNumbers: boolean): void {
     const old = this.stored.list
-    if (this.isServer && old !== UNKNOWN.list && !sameList(old, list))
-      throw new InputError(
-        'startNode.servers',
-        `the process counts ${list.names.join(', ')}, but its folder was written with ${old.names.join(', ')}. ${GROW}`,
-      )
-    this.stored = { ...this.stored, list }
+    if (this.isServer && old !== UNKNOWN.list && !sameList(old, list)) this.otherList = list
+    else this.stored = { ...this.stored, list }
     this.hasNumbers = hasNumbers
+    if (list.isFirst) this.beginCounting()
+    if (this.stored.counts) this.refuseOtherList()
+  }
+
+  /**
+   * Notes that the process has read the list of servers, from which it may compute a majority. Returns whether that is new.
+   *
+   * @throws InputError if a server's folder was written with another list
+   */
+  beginCounting(): boolean {
+    if (this.stored.counts) return false
+    this.refuseOtherList()
+    this.stored = { ...this.stored, counts: true }
+    this.version++
+    return true
+  }
+
+  private refuseOtherList(): void {
+    if (this.otherList === undefined) return
+    const { names } = this.stored.list
+    throw new InputError(
+      'startNode.servers',
+      `the process counts ${this.otherList.names.join(', ')}, but its folder was written with ${names.join(', ')}. ${GROW}. If no node needs a majority, give each server the field firstMembers = ${JSON.stringify(names)}`,
+    )
   }
 
   /** Makes the record durable, before anything that depends on it happens. */
@@ -170,6 +196,7 @@ export class Identity {
       disk: isServer || this.hasNumbers ? disk : undefined,
       since,
       list,
+      ignoresList: !this.stored.counts,
       servers,
       clients: isClient ? { [name]: theirs } : clients,
       seen: theirs === undefined ? undefined : this.seen[theirs],
@@ -183,7 +210,7 @@ export class Identity {
       return isServer
         ? `it is not in the option servers. ${GROW}`
         : 'it is a client with the name of a server'
-    if (!this.agreesOn(list, isServer))
+    if (!this.agreesOn(greeting))
       return `it counts ${list.names.join(', ')}, and this node ${this.stored.list.names.join(', ')}. ${GROW}`
     const known = this.disputed(name, greeting)
     if (known !== undefined)
@@ -202,7 +229,8 @@ export class Identity {
   }
 
   /** The list of a client must fit only if the servers cannot change their members: it may count their answers. */
-  private agreesOn(list: List, isOfServer: boolean): boolean {
+  private agreesOn({ list, ignoresList, isServer: isOfServer }: Greeting): boolean {
+    if (ignoresList === true && !this.stored.counts) return true
     const own = this.stored.list
     return (isOfServer !== this.isServer && (isOfServer ? list : own).isFirst) || sameList(list, own)
   }

@@ -28,6 +28,8 @@ interface Surroundings {
   completed(outcome: Outcome, output: unknown): void
   /** Stops the node because of an error. */
   abort(error: unknown): void
+  /** Is called before the process gets the list of servers. */
+  readsServers(): void
 }
 
 /** The fields of a call and of its reply, as in the simulator. */
@@ -42,7 +44,7 @@ const RANDOM_VALUES = 2 ** 47
 
 /** The environment of a process on a real machine. */
 export class RealEnv implements ClientEnv, SurvivingEnv {
-  readonly peers: readonly string[]
+  declare readonly peers: readonly string[]
   /** The process has its own lists, because it may sort them. */
   private readonly roles: Roles
   private readonly timers = new Map<string, Alarm>()
@@ -58,10 +60,18 @@ export class RealEnv implements ClientEnv, SurvivingEnv {
   ) {
     const { server, client } = node.roles
     this.roles = { server: [...server], client: [...client] }
-    this.peers = (server.includes(id) ? server : client).filter((other) => other !== id)
+    const isServer = server.includes(id)
+    const peers = (isServer ? server : client).filter((other) => other !== id)
+    const get = (): readonly string[] => {
+      if (isServer) node.readsServers()
+      return peers
+    }
+    // An own property stays in a copy such as `{ ...env }`.
+    Object.defineProperty(this, 'peers', { get, enumerable: true, configurable: true })
   }
 
   nodes(role: string): readonly string[] {
+    if (role === 'server') this.node.readsServers()
     return role === 'server' || role === 'client' ? this.roles[role] : []
   }
 

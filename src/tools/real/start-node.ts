@@ -229,6 +229,18 @@ class RunningNode implements RealNode {
     return this.stopped
   }
 
+  readsServers(): void {
+    try {
+      if (this.events.isOver || !this.identity.beginCounting() || !this.greetings.isOpen) return
+      this.identity.store()
+      this.greetings.judgeAll()
+    } catch (error) {
+      // The process may catch the error.
+      this.abort(error)
+      throw error
+    }
+  }
+
   hasHeardOf(id: string): boolean {
     return this.greetings.knows(id)
   }

@@ -114,7 +114,7 @@ describe.each(['TCP', 'a transport of the user'])('over %s', (way) => {
   })
 
   it('another list of servers is refused by the folder and by other nodes', async () => {
-    const { start, ports, logged } = await cluster()
+    const { start, ports, logged } = await cluster((env: Env) => ({ ...counter(env), peers: env.peers }))
     const servers = { a: ports.a, b: ports.b }
     await (await start('a', { servers })).stop()
     await expect(start('a')).rejects.toThrow(
