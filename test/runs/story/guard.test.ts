@@ -25,9 +25,6 @@ describe.each(['light', 'close'])('under a %s watch', (watch) => {
   afterAll(() => storage.disable())
 
   it.each<[string, Script]>([
-    ['called Date.now()', () => Date.now()],
-    ['called new Date()', (sim) => sim.advance(5).then(() => new Date())],
-    ['called performance.now()', (sim) => sim.until(() => sim.now > 0 || performance.now() < 0)],
     ['called Math.random()', (sim) => (sim.loseAll(() => Math.random() < 0), sim.ask('c1', 1))],
     ['called setTimeout()', () => new Promise((resolve) => setTimeout(resolve, 1)).catch(() => undefined)],
     ['started work on real files', (sim) => (stat('.', () => undefined), sim.advance(1))],
@@ -87,7 +84,7 @@ it('a story that asserts and prints runs once for a seed', async () => {
   log.mockRestore()
 })
 
-it('without the guard, a story may read clocks, and still owns its errors', async () => {
-  expect(await violationsOf(() => Date.now(), false)).toEqual([])
+it('without the guard, a story may call Math.random, and still owns its errors', async () => {
+  expect(await violationsOf(() => Math.random(), false)).toEqual([])
   expect(await violationsOf(() => void rejecting(), false)).toMatchObject([{ check: 'story' }])
 })

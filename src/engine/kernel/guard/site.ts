@@ -18,6 +18,8 @@ export interface WatchedStory {
   readonly isOn: boolean
   /** Reports the call of such a function, and throws. @param instead - the replacement for handlers */
   refuse(call: string, instead: string): never
+  /** Reports a look at the real clock, which is allowed: a story may measure its own time. */
+  readClock(call: string): void
   startedRealWork(work: RealWork): void
   strayRejection(error: unknown): void
 }

@@ -8,6 +8,7 @@ import type { WatchedStory } from './site.js'
 /** Receives the findings about a story. */
 interface StoryListener {
   nondeterministic(sentence: string): void
+  doubt(sentence: string): void
   /** Called for the rejection of a promise that nobody awaits. */
   failed(error: unknown): void
 }
@@ -15,7 +16,6 @@ interface StoryListener {
 /** The replacement for stories, by a word in the replacement for handlers. */
 const REPLACEMENTS: readonly (readonly [word: string, instead: string])[] = [
   ['env.random', 'draw from sim.random'],
-  ['env.now', 'read sim.now'],
   ['env.sleep', 'use sim.advance(ms) or sim.until(condition)'],
   ['env.call', 'use sim.ask(client, request)'],
 ]
@@ -25,6 +25,8 @@ const forStory = (instead: string): string =>
 
 /** Checks that the code of a story depends only on the seed, and catches the errors of its promises. */
 export class StoryGuard implements WatchedStory {
+  private hasReadClock = false
+
   /** @param world - the guard of the story's world. A light one counts the resources that the story starts */
   constructor(
     private readonly world: Batch,
@@ -63,6 +65,15 @@ export class StoryGuard implements WatchedStory {
     const sentence = `the story called ${call}${where}, which the seed does not decide: ${forStory(instead)}`
     this.listener.nondeterministic(sentence)
     throw new NondeterminismError(sentence)
+  }
+
+  readClock(call: string): void {
+    if (this.hasReadClock) return
+    this.hasReadClock = true
+    const where = atLine(outsideHandlers(caller).line)
+    this.listener.doubt(
+      `the story called ${call}${where}. If a step depends on the real clock, the run cannot be replayed: read sim.now, or measure outside the story`,
+    )
   }
 
   startedRealWork({ what, instead }: RealWork): void {

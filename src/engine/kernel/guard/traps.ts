@@ -208,7 +208,10 @@ function trapOfDate(original: DateConstructor): DateConstructor {
 /** Throws if a handler or a story makes this call. Hosted programs may call whatever their host implements. */
 function refuseInHandlers(call: string, usual: string): void {
   const story = actingStory()
-  if (story !== null) return story.isOn && !isReporting() ? story.refuse(call, usual) : undefined
+  if (story !== null) {
+    if (!story.isOn || isReporting()) return
+    return usual === clock ? story.readClock(call) : story.refuse(call, usual)
+  }
   const program = actingHost()
   const instead = program === null ? usual : program.insteadOf?.(call)
   if (instead === undefined) return

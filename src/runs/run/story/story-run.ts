@@ -45,6 +45,7 @@ export class StoryRun implements Controls {
     this.nodes = site.world.nodes.map((node) => new StoryNodeView(node, () => site.world.now))
     this.guard = new StoryGuard(site.world.guard, site.world.watch !== 'none', {
       nondeterministic: (sentence) => site.world.listener.nondeterministic?.(undefined, sentence),
+      doubt: (sentence) => void site.monitors.ofStory.add(sentence),
       failed: (error) => this.fail(error),
     })
     this.spelling = new Spelling(site.world)
