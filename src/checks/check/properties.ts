@@ -17,7 +17,7 @@ import { Origin } from './origin.js'
 
 /**
  * Checks that a predicate is true after every event of a run: □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
- * nodes whose processes are running. Like the condition of `ensure`, it may return a sentence in place of false.
+ * nodes whose processes are running. Like the condition of `ensure`, it may return a sentence in place of false, if it returns true otherwise.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes

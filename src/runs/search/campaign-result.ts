@@ -10,6 +10,7 @@ import {
 import { sumOf, type Tally } from '../run/further/tally.js'
 import { addRequestKinds, type RequestKinds } from '../run/request-kinds.js'
 import { type Traffic, addTraffic } from '../run/traffic.js'
+import { NAME_OR_SENTENCE } from '../../checks/check/predicate.js'
 
 /** A field that a check reads, and that no process has had. */
 export interface UnknownField {
@@ -190,11 +191,14 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (verdict === 'fail') planned.failures++
 }
 
-/** Keeps the sentences of a list that all runs so far have. */
+/** Keeps the sentences of a list that all runs so far have, and each that may stand for a violation. */
 export function keepCommon(result: CampaignResult, list: 'idleRules' | 'doubts', run: RunSummary): void {
   if (run.discarded) return
   const before = keptRuns(result) === 1 ? run[list] : result[list]
-  if (before !== undefined) result[list] = before.filter((line) => run[list]?.includes(line))
+  const isGrave = (line: string): boolean => line.includes(NAME_OR_SENTENCE)
+  if (before !== undefined) result[list] = before.filter((line) => isGrave(line) || run[list]?.includes(line))
+  const grave = run[list]?.filter(isGrave) ?? []
+  if (grave.length > 0) result[list] = [...new Set([...(result[list] ?? []), ...grave])]
 }
 
 /** Adds the smoke test to the result of all seeds. */
