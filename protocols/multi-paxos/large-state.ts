@@ -3,11 +3,12 @@ import { encodedSize, fitsIn } from 'seedbed/kernel'
 import type { Chosen } from './messages.js'
 import type { Snapshot, Value } from './storage.js'
 import { isRepeatedAfter, Transfers } from './transfers.js'
+import { unhidden } from '../common/added-members.js'
 
 /** Three rules for large state and large values. Small ones need none of them. */
 export abstract class LargeState extends Transfers {
   /** Volatile: the values of the last slots up to the snapshot's, without a gap. */
-  declare private replacedValues: { readonly value: Value; readonly bytes: number }[] | undefined
+  declare private $replacedValues: { readonly value: Value; readonly bytes: number }[] | undefined
 
   /**
    * 1. A server keeps replaced values in memory, until they are larger than the snapshot. Otherwise, a learner that is one
@@ -15,13 +16,13 @@ export abstract class LargeState extends Transfers {
    */
   protected override save(snapshot: Snapshot): void {
     const isSmall = snapshot.data.length <= this.largeFrom && fitsIn(snapshot.data, this.largeFrom)
-    if (!isSmall && snapshot.slot <= this.lastApplied) this.keepReplaced(snapshot)
-    else this.replacedValues &&= undefined
+    if (!isSmall && snapshot.slot <= this.lastApplied) this.$keepReplaced(snapshot)
+    else this.$replacedValues &&= undefined
     super.save(snapshot)
   }
 
-  private keepReplaced({ slot, data }: Snapshot): void {
-    const replaced = (this.replacedValues ??= [])
+  private $keepReplaced({ slot, data }: Snapshot): void {
+    const replaced = (this.$replacedValues ??= [])
     for (let at = this.snapshotSlot + 1; at <= slot; at++) {
       const value = this.learned.get(at)!
       replaced.push({ value, bytes: encodedSize(value) })
@@ -34,11 +35,17 @@ export abstract class LargeState extends Transfers {
   }
 
   protected override sendChosen(to: NodeId, from: number): void {
-    const replaced = this.replacedValues ?? []
+    const replaced = this.$replacedValues ?? []
     const first = replaced.length - (this.snapshotSlot + 1 - from)
     if (from > this.snapshotSlot || first < 0) return super.sendChosen(to, from)
     const values = replaced.slice(first, first + this.settings.catchUpLimit).map(({ value }) => value)
-    this.sendBulk(to, { type: 'chosen', promised: this.promised, slot: from, values, more: true })
+    unhidden(this, 'sendBulk').sendBulk(to, {
+      type: 'chosen',
+      promised: this.promised,
+      slot: from,
+      values,
+      more: true,
+    })
   }
 
   /** 2. A learner that is far behind does not wait for a heartbeat before it asks for the next values. */

@@ -14,8 +14,19 @@ import { isMembershipChange, type MembershipChange } from './configurations.js'
 import type { MultiPaxosMessage } from './messages.js'
 import { contending, multiPaxosSettings, type MultiPaxosOptions, type MultiPaxosSettings } from './options.js'
 import { RecoveringServer } from './recovery.js'
+import { unhidden } from '../common/added-members.js'
 
 const REQUESTS = ['clientRequest']
+
+/** A field of each message that the papers do not have. It tells this message from that of a subclass with the same type. */
+const MARKS: Readonly<Record<string, string>> = {
+  offer: 'head',
+  fetch: 'offset',
+  piece: 'offset',
+  preparing: 'ballot',
+  recovery: 'nonce',
+  recoveryReply: 'nonce',
+}
 
 /**
  * A server of a state machine replicated by Multi-Paxos (L. Lamport, "Paxos Made Simple", 2001, §3). It is acceptor,
@@ -32,7 +43,11 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
   }
 
   receive(message: MultiPaxosMessage, from: NodeId): void {
-    if (!isWellFormed(this.env, message, from, REQUESTS) || this.abstainsFrom(message)) return
+    if (
+      !isWellFormed(this.env, message, from, REQUESTS) ||
+      unhidden(this, 'abstainsFrom').abstainsFrom(message)
+    )
+      return
     switch (message.type) {
       case 'prepare':
         return this.handlePrepare(message, from)
@@ -50,29 +65,30 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
       case 'catchUp':
         return this.handleCatchUp(message, from)
       case 'chosen':
-        return this.learnFrom(message, from)
+        return unhidden(this, 'learnFrom').learnFrom(message, from)
       case 'clientRequest':
         return this.handleClientRequest(message)
       default:
-        return this.receiveExtension(message, from)
+        return this.$receiveExtension(message, from)
     }
   }
 
   /** Handles the messages that the papers do not have. */
-  private receiveExtension(message: MultiPaxosMessage, from: NodeId): void {
+  private $receiveExtension(message: MultiPaxosMessage, from: NodeId): void {
+    if (!Object.hasOwn(message, MARKS[message.type])) return
     switch (message.type) {
       case 'offer':
-        return this.handleOffer(message, from)
+        return unhidden(this, 'handleOffer').handleOffer(message, from)
       case 'fetch':
-        return this.handleFetch(message, from)
+        return unhidden(this, 'handleFetch').handleFetch(message, from)
       case 'piece':
-        return this.handlePiece(message, from)
+        return unhidden(this, 'handlePiece').handlePiece(message, from)
       case 'preparing':
-        return this.handlePreparing(message)
+        return unhidden(this, 'handlePreparing').handlePreparing(message)
       case 'recovery':
-        return this.handleRecovery(message, from)
+        return unhidden(this, 'handleRecovery').handleRecovery(message, from)
       case 'recoveryReply':
-        return this.handleRecoveryReply(message, from)
+        return unhidden(this, 'handleRecoveryReply').handleRecoveryReply(message, from)
     }
   }
 
@@ -87,9 +103,9 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
       case 'snapshot':
         return this.takeSnapshot()
       case 'transfers':
-        return this.checkTransfers()
+        return unhidden(this, 'checkTransfers').checkTransfers()
       case 'recovery':
-        return this.askForRecovery()
+        return unhidden(this, 'askForRecovery').askForRecovery()
     }
   }
 
@@ -98,19 +114,19 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
     const { client, serial, command } = request
     // Every server checks the size, because a forwarded request is larger.
     const unfit = whyUnfit(command, this.settings.maxMessageBytes)
-    if (unfit !== undefined) return this.refuseCommand(request, unfit)
+    if (unfit !== undefined) return this.$refuseCommand(request, unfit)
     if (this.role !== 'leader') return this.redirect(request)
     const session = this.sessions.of(client)
     if (session?.serial === serial) return this.answerAgain(client, session)
     if (serial <= (session?.serial ?? 0) || this.isUnderWay(request)) return
-    const invalid = this.whyInvalidChange(command)
-    if (invalid !== undefined) return this.refuseCommand(request, invalid)
+    const invalid = this.$whyInvalidChange(command)
+    if (invalid !== undefined) return this.$refuseCommand(request, invalid)
     this.proposed[client] = serial
     this.propose({ client, serial, input: command })
   }
 
   /** Returns why a change of the acceptors is invalid. An acceptor that this server's list lacks can still be removed. */
-  private whyInvalidChange(command: Json): string | undefined {
+  private $whyInvalidChange(command: Json): string | undefined {
     if (!isMembershipChange(command)) return undefined
     const { add, remove } = command as unknown as MembershipChange
     const servers = this.env.nodes('server')
@@ -118,7 +134,7 @@ export class MultiPaxos extends RecoveringServer implements Process<MultiPaxosMe
     return whyUnknown({ add }, servers) ?? whyUnknown({ remove }, removable)
   }
 
-  private refuseCommand({ client, serial }: ClientRequest, reason: string): void {
+  private $refuseCommand({ client, serial }: ClientRequest, reason: string): void {
     this.answer(client, { serial, result: null, rejection: { reason, isCertain: true } })
   }
 

@@ -4,6 +4,7 @@ import { isMembershipChange, type MembershipChange } from './configurations.js'
 import { LargeState } from './large-state.js'
 import type { MultiPaxosMessage, Offer, Recovery, RecoveryReply } from './messages.js'
 import type { Vote } from './storage.js'
+import { unhidden } from '../common/added-members.js'
 
 /** The file that has a record while a server recovers. */
 const RECOVERY = 'recovery'
@@ -35,82 +36,88 @@ function addedBy({ value }: Vote): readonly NodeId[] {
  */
 export abstract class RecoveringServer extends LargeState {
   /** Volatile: the current round, while this server recovers. */
-  declare private recoveryRound: Round | undefined
+  declare private $recoveryRound: Round | undefined
 
   /** Tells this server, after its start, that its disk replaces a lost one. `seedbed/real` calls it for the option `admit`. */
   admitted(): void {
     this.env.disk.replace(RECOVERY, [true])
     this.env.disk.flush()
-    this.beginRecovery()
+    this.$beginRecovery()
   }
 
   protected override restore(): void {
     super.restore()
-    if (this.env.disk.read(RECOVERY).length > 0) this.beginRecovery()
+    if (this.env.disk.read(RECOVERY)[0] === true) this.$beginRecovery()
   }
 
-  private beginRecovery(): void {
+  private $beginRecovery(): void {
     this.env.log('takes no part until all other acceptors have answered, because it has lost its disk')
-    this.beginRound([])
+    this.$beginRound([])
   }
 
-  private beginRound(informed: readonly NodeId[]): void {
+  private $beginRound(informed: readonly NodeId[]): void {
     const nonce = this.env.random('recovery').int(0, 2 ** 30)
-    this.recoveryRound = { nonce, informed: new Set(informed), answered: new Set(), votes: new Map() }
-    this.askForRecovery()
+    this.$recoveryRound = { nonce, informed: new Set(informed), answered: new Set(), votes: new Map() }
+    unhidden(this, 'askForRecovery').askForRecovery()
   }
 
   protected askForRecovery(): void {
-    const { nonce, informed, answered } = this.recoveryRound!
+    // A subclass may have a timer with the name `recovery`.
+    if (this.$recoveryRound === undefined) return
+    const { nonce, informed, answered } = this.$recoveryRound
     // The first round needs no votes.
     const from = informed.size === 0 ? Number.MAX_SAFE_INTEGER : this.lastApplied + 1
     for (const peer of this.env.peers)
       if (!answered.has(peer)) this.env.send(peer, { type: 'recovery', nonce, from })
     this.env.setTimer('recovery', this.settings.heartbeat)
-    this.endRound()
+    this.$endRound()
   }
 
   /** Returns whether a message needs the promises and votes that this server has lost. */
   protected abstainsFrom({ type }: MultiPaxosMessage): boolean {
     return (
-      this.recoveryRound !== undefined && (type === 'prepare' || type === 'accept' || type === 'recovery')
+      this.$recoveryRound !== undefined && (type === 'prepare' || type === 'accept' || type === 'recovery')
     )
   }
 
   protected override mayLead(): boolean {
-    return this.recoveryRound === undefined && super.mayLead()
+    return this.$recoveryRound === undefined && super.mayLead()
   }
 
   /** Forgets the votes of the lost disk, and answers. */
   protected handleRecovery({ nonce, from }: Recovery, server: NodeId): void {
     for (const { acceptors } of this.proposals.values())
       if (acceptors.includes(server)) acceptors.splice(acceptors.indexOf(server), 1)
-    this.sendBulk(server, { ...this.promiseFor(this.promised, from), type: 'recoveryReply', nonce })
+    unhidden(this, 'sendBulk').sendBulk(server, {
+      ...this.promiseFor(this.promised, from),
+      type: 'recoveryReply',
+      nonce,
+    })
   }
 
   protected override needs(offer: Offer, sender: NodeId): boolean {
     const { head } = offer
     if (head.type !== 'recoveryReply') return super.needs(offer, sender)
-    return head.nonce === this.recoveryRound?.nonce && !this.recoveryRound.answered.has(sender)
+    return head.nonce === this.$recoveryRound?.nonce && !this.$recoveryRound.answered.has(sender)
   }
 
   protected handleRecoveryReply({ nonce, ballot, votes, snapshot }: RecoveryReply, sender: NodeId): void {
-    const round = this.recoveryRound
+    const round = this.$recoveryRound
     if (nonce !== round?.nonce) return
     this.observe(ballot)
     if (snapshot !== undefined) this.install(snapshot)
     for (const vote of votes) this.preferHighest(round.votes, vote)
     round.answered.add(sender)
-    this.endRound()
+    this.$endRound()
   }
 
-  private endRound(): void {
-    const { informed, answered, votes } = this.recoveryRound!
+  private $endRound(): void {
+    const { informed, answered, votes } = this.$recoveryRound!
     const open = [...votes.values()].filter(({ slot }) => slot > this.lastApplied)
-    const witnesses = this.witnesses(open).filter((id) => id !== this.env.id)
+    const witnesses = this.$witnesses(open).filter((id) => id !== this.env.id)
     if (!witnesses.every((id) => answered.has(id))) return
-    if (witnesses.every((id) => informed.has(id))) this.rejoin(open)
-    else this.beginRound([...informed, ...answered])
+    if (witnesses.every((id) => informed.has(id))) this.$rejoin(open)
+    else this.$beginRound([...informed, ...answered])
   }
 
   /**
@@ -118,7 +125,7 @@ export abstract class RecoveringServer extends LargeState {
    * That is any server if this one may have chosen values alone. The same holds for α slots after a change, in which a
    * removed leader can still propose.
    */
-  private witnesses(open: readonly Vote[]): readonly NodeId[] {
+  private $witnesses(open: readonly Vote[]): readonly NodeId[] {
     const next = this.lastApplied + 1
     const configurations = this.configurations.after(next)
     const choseAlone = configurations.some(
@@ -130,14 +137,14 @@ export abstract class RecoveringServer extends LargeState {
   }
 
   /** Adopts the reported votes. A snapshot replaces the lost votes in the slots that this server has learned. */
-  private rejoin(open: readonly Vote[]): void {
-    if (this.lastApplied > this.snapshotSlot) this.saveApplied()
+  private $rejoin(open: readonly Vote[]): void {
+    if (this.lastApplied > this.snapshotSlot) unhidden(this, 'saveApplied').saveApplied()
     const best = new Map<number, Vote>()
     for (const vote of [...this.votes.from(0), ...open]) this.preferHighest(best, vote)
     this.vote([...best.values()].filter((vote) => vote !== this.votes.voteIn(vote.slot)))
     this.env.disk.replace(RECOVERY, [])
     this.env.disk.flush()
-    this.recoveryRound = undefined
+    this.$recoveryRound = undefined
     this.env.cancelTimer('recovery')
     this.env.log('takes part again')
   }

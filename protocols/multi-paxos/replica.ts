@@ -13,6 +13,7 @@ import { Learner } from './acceptor.js'
 import type { MultiPaxosMessage } from './messages.js'
 import type { MultiPaxosSettings } from './options.js'
 import type { Snapshot, Value } from './storage.js'
+import { setOwn, unhidden } from '../common/added-members.js'
 
 /** The content of a snapshot. */
 interface SnapshotContent {
@@ -37,6 +38,10 @@ export abstract class Replica extends Learner implements ReplicatedLog {
   /** The acceptors of the first slots. `seedbed/real` lets only servers talk to each other that agree on them. */
   get firstMembers(): readonly NodeId[] {
     return this.env.nodes('server').slice(0, this.settings.members)
+  }
+
+  set firstMembers(value: readonly NodeId[]) {
+    setOwn(this, 'firstMembers', value)
   }
 
   /** Implements `ReplicatedLog`, which the checks read. Its indexes are slots. */
@@ -115,7 +120,7 @@ export abstract class Replica extends Learner implements ReplicatedLog {
 
   /** Replaces the applied slots by a snapshot. */
   protected takeSnapshot(): void {
-    if (this.snapshotIsDue()) this.saveApplied()
+    if (this.snapshotIsDue()) unhidden(this, 'saveApplied').saveApplied()
   }
 
   protected saveApplied(): void {

@@ -5,6 +5,7 @@ import { batchOf, LARGE, pieceOf } from 'seedbed/protocols/replicated-log'
 import { Leader } from './leader.js'
 import type { Bulk, Fetch, MultiPaxosMessage, Offer, Piece, Preparing } from './messages.js'
 import type { Value, Vote } from './storage.js'
+import { setOwn, unhidden } from '../common/added-members.js'
 
 /** The most votes or values in one piece. */
 const MOST_ITEMS = 4_096
@@ -59,10 +60,10 @@ export const isRepeatedAfter = (intervals: number): boolean =>
  */
 export abstract class Transfers extends Leader {
   /** Volatile: the transfers, once there has been one. */
-  declare private underWay: UnderWay | undefined
+  declare private $underWay: UnderWay | undefined
 
-  private transfers(): UnderWay {
-    return (this.underWay ??= { outgoing: new Map(), incoming: new Map(), isTimerSet: false })
+  private $transfers(): UnderWay {
+    return (this.$underWay ??= { outgoing: new Map(), incoming: new Map(), isTimerSet: false })
   }
 
   abstract receive(message: MultiPaxosMessage, from: NodeId): void
@@ -72,19 +73,23 @@ export abstract class Transfers extends Leader {
     return Math.min(LARGE, this.settings.maxMessageBytes)
   }
 
+  protected set largeFrom(value: number) {
+    setOwn(this, 'largeFrom', value)
+  }
+
   protected override sendBulk(to: NodeId, message: Bulk): void {
-    if (!this.isLarge(message)) return this.env.send(to, message)
+    if (!this.$isLarge(message)) return this.env.send(to, message)
     // A counter would repeat its ids after a restart.
     const id = this.env.random('transfer').int(0, 2 ** 30)
-    if (this.transfers().outgoing.has(id)) return this.sendBulk(to, message)
-    this.transfers().outgoing.set(id, { message, idle: 0 })
+    if (this.$transfers().outgoing.has(id)) return unhidden(this, 'sendBulk').sendBulk(to, message)
+    this.$transfers().outgoing.set(id, { message, idle: 0 })
     const sizes = { characters: dataOf(message).length, items: itemsOf(message).length }
     this.env.send(to, { type: 'offer', id, head: withContent(message, '', []), ...sizes })
-    this.watchTransfers()
+    this.$watchTransfers()
   }
 
   /** Measures the parts first, because the whole may be too long for a string. */
-  private isLarge(message: Bulk): boolean {
+  private $isLarge(message: Bulk): boolean {
     let room = this.largeFrom - dataOf(message).length
     if (room < 0 || itemsOf(message).some((item) => (room -= encodedSize(item)) < 0)) return true
     return !fitsIn(message, this.largeFrom)
@@ -92,12 +97,16 @@ export abstract class Transfers extends Leader {
 
   protected handleOffer(offer: Offer, sender: NodeId): void {
     const key = keyOf(offer, sender)
-    const current = this.transfers().incoming.get(key)
-    if (!this.needs(offer, sender) || (current && this.needs(current.offer, current.sender))) return
+    const current = this.$transfers().incoming.get(key)
+    if (
+      !unhidden(this, 'needs').needs(offer, sender) ||
+      (current && unhidden(this, 'needs').needs(current.offer, current.sender))
+    )
+      return
     const transfer = { sender, offer, data: '', items: [], idle: 0 }
-    this.transfers().incoming.set(key, transfer)
-    this.fetchPiece(transfer)
-    this.watchTransfers()
+    this.$transfers().incoming.set(key, transfer)
+    this.$fetchPiece(transfer)
+    this.$watchTransfers()
   }
 
   /** Returns whether an offered message is still of use. */
@@ -107,18 +116,18 @@ export abstract class Transfers extends Leader {
     return this.configurations.after(this.lastApplied + 1).some((acceptors) => !this.havePromised(acceptors))
   }
 
-  private fetchPiece(transfer: Incoming): void {
+  private $fetchPiece(transfer: Incoming): void {
     this.env.send(transfer.sender, { type: 'fetch', id: transfer.offer.id, offset: offsetOf(transfer) })
   }
 
   protected handleFetch({ id, offset }: Fetch, receiver: NodeId): void {
-    const transfer = this.transfers().outgoing.get(id)
+    const transfer = this.$transfers().outgoing.get(id)
     if (transfer !== undefined) transfer.idle = 0
-    const content = transfer === undefined ? null : this.contentAt(transfer.message, offset)
+    const content = transfer === undefined ? null : this.$contentAt(transfer.message, offset)
     this.env.send(receiver, { type: 'piece', id, offset, content })
   }
 
-  private contentAt(message: Bulk, offset: number): Piece['content'] {
+  private $contentAt(message: Bulk, offset: number): Piece['content'] {
     const { maxMessageBytes } = this.settings
     const data = dataOf(message)
     if (offset < data.length) return pieceOf(data, offset, Infinity, maxMessageBytes)
@@ -127,43 +136,43 @@ export abstract class Transfers extends Leader {
   }
 
   protected handlePiece({ id, offset, content }: Piece, sender: NodeId): void {
-    const transfer = [...this.transfers().incoming.values()].find(
+    const transfer = [...this.$transfers().incoming.values()].find(
       (one) => one.sender === sender && one.offer.id === id,
     )
     if (transfer === undefined || offset !== offsetOf(transfer)) return
     const { offer } = transfer
-    if (content === null) return void this.transfers().incoming.delete(keyOf(offer, sender))
+    if (content === null) return void this.$transfers().incoming.delete(keyOf(offer, sender))
     if (typeof content === 'string') transfer.data += content
     else transfer.items.push(...content)
     transfer.idle = 0
-    if (offsetOf(transfer) < offer.characters + offer.items) return this.fetchPiece(transfer)
-    this.transfers().incoming.delete(keyOf(offer, sender))
+    if (offsetOf(transfer) < offer.characters + offer.items) return this.$fetchPiece(transfer)
+    this.$transfers().incoming.delete(keyOf(offer, sender))
     this.receive(withContent(offer.head, transfer.data, transfer.items), sender)
   }
 
   protected override askForChosen(leader: NodeId): void {
-    if (!this.underWay?.incoming.has('chosen')) super.askForChosen(leader)
+    if (!this.$underWay?.incoming.has('chosen')) super.askForChosen(leader)
   }
 
-  private watchTransfers(): void {
-    if (!this.transfers().isTimerSet) this.env.setTimer('transfers', this.settings.heartbeat)
-    this.transfers().isTimerSet = true
+  private $watchTransfers(): void {
+    if (!this.$transfers().isTimerSet) this.env.setTimer('transfers', this.settings.heartbeat)
+    this.$transfers().isTimerSet = true
   }
 
   /** Asks again for lost pieces, and ends the transfers that are stuck or no longer needed. */
   protected checkTransfers(): void {
     const { heartbeat, electionTimeout } = this.settings
     const mostIdle = (PATIENCE * electionTimeout[1]) / heartbeat
-    for (const [id, transfer] of this.transfers().outgoing)
-      if (++transfer.idle > mostIdle) this.transfers().outgoing.delete(id)
-    for (const [key, transfer] of this.transfers().incoming)
-      if (++transfer.idle > mostIdle || !this.needs(transfer.offer, transfer.sender))
-        this.transfers().incoming.delete(key)
-      else if (isRepeatedAfter(transfer.idle)) this.fetchPiece(transfer)
-    if ([...this.transfers().incoming.values()].some(({ offer }) => offer.head.type === 'promise'))
-      this.prolongBallot()
-    this.transfers().isTimerSet = false
-    if (this.transfers().outgoing.size + this.transfers().incoming.size > 0) this.watchTransfers()
+    for (const [id, transfer] of this.$transfers().outgoing)
+      if (++transfer.idle > mostIdle) this.$transfers().outgoing.delete(id)
+    for (const [key, transfer] of this.$transfers().incoming)
+      if (++transfer.idle > mostIdle || !unhidden(this, 'needs').needs(transfer.offer, transfer.sender))
+        this.$transfers().incoming.delete(key)
+      else if (isRepeatedAfter(transfer.idle)) this.$fetchPiece(transfer)
+    if ([...this.$transfers().incoming.values()].some(({ offer }) => offer.head.type === 'promise'))
+      unhidden(this, 'prolongBallot').prolongBallot()
+    this.$transfers().isTimerSet = false
+    if (this.$transfers().outgoing.size + this.$transfers().incoming.size > 0) this.$watchTransfers()
   }
 
   /** Delays the next ballot on all servers. Otherwise, promises that take longer than an election timeout would never count. */

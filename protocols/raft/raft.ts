@@ -5,6 +5,7 @@ import type { RaftMessage } from './messages.js'
 import { hasty, settings, type RaftOptions, type RaftSettings } from './options.js'
 import { RaftRecovery } from './extensions/recovery.js'
 import { labelOf, viewOf } from './view.js'
+import { unhidden } from '../common/added-members.js'
 
 /**
  * A Raft server (Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", extended version): Figure 2 and
@@ -28,7 +29,7 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
   }
 
   receive(message: RaftMessage, from: string): void {
-    if (!this.isWellFormed(message, from) || this.ignores(message)) return
+    if (!unhidden(this, 'isWellFormed').isWellFormed(message, from) || this.ignores(message)) return
     if (hasTerm(message)) this.observeTerm(message.term)
     switch (message.type) {
       case 'appendEntries':
@@ -54,9 +55,9 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
       case 'timeoutNow':
         return this.handleTimeoutNow(message)
       case 'recovery':
-        return this.handleRecovery(message, from)
+        return unhidden(this, 'handleRecovery').handleRecovery(message, from)
       case 'recoveryReply':
-        return this.handleRecoveryReply(message, from)
+        return unhidden(this, 'handleRecoveryReply').handleRecoveryReply(message, from)
       case 'transferLeadership':
         return this.handleTransferLeadership(message)
       case 'changeMembership':
@@ -95,7 +96,7 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
       case 'diskWrite':
         return this.diskWritten()
       case 'catchUp':
-        return this.checkProgress()
+        return unhidden(this, 'checkProgress').checkProgress()
       case 'catchUpRound':
         return this.catchUpIsSlow()
       case 'reconfigure':
@@ -103,7 +104,7 @@ export class Raft extends RaftRecovery implements Process<RaftMessage> {
       case 'removed':
         return this.leaveCluster()
       case 'recovery':
-        return this.askForRecovery()
+        return unhidden(this, 'askForRecovery').askForRecovery()
     }
   }
 

@@ -11,6 +11,7 @@ import type {
   RequestVoteReply,
 } from '../messages.js'
 import type { RaftSettings } from '../options.js'
+import { unhidden } from '../../common/added-members.js'
 
 /**
  * Returns the highest index that at least `count` servers have, given the last index of each. For so few servers, this
@@ -393,7 +394,7 @@ export abstract class Figure2 {
       term: this.currentTerm,
       prevLogIndex: next - 1,
       prevLogTerm: this.log.termAt(next - 1),
-      entries: this.entriesFrom(next),
+      entries: unhidden(this, 'entriesFrom').entriesFrom(next),
       leaderCommit: this.commitIndex,
     }
   }

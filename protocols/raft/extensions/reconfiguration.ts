@@ -15,7 +15,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
   protected joining: readonly NodeId[] = []
   protected catchUp = { round: 0, target: 0, slow: false }
   /** Volatile, on leaders: how far each new server had got at the last look, and the entries that the last round began with. */
-  declare private joined: { progress: number[]; backlog: number }
+  declare private $joined: { progress?: number[]; backlog?: number } | undefined
 
   protected handleChangeMembership(request: ChangeMembership): void {
     const { client, serial } = request
@@ -23,7 +23,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
       return this.env.send(client, { type: 'notLeader', serial, leader: this.leaderId })
     }
     if (this.change?.client === client && this.change.serial === serial) return
-    const reason = this.whyInvalid(request)
+    const reason = this.$whyInvalid(request)
     if (reason !== undefined) return this.env.send(client, { type: 'refused', serial, reason })
     if (!this.mayChange() || !this.isAllowed(this.targetOf(request))) {
       return this.answer(client, { serial, result: false })
@@ -36,7 +36,7 @@ export abstract class RaftReconfiguration extends RaftMembership {
   }
 
   /** A server that has left may be missing in this leader's list of servers, and can still be removed. */
-  private whyInvalid({ add, learn, remove }: ChangeMembership): string | undefined {
+  private $whyInvalid({ add, learn, remove }: ChangeMembership): string | undefined {
     const servers = this.env.nodes('server')
     const removable = [...new Set([...servers, ...(this.members ?? [])])]
     return whyUnknown({ add, learn }, servers) ?? whyUnknown({ remove }, removable)
@@ -81,32 +81,31 @@ export abstract class RaftReconfiguration extends RaftMembership {
     this.joining = servers
     this.updatePeers()
     this.catchUp = { round: 0, target: 0, slow: false }
-    this.joined = { progress: [], backlog: 0 }
-    this.awaitProgress()
+    this.$awaitProgress()
     this.beginCatchUpRound()
   }
 
-  private awaitProgress(): void {
-    this.joined.progress = this.joining.map((id) => this.progressOf(id))
+  private $awaitProgress(): void {
+    this.$joined = { ...this.$joined, progress: this.joining.map((id) => this.$progressOf(id)) }
     this.env.setTimer('catchUp', 10 * this.settings.electionTimeout[1])
   }
 
   /** Returns a number that changes with each entry and each piece of a snapshot that a server gets. */
-  private progressOf(id: NodeId): number {
+  private $progressOf(id: NodeId): number {
     return this.matchIndex[id] + (this.outgoing[id]?.offset ?? 0)
   }
 
   /** Goes on while each server that lacks entries of this round gets further. A large snapshot may take any time. */
   protected checkProgress(): void {
-    const still = this.joining.filter((id, i) => this.progressOf(id) === this.joined.progress[i])
+    const still = this.joining.filter((id, i) => this.$progressOf(id) === this.$joined?.progress?.[i])
     const isBehind = (id: NodeId): boolean => this.matchIndex[id] < this.catchUp.target
     if (still.length === this.joining.length || still.some(isBehind)) this.abandonChange()
-    else this.awaitProgress()
+    else this.$awaitProgress()
   }
 
   /** Each round replicates the entries that the log had when the round began. */
   protected beginCatchUpRound(): void {
-    this.joined.backlog = this.log.lastIndex - this.catchUp.target
+    this.$joined = { ...this.$joined, backlog: this.log.lastIndex - this.catchUp.target }
     this.catchUp = { round: this.catchUp.round + 1, target: this.log.lastIndex, slow: false }
     this.env.setTimer('catchUpRound', this.settings.electionTimeout[0])
     for (const server of this.joining) this.sendAppendEntries(server)
@@ -129,7 +128,8 @@ export abstract class RaftReconfiguration extends RaftMembership {
     const { target, slow, round } = this.catchUp
     if (this.joining.some((id) => this.matchIndex[id] < target)) return
     if (!slow) this.env.setTimer('reconfigure', 0)
-    else if (round < 10 || this.log.lastIndex - target < this.joined.backlog) this.beginCatchUpRound()
+    else if (round < 10 || this.log.lastIndex - target < (this.$joined?.backlog ?? 0))
+      this.beginCatchUpRound()
     else this.abandonChange()
   }
 

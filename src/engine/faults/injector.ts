@@ -45,7 +45,7 @@ const MOST_ADDED = 2 ** 20
 export class Injector {
   private readonly begun: ActiveFault[] = []
   /** The counters of the planned faults, in their order. */
-  private readonly planned: Touch[] = []
+  private readonly $planned: Touch[] = []
   private over = false
   /** The faults of a story, by their counters. */
   private readonly byHand = new Map<Touch, 'lasts' | 'ended'>()
@@ -73,7 +73,7 @@ export class Injector {
     const { world } = this.site
     for (const fault of faults) {
       const touch = { touched: 0 }
-      this.planned.push(touch)
+      this.$planned.push(touch)
       if (fault.fault === 'custom')
         world.schedule(toMicros(fault.at), this.prepareCustom(fault, kinds, touch))
       else if (fault.fault !== 'setting') world.schedule(toMicros(fault.at), () => this.begin(fault, touch))
@@ -149,7 +149,7 @@ export class Injector {
 
   /** Returns for each planned fault whether no effect of it has been counted. @internal */
   untouched(): boolean[] {
-    return this.planned.map(({ touched }) => touched === 0)
+    return this.$planned.map(({ touched }) => touched === 0)
   }
 
   /** Returns how often each fault was injected, and how often it had an effect. */

@@ -91,9 +91,9 @@ export class World implements Surroundings, Batch {
   onRest: (() => void) | undefined
   private readonly budget: Budget
   private readonly dispatcher: Dispatcher
-  private readonly stacks: boolean
+  private readonly $stacks: boolean
   /** The host's limit for stack traces, while this world has the thread. */
-  private hostFrames: number | undefined
+  private $hostFrames: number | undefined
   private stopped = false
   private stray: { readonly error: unknown } | undefined
 
@@ -112,7 +112,7 @@ export class World implements Surroundings, Batch {
     this.streams = streams
     this.listener = listener
     this.placesOfCalls = placesOfCalls ?? false
-    this.stacks = options.stacks ?? true
+    this.$stacks = options.stacks ?? true
     this.software = new Software(options.software)
     this.startDate = options.startDate ?? START_DATE
     this.splits = options.splits ?? new Splits()
@@ -240,14 +240,14 @@ export class World implements Surroundings, Batch {
     this.turn.steps.occupy(this.streams.seed)
     this.guard.begins()
     this.silence?.begins()
-    if (!this.stacks) this.hostFrames = limitStacks(0)
+    if (!this.$stacks) this.$hostFrames = limitStacks(0)
   }
 
   ends(): void {
     finishInterrupted()
     // All promises have settled: reset the state of this event before other code runs.
     this.handling.settle()
-    if (!this.stacks) limitStacks(this.hostFrames)
+    if (!this.$stacks) limitStacks(this.$hostFrames)
     this.silence?.ends()
     this.guard.ends()
     this.turn.steps.occupy(undefined)

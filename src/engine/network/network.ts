@@ -70,10 +70,10 @@ export class Network implements Transport {
   /** The positions in `links` that are in use. */
   private readonly used: number[] = []
   private readonly unused = new UnusedLinks()
-  private ids: readonly string[] = []
+  private $ids: readonly string[] = []
   private size = 0
   private readonly fifo: boolean
-  private readonly maxBytes: number | undefined
+  private readonly $maxBytes: number | undefined
   /** The sampler for all links without their own latency. */
   private readonly sampler: Sampler
   /** The number of conditions on all links. If it is 0, links need not be searched for conditions. */
@@ -89,14 +89,14 @@ export class Network implements Transport {
     decisions: NetworkDecisions = {},
   ) {
     this.fifo = options.fifo ?? false
-    this.maxBytes = options.maxMessageBytes
+    this.$maxBytes = options.maxMessageBytes
     this.sampler = samplerOf(options.latency ?? uniform(1, 10))
     this.decided = new Decided(streams, decisions)
   }
 
   attach(carrier: Carrier): void {
     this.carrier = carrier
-    const ids = (this.ids = carrier.nodeIds)
+    const ids = (this.$ids = carrier.nodeIds)
     this.size = ids.length
     const places = this.size > MOST_IN_FULL_TABLE ? 0 : this.size * this.size
     this.links = new Array<Link | undefined>(places).fill(undefined)
@@ -109,8 +109,8 @@ export class Network implements Transport {
     if (this.awaited.size > 0) this.awaited.delete((message as { type?: unknown } | null)?.type)
     const link = this.link(from, to)
     const latency = link.nextLatency()
-    if (this.maxBytes !== undefined && !fitsIn(message, this.maxBytes)) {
-      this.reason = `it has ${encodedSize(message)} bytes, and maxMessageBytes is ${this.maxBytes}`
+    if (this.$maxBytes !== undefined && !fitsIn(message, this.$maxBytes)) {
+      this.reason = `it has ${encodedSize(message)} bytes, and maxMessageBytes is ${this.$maxBytes}`
       return DROPPED
     }
     if (link.troubled) return this.routeThrough(link, from, to, message, now, sent, latency)
@@ -166,10 +166,10 @@ export class Network implements Transport {
     spares?: (from: string, to: string) => boolean,
   ): () => void {
     const area: Area = {
-      from: this.positionsOf(from),
-      to: this.positionsOf(to),
+      from: this.$positionsOf(from),
+      to: this.$positionsOf(to),
       condition,
-      spares: spares && ((a, b) => spares(this.ids[a], this.ids[b])),
+      spares: spares && ((a, b) => spares(this.$ids[a], this.$ids[b])),
     }
     this.unused.addArea(area)
     this.conditions++
@@ -181,7 +181,7 @@ export class Network implements Transport {
     }
   }
 
-  private positionsOf(ids: readonly string[]): Map<number, number> {
+  private $positionsOf(ids: readonly string[]): Map<number, number> {
     const positions = new Map<number, number>()
     for (let i = 0; i < ids.length; i++) positions.set(this.indexOf(ids[i]), i)
     return positions
@@ -349,7 +349,7 @@ export class Network implements Transport {
   }
 
   private newLink(from: number, to: number): Link {
-    const { ids } = this
+    const ids = this.$ids
     const name = `${ids[from]}>${ids[to]}`
     const own = this.options.links?.[name]
     const sampler = own === undefined ? this.sampler : samplerOf(own)

@@ -148,7 +148,7 @@ export class StateLog implements States {
   readonly logs: LogChange[] = []
   /** @internal */
   readonly views: LastView[] = []
-  private readonly lastView = new Map<string, View>()
+  private readonly $lastView = new Map<string, View>()
   private readonly lastRole = new Map<string, string | undefined>()
   private readonly last = new Map<
     string,
@@ -176,7 +176,7 @@ export class StateLog implements States {
   /** Keeps the last views, and gives each server without a role the values of one of its fields instead. @internal */
   end(micros: number): void {
     for (const { id, process, clock } of this.nodes) {
-      const view = this.lastView.get(id)
+      const view = this.$lastView.get(id)
       if (view) this.views.push({ ...copyOf(view), id, isDown: !process, clock: clock?.read(micros) ?? 0 })
     }
     for (const [node, { best }] of this.unnamed)
@@ -188,7 +188,7 @@ export class StateLog implements States {
     const [{ id, env, role: kind }, process] = [node, stateOf(node)]
     const fields = process as Readonly<Record<string, unknown>> | null
     const view = viewOf(process)
-    if (view) this.lastView.set(id, view)
+    if (view) this.$lastView.set(id, view)
     const role = fields === null ? undefined : (view?.role ?? roleOf(fields))
     if (!this.lastRole.has(id) && !env?.host && kind !== 'client') {
       if (!this.unnamed.has(id)) this.unnamed.set(id, new FewValues())

@@ -184,10 +184,10 @@ export class Trace {
   private readonly columns = new Columns()
 
   /** @param ids - returns the names of the nodes, by their index */
-  constructor(private readonly ids: () => readonly string[]) {}
+  constructor(private readonly $ids: () => readonly string[]) {}
 
   /** Returns the names of the nodes, by their index. */
-  readonly nodeIds = (): readonly string[] => [...this.ids()]
+  readonly nodeIds = (): readonly string[] => [...this.$ids()]
 
   get length(): number {
     return this.columns.length
@@ -242,7 +242,7 @@ export class Trace {
    */
   equals(id: number, other: Trace, otherId: number): boolean {
     const [a, b] = [this.columns, other.columns]
-    const [ids, otherIds] = [this.ids(), other.ids()]
+    const [ids, otherIds] = [this.$ids(), other.$ids()]
     return (
       a.time(id) === b.time(otherId) &&
       a.kind(id) === b.kind(otherId) &&
@@ -287,7 +287,7 @@ export class Trace {
     payload: unknown,
     ordinal = NONE,
   ): TraceEvent {
-    const ids = this.ids()
+    const ids = this.$ids()
     return {
       id,
       kind: eventKindNames[kind],

@@ -111,7 +111,7 @@ export class HistoryReader {
   private elements = 0
   private events = 0
   /** The line of the first compare-and-set of the form `[key from to]`. */
-  private keyedCas: number | undefined
+  private $keyedCas: number | undefined
 
   constructor(private readonly options: HistoryReaderOptions = {}) {
     assertOptions(options)
@@ -177,7 +177,7 @@ export class HistoryReader {
    */
   operations(order = this.options.order): readonly Operation[] {
     this.cutter?.assertWhole()
-    const history = this.withKeys(this.pairs.operations())
+    const history = this.$withKeys(this.pairs.operations())
     const { times } = this.pairs
     if (order === 'lines' || (order === undefined && !times.decreases)) return history
     if (times.unusable === undefined) return times.ordered(history, order)
@@ -199,7 +199,7 @@ export class HistoryReader {
   }
 
   /** Separates keys from values, if `auto` detects pairs. */
-  private withKeys(history: readonly Recorded[]): readonly Operation[] {
+  private $withKeys(history: readonly Recorded[]): readonly Operation[] {
     if (this.options.independent !== 'auto') return history
     const independent = haveIndependentKeys(history)
     if (independent === 'unclear')
@@ -208,10 +208,10 @@ export class HistoryReader {
         history[0].invoked,
         'every value is a pair, which may be [key value] of independent keys or a value as it is; independent decides it (--independent or --no-independent)',
       )
-    if (independent === 'no' && this.keyedCas !== undefined)
+    if (independent === 'no' && this.$keyedCas !== undefined)
       throw new HistoryFormatError(
         this.source,
-        this.keyedCas,
+        this.$keyedCas,
         'cas: found a value of [key from to], but not all other values are [key value]; expected one form for all operations',
       )
     if (independent === 'no') return history
@@ -263,7 +263,7 @@ export class HistoryReader {
       const event = parse()
       if (event === undefined) return
       this.events++
-      this.pairs.add(this.withPairedCas(this.translated(event), line), { line, number })
+      this.pairs.add(this.$withPairedCas(this.translated(event), line), { line, number })
     } catch (error) {
       const place = this.countsEvents ? `event ${number}: ` : ''
       throw new HistoryFormatError(this.source, line, place + (error as Error).message)
@@ -271,11 +271,11 @@ export class HistoryReader {
   }
 
   /** Converts a compare-and-set of the form `[key from to]` to Jepsen's `[key [from to]]`. */
-  private withPairedCas(event: HistoryEvent, line: number): HistoryEvent {
+  private $withPairedCas(event: HistoryEvent, line: number): HistoryEvent {
     const { f, value } = event
     if (f !== 'cas' || !this.options.independent || !Array.isArray(value) || value.length !== 3) return event
     // The value of a failure may be its reason.
-    if (event.type === 'invoke') this.keyedCas ??= line
+    if (event.type === 'invoke') this.$keyedCas ??= line
     return { ...event, value: [value[0], value.slice(1)] }
   }
 
