@@ -156,6 +156,25 @@ describe('what was released', () => {
     expect(missing).toEqual([])
   })
 
+  it('no class has a new member that can collide with that of a subclass', () => {
+    const released = JSON.parse(read('test/released/class-members.json')) as Record<string, string>
+    const added = Object.entries(released).flatMap(([key, members]) => {
+      const [specifier, name] = key.split(' ')
+      const known = new Set(members.split(' '))
+      // The compiler's name for a symbol begins with __@.
+      return checker
+        .getDeclaredTypeOfSymbol(exported.get(specifier)!.get(name)!.symbol)
+        .getProperties()
+        .filter((member) => !known.has(member.name) && !/^([$#]|__@)/.test(member.name))
+        .map((member) => `${key}.${member.name}`)
+    })
+    expect(
+      added,
+      'A subclass of a user may already have this name, even if our member is private. Use a function of the module, or begin the name with $. ' +
+        'A name with # also works, but not in a process or its state, which explore copies. Do not add the name to class-members.json',
+    ).toEqual([])
+  })
+
   it('subclasses can still use each protected member', () => {
     type Members = Record<string, Record<string, string>>
     const released = JSON.parse(read('test/released/protected-members.json')) as Members
