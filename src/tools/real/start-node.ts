@@ -12,6 +12,7 @@ import { wrongIdIn } from '../../engine/kernel/request-id.js'
 import { handedOver, seal } from '../../engine/kernel/seal.js'
 import { Events } from './events.js'
 import { FolderLock } from './folder-lock.js'
+import { UPGRADE } from './frames.js'
 import { type Arrival, arrivalOf, Greetings, withoutStart } from './greetings.js'
 import { Identity } from './identity.js'
 import { createFolder } from './journal.js'
@@ -280,6 +281,9 @@ class RunningNode implements RealNode {
       else this.early.push(arrival)
       return true
     } catch {
+      // A transport of the user has no frames that tell the version.
+      if (this.options.transport)
+        this.warn(`cannot read a message of ${from}, which may run seedbed 1.0. ${UPGRADE}`)
       return false
     }
   }

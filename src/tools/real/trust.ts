@@ -27,7 +27,10 @@ export function trustOf({ tls: given, insecure, verifyNames }: RealNodeOptions, 
   // An empty list replaces the public authorities. Node then adds the authorities in `pfx` to it.
   const ca = [options.ca || []].flat()
   if (trusts && ca.length === 0 && !options.pfx)
-    throw new InputError('startNode.tls.ca', 'is missing; expected the authority of your nodes')
+    throw new InputError(
+      'startNode.tls.ca',
+      "is missing; expected the authority of your nodes, also for a client. Add ca: readFileSync('ca.pem'), or ca: tls.rootCertificates to trust the public authorities",
+    )
   if (!ca.every((one) => Buffer.from(one ?? '').includes('-----BEGIN')))
     throw new InputError(
       'startNode.tls.ca',

@@ -79,7 +79,7 @@ export class LoopGuard {
     const where = place === undefined ? '' : ` at ${place}`
     return new PlainStyleError(
       this.id,
-      `it does not return from the loop${where}: it has ${excess} for one event. Look for an endless loop`,
+      `it does not return from the loop${where}: it has ${excess} for one event. Look for an endless loop. If the loop does end, explore a smaller case, or divide its work among several events with a timer`,
     )
   }
 }
