@@ -76,7 +76,7 @@ test('other', (t) => assertPasses(counting, { name: 'other', skip: (reason) => t
     for (let time = 0; time < 2; time++) {
       const { text } = await project.shell('node --test two.test.cjs')
       expect([...text.matchAll(/^ +file +seedbed-failures\/(.*)$/gm)].map(([, file]) => file)).toEqual(files)
-      expect(replayOf(text)).toBe('run this test again: it begins with this failure')
+      expect(replayOf(text)).toMatch(/^npx seedbed replay /)
     }
     expect(project.read('seedbed-failures/counting-2-seed-0.json')).toContain('more than 1')
   })

@@ -43,28 +43,20 @@ it('replays, shrinks and debugs with the configuration, mocks and hooks of vites
   const tests = (timeout: number) =>
     `${VITEST}import price from './price.js'\n${other}\ntest('a (b)', () => assertPasses(prices(price)), ${timeout})`
   project.write('a.test.js', tests(0))
-  await sh('vitest run -c sim.js')
+  expect(await sh('vitest run -c sim.js')).toEqual(ends(1, 'charged 100'))
   expect(lines()[0].runner).toEqual({ name: 'vitest', config: './sim.js', title: 'a (b)' })
   // The work of the command may take longer than the test.
   project.write('a.test.js', tests(1))
   expect(await sh('cd seedbed-failures && seedbed shrink *.json --out ../small.json')).toEqual(
     ends(0, 'shrunk'),
   )
-  const { violation, reproduced } = JSON.parse(
-    (await sh('seedbed replay small.json --json --report a.html')).text,
-  )
+  const { reproduced } = JSON.parse((await sh('seedbed replay small.json --json --report a.html')).text)
   expect([reproduced, project.read('a.html').includes('right-price'), project.read('calls')]).toEqual([
     true,
     true,
     'x',
   ])
-  const args = [
-    '--inspect-port=0',
-    'node_modules/.bin/seedbed',
-    'replay',
-    STORED,
-    `--break=${violation.at ?? 0}`,
-  ]
+  const args = ['--inspect-port=0', 'node_modules/.bin/seedbed', 'replay', STORED, '--break=till@15.5']
   const child = spawn(process.execPath, args, { cwd: project.folder, stdio: ['ignore', 'ignore', 'pipe'] })
   const stops = attachDebugger(child)
   expect([await once(child, 'close'), stops]).toEqual([[1, null], ['beforeStep']])

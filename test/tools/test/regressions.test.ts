@@ -81,6 +81,22 @@ describe('the stored failures of a test', () => {
     expect(() => read('"seed":2', '"seed":"two"')).toThrow(/line 5: .*seed: found "two"/)
   })
 
+  it('keep the marks of both branches if a merge leaves two lines of one failure', () => {
+    const line = { test: 'ring', failure: failure(1, 'a') }
+    const fixed = { followed: 1, digests: [] }
+    writeFileSync(
+      regressionsFile(testFile),
+      JSON.stringify({
+        regressions: [
+          { ...line, fixed },
+          { ...line, shared: true },
+        ],
+      }),
+    )
+    keepRegression(testFile, { test: 'ring', failure: failure(2, 'a') })
+    expect(readRegressions(testFile)).toMatchObject([{ fixed, shared: true }, { failure: { seed: 2 } }])
+  })
+
   it('can be retired by deleting any line, in any editor', () => {
     for (const seed of [1, 2]) keepRegression(testFile, { test: 'ring', failure: failure(seed, 'a') })
     const lines = readFileSync(regressionsFile(testFile), 'utf8').split('\n')
