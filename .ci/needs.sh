@@ -1,0 +1,96 @@
+# What the stages of .ci/run can ask for: `need NAME` calls prepare_NAME.
+
+ACTIONLINT=1.7.12
+NEWEST_NODE=26
+MONGODB=8.0.23
+GO=1.26.3
+COMPOSE=5.5.1
+JEST=30
+BUN=1.3.11
+DENO=2.8.0
+# Packages that the tests install have no lock file. This date fixes their dependencies.
+PACKAGES_OF=2026-12-26
+
+# The type checker and the linter are written in Go. With more memory they collect garbage less often.
+export GOGC=400
+export PATH="$PATH:$work/prometheus/usr/bin:$work/mongodb/bin:$work/go/bin:$work/compose/bin:$work/runtimes/bin:$work/jest/node_modules/.bin"
+export SEEDBED_NEWEST_NODE="$work/node/bin/node"
+
+prepare_packages() {
+  npm ci --no-audit --no-fund
+  # The stage `test` uses this copy.
+  mkdir -p "$modules"/{fresh,all}
+  cp -a node_modules "$modules/fresh/"
+}
+
+version_of() { node --print "require('$1/package.json').version"; }
+
+prepare_tools() {
+  need packages
+  node scripts/install-tools.mjs
+  # These are no dependencies. The installation of better-sqlite3 would run a compiler, and simulations need only its JavaScript.
+  # The browser mode is a peer of vitest, so every `npm ci` would install it.
+  npm install --no-audit --no-fund --no-save --ignore-scripts better-sqlite3@13.2.0 \
+    "@vitest/browser-playwright@$(version_of vitest)" "playwright@$(version_of playwright-core)"
+}
+
+prepare_build() {
+  need packages
+  node scripts/build-if-stale.mjs
+}
+
+prepare_site() {
+  need tools build
+  step npm run site
+}
+
+# from_conda FOLDER PACKAGE... The calls share a cache, so they run in turn.
+from_conda() {
+  [ ! -e "$work/ended" ]
+  flock --close "$work/conda.lock" micromamba create --quiet --yes --prefix "$work/$1" --channel conda-forge "${@:2}"
+}
+
+prepare_actionlint() {
+  from_conda actionlint "actionlint=$ACTIONLINT"
+}
+
+prepare_debian() {
+  local missing=()
+  [ -n "$(command -v postgres || ls /usr/lib/postgresql)" ] || missing+=(postgresql)
+  command -v redis-server || missing+=(redis-server)
+  command -v mariadbd || missing+=(mariadb-server-core mariadb-client-core)
+  command -v chromium || missing+=(chromium)
+  [ -d /usr/share/gocode/src/github.com/hashicorp/raft-boltdb ] || missing+=(golang-github-hashicorp-raft-boltdb-dev)
+  [ -d /usr/share/gocode/src/go.etcd.io/bbolt ] || missing+=(golang-github-coreos-bbolt-dev)
+  command -v wine || missing+=(wine wine64)
+  command -v objcopy || missing+=(binutils)
+  command -v git || missing+=(git)
+  apt-get update
+  [ ${#missing[@]} -eq 0 ] || apt-get install -y --no-install-recommends "${missing[@]}"
+  # Prometheus is only unpacked: its installation would start a service on all interfaces.
+  (cd "$work" && apt-get download prometheus && dpkg --extract prometheus_*.deb prometheus)
+}
+
+prepare_wine() {
+  need debian
+  flock --close "$work/conda.lock" timeout 600 .ci/wine "$work/wine" --install
+}
+
+# Installs the servers, the browser, Go, Docker Compose, jest, Bun, Deno and the second Node. Without them, their tests would be skipped.
+prepare_programs() {
+  need debian
+  from_conda node "nodejs=$NEWEST_NODE"
+  from_conda mongodb "mongodb=$MONGODB"
+  from_conda go "go-nocgo=$GO"
+  from_conda compose "docker-compose=$COMPOSE"
+  from_conda runtimes "bun=$BUN" "deno=$DENO"
+  npm install --no-audit --no-fund --ignore-scripts --before "$PACKAGES_OF" --prefix "$work/jest" "jest@$JEST"
+}
+
+# These packages have known bugs, so they are no dependencies. They are installed in a copy of their folder, where no other test can load them.
+prepare_published_bugs() {
+  local install=(npm install --no-audit --no-fund --no-save --no-package-lock --ignore-scripts --before "$PACKAGES_OF")
+  cp -r examples/published-bugs "$work"
+  "${install[@]}" --prefix "$work/published-bugs/current"
+  "${install[@]}" --prefix "$work/published-bugs" opossum@4.2.0 ioredis@5.3.0 axios-cache-interceptor@1.3.0 axios@1.7.9 tarn@2.0.0 cron@1.0.9
+}
