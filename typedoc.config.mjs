@@ -1,6 +1,6 @@
 import { entries } from './scripts/entries.mjs'
 
-// The API reference in docs/api/, from the comments of the sources: `npm run api`.
+// The API reference in docs/api/, from the comments of the sources: `npm run fix`.
 export default {
   entryPoints: entries()
     .map(({ source }) => source)

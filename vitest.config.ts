@@ -16,7 +16,7 @@ const alias = [
 ]
 
 /** What oxlint, tsc and dependency-cruiser must refuse, and what exports must say. */
-const rules = ['test/architecture.test.ts', 'test/exports.test.ts', 'test/short-lived-runs.test.ts']
+const rules = ['test/architecture.test.ts', 'test/exports.test.ts', 'test/family-lists.test.ts', 'test/short-lived-runs.test.ts']
 
 /** Playwright makes Node track all promises until the process ends. That slows later runs, and disables the light watch of the guard. It also replaces `process.cwd`. */
 const inBrowser = [

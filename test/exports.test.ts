@@ -62,13 +62,13 @@ it('each exported name says whether it is @public, @internal or @deprecated, and
     [...names].filter(([, { marks }]) => marks.length === 0).map(([name]) => `${specifier}: ${name}`),
   )
   expect(unmarked).toEqual([])
-  // A new name is a promise to all later versions. `npx vitest run --project static test/exports.test.ts -u` adds it to the list.
+  // A new name is a promise to all later versions. `npm run fix` adds it to the list.
   const lists = [...exported.keys()].map(
     (specifier) => `${[specifier, ...publicNames(specifier)].join('\n  ')}\n`,
   )
   await expect(
     lists.join('\n'),
-    'public names have changed: run `npx vitest run --project static test/exports.test.ts -u`',
+    'public names have changed: run `npm run fix`',
   ).toMatchFileSnapshot('public-names.txt')
 })
 

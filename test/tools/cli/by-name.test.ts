@@ -1,16 +1,7 @@
-import { readFileSync } from 'node:fs'
-import { format } from 'oxfmt'
 import { describe, expect, it } from 'vitest'
 import { explorables, mutants, scenarios } from 'seedbed/scenarios'
-import { familyLists } from '../../../scripts/families.mjs'
 import { families } from '../../../scenarios/families-by-name.js'
 import { explorableNamed, mutantNamed, scenarioNamed } from '../../../scenarios/by-name.js'
-
-it('the lists of families are complete', async () => {
-  const style = JSON.parse(readFileSync('.oxfmtrc.json', 'utf8'))
-  for (const [file, text] of Object.entries(familyLists()))
-    expect((await format(file, text, style)).code).toBe(readFileSync(file, 'utf8'))
-})
 
 it('the names of all scenarios are listed with their folders', async () => {
   const names: Record<string, string> = {}

@@ -1,0 +1,10 @@
+import { readFileSync } from 'node:fs'
+import { format } from 'oxfmt'
+import { expect, it } from 'vitest'
+import { familyLists } from '../scripts/families.mjs'
+
+it('the lists of families are complete', async () => {
+  const style = JSON.parse(readFileSync('.oxfmtrc.json', 'utf8'))
+  for (const [file, text] of Object.entries(familyLists()))
+    expect((await format(file, text, style)).code).toBe(readFileSync(file, 'utf8'))
+})
