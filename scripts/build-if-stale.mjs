@@ -2,7 +2,8 @@
 // before commands whose output is read by programs (`npm pack --json`).
 //   --force  always builds and reports the time on stderr
 //   --js     builds only the ES modules, at their full size and without the studio. That is enough to run scenarios
-import { spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import {
   existsSync,
   mkdirSync,
@@ -51,6 +52,32 @@ async function storeOverview() {
   renameSync('dist/cli/overview.part', 'dist/cli/overview.json')
 }
 
+/** @param {string} out */
+async function writeCode(out) {
+  const tsup = fileURLToPath(import.meta.resolve('tsup')).replace(/index\.js$/, 'cli-default.js')
+  const bundler = spawn(process.execPath, [tsup, '--silent'], {
+    // Send the output of tsup to stderr.
+    stdio: ['ignore', 2, 2],
+    env: { ...process.env, SEEDBED_BUILD_OUT: out, SEEDBED_BUILD_CONTENTS: contents },
+  })
+  const [status] = await once(bundler, 'close')
+  if (status !== 0) throw new Error('tsup has failed: see its messages above')
+  const { refuseOtherHosts } = await import('./needs-node.mjs')
+  refuseOtherHosts(out)
+  if (!isForPackage) return
+  const { reduceSize } = await import('./reduce-size.mjs')
+  await reduceSize(out)
+}
+
+/** Both are made from the sources, so they need not wait for the code. @param {string} out */
+async function writeStudioAndTypes(out) {
+  const { writeStudioFile } = await import('./studio.mjs')
+  await writeStudioFile(`${out}/studio/studio.html`)
+  // Import the compiler only when declarations are built, because it loads slowly.
+  const { writeDeclarations } = await import('./declarations.mjs')
+  writeDeclarations(out)
+}
+
 const fresh =
   existsSync('dist') &&
   existsSync(stamp) &&
@@ -61,31 +88,13 @@ if (force || !fresh) {
   const startedAt = Date.now()
   // Build in another folder and rename it at the end, so that programs that use dist/ never see an incomplete build.
   const out = `.dist-${process.pid}`
-  const tsup = fileURLToPath(import.meta.resolve('tsup')).replace(/index\.js$/, 'cli-default.js')
-  const { status } = spawnSync(process.execPath, [tsup, '--silent'], {
-    // Send the output of tsup to stderr.
-    stdio: ['ignore', 2, 2],
-    env: { ...process.env, SEEDBED_BUILD_OUT: out, SEEDBED_BUILD_CONTENTS: contents },
-  })
-  if (status !== 0) {
+  // esbuild and the compiler are written in Go. With more memory they collect garbage less often.
+  process.env.GOGC ??= '400'
+  const parts = await Promise.allSettled([writeCode(out), isForPackage && writeStudioAndTypes(out)])
+  const failed = parts.find((part) => part.status === 'rejected')
+  if (failed !== undefined) {
     remove(out)
-    process.exit(status ?? 1)
-  }
-  try {
-    const { refuseOtherHosts } = await import('./needs-node.mjs')
-    refuseOtherHosts(out)
-    if (isForPackage) {
-      const { reduceSize } = await import('./reduce-size.mjs')
-      await reduceSize(out)
-      const { writeStudioFile } = await import('./studio.mjs')
-      await writeStudioFile(`${out}/studio/studio.html`)
-      // Import the compiler only when declarations are built, because it loads slowly.
-      const { writeDeclarations } = await import('./declarations.mjs')
-      writeDeclarations(out)
-    }
-  } catch (error) {
-    remove(out)
-    throw error
+    throw failed.reason
   }
   remove(stamp)
   remove('dist')

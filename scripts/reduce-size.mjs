@@ -1,4 +1,5 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { setImmediate } from 'node:timers/promises'
 import { decode, encode } from '@jridgewell/sourcemap-codec'
 import { parse, tokTypes } from 'acorn'
 import { transform } from 'esbuild'
@@ -81,22 +82,31 @@ function withTabs(text) {
   )
 }
 
-/** Reduces the files of a build. The ES modules of the library stay readable, for debuggers. @param {string} folder */
-export async function reduceSize(folder) {
-  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
-    if (!/\.c?js$/.test(name)) continue
-    const file = `${folder}/${name}`
-    const text = readFileSync(file, 'utf8')
-    if (name.endsWith('.cjs') || /^cli[\\/]/.test(name)) {
-      writeFileSync(file, await reducedCode(text))
-      continue
-    }
-    const indented = withoutDocumentation(text)
+/** Reduces ES modules and their source maps. @param {string[]} files */
+async function reduceReadable(files) {
+  for (const file of files) {
+    const indented = withoutDocumentation(readFileSync(file, 'utf8'))
     const reduced = withTabs(indented)
     writeFileSync(file, reduced)
+    // Lets esbuild receive the other files, which it reduces meanwhile.
+    await setImmediate()
     if (!existsSync(`${file}.map`)) continue
     const lines = reduced.split('\n')
     const shifts = indented.split('\n').map(({ length }, n) => length - lines[n].length)
     writeFileSync(`${file}.map`, reducedMap(readFileSync(`${file}.map`, 'utf8'), shifts))
   }
+}
+
+/** Reduces the files of a build. The ES modules of the library stay readable, for debuggers. @param {string} folder */
+export async function reduceSize(folder) {
+  const readable = []
+  const minified = []
+  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+    if (!/\.c?js$/.test(name)) continue
+    const file = `${folder}/${name}`
+    if (name.endsWith('.cjs') || /^cli[\\/]/.test(name))
+      minified.push(reducedCode(readFileSync(file, 'utf8')).then((code) => writeFileSync(file, code)))
+    else readable.push(file)
+  }
+  await Promise.all([...minified, reduceReadable(readable)])
 }
