@@ -2,7 +2,7 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { lacksUnix } from '../host.js'
-import { failing, folder, objects, seedbed, text, warm } from './command.js'
+import { failing, folder, objects, seedbed, struckAt, text, warm } from './command.js'
 
 const cwd = folder()
 afterAll(() => rmSync(cwd, { recursive: true, force: true }))
@@ -119,19 +119,37 @@ describe('run --seeds', () => {
   it('ends after Ctrl-C, and keeps and reports the failures found so far', async ({ skip }) => {
     skip(lacksUnix('signals'))
     const args = ['--workers', '1', '--seeds', '100000', '--json']
-    const quiet = await seedbed(['run', 'pings.ts', '--set', 'interruptAt=9', ...args], cwd)
+    const env = { NODE_OPTIONS: `--require "${join(import.meta.dirname, 'fixtures/long-grace.cjs')}"` }
+    const quiet = await seedbed(['run', 'pings.ts', '--set', 'interruptAt=9', ...args], cwd, env)
     expect(quiet.code).toBe(130)
     const [result] = objects(quiet)
     expect(result.interrupted).toBe(true)
     expect(result.runs).toBeLessThan(20)
     expect(result.passed).toBe(result.runs)
 
-    const found = await seedbed(failing('stopped', '--set', 'interruptAt=9', ...args), cwd)
+    const found = await seedbed(failing('stopped', '--set', 'interruptAt=9', ...args), cwd, env)
     expect(found.code).toBe(1)
     const [{ failures, runs }] = objects(found)
     expect(runs).toBeLessThan(20)
     expect(failures.every(({ file }: { file: string }) => existsSync(join(cwd, file)))).toBe(true)
     expect(readdirSync(join(cwd, 'stopped')).filter((name) => !name.endsWith('.json'))).toEqual([])
+  })
+
+  it('prints its JSON after Ctrl-C in a first run that never ends', async ({ skip }) => {
+    skip(lacksUnix('signals'))
+    writeFileSync(
+      join(cwd, 'stuck.mjs'),
+      `import { writeSync } from 'node:fs'
+      import { scenario } from 'seedbed'
+      // The steps of evaluated code are not counted.
+      class Stuck { start() { writeSync(2, 'looping'); eval('for (;;);') } }
+      export default scenario({ name: 'stuck', servers: { count: 1, process: Stuck }, duration: 10, checks: [] })`,
+    )
+    const printed = await struckAt(/looping/, ['run', 'stuck.mjs', '--seeds', '5', '--json'], cwd, 'SIGINT')
+    expect(printed.code).toBe(130)
+    expect(objects(printed)).toMatchObject([
+      { verdict: 'undecided', interrupted: true, runs: 0, failures: [] },
+    ])
   })
 
   it.concurrent('prints tables that fit a terminal, and colours only if they are wanted', async () => {

@@ -1,5 +1,7 @@
 import { run, type RunResult } from 'seedbed'
-import type { CampaignResult, RunSummary } from 'seedbed/search'
+import { type CampaignResult, type RunSummary, seedsOfShard } from 'seedbed/search'
+import { emptyResult } from '../../../runs/search/campaign-result.js'
+import { reasonsOf } from '../../../runs/search/verdict.js'
 import { defaultWorkers, type Executor } from '../../campaign/executor.js'
 import { MOST_KINDS, type FoundFailures } from '../../campaign/found-failures.js'
 import type { CampaignJob, Listener } from '../../campaign/job.js'
@@ -12,7 +14,7 @@ import { print, printable } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import { count } from '../output/table.js'
 import { ShownShrinking } from '../shrink/shrunk-line.js'
-import { printResult, saveInterimResult } from '../supervised/known.js'
+import { printResult, saveEmptyResult, saveInterimResult } from '../supervised/known.js'
 import { Interrupt } from '../supervised/supervision.js'
 import {
   type Shown,
@@ -98,6 +100,7 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
       stopsAt: stopOf(job, asked),
       accept: job.accept ? (ids) => accept(job.accepted!.file, ids) : undefined,
     })
+    if (job.json) saveEmptyResult(campaignJson(job, withoutRuns(job, asked, judge)))
     const judgement = await judge.run()
     asked.onAllDone?.()
     progress.clear()
@@ -116,6 +119,24 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
     interrupt.release()
     journal?.close()
     await examination.source.close()
+  }
+}
+
+/** Returns the judgement of a campaign that is interrupted before its first run has ended. */
+function withoutRuns(
+  { scenario }: Job,
+  { from, seeds, shard }: Seeds,
+  { found, requested, elapsed }: Judge,
+): Judgement {
+  const first = shard && typeof seeds === 'number' ? seedsOfShard(shard, { from, seeds }).from : from
+  const result = emptyResult(scenario.name, first, [])
+  const reasons = reasonsOf(result, {
+    cutShort: 'the campaign was interrupted before its first run had ended',
+  })
+  return {
+    ...{ verdict: 'undecided', reasons, result, ended: 'interrupt', seeds: requested, found },
+    ...{ known: [], outages: [], findings: undefined, smoke: undefined, worst: undefined },
+    wallMs: Math.round(elapsed),
   }
 }
 

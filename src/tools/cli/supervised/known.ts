@@ -30,6 +30,11 @@ export function saveInterimResult(text: string, exit: Exit, more: Omit<Known, 't
   supervision?.report({ known })
 }
 
+/** Stores the text for the case that the command is interrupted before its first interim result. An error does not print it. */
+export function saveEmptyResult(text: string): void {
+  supervision?.report({ empty: text })
+}
+
 /** Prints the result of the command, and makes sure that it is not printed again if the command is ended now. */
 export function printResult(text: string, exit: Exit): void {
   saveInterimResult('', exit)

@@ -44,6 +44,7 @@ export function supervise(): void {
 class Supervisor {
   private struck = false
   private known: Known | undefined
+  private empty = ''
   private activity: Activity | null = null
   private overdue: NodeJS.Timeout | undefined
   private stopping: NodeJS.Timeout | undefined
@@ -76,16 +77,19 @@ class Supervisor {
 
   private stopAfter(delay: number): void {
     clearTimeout(this.stopping)
-    this.stopping = setTimeout(() => this.stop(), delay)
+    // On a busy machine, reports may still be queued when the timer fires. They are read first.
+    this.stopping = setTimeout(() => setImmediate(() => this.stop()), delay)
   }
 
   private stop(): never {
     const { what } = this.activity ?? {}
+    this.known ??= { text: this.empty, exit: Exit.interrupted }
     this.giveUp(`interrupted${what === undefined ? '' : ` (${what})`}`, Exit.interrupted)
   }
 
   private handleReport(report: Report): void {
     if ('known' in report) this.learn(report.known)
+    else if ('empty' in report) this.empty = report.empty
     else if ('found' in report) setTimeout(() => print(2, `${CLEAR}seedbed: ${report.found}\n`), SOON)
     else if ('activity' in report) this.watch(report.activity)
     else if ('thrown' in report) this.giveUp(report.thrown, Exit.badInput)

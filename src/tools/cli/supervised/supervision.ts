@@ -42,6 +42,8 @@ export function overdue(what: string, after: number, where: string): string {
 /** A message from the thread of a command to the main thread. */
 export type Report =
   | { readonly known: Known }
+  /** Text for stdout if the command is interrupted before it has results. */
+  | { readonly empty: string }
   /** A failure, as a line for stderr. It is printed unless the command ends within half a second. */
   | { readonly found: string }
   | { readonly activity: Activity | null }
