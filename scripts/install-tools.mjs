@@ -1,5 +1,5 @@
 // Installs the packages of scripts/tools/package.json at the versions of the lock file, unless they are installed.
-// `npm ci` leaves them out, because `npm start` and an installation from git need none of them.
+// `npm ci` leaves them out, because `npm start`, `npm test` and an installation from git need none of them.
 //   --and-build  builds dist/ at the same time
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
