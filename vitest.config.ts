@@ -16,7 +16,12 @@ const alias = [
 ]
 
 /** What oxlint, tsc and dependency-cruiser must refuse, and what exports must say. */
-const rules = ['test/architecture.test.ts', 'test/exports.test.ts', 'test/family-lists.test.ts', 'test/short-lived-runs.test.ts']
+const rules = [
+  'test/architecture.test.ts',
+  'test/exports.test.ts',
+  'test/family-lists.test.ts',
+  'test/short-lived-runs.test.ts',
+]
 
 /** Playwright makes Node track all promises until the process ends. That slows later runs, and disables the light watch of the guard. It also replaces `process.cwd`. */
 const inBrowser = [
@@ -45,7 +50,10 @@ const cpuTime = 'test/cpu-time.ts'
 const setupFiles = [cpuTime, 'test/plain-exports.ts']
 
 /** A busy machine is no reason to fail: no test is timed. */
-const patience = { testTimeout: 600_000, hookTimeout: 600_000 }
+const patience = { testTimeout: 600_000, hookTimeout: 600_000, expect: { poll: { timeout: 60_000 } } }
+
+// Tests need no certificates, and each process that they start would read them.
+delete process.env.NODE_EXTRA_CA_CERTS
 
 export default defineConfig({
   test: {

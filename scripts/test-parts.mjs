@@ -13,9 +13,8 @@ const SHORT = [
   ...['engine', 'checks', 'runs', 'tools', 'released', 'e2e'].map((folder) => `test/${folder}/`),
   ...[...PROTOCOLS, ...BASES].map((folder) => `protocols/${folder}/`),
   'studio/',
-  // One further protocol and one server, from end to end.
+  // One further protocol, from end to end.
   'protocols/primary-backup/test/family.test.ts',
-  'servers/redis/test/redis.test.ts',
 ]
 
 /** @param {string} file */

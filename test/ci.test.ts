@@ -31,18 +31,27 @@ function ci(stages: string[], fails = '') {
   const cwd = mkdtempSync(join(tmpdir(), 'seedbed-ci-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   cpSync(join(root, '.ci'), join(cwd, '.ci'), { recursive: true })
-  for (const folder of ['bin', 'examples/published-bugs/current']) mkdirSync(join(cwd, folder), { recursive: true })
+  for (const folder of ['bin', 'examples/published-bugs/current'])
+    mkdirSync(join(cwd, folder), { recursive: true })
   for (const file of [...COMMANDS, ...SCRIPTS]) writeFileSync(join(cwd, file), STAND_IN, { mode: 0o755 })
   const env = { PATH: `${cwd}/bin:${process.env.PATH}`, CALLS: join(cwd, 'calls'), FAILS: fails }
   writeFileSync(env.CALLS, '')
   const { status, stdout, stderr } = spawnSync('.ci/run', stages, { cwd, env, encoding: 'utf8' })
   const named = (pattern: RegExp) => [...new Set(stdout.match(pattern))].sort()
   const calls = readFileSync(env.CALLS, 'utf8')
-  return { status, stderr, calls, ran: named(/(?<=== stage )[\w-]+/g), failed: named(/(?<=== failed in )[\w-]+/g) }
+  return {
+    status,
+    stderr,
+    calls,
+    ran: named(/(?<=== stage )[\w-]+/g),
+    failed: named(/(?<=== failed in )[\w-]+/g),
+  }
 }
 
 describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
-  const all = readFileSync(join(root, '.ci/run'), 'utf8').match(/(?<=^stage_)[\w-]+/gm)!.sort()
+  const all = readFileSync(join(root, '.ci/run'), 'utf8')
+    .match(/(?<=^stage_)[\w-]+/gm)!
+    .sort()
 
   it('runs all stages, and no command twice', () => {
     const { status, ran, calls } = ci([])
@@ -58,9 +67,12 @@ describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
     expect(ci(['static']).calls).not.toMatch(/apt-get|mongodb/)
   })
 
-  it.each(['npm run check:static', 'actionlint *', 'npm ci *', '*build-if-stale*'])('stops after %s has failed', (fails) => {
-    expect(ci([], fails)).toMatchObject({ status: 1, ran: ['site', 'start', 'static'] })
-  })
+  it.each(['npm run check:static', 'actionlint *', 'npm ci *', '*build-if-stale*'])(
+    'stops after %s has failed',
+    (fails) => {
+      expect(ci([], fails)).toMatchObject({ status: 1, ran: ['site', 'start', 'static'] })
+    },
+  )
 
   it.each([
     ['npm test', ['test']],
@@ -72,7 +84,11 @@ describe.skipIf(process.platform !== 'linux')('.ci/run', () => {
   })
 
   it('refuses an unknown stage', () => {
-    expect(ci(['static', 'lint'])).toMatchObject({ status: 2, calls: '', stderr: expect.stringMatching(/found lint; .* static/) })
+    expect(ci(['static', 'lint'])).toMatchObject({
+      status: 2,
+      calls: '',
+      stderr: expect.stringMatching(/found lint; .* static/),
+    })
   })
 
   it('has the same stages as the workflow of GitHub', () => {

@@ -66,10 +66,9 @@ it('each exported name says whether it is @public, @internal or @deprecated, and
   const lists = [...exported.keys()].map(
     (specifier) => `${[specifier, ...publicNames(specifier)].join('\n  ')}\n`,
   )
-  await expect(
-    lists.join('\n'),
-    'public names have changed: run `npm run fix`',
-  ).toMatchFileSnapshot('public-names.txt')
+  await expect(lists.join('\n'), 'public names have changed: run `npm run fix`').toMatchFileSnapshot(
+    'public-names.txt',
+  )
 })
 
 /** Returns the names in the first column of an entry's table in the section "API" of a page. */

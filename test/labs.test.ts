@@ -74,8 +74,9 @@ it.each(readdirSync(folder).filter((name) => name !== 'common' && !name.endsWith
 
 describe.each(labs)('the lab $name', (lab) => {
   const quick = quickOf(lab)
+  const tags = [log, store, snapshots, shards].includes(lab) ? 'long' : []
 
-  it('gives all points to the solution, and none to a server that does nothing', async () => {
+  it('gives all points to the solution, and none to a server that does nothing', { tags }, async () => {
     const { solution } = await lab.staff!()
     for (const property of quick) {
       const { name } = property
@@ -84,7 +85,7 @@ describe.each(labs)('the lab $name', (lab) => {
     }
   })
 
-  it('finds each mistake', async () => {
+  it('finds each mistake', { tags }, async () => {
     const { mistakes } = await lab.staff!()
     for (const [mistake, { server, loses }] of Object.entries(mistakes)) {
       const property = [...quick, ...propertiesOf(lab)].find(({ name }) => loses.includes(name))!

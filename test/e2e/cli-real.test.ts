@@ -30,7 +30,7 @@ it(
   },
 )
 
-it('three terminals keep a value through kills', async () => {
+it('three terminals keep a value through kills', { tags: 'long' }, async () => {
   function terminal(n: number) {
     const child = spawn(process.execPath, ['main.mjs', String(n)], {
       cwd,

@@ -6,6 +6,7 @@ import { lostDisks } from './lost-disks.js'
 
 it.each([false, true])(
   'servers lose their disks, and clients lose nothing; changing acceptors: %s',
+  { tags: 'long' },
   async (changes) => {
     let lost = 0
     for (let seed = 0; seed < 12; seed++) {

@@ -34,7 +34,7 @@ describe('scenario multi-paxos-membership', () => {
 })
 
 describe('the duel', () => {
-  it('is told in words', async () => {
+  it('is told in words', { tags: 'long' }, async () => {
     class EveryoneProposes extends MultiPaxos {
       protected override redirect(): void {
         if (this.role === 'follower') this.prepare()

@@ -1,3 +1,4 @@
+// @module-tag long
 import { at, type Check, type Fault, run } from 'seedbed'
 import { type MultiPaxosMessage, multiPaxosInvariants } from 'seedbed/protocols/multi-paxos'
 import { catchesUp } from 'seedbed/protocols/replicated-log'

@@ -87,7 +87,7 @@ it.each([
   ],
   ['agreeOnMembers', 'heartbeats', only(heartbeats, agreeOnMembers(upAt))],
   ['agreeOnMembers', 'SWIM', only(swim, agreeOnMembers(upAt, { within: 120_000 }))],
-])('%s accepts %s', { timeout: 600_000 }, async (_, __, given) => {
+])('%s accepts %s', { tags: 'long' }, async (_, __, given) => {
   for (let seed = 0; seed < seeds; seed++)
     expect([
       seed,

@@ -1,3 +1,4 @@
+// @module-tag long
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -64,7 +65,7 @@ it('writes a scenario with a request that does work, and overwrites nothing', as
   expect((await warm(['init', '--out', 'shop.scenario.mjs'], cwd)).code).toBe(2)
 })
 
-describe('seedbed init', { tags: 'long' }, () => {
+describe('seedbed init', () => {
   it('comments out a step that fails, shows its output, and does not pass', async () => {
     const cwd = project({
       'migrate.cjs': "console.log('no lock'); process.exit(1)\n",

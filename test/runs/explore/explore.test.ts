@@ -174,7 +174,7 @@ describe('explore', () => {
 })
 
 describe('reduction', () => {
-  it('loses no state, and generates fewer', () => {
+  it('loses no state, and generates fewer', { tags: 'long' }, () => {
     let saved = 0
     for (let seed = 0; seed < 1500; seed++) {
       const model = randomRules(seed)

@@ -64,14 +64,18 @@ describe('a client that fails', () => {
     expect(all.verdict).toBe('undecided')
   })
 
-  it.each([raftKv, multiPaxosKv, paxosRegisters])('is no false alarm in $name', async (of) => {
-    const faults = nemesis({ only: ['crash', 'pause', 'kill', 'partition'], nodes: ['client'] })
-    const struck = new Set<string>()
-    for (let seed = 0; seed < 8; seed++) {
-      const { verdict, violations, faults: counts } = await run(variant(of, { faults }), { seed })
-      expect([seed, verdict, violations]).toEqual([seed, 'pass', []])
-      for (const [name, { effective }] of Object.entries(counts)) if (effective > 0) struck.add(name)
-    }
-    expect([...struck]).toEqual(expect.arrayContaining(['crash', 'crash:between-effects', 'pause', 'kill']))
-  })
+  it.each([raftKv, multiPaxosKv, paxosRegisters])(
+    'is no false alarm in $name',
+    { tags: 'long' },
+    async (of) => {
+      const faults = nemesis({ only: ['crash', 'pause', 'kill', 'partition'], nodes: ['client'] })
+      const struck = new Set<string>()
+      for (let seed = 0; seed < 8; seed++) {
+        const { verdict, violations, faults: counts } = await run(variant(of, { faults }), { seed })
+        expect([seed, verdict, violations]).toEqual([seed, 'pass', []])
+        for (const [name, { effective }] of Object.entries(counts)) if (effective > 0) struck.add(name)
+      }
+      expect([...struck]).toEqual(expect.arrayContaining(['crash', 'crash:between-effects', 'pause', 'kill']))
+    },
+  )
 })

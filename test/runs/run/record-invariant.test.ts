@@ -82,20 +82,26 @@ const scribes = (checks: readonly Check[], states: readonly Sometimes[] = []) =>
   })
 
 describe('an invariant of what is on record', () => {
-  it('sees all that one sees which is asked after every event, whatever happens to the disks', async () => {
-    let total = { events: 0, asked: 0 }
-    const faults = new Set<string>()
-    for (let seed = 0; seed < 200; seed++) {
-      const { checks, seen, count } = looking()
-      const result = await run(scribes(checks), { seed })
-      expect({ seed, seen: seen.wrote }).toEqual({ seed, seen: seen.changed })
-      for (const [kind, { effective }] of Object.entries(result.faults)) if (effective > 0) faults.add(kind)
-      const { events, asked } = count()
-      total = { events: total.events + events, asked: total.asked + asked }
-    }
-    expect([...faults]).toEqual(expect.arrayContaining(['torn-write', 'lost-record', 'lying-flush', 'crash']))
-    expect(total.asked).toBeLessThan(total.events / 2)
-  })
+  it(
+    'sees all that one sees which is asked after every event, whatever happens to the disks',
+    { tags: 'long' },
+    async () => {
+      let total = { events: 0, asked: 0 }
+      const faults = new Set<string>()
+      for (let seed = 0; seed < 200; seed++) {
+        const { checks, seen, count } = looking()
+        const result = await run(scribes(checks), { seed })
+        expect({ seed, seen: seen.wrote }).toEqual({ seed, seen: seen.changed })
+        for (const [kind, { effective }] of Object.entries(result.faults)) if (effective > 0) faults.add(kind)
+        const { events, asked } = count()
+        total = { events: total.events + events, asked: total.asked + asked }
+      }
+      expect([...faults]).toEqual(
+        expect.arrayContaining(['torn-write', 'lost-record', 'lying-flush', 'crash']),
+      )
+      expect(total.asked).toBeLessThan(total.events / 2)
+    },
+  )
 
   it('ends the run where it is violated, and comes in its turn among the others', async () => {
     const thirdRecord = (name: string, property = recordInvariant): Check =>

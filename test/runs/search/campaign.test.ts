@@ -69,8 +69,13 @@ describe('a campaign', () => {
 
   it('has the same result whatever the order in which its runs end', async () => {
     const alone = await of({ mutant: forgetful })
-    // The first seeds end last.
-    const waits = (seed: number) => new Promise<void>((resolve) => setTimeout(resolve, 23 - seed))
+    // When all runs are ready, they end in the order of falling seeds.
+    const ready: [seed: number, end: () => void][] = []
+    const waits = (seed: number) =>
+      new Promise<void>((resolve) => {
+        if (ready.push([seed, resolve]) < alone.runs) return
+        for (const [, end] of ready.sort(([a], [b]) => b - a)) end()
+      })
     const runner: SeedsRunner = (seeds, onRun) =>
       Promise.all(
         seeds.map(async (seed) => {

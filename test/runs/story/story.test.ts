@@ -432,7 +432,7 @@ describe('a story that hands over', () => {
     { handOver: 1500 },
   )
 
-  it('is not disturbed by the plan, which replays with every strategy', async () => {
+  it('is not disturbed by the plan, which replays with every strategy', { tags: 'long' }, async () => {
     for (let seed = 15; seed < 35; seed++) {
       const { plan, digest, history, verdict } = await run(deep, { seed })
       const alone = await run(deep, { seed, plan: { faults: [], operations: [] } })

@@ -18,6 +18,7 @@ async function verdictOf(result: RunResult, name: string, model: string): Promis
 
 it.each(['edn', 'json', 'jsonl'])(
   'a key-value history written as .%s has the verdict of its run',
+  { tags: 'long' },
   async (ending) => {
     const mutant = mutants.find(({ name }) => name === 'applies-retries-again')
     expect(await verdictOf(await run(raftKv, { seed: 1 }), `ok.${ending}`, 'kv')).toBe('ok')

@@ -1,3 +1,4 @@
+// @module-tag long
 import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
@@ -191,7 +192,7 @@ it('a bug of the state machine is an error for its client, and the server goes o
 it.each([
   ['Raft', raft({ stateMachine: kv, membership: 'joint', members: 2 }), raftOperator],
   ['Multi-Paxos', multiPaxos({ stateMachine: kv, members: 2 }), logClient],
-])('%s grows, shrinks and recovers a disk', { timeout: 60_000 }, async (_, server, operator) => {
+])('%s grows, shrinks and recovers a disk', async (_, server, operator) => {
   const { start, ports, root } = await localNodes()
   const startAll = (servers: RealNodeOptions['servers'], ...ids: string[]) =>
     Promise.all(ids.map((id) => start(id, server, { servers })))

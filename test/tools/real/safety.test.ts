@@ -175,7 +175,7 @@ describe('the disk of a real node', () => {
     await expect(start('a', echo)).rejects.toThrow('is used by the process 1 on')
   })
 
-  it('renews its own lock, and takes one that stays silent', async () => {
+  it('renews its own lock, and takes one that stays silent', { tags: 'long' }, async () => {
     const { start, root, logs } = await localNodes()
     fs.mkdirSync(join(root, 'a'))
     fs.writeFileSync(join(root, 'a/lock-1-1-0-elsewhere@other'), '7')

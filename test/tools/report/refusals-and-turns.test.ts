@@ -74,6 +74,7 @@ describe('the recurring turn of a failure of liveness', () => {
 
   it.each([90, 210, 2500])(
     'shows what the servers repeat every %i ms, beside eight clients',
+    { tags: 'long' },
     async (interval) => {
       const turn = await turnOf(interval)
       for (const step of ['n1 timer election', 'n2 ← n1 vote', 'n1 ← n2 refused', 'no leader'])

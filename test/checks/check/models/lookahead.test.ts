@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { workloads } from '../random-history.js'
 import { Random } from '../random.js'

@@ -9,7 +9,7 @@ it('each level has a definition', () => {
   expect(Object.keys(definitions)).toEqual(consistencyLevels)
 })
 
-it('each checker gives the verdict of the definition at each level', { timeout: 120_000 }, () => {
+it('each checker gives the verdict of the definition at each level', { tags: 'long' }, () => {
   const rows = compareTransactions(150, 1)
   expect(rows).toHaveLength(2 * consistencyLevels.length)
   for (const row of rows) {

@@ -76,7 +76,7 @@ describe('an endless loop is an error', () => {
       /at \S*loops.test.ts:\d+.*: it has taken more than 2000000000 steps/,
     ],
     ['only computes', counted(computes), {}, /taken more than 2000000000 steps/],
-  ])('if it %s', { timeout: 60_000 }, (_, handler, options, message) => {
+  ])('if it %s', (_, handler, options, message) => {
     expect(() => exploring(handler, options)).toThrow(
       new RegExp(`^n1 cannot be explored: it does not return from the loop.*${message.source}`),
     )

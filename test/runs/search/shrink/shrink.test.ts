@@ -119,7 +119,7 @@ describe('shrink', () => {
     expect(result.violations[0].check).toBe('never-less')
   })
 
-  it('hardly looks at candidates once its runs are used up', async () => {
+  it('hardly looks at candidates once its runs are used up', { tags: 'long' }, async () => {
     const [of, mutant] = known('votes-for-any-log')
     const failing = await found(of, mutant, 0)
     const spelled = vi.spyOn(JSON, 'stringify')

@@ -125,16 +125,20 @@ it('a fault with a type strikes only the messages of that type', async () => {
   expect([await outcomes('call write'), await outcomes('call other')]).toEqual(['info', 'ok'])
 })
 
-it('`guided` repeats no run, although the faults of a nemesis often cannot be changed', async () => {
-  const digestsOf = async (strategy: string) => {
-    const runSeed = seedRunner(stores({ faults: nemesis({ only: ['loss'] }), duration: 200 }), { strategy })
-    const digests = new Set<string>()
-    for (let block = 20; block < 1620; block += 20)
-      for (const seed of [0, 1, 2, 9]) digests.add((await runSeed(block + seed)).digest)
-    return digests.size
-  }
-  expect(await digestsOf('portfolio-3')).toBe(320)
-})
+it(
+  '`guided` repeats no run, although the faults of a nemesis often cannot be changed',
+  { tags: 'long' },
+  async () => {
+    const digestsOf = async (strategy: string) => {
+      const runSeed = seedRunner(stores({ faults: nemesis({ only: ['loss'] }), duration: 200 }), { strategy })
+      const digests = new Set<string>()
+      for (let block = 20; block < 1620; block += 20)
+        for (const seed of [0, 1, 2, 9]) digests.add((await runSeed(block + seed)).digest)
+      return digests.size
+    }
+    expect(await digestsOf('portfolio-3')).toBe(320)
+  },
+)
 
 describe('the default campaign', () => {
   const sizeFor = (events: number): number => {

@@ -19,7 +19,7 @@ describe('the metrics of a run', () => {
     ['shop', shop, [1, 2, 3]],
     ['resilient-calls', resilientCalls, [1]],
     ['work-queue', workQueue, [1, 2]],
-  ])('of %s count what its trace and its history have', async (_name, subject, seeds) => {
+  ])('of %s count what its trace and its history have', { tags: 'long' }, async (_name, subject, seeds) => {
     for (const seed of seeds) {
       const { events, metrics } = countedTwice(
         await run(subject, { seed, trace: true, parameters: { seconds: 4 } }),

@@ -56,23 +56,27 @@ describe('the traces of a run', () => {
     ['raft-kv', raftKv],
     ['shop', shop],
     ['resilient-calls', resilientCalls],
-  ])('of %s keep the rules of OTLP, and count what its metrics count', async (_name, subject) => {
-    const result = await run(subject, { seed: 1, trace: true, parameters: { seconds: 4 } })
-    const spans = spansOf(result)
-    const byId = new Map(spans.map((span) => [span.spanId, span]))
-    expect(byId.size).toBe(spans.length)
-    const wrong = spans.filter(
-      ({ traceId, spanId, parentSpanId, name, startTimeUnixNano, endTimeUnixNano }) =>
-        !/^[0-9a-f]{32}$/.test(traceId) ||
-        !/^(?!0+$)[0-9a-f]{16}$/.test(spanId) ||
-        name === '' ||
-        BigInt(endTimeUnixNano) < BigInt(startTimeUnixNano) ||
-        (parentSpanId !== undefined && byId.get(parentSpanId)?.traceId !== traceId),
-    )
-    expect(wrong).toEqual([])
-    const requests: Record<string, number> = {}
-    for (const { kind, node } of spans) if (kind === 2) requests[node] = (requests[node] ?? 0) + 1
-    expect(requests).toEqual(lastBy(metricsOf(result, 10_000).get('seedbed_service_requests'), 'node'))
-    expect(spans.filter(({ kind }) => kind === 1)).toHaveLength(result.history.length)
-  })
+  ])(
+    'of %s keep the rules of OTLP, and count what its metrics count',
+    { tags: 'long' },
+    async (_name, subject) => {
+      const result = await run(subject, { seed: 1, trace: true, parameters: { seconds: 4 } })
+      const spans = spansOf(result)
+      const byId = new Map(spans.map((span) => [span.spanId, span]))
+      expect(byId.size).toBe(spans.length)
+      const wrong = spans.filter(
+        ({ traceId, spanId, parentSpanId, name, startTimeUnixNano, endTimeUnixNano }) =>
+          !/^[0-9a-f]{32}$/.test(traceId) ||
+          !/^(?!0+$)[0-9a-f]{16}$/.test(spanId) ||
+          name === '' ||
+          BigInt(endTimeUnixNano) < BigInt(startTimeUnixNano) ||
+          (parentSpanId !== undefined && byId.get(parentSpanId)?.traceId !== traceId),
+      )
+      expect(wrong).toEqual([])
+      const requests: Record<string, number> = {}
+      for (const { kind, node } of spans) if (kind === 2) requests[node] = (requests[node] ?? 0) + 1
+      expect(requests).toEqual(lastBy(metricsOf(result, 10_000).get('seedbed_service_requests'), 'node'))
+      expect(spans.filter(({ kind }) => kind === 1)).toHaveLength(result.history.length)
+    },
+  )
 })
