@@ -40,33 +40,26 @@ describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
     )
   })
 
-  it(
-    '--break stops before its step, and a breakpoint in the handler is hit once',
-    { tags: 'long' },
-    async () => {
-      const { file, violation } = JSON.parse((await seedbed(`replay ${FAILURE} --json 2>/dev/null`)).text)
-      const args = [
-        '--inspect-port=0',
-        'node_modules/.bin/seedbed',
-        'replay',
-        file,
-        '--break',
-        `bank@${violation.at}`,
-      ]
-      const child = spawn(process.execPath, args, {
-        cwd: project.folder,
-        stdio: ['ignore', 'ignore', 'pipe'],
-      })
-      const stops = attachDebugger(child, { urlRegex: 'pay\\.ts', lineNumber: 10 })
-      expect([await once(child, 'close'), stops]).toEqual([
-        [1, null],
-        ['beforeStep', 'serve'],
-      ])
-      expect((await seedbed(`replay ${FAILURE} --break 999`)).text).toContain(
-        `the nearest one is bank@${violation.at}`,
-      )
-    },
-  )
+  it('--break stops before its step, and a breakpoint in the handler is hit once', async () => {
+    const { file, violation } = JSON.parse((await seedbed(`replay ${FAILURE} --json 2>/dev/null`)).text)
+    const args = [
+      '--inspect-port=0',
+      'node_modules/.bin/seedbed',
+      'replay',
+      file,
+      '--break',
+      `bank@${violation.at}`,
+    ]
+    const child = spawn(process.execPath, args, { cwd: project.folder, stdio: ['ignore', 'ignore', 'pipe'] })
+    const stops = attachDebugger(child, { urlRegex: 'pay\\.ts', lineNumber: 10 })
+    expect([await once(child, 'close'), stops]).toEqual([
+      [1, null],
+      ['beforeStep', 'serve'],
+    ])
+    expect((await seedbed(`replay ${FAILURE} --break 999`)).text).toContain(
+      `the nearest one is bank@${violation.at}`,
+    )
+  })
 
   it(
     'processes that fail at once keep all their lines, also after a killed one has left its lock',

@@ -1,3 +1,4 @@
+// @module-tag long
 import {
   cpSync,
   existsSync,
@@ -58,7 +59,7 @@ it('finds a lost update, and names its line', async () => {
   expect(code).toBe(1)
 })
 
-describe('seedbed races', { tags: 'long' }, () => {
+describe('seedbed races', () => {
   withServer('finds a race, replays it, and passes once it is accepted', async () => {
     const cwd = project()
     const found = await warm(

@@ -1,3 +1,4 @@
+// @module-tag long
 import { describe, expect, it } from 'vitest'
 import { checkLinearizability, verifyResult } from '../../../../src/checks/check/index.js'
 import type { Operation } from '../../../../src/checks/history/index.js'
