@@ -36,7 +36,7 @@ it('replays, shrinks and debugs with the configuration, mocks and hooks of vites
   project.write('price.js', "export { right as default } from './prices.js'")
   project.write(
     'setup.js',
-    "import { vi } from 'vitest'\nvi.mock('./price.js', () => ({ default: () => 100 }))",
+    "import { vi } from 'vitest'\nvi.mock('./price.js', () => ({ default: () => 100 }))\n",
   )
   project.write('sim.js', "export default { test: { setupFiles: 'setup.js' } }")
   const other = "test('other', () => process.getBuiltinModule('fs').appendFileSync('calls', 'x'))"
