@@ -1,4 +1,5 @@
 /** Plugs services into the core. Each process of a program carries this object, and the core finds it with `hostingOf`. */
+import { unwrapped } from '../engine/kernel/guard/wrappers.js'
 import { hosting as mark, type ProcessFactory } from '../engine/kernel/index.js'
 import type { Hosting } from '../runs/run/hosting.js'
 import type { CampaignHooks } from '../tools/campaign/hooks.js'
@@ -22,7 +23,8 @@ import { looksEmpty, runSmokeTest, worksAsScripted } from './runs/smoke/smoke-ru
 const reader: TraceReader = { wireOf: (trace) => new Wire(trace), raceOf }
 
 const forTools: CampaignHooks = {
-  ...{ countsOutages, keepOutages, isAccepted, findingsOf, judged, sampled, sampledIfSlow },
+  ...{ countsOutages, keepOutages, isAccepted, findingsOf, judged, sampled, sampledIfSlow, unwrapped },
+  imports: async () => (await import('./hosting/node/graph/resolve.js')).ownImports(),
   // Campaigns without a failure do not load the code that finds causes.
   causesIn: async (...given) => (await import('./campaign/findings/causes-in.js')).causesIn(...given),
   showsOthers: async (...given) => (await import('./campaign/findings/causes-in.js')).showsOthers(...given),

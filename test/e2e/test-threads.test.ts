@@ -7,7 +7,7 @@ import { UserProject } from './user-project.js'
 const project = new UserProject()
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
-// Each run blocks for PAUSE ms, so that other threads start long before the failure.
+// Each run blocks for PAUSE ms, so that other threads start long before the failure. Only in those threads, stacks name the module by its URL.
 project.write(
   'rare.js',
   `import { appendFileSync } from 'node:fs'
@@ -17,7 +17,7 @@ export const limits = { least: 0 }
 const server = (env) => ({ luck: env.random('luck').int(0, 999) })
 const slow = { name: 'slow', monitor: () => ({ end() {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(process.env.PAUSE ?? 0))
-  appendFileSync('threads.txt', process.getBuiltinModule('node:worker_threads').threadId + '\\n')
+  appendFileSync('threads.txt', new Error().stack.includes('file://' + process.env.FOLDER + '/rare.js') + '\\n')
   return { verdict: 'pass' }
 } }) }
 const build = ({ least }) => ({ servers: { count: 1, process: server }, duration: 10, checks: [slow, ensure('lucky', ({ n1 }) => isLucky(n1.luck - least - limits.least))] })
@@ -30,7 +30,13 @@ async function vitest(name: string, code: string, env = {}): Promise<string> {
   const imports =
     "import { simTest } from 'seedbed/vitest'\nimport { vi } from 'vitest'\nimport rare, { limits } from './rare.js'"
   project.write(`${name}.test.js`, `${imports}\n${code}`)
-  return (await project.shell(`node_modules/.bin/vitest run ${name}.test.js`, { PAUSE: '5', ...env })).text
+  return (
+    await project.shell(`node_modules/.bin/vitest run ${name}.test.js`, {
+      PAUSE: '5',
+      FOLDER: project.folder,
+      ...env,
+    })
+  ).text
 }
 
 it('SEEDBED_SEEDS=auto finds the failure of the command, in several threads, and writes its report', async () => {
@@ -48,8 +54,8 @@ it('SEEDBED_SEEDS=auto finds the failure of the command, in several threads, and
 })
 
 it.each([
-  ['variable', 'limits.least = 1', 'limits.least has another value'],
-  ['mock', "vi.mock('./luck.js', () => ({ isLucky: (luck) => luck > 0 }))", 'its file uses mocks'],
+  ['variable', 'limits.least = 1', 'limits differs'],
+  ['mock', "vi.mock('./luck.js', () => ({ isLucky: (luck) => luck > 0 }))", 'isLucky differs'],
 ])('a test that changes its scenario stays in one thread, and fails: %s', async (name, change, reason) => {
   const text = await vitest(
     name,
@@ -57,7 +63,51 @@ it.each([
   )
   expect(text).toContain(`runs in one thread, because ${reason}`)
   expect(text).toContain(`seed     ${SEED}\n`)
-  expect(text).toMatch(/replay +SEEDBED_REPLAY=/)
+  expect(text).toMatch(/replay +npx seedbed replay/)
+})
+
+it('loads a scenario only once by default, whether it passes or fails', async () => {
+  project.write('once.js', `${project.read('rare.js')}\nappendFileSync('loads.txt', 'loaded')`)
+  project.write(
+    'once.mjs',
+    `import { judgeCampaign } from 'seedbed/campaign'
+import once from './once.js'
+for (const least of [0, 500]) console.log((await judgeCampaign(once, { seeds: 20, parameters: { least } })).verdict)`,
+  )
+  expect((await project.shell('node once.mjs')).text).toBe('pass\nfail\n')
+  expect(project.read('loads.txt')).toBe('loaded')
+})
+
+it('says where its own loaders get other code than an alias of vitest', async () => {
+  project.write('built.js', 'const all = new Set()\nexport const claim = (id) => all.add(id).size')
+  project.write('source.js', 'const all = new Set()\nexport const claim = (id) => all.add(id).has(id)')
+  project.write('port.cjs', '')
+  project.write('app.cjs', "require('./port.cjs')\nsetInterval(() => {}, 100)")
+  project.write(
+    'alias.config.js',
+    "export default { resolve: { alias: [{ find: /^.*(built.js|port.cjs)$/, replacement: import.meta.dirname + '/source.js' }] } }",
+  )
+  project.write(
+    'claims.js',
+    `import { scenario } from 'seedbed'
+import { claim } from './built.js'
+const process = (env) => ({ start: () => env.send(env.peers[0], claim(env.id)), receive() {} })
+export default scenario({ name: 'claims', servers: { count: 2, process }, duration: 10, checks: [] })`,
+  )
+  project.write(
+    'alias.test.js',
+    `import { scenario } from 'seedbed'
+import { programs } from 'seedbed/node'
+import { simTest } from 'seedbed/vitest'
+import claims from './claims.js'
+simTest(claims, { seeds: 2, lines: true })
+simTest(scenario({ name: 'app', servers: programs({ app: { file: './app.cjs' } }), duration: 10, checks: [] }), { seeds: 1 })`,
+  )
+  const { code, text } = await project.shell('node_modules/.bin/vitest run alias.test.js -c alias.config.js')
+  expect(text).toMatch(/Whether servers share it is not tested.*only the test uses code of source\.js/)
+  expect(text).toContain('`lines` loads the scenario without the test runner')
+  expect(text).toContain('from port.cjs, but the test runner would load source.js')
+  expect(code, text).toBe(0)
 })
 
 it('the test at the top of the README finds its fault', async () => {

@@ -19,11 +19,47 @@ export const afterMicrotasks: (callback: () => void) => void =
 
 /** Does the same as `afterMicrotasks`, and returns a promise. */
 export function macrotask(): Promise<void> {
-  return new Promise(afterMicrotasks)
+  return new Promise((resolve) => forOwners(owners, () => afterMicrotasks(resolve)))
+}
+
+/** The calls of `inOwnTurns` whose work has the current turn, the outermost first. */
+let owners: readonly Batch[] = []
+const working = new WeakSet<Batch>()
+
+/**
+ * Does some work, and tells its owner whenever the work gets the thread and gives it up. No other code runs in between. The owner is no
+ * longer told after the work has waited for anything but `macrotask` and `inTurns`.
+ */
+export async function inOwnTurns<T>(work: () => Promise<T>, owner: Batch): Promise<T> {
+  working.add(owner)
+  await new Promise<void>((resolve) => forOwners([...owners, owner], () => afterMicrotasks(resolve)))
+  try {
+    return await work()
+  } finally {
+    working.delete(owner)
+    if (owners.includes(owner)) owner.ends()
+    owners = owners.filter((one) => one !== owner)
+  }
+}
+
+/** Requests turns between one that begins the batch of their owners and one that ends it. The host runs them without a gap. */
+function forOwners(these: readonly Batch[], request: () => void): void {
+  if (these.length === 0) return request()
+  afterMicrotasks(() => {
+    owners = these.filter((one) => working.has(one))
+    for (const one of owners) one.begins()
+  })
+  request()
+  afterMicrotasks(() => {
+    for (const one of [...owners].reverse()) one.ends()
+    owners = []
+  })
 }
 
 /** The largest number of turns that are requested from the host at once. */
 const AHEAD = 32
+/** The same for work with an owner, for which each batch is expensive. */
+const AHEAD_IF_OWNED = 1_024
 
 /**
  * A group of turns that are requested at once. The host runs them one after the other, and lets promises settle after each. It does nothing
@@ -60,15 +96,15 @@ export function inTurns(work: () => boolean, batch: Batch): Promise<void> {
       batch.ends()
       begun = false
       if (finish !== null) finish()
-      else ask()
+      else forOwners(owners, ask)
     }
     // Each batch is twice as large as the last. Work that hardly waits therefore leaves few turns unused.
     const ask = (): void => {
       for (let n = 0; n < length; n++) afterMicrotasks(turn)
       afterMicrotasks(end)
-      length = Math.min(2 * length, AHEAD)
+      length = Math.min(2 * length, owners.length === 0 ? AHEAD : AHEAD_IF_OWNED)
     }
-    ask()
+    forOwners(owners, ask)
   })
 }
 

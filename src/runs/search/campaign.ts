@@ -20,7 +20,7 @@ import { OrderedRuns } from './ordered-runs.js'
 import { type RunSummary, type SmokeResult, spoilsPass } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
-import { confirmed, runAlone } from './verify/confirm.js'
+import { confirmed, runFrom } from './verify/confirm.js'
 import { OuterState } from './verify/outer-state.js'
 import { Repetition, withFailure } from './verify/repeat.js'
 import { subjectOf } from '../run/subject.js'
@@ -124,7 +124,8 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
   const options = checkedOptions('campaign', given, rules)
   const { seeds, from = 0, parameters, mutant, strategy, signal, runner } = options
   const known = [...(options.known ?? [])]
-  const repetition = new Repetition(scenario, from, { parameters, mutant, strategy, signal })
+  const outer = runner === undefined ? OuterState.take(scenario, parameters) : undefined
+  const repetition = new Repetition(scenario, from, { parameters, mutant, strategy, signal, outer })
   for (const one of known)
     if (one.seed >= from && one.seed < from + seeds) repetition.look(one, 'any-version')
   const onRun: CampaignOptions['onRun'] = (summary, sofar) => {
@@ -214,7 +215,7 @@ function confirmation(
   parameters: Parameters,
 ): NonNullable<CampaignOptions['confirm']> {
   if (runner !== undefined) return (failures) => Promise.resolve(failures)
-  const outer = OuterState.of(scenario, parameters)
+  const outer = OuterState.latest(scenario, parameters)
   const chosen = { parameters, ...(mutant && { mutant }) }
   return (failures) =>
     confirmed(failures, outer, async (seed) => {
@@ -222,7 +223,7 @@ function confirmation(
       const planned = () =>
         run(scenario, { ...chosen, seed, quiet: true, ...(strategy !== undefined && { strategy }) })
       const { plan } = await outer!.asAtFirst(planned)
-      return runAlone(scenario, { ...chosen, seed, plan, quiet: true })
+      return runFrom(outer, scenario, { ...chosen, seed, plan, quiet: true })
     })
 }
 

@@ -24,13 +24,19 @@ interface Code {
 }
 
 /** Makes one run, and more while a field is missing. @internal */
-export async function findUnknownFields(scenario: Scenario, options: Code): Promise<UnknownField[]> {
+export async function findUnknownFields(
+  scenario: Scenario,
+  options: Code,
+  ofCampaign?: OuterState,
+): Promise<UnknownField[]> {
   const { parts } = subjectOf(scenario, options)
   const { isIsolated } = hostingOf(parts)
   const search = (): Promise<UnknownField[]> => searchRuns(scenario, options, isIsolated)
   // A test may collect values in its checks, and expects them once for each seed.
   const outer =
-    !isIsolated && parts.checks.some(isHandWritten) ? OuterState.of(scenario, options.parameters) : undefined
+    !isIsolated && parts.checks.some(isHandWritten)
+      ? (ofCampaign ?? OuterState.latest(scenario, options.parameters))
+      : undefined
   return outer?.withoutChanges(search) ?? search()
 }
 

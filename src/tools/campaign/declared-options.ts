@@ -26,7 +26,7 @@ export interface JudgeOptions<G = Parameters> extends Settings {
    * Default: the module that has created the scenario.
    */
   readonly module?: Home
-  /** The number of threads, with the calling one. Default: with `seeds: 'auto'`, one for each core and at most 4; else 1. */
+  /** The number of threads, with the calling one. Others get seeds only if they load the same code. Default: 1; in `judgeCampaign` with `seeds: 'auto'`, one for each core and at most 4. */
   readonly workers?: number
   /** Whether programs get the standard outages first. Default: with `seeds: 'auto'` or at least 100 seeds, if the first seed is 0. */
   readonly outages?: boolean

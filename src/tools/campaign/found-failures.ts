@@ -300,8 +300,8 @@ export class FoundFailures {
   }
 
   /**
-   * Returns the runs that also fail without the runs before them. The failure that is shown in full runs in a new thread, like a replay. If
-   * the result differs, or the run changes variables outside of it, each failure is judged by its result in a separate thread.
+   * Returns the runs that also fail without the runs before them. The failure that is shown in full runs as if it were the first, like a replay. If
+   * the result differs, or the run changes variables outside of it, each failure is judged by its result as a first run.
    *
    * @param found - all runs that did not pass, sorted by seed
    */
@@ -316,7 +316,7 @@ export class FoundFailures {
     const { source } = this.job
     if (shown !== undefined) {
       const failure = shown.shrunk?.failure ?? shown.failure
-      const [alone] = await source.runFirst([again(failure)], failure)
+      const [alone] = await source.runFirst([again(failure)])
       const same = isSame(failure, alone)
       if (same && alone!.outliving.length === 0) return found
       // Other small plans may depend on earlier runs too.
@@ -364,7 +364,7 @@ export class FoundFailures {
     })
   }
 
-  /** Replaces the failure of a seed by its result in a new thread. */
+  /** Replaces the failure of a seed by its result as a first run. */
   private keepFirst({ seed, strategy }: RunSummary, first: FirstRun | undefined): void {
     const kept = this.kept.get(seed)
     if (kept !== undefined && isSame(kept.failure, first)) return

@@ -1,67 +1,80 @@
-import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
-import type { Failure, Outliving, RunSummary, Sharing } from 'seedbed/search'
+import { run, type Scenario } from 'seedbed'
+import { outlives, type Outliving, runAlone, type RunSummary, type Sharing } from 'seedbed/search'
 import { isHosting } from '../../engine/kernel/index.js'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
 import type { Reference } from '../files/reference.js'
-import { statOf } from '../files/write-whole.js'
 import type { Subject } from '../load/subject.js'
-import { differingSetting, outlineOf, type Settings, settingsOf } from './likeness.js'
-import { type FirstRun, type FirstTask, isSame, runAsFirst } from './runs.js'
+import { differingPart, type Fingerprint, fingerprintOf } from './fingerprint.js'
+import { hooksOf } from './hooks.js'
+import { otherImportIn } from './other-imports.js'
+import { differenceFrom, type Loaded, outlineOf } from './likeness.js'
+import { type FirstRun, type FirstTask, runAsFirst } from './runs.js'
 import { type Ask, ModuleSource, type Source } from './source.js'
 import type { Code } from './code.js'
 
-/** The number of runs that each worker thread repeats before its results count. */
-const REPEATED = 3
+/** The variables that campaigns of each scenario have changed. A later campaign may write the same values, and then sees no change. */
+const changedBy = new WeakMap<Scenario, readonly Outliving[]>()
+/** The names of these variables for all scenarios, which may share modules. */
+const usedVariables = new Set<string>()
 
-/** A scenario that a caller has given as an object. Other threads load its module as far as they find the same scenario in it. This thread does the rest. */
+/** A scenario that a caller has given as an object. This thread confirms its failures, because loading its module again may give other code. */
 export class GivenSource implements Source {
   /** Sentences about the steps that it could not do. */
   readonly warnings = new Set<string>()
-  private readonly module: ModuleSource | undefined
-  private located: Promise<ModuleSource | undefined> | undefined
-  /** The reason why other threads cannot load the scenario. */
+  readonly outer: OuterState | undefined
+  /** The reason why seedbed's loader cannot load the scenario. */
   obstacle = 'no module exports the scenario'
-  private readonly outer: OuterState | undefined
-  private readonly settings: Settings | undefined
-  /** The digests of the first runs of this thread, by seed. */
-  private readonly digests = new Map<number, string>()
-  private changedAtFirst: readonly Outliving[] = []
+  private readonly modules: ModuleSource[] = []
+  private located: Promise<ModuleSource | string> | undefined
+  /** The code before the first run, or the reason why no other thread may run seeds. */
+  private readonly fingerprint: (() => Fingerprint | string) | string
+  private readonly usedBefore = new Set(usedVariables)
+  private hasRun = false
+  /** The first seed that has passed. */
+  private passed: number | undefined
   private isClosed = false
 
-  /**
-   * @param guess - the module that probably exports the scenario
-   * @param caller - the file of the test
-   */
+  /** @param guess - the module that probably exports the scenario */
   constructor(
     private readonly code: Code,
     readonly guess: Reference | undefined,
-    private readonly caller: string | undefined,
     hasWorkers: boolean,
   ) {
-    const { scenario, parameters, mutant, strategy } = code
-    this.outer = OuterState.of(scenario, parameters)
-    this.settings = hasWorkers && guess ? settingsOf(code) : undefined
-    const name = typeof strategy === 'string' ? strategy : strategy.name
-    this.module =
-      guess &&
-      new ModuleSource({
-        reference: guess,
-        parameters,
-        strategy: name,
-        ...(mutant && { mutant: mutant.name }),
-      })
+    this.outer = OuterState.take(code.scenario, code.parameters)
+    if (!hasWorkers || guess === undefined) this.fingerprint = this.obstacle
+    else if (typeof code.strategy !== 'string') this.fingerprint = 'its strategy is an object'
+    // Other threads find a mutant only by its name.
+    else if (code.mutant && guess.file) this.fingerprint = 'it has a mutant of its own scenario'
+    else this.fingerprint = fingerprintOf(code)
   }
 
-  /** Returns the subject with which other threads and the command load the scenario, if there is one. */
-  async subject(): Promise<Subject | undefined> {
+  /** Returns the subject under which a module exports the scenario. Its code may differ. */
+  async exported(): Promise<Subject | undefined> {
     return (await this.locate())?.subject
   }
 
+  /** Returns the subject with which the command loads the scenario, unless it is seen to get other code. */
+  async subject(): Promise<Subject | undefined> {
+    return (await this.difference()) === undefined ? this.exported() : undefined
+  }
+
+  /** Returns the subject for a step that needs seedbed's loader. Prints a warning if that is seen to get other code. */
+  async subjectFor(step: string): Promise<Subject | undefined> {
+    const difference = await this.difference()
+    if (difference !== undefined)
+      console.warn(
+        `seedbed: "${this.code.scenario.name}": ${step} loads the scenario without the test runner, so its result is about other code: ${difference}`,
+      )
+    return this.exported()
+  }
+
   /** Call it after each run. */
-  witness({ seed, digest }: RunSummary): void {
-    if (this.digests.size === 0) this.changedAtFirst = this.outliving()
-    if (this.digests.size < REPEATED) this.digests.set(seed, digest)
+  witness({ seed, verdict }: RunSummary): void {
+    // Later runs may change a variable back.
+    if (!this.hasRun) this.changing()
+    this.hasRun = true
+    if (verdict === 'pass') this.passed ??= seed
   }
 
   async startWorker(): Promise<Ask | undefined> {
@@ -72,24 +85,25 @@ export class GivenSource implements Source {
     return undefined
   }
 
-  prepareFirst(): void {
-    void this.locate().then((module) => this.isClosed || module?.prepareFirst())
-  }
+  readonly runAlone: typeof runAlone = (scenario, options) =>
+    this.outer?.alone(() => run(scenario, options)) ?? runAlone(scenario, options)
 
-  async runFirst(tasks: readonly FirstTask[], expected?: Failure): Promise<(FirstRun | undefined)[]> {
-    const module = await this.locate()
-    const there = await module?.runFirst(tasks).catch(() => undefined)
-    if (there !== undefined && (expected === undefined || isSame(expected, there[0]))) return there
-    const here: (FirstRun | undefined)[] = []
-    for (const task of tasks) {
-      // A strategy may run other seeds to make a plan.
-      const plan = task.plan ?? (await runAsFirst(this.code, task))?.plan
-      here.push(plan && (await runAsFirst(this.code, { ...task, plan })))
-    }
-    if (there !== undefined && !isSame(expected!, here[0])) return there
-    // The failure repeats only here, so the test has changed the code of the module.
-    this.located = Promise.resolve(undefined)
-    return here
+  prepareFirst(): void {}
+
+  /**
+   * Some changes of earlier runs cannot be undone, such as that of a counter, and some cannot be seen. So a failure counts only if a seed that
+   * has passed still does: then its plan causes it, and not those changes alone.
+   */
+  async runFirst(tasks: readonly FirstTask[]): Promise<(FirstRun | undefined)[]> {
+    const fails = ({ summary }: FirstRun): boolean => summary.verdict === 'fail'
+    const runs: FirstRun[] = []
+    for (const task of tasks) runs.push(await this.runHere(task))
+    if (runs.some(fails) && this.passed !== undefined && fails(await this.runHere({ seed: this.passed })))
+      return runs.map((run) => (run.alone && !fails(run) ? run : undefined))
+    const affected = runs.find((run) => fails(run) && !run.alone && run.outliving.length > 0)
+    if (affected !== undefined)
+      this.warnings.add(`may fail differently in a replay: ${outlives(affected.outliving)}`)
+    return runs.map((run) => (run.alone || fails(run) ? run : undefined))
   }
 
   outliving(): readonly Outliving[] {
@@ -100,15 +114,23 @@ export class GivenSource implements Source {
     const { scenario, parameters, mutant } = this.code
     const { count, process } = scenario.options(parameters).servers
     if (count < 2 || isHosting(process) || mutant !== undefined) return undefined
-    const changed = this.changedAtFirst.at(0) ?? this.outliving().at(0)
+    const changed = this.changing().at(0)
     // Most tests need no thread.
     if (this.outer !== undefined && changed === undefined) return undefined
     const module = await this.locate()
-    if (module === undefined && changed !== undefined)
+    const found = module === undefined ? this.obstacle : await this.sharingIn(module, seeds)
+    if (typeof found !== 'string') return found
+    if (changed !== undefined)
       this.warnings.add(
-        `changes the variable ${changed.name} outside its processes. Whether servers share it is not tested, because ${this.obstacle}`,
+        `changes the variable ${changed.name} outside its processes. Whether servers share it is not tested, because ${found}`,
       )
-    return module?.findSharing(seeds)
+    return undefined
+  }
+
+  /** Adds a warning if programs have loaded other files than the test runner would. Call it after the runs. */
+  async compareImports(): Promise<void> {
+    const warning = await otherImportIn((await hooksOf(this.code)?.imports()) ?? [])
+    if (warning !== undefined) this.warnings.add(warning)
   }
 
   async close(): Promise<void> {
@@ -117,44 +139,92 @@ export class GivenSource implements Source {
   }
 
   async endThreads(): Promise<void> {
-    await this.module?.close()
+    await Promise.all(this.modules.map((module) => module.close()))
   }
 
-  private locate(): Promise<ModuleSource | undefined> {
-    return (this.located ??= this.searchModule())
+  private async runHere(task: FirstTask): Promise<FirstRun> {
+    const first = await runAsFirst(this.code, task, this.runAlone)
+    if (task.plan !== undefined || first.outliving.length === 0) return first
+    // A strategy may run other seeds to make a plan.
+    return runAsFirst(this.code, { ...task, plan: first.plan }, this.runAlone)
   }
 
-  private async searchModule(): Promise<ModuleSource | undefined> {
-    const { module, guess } = this
-    if (module === undefined) return undefined
-    try {
-      const reference = await module.inspect<Reference | undefined>('locate', {
-        outline: outlineOf(this.code),
-      })
-      if (reference !== undefined) return Object.assign(module, { subject: { ...module.subject, reference } })
-      this.obstacle = `${guess!.name ?? relative('', guess!.file!)} does not export exactly one such scenario; name it with the option \`module\``
-    } catch (error) {
-      this.obstacle = (error as Error).message.split('\n', 1)[0]
-    }
+  /** Returns the variables that this campaign or an earlier one of the scenario has changed, and remembers them. */
+  private changing(): readonly Outliving[] {
+    const known = changedBy.get(this.code.scenario) ?? []
+    const all = [...known, ...this.outliving().filter(({ name }) => !known.some((one) => one.name === name))]
+    changedBy.set(this.code.scenario, all)
+    for (const { name } of all) usedVariables.add(name)
+    return all
+  }
+
+  /** Returns the result of the test for shared state, or the reason why it would be about other code. */
+  private async sharingIn(
+    module: ModuleSource,
+    seeds: readonly number[],
+  ): Promise<Sharing | string | undefined> {
+    const other = 'loading it without the test runner gives other code'
+    const difference = await this.difference()
+    if (difference !== undefined) return `${other}: ${difference}`
+    const sharing = await module.findSharing(seeds)
+    // Runs can be compared only if this thread can return to the state of a new module.
+    if (!this.outer?.returns || this.changing().some(({ name }) => this.usedBefore.has(name))) return sharing
+    const seed = sharing?.seed ?? seeds[0]
+    const { plan, summary } = await this.runHere({ seed })
+    const [there] = await module.runFirst([{ seed, plan }]).catch((): undefined[] => [])
+    return there?.summary.digest === summary.digest ? sharing : `${other}: seed ${seed} has other events`
+  }
+
+  /** Returns a sign that seedbed's loader gets other code than this thread has. */
+  private async difference(): Promise<string | undefined> {
+    const there = await (await this.locate())?.inspect<Loaded | undefined>('likeness')
+    if (there === undefined || this.outer === undefined) return undefined
+    return differenceFrom(there, this.outer, [...this.changing().map(({ name }) => name), ...this.usedBefore])
+  }
+
+  private async locate(): Promise<ModuleSource | undefined> {
+    const module = await (this.located ??= this.searchModule(false))
+    if (typeof module !== 'string') return module
+    this.obstacle = module
     return undefined
+  }
+
+  /** Loads the module in a new thread, and finds the scenario among its exports. Returns the reason if that fails. */
+  private async searchModule(byNode: boolean): Promise<ModuleSource | string> {
+    const { guess, code } = this
+    if (guess === undefined) return this.obstacle
+    const { parameters, mutant, strategy } = code
+    const module = new ModuleSource({
+      reference: guess,
+      parameters,
+      strategy: typeof strategy === 'string' ? strategy : strategy.name,
+      ...(mutant && { mutant: mutant.name }),
+      ...(byNode && { byNode }),
+    })
+    this.modules.push(module)
+    try {
+      const reference = await module.inspect<Reference | undefined>('locate', { outline: outlineOf(code) })
+      if (reference !== undefined) return Object.assign(module, { subject: { ...module.subject, reference } })
+      return `${guess.name ?? relative('', guess.file!)} does not export exactly one such scenario; name it with the option \`module\``
+    } catch (error) {
+      return `${byNode ? 'Node alone cannot load its module: ' : ''}${(error as Error).message.split('\n', 1)[0]}`
+    }
   }
 
   /** Returns a thread that runs the same code as this one, or the reason why there is none. */
   private async equalWorker(): Promise<Ask | string> {
-    const { caller, code, settings } = this
-    if (typeof code.strategy !== 'string') return 'its strategy is an object'
-    // Other threads find a mutant only by its name.
-    if (code.mutant && this.guess?.file) return 'it has a mutant of its own scenario'
-    const module = await this.locate()
-    if (module === undefined || this.isClosed) return this.obstacle
+    const { fingerprint } = this
+    if (typeof fingerprint === 'string') return fingerprint
+    const module = await this.searchModule(true)
+    if (typeof module === 'string') return module
+    if (this.isClosed) return 'it has ended'
     const ask = await module.startWorker()
-    const others = await ask<Settings | undefined>('settings', {})
-    if (settings === undefined || others === undefined) return 'the variables of its scenario cannot be read'
-    const name = differingSetting(settings, others)
-    if (name !== undefined) return `${name} has another value when its module is loaded again`
-    const runs: RunSummary[] = []
-    await ask('seeds', { seeds: [...this.digests.keys()] }, { onNews: (run: RunSummary) => runs.push(run) })
-    const other = runs.find(({ seed, digest }) => digest !== this.digests.get(seed))
-    return other === undefined ? ask : `seed ${other.seed} has other events when its module is loaded again`
+    const asked = ask<Fingerprint | string>('fingerprint', {})
+    const own = fingerprint()
+    const other = await asked
+    if (typeof own === 'string') return own
+    if (typeof other === 'string') return other
+    const part = differingPart(own, other)
+    return part === undefined ? ask : `${part} differs when Node loads the scenario in another thread`
   }
 }

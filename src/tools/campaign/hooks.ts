@@ -46,6 +46,17 @@ export interface CampaignHooks {
   sampled<T>(run: () => Promise<T>): Promise<Measured<T>>
   /** Does the same for one of many runs, but only after a slow one. */
   sampledIfSlow<T>(run: () => Promise<T>): Promise<Measured<T>>
+  /** Lists what the project's own files have imported in the programs of this thread. */
+  imports(): Promise<ProgramImport[]>
+  /** Returns the function of Node behind a stand-in. The bundle of a worker thread has its own kernel, which does not know them. */
+  readonly unwrapped: (value: unknown) => unknown
+}
+
+export interface ProgramImport {
+  readonly from: string
+  readonly id: string
+  /** The file that was loaded, and then those that `import` and `require` would load. */
+  readonly files: readonly string[]
 }
 
 /** The fields of a `CampaignJob` that its outages use. */

@@ -72,6 +72,7 @@ export async function judgeCampaign(scenario: Scenario, options: JudgeOptions = 
   const job = await jobOf(scenario, checked, callingFile(judgeCampaign))
   try {
     const judgement = await (await Judge.of(job)).run()
+    await job.source.compareImports()
     const { verdict, reasons, result } = judgement
     return {
       verdict,

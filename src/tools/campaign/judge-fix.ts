@@ -8,7 +8,7 @@ import type { Examination } from './job.js'
 import { hooksOf } from './hooks.js'
 import type { Played } from './with-states.js'
 
-type Judged = Pick<Examination, 'accepted'> & { readonly code: Played }
+type Judged = Partial<Pick<Examination, 'accepted' | 'source'>> & { readonly code: Played }
 
 /**
  * Returns whether a stored failure belongs to the current test: it must have the same mutant and parameters, except for those that shrinking
@@ -35,9 +35,9 @@ export function isOf(
 /** Runs a plan with a trace, as if it were the first run. Returns undefined if it passes, is discarded, or fails only by accepted causes. */
 export async function unlessTolerated(
   { seed, parameters, plan, strategy }: Pick<Failure, 'seed' | 'parameters' | 'plan' | 'strategy'>,
-  { code: { scenario, mutant }, accepted }: Judged,
+  { code: { scenario, mutant }, accepted, source }: Judged,
 ): Promise<RunResult | undefined> {
-  const { result } = await runAlone(scenario, {
+  const { result } = await (source?.runAlone ?? runAlone)(scenario, {
     seed,
     parameters,
     plan,

@@ -143,7 +143,7 @@ export class Judge {
   private async examinePass(whole: CampaignResult): Promise<void> {
     this.unrepeated = await this.repetition.failure()
     if (this.unrepeated !== undefined) return
-    const found = await findUnknownFields(this.job.code.scenario, this.job.code)
+    const found = await findUnknownFields(this.job.code.scenario, this.job.code, this.job.source.outer)
     if (found.length > 0) whole.unknownFields = found
   }
 

@@ -1,5 +1,9 @@
-/** Tells whether a scenario that another thread has loaded is the one that a test was given. Its source text cannot, because test runners compile it. */
+/** Finds signs that seedbed's loader has loaded other code than a test runner. It accepts what compilers change, so it proves nothing: see `fingerprint.ts`. */
+import { existsSync, realpathSync } from 'node:fs'
+import { isAbsolute, relative } from 'node:path'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
+import { isObject, Scopes } from '../../runs/search/verify/scopes.js'
+import { plainPath } from './home.js'
 import type { Code } from './code.js'
 
 /** Returns the declared parts of a scenario as a text. */
@@ -10,24 +14,91 @@ export function outlineOf({ scenario, parameters }: Code): string {
 }
 
 /** The values that a scenario's functions can reach, by the names of their variables and fields. */
-export type Settings = ReadonlyMap<string, readonly unknown[]>
+type Settings = ReadonlyMap<string, ReadonlySet<unknown>>
 
-/** Returns the current settings; undefined if the host cannot determine them. */
-export function settingsOf({ scenario, parameters }: Code): Settings | undefined {
-  // The state of the scenario itself is that before its first campaign.
-  const values = OuterState.of({ ...scenario }, parameters)?.values()
-  const settings = new Map<string, unknown[]>()
-  for (const [name, value] of values ?? []) settings.set(name, [...new Set(settings.get(name)).add(value)])
-  return values && settings
+/** What a thread has after it has loaded a scenario. */
+export interface Loaded {
+  readonly files: readonly string[]
+  readonly globals: readonly string[]
+  readonly settings: Settings
 }
 
-/** Returns a name that has other values in two threads. Compilers add and rename variables, so only names in both count. */
-export function differingSetting(here: Settings, there: Settings): string | undefined {
-  const isWithin = (some: readonly unknown[], all: readonly unknown[]): boolean =>
-    some.every((value) => all.includes(value))
-  for (const [name, values] of here) {
-    const others = there.get(name) ?? []
-    if (!isWithin(values, others) && !isWithin(others, values)) return name
+/** Returns undefined if the host cannot determine it. */
+export function loadedWith({ scenario, parameters }: Code): Loaded | undefined {
+  const outer = OuterState.latest(scenario, parameters)
+  const files = Scopes.use((scopes) => usersFiles(scopes.loadedFiles(), scopes))
+  return (
+    outer && files && { files, globals: Object.getOwnPropertyNames(globalThis), settings: settingsIn(outer) }
+  )
+}
+
+/**
+ * Returns a clause about something that the scenario uses in this thread, and that the other one lacks.
+ *
+ * @param changing - the variables that runs change
+ */
+export function differenceFrom(
+  there: Loaded,
+  here: OuterState,
+  changing: readonly string[],
+): string | undefined {
+  const functions = here.functions().flatMap(withMethods)
+  if (functions.some((one) => isObject(Reflect.get(one, 'mock')))) return 'only the test has a mock function'
+  const files = Scopes.use((scopes) =>
+    usersFiles(
+      functions.flatMap((one) => scopes.fileOf(one) ?? []),
+      scopes,
+    ),
+  )
+  const file = files?.find((one) => !there.files.includes(one))
+  if (file !== undefined) return `only the test uses code of ${relative('', file)}`
+  const words = new Set(
+    here
+      .sources()
+      .join(' ')
+      .match(/[\w$]+/g),
+  )
+  const global = [...words].find((name) => isGlobalSetting(name) && !there.globals.includes(name))
+  if (global !== undefined) return `only the test has the global variable ${global}`
+  // Compilers add and rename variables, so only names in both threads count.
+  for (const [name, values] of settingsIn(here)) {
+    if (changing.some((one) => `${name}.`.startsWith(`${one}.`))) continue
+    const others = there.settings.get(name) ?? values
+    if (new Set([...values, ...others]).size > Math.max(values.size, others.size))
+      return `${name} has another value in the test`
   }
   return undefined
+}
+
+/** A simulated browser has empty variables with common names, such as `name` and `status`. */
+function isGlobalSetting(name: string): boolean {
+  const value: unknown = Object.getOwnPropertyDescriptor(globalThis, name)?.value
+  return !isObject(value) && value !== undefined && value !== ''
+}
+
+function settingsIn(outer: OuterState): Settings {
+  const settings = new Map<string, Set<unknown>>()
+  // Compilers also rename functions, and change the number of their parameters.
+  for (const [name, value] of outer.values())
+    if (!/\.(name|length)$/.test(name)) settings.set(name, (settings.get(name) ?? new Set()).add(value))
+  return settings
+}
+
+/** Returns a function, and for a class also its own and inherited methods. */
+function withMethods(code: object): object[] {
+  const found: unknown[] = [code]
+  for (
+    let above: unknown = Reflect.get(code, 'prototype');
+    isObject(above);
+    above = Reflect.getPrototypeOf(above)
+  )
+    if (Reflect.getPrototypeOf(above) !== null)
+      for (const { value } of Object.values(Object.getOwnPropertyDescriptors(above))) found.push(value)
+  return found.filter((one) => typeof one === 'function')
+}
+
+/** Leaves out packages, because many have one file for `import` and another for `require`. */
+function usersFiles(scripts: readonly string[], scopes: Scopes): string[] {
+  const paths = [...new Set(scripts)].filter((one) => !scopes.isOfLibrary(one)).map(plainPath)
+  return paths.filter((path) => isAbsolute(path) && existsSync(path)).map((path) => realpathSync(path))
 }

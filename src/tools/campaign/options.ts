@@ -43,7 +43,7 @@ export async function jobOf(
   const programs = hooksOf(code)
   if (programs === undefined && options.accepted !== undefined)
     throw new InputError('accepted', 'only a scenario with programs has causes that can be accepted')
-  const source = new GivenSource(code, await homeOf(code, options.module, caller), caller, workers > 1)
+  const source = new GivenSource(code, await homeOf(code, options.module, caller), workers > 1)
   const job: Omit<GivenJob, 'outages'> = {
     ...{ ...settingsIn(options), code, source, seeds, from, signal, shrink, shard },
     executor: new ThisMachine(code, source, workers),
@@ -91,7 +91,7 @@ async function acceptedOf({ accepted }: JudgeOptions, source: GivenSource, calle
     module &&
     statOf(module) &&
     readdirSync(dirname(module)).some((name) => name.endsWith('.accepted-causes.txt'))
-  const reference = mayExist && (await source.subject())?.reference
+  const reference = mayExist && (await source.exported())?.reference
   const file = reference ? acceptedFileOf(reference, 'causes') : ''
   return { file, ids: readAcceptedCauses(file, 'accepted') }
 }

@@ -5,5 +5,5 @@ import type { Examination } from './job.js'
 export function repetitionOf({ code, source, signal, isListed }: Examination, from: number): Repetition {
   const { scenario, ...options } = code
   const runFirst = async (seed: number) => (await source.runFirst([{ seed }]))[0]
-  return new Repetition(scenario, from, { ...options, signal, isListed, runFirst })
+  return new Repetition(scenario, from, { ...options, signal, isListed, runFirst, outer: source.outer })
 }

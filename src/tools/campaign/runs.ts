@@ -107,18 +107,20 @@ export interface FirstRun {
   readonly recorded?: Recorded
   /** Variables outside the run that it changed, which affects later runs. */
   readonly outliving: readonly Outliving[]
+  /** False if some changes of earlier runs could not be undone. */
+  readonly alone: boolean
 }
 
-/** Runs a seed or a plan as if it were the first run. Returns undefined if the changes of earlier runs cannot be undone in this thread. */
+/** Runs a seed or a plan as if it were the first run. */
 export async function runAsFirst(
   { scenario, strategy, ...options }: Code,
   { plan, width, known, ...task }: FirstTask,
-): Promise<FirstRun | undefined> {
+  runOne: typeof runAlone = runAlone,
+): Promise<FirstRun> {
   const planned = plan === undefined ? { strategy } : { plan, outsideModel: true }
   const all = { ...options, ...planned, ...task, trace: width !== undefined, quiet: true }
-  const { result, outliving, alone } = await runAlone(scenario, all).catch(cannotRun(task.seed))
-  if (!alone) return undefined
-  const first = { plan: result.plan, summary: summarize(result), outliving }
+  const { result, outliving, alone } = await runOne(scenario, all).catch(cannotRun(task.seed))
+  const first = { plan: result.plan, summary: summarize(result), outliving, alone }
   if (width === undefined || (known && isSame(known, first))) return first
   return { ...first, recorded: await record(result, width) }
 }

@@ -1,4 +1,5 @@
-import type { Failure, Outliving, Sharing } from 'seedbed/search'
+import type { Outliving, runAlone, Sharing } from 'seedbed/search'
+import type { OuterState } from '../../runs/search/verify/outer-state.js'
 import type { Subject } from '../load/subject.js'
 import type { FirstRun, FirstTask } from './runs.js'
 import { type AskOptions, Thread } from './threads/thread.js'
@@ -15,6 +16,10 @@ export type Ask = <Result, News = never>(
 
 /** Provides instances of a scenario that no run has used. */
 export interface Source {
+  /** The state of this thread at the start of the campaign, if first runs are made here. */
+  readonly outer?: OuterState | undefined
+  /** Makes a run that begins with that state. */
+  readonly runAlone?: typeof runAlone
   /** Starts a thread that runs seeds. Returns undefined if no other thread can. */
   startWorker(): Promise<Ask | undefined>
   /** Announces a call of `runFirst`, so that its thread can start meanwhile. */
@@ -22,10 +27,9 @@ export interface Source {
   /**
    * Runs each task as if it were the first. Only a failure that occurs then is certain to occur in a replay.
    *
-   * @param expected - the failure that the first task repeats
    * @returns undefined for a task that cannot be run in this way
    */
-  runFirst(tasks: readonly FirstTask[], expected?: Failure): Promise<readonly (FirstRun | undefined)[]>
+  runFirst(tasks: readonly FirstTask[]): Promise<readonly (FirstRun | undefined)[]>
   /** Returns the changed variables that keep `runFirst` from running a task. */
   outliving(): readonly Outliving[]
   /** Looks for servers that depend on shared variables. */

@@ -131,6 +131,6 @@ function trials(
       `"${scenario.name}" has no clients; expected a scenario with one or more`,
     )
   // Record the variables outside of runs before the first run can change them.
-  OuterState.of(scenario, parameters)
+  OuterState.take(scenario, parameters)
   return new TrialArbitrary(scenario, parameters, parts, source, workload)
 }

@@ -1,8 +1,9 @@
+import { pathToFileURL } from 'node:url'
 import type { Mutant, Parameters, Scenario } from 'seedbed'
 import type { Reference } from '../files/reference.js'
 import { inlineScenario } from './inline-scenario.js'
 import { loadMutant } from './mutant.js'
-import { loadScenario } from './scenario.js'
+import { loadScenario, scenarioIn } from './scenario.js'
 
 /** The subject of a run, as plain data for another thread, which loads the code itself. */
 export interface Subject {
@@ -12,6 +13,8 @@ export interface Subject {
   readonly mutant?: string
   /** The name of a strategy. */
   readonly strategy: string
+  /** Whether Node alone loads the module, so that its code stays as it is. */
+  readonly byNode?: boolean
 }
 
 interface Code {
@@ -32,12 +35,23 @@ export async function loaded(
   return { ...(await found), parameters: subject.parameters, strategy: subject.strategy }
 }
 
-async function load({ reference, mutant }: Subject): Promise<Code> {
+/** Returns the exports of a module as Node loads it. */
+export async function importByNode(file: string): Promise<Record<string, unknown>> {
+  const found = (await import(pathToFileURL(file).href)) as Record<string, unknown>
+  // The exports of a CommonJS module are its default export.
+  return { ...found, ...(found.default as object | undefined) }
+}
+
+async function load({ reference, mutant, byNode }: Subject): Promise<Code> {
   if (reference.test !== undefined) {
     const found = await inlineScenario(reference.file!, reference.test)
     return { scenario: found.scenario, mutant: found.mutant }
   }
-  const scenario = await loadScenario(reference, 'scenario')
+  const { file, member } = reference
+  const scenario =
+    byNode && file !== undefined
+      ? scenarioIn(await importByNode(file), file, member, 'scenario')
+      : await loadScenario(reference, 'scenario')
   return mutant === undefined
     ? { scenario }
     : { scenario, mutant: await loadMutant(mutant, reference, '--mutant') }

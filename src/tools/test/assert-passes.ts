@@ -10,6 +10,7 @@ import type { Given } from '../../runs/scenario/types.js'
 import { callingFile, plainPath } from '../campaign/home.js'
 import { Judge } from '../campaign/judge.js'
 import { type GivenJob, jobOf } from '../campaign/options.js'
+import { otherImportIn } from '../campaign/other-imports.js'
 import { passLine } from '../campaign/pass-line.js'
 import { unreachedText } from '../campaign/plant/lines-text.js'
 import { unreachedLines } from '../campaign/plant/plant.js'
@@ -179,7 +180,7 @@ async function judge(
     const subject =
       IS_SANDBOXED &&
       hostingOf(scenario.options(job.code.parameters)).isIsolated &&
-      (await job.source.subject())
+      (await job.source.subjectFor('a test of programs in jest'))
     if (subject && typeof job.code.strategy === 'string') return await outsideSandbox(subject, options, place)
     const { SEEDBED_REQUEST: request } = process.env
     if (request) {
@@ -226,6 +227,11 @@ function outsideSandbox(
       { ...subject, options },
       { onNews: ({ method, text }) => method && console[method](text), signal: job.signal },
     )
+    .then(async (outcome) => {
+      const warning = await otherImportIn(await thread.ask('imports', subject))
+      if (warning !== undefined) console.warn(`seedbed: this test ${warning}`)
+      return outcome
+    })
     .finally(() => thread.end())
 }
 
@@ -261,6 +267,7 @@ async function replayFile(
 async function search(place: TestContext, { lines }: AssertPassesOptions): Promise<Outcome | undefined> {
   const { job, files } = place
   const judgement = await (await Judge.of(job)).run()
+  await job.source.compareImports()
   for (const warning of warningsOf(files.test, judgement.result, job.source.warnings))
     console.warn(`seedbed: ${warning}`)
   const passes = judgement.verdict === 'pass' ? passLine(judgement.result) : undefined
@@ -287,7 +294,7 @@ async function linesText({ job, files }: TestContext, result: CampaignResult): P
     strategy,
     mutant: mutant?.name,
   }
-  const unreached = await unreachedLines((await job.source.subject()) ?? ofTest, result).catch(
+  const unreached = await unreachedLines((await job.source.subjectFor('`lines`')) ?? ofTest, result).catch(
     (error: Error) => {
       throw new InputError('lines', error.message)
     },

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs'
 import { run, type RunResult } from 'seedbed'
 import { type Failure, storedPlan } from 'seedbed/search'
-import { OuterState } from '../../runs/search/verify/outer-state.js'
 import { answerOf, isOf, judgeFix, unlessTolerated } from '../campaign/judge-fix.js'
 import { type Outdated, outdatedLine } from '../campaign/outdated.js'
 import { replayCommand } from '../files/quoted.js'
@@ -151,7 +150,7 @@ async function judgeSimilar(
 }
 
 /** Runs the plan of a failure without the changes that earlier runs have made to shared objects. */
-function runOf(failure: Failure, { job: { code } }: TestContext): Promise<RunResult> {
+function runOf(failure: Failure, { job: { code, source } }: TestContext): Promise<RunResult> {
   const { seed, parameters } = failure
   const options = {
     seed,
@@ -162,5 +161,5 @@ function runOf(failure: Failure, { job: { code } }: TestContext): Promise<RunRes
     quiet: true,
   }
   const work = (): Promise<RunResult> => run(code.scenario, options)
-  return OuterState.of(code.scenario, code.parameters)?.asAtFirst(work) ?? work()
+  return source.outer?.asAtFirst(work) ?? work()
 }

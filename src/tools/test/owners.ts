@@ -23,7 +23,7 @@ const hashOf = (value: unknown): string =>
 /** Returns two hashes without the name of a scenario: one of the faults that it claims to survive, and one of its code. */
 function markOf(scenario: Scenario): string {
   const { faults, faultModel, story } = scenario.options(scenario.parameters)
-  const outer = OuterState.of(scenario)
+  const outer = OuterState.earliest(scenario)
   const script = Object.values(story ?? {}).map(String)
   const claims = [typeof faults === 'function' ? faults.open : faults, faultModel, script]
   const values = outer?.values().filter(([name]) => name !== '.name')

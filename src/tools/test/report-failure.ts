@@ -4,7 +4,6 @@ import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { type Failure, replay } from 'seedbed/search'
 import { type Reason, reasonsOfRuns } from '../../runs/search/verdict.js'
-import { OuterState } from '../../runs/search/verify/outer-state.js'
 import { judgeRun } from '../campaign/judge-run.js'
 import type { Judgement } from '../campaign/judge.js'
 import type { Kept } from '../campaign/kept.js'
@@ -133,8 +132,8 @@ function adoption(file: string | undefined, isLeftOut: boolean): Notes {
 }
 
 /** Runs a failure again for its report. Returns undefined if earlier runs of this thread change it. */
-async function repeated(failure: Failure, { code }: GivenJob): Promise<RunResult | undefined> {
-  const outer = OuterState.of(code.scenario, code.parameters)
+async function repeated(failure: Failure, { code, source }: GivenJob): Promise<RunResult | undefined> {
+  const { outer } = source
   const result = await (outer?.asAtFirst(() => withStates(code, failure)) ?? withStates(code, failure))
   return result.digest === failure.digest && result.verdict !== 'pass' ? result : undefined
 }

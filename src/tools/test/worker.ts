@@ -2,6 +2,7 @@
 import { format } from 'node:util'
 import type { Signal } from 'seedbed/search'
 import { assertPasses, type AssertPassesOptions, SimulationFailure } from 'seedbed/test'
+import { hooksOf } from '../campaign/hooks.js'
 import { serve } from '../campaign/threads/thread.js'
 import { loaded, type Subject } from '../load/subject.js'
 import type { Outcome, Printed } from './report-failure.js'
@@ -26,4 +27,4 @@ async function test(
   }
 }
 
-serve({ test })
+serve({ test, imports: async (subject: Subject) => hooksOf(await loaded(subject))!.imports() })

@@ -77,13 +77,13 @@ export interface RunAlone {
   readonly result: RunResult
   /** Variables outside of the run that it has changed; empty if the host cannot determine them. */
   readonly outliving: readonly Outliving[]
-  /** False if an earlier run had reassigned variables. This can be undone only in a new thread. */
+  /** False if an earlier run had reassigned variables, or changed objects of Node or of packages. This can be undone only in a new thread. */
   readonly alone: boolean
 }
 
 /**
  * Runs a scenario as if it were the first run, and finds state that outlives the run. During the run, objects outside of it have the
- * contents from before the scenario was first run alone or in a campaign.
+ * contents from the start of the scenario's latest campaign, or else from before it was first run alone.
  *
  * @throws InputError as `run`
  *
@@ -97,11 +97,15 @@ export interface RunAlone {
  * @public
  */
 export async function runAlone(scenario: Scenario, options: RunOptions): Promise<RunAlone> {
-  const outer = OuterState.of(scenario, options.parameters)
+  return runFrom(OuterState.latest(scenario, options.parameters), scenario, options)
+}
+
+/** Does the same as `runAlone`, with the state from the start of a given campaign. */
+export async function runFrom(
+  outer: OuterState | undefined,
+  scenario: Scenario,
+  options: RunOptions,
+): Promise<RunAlone> {
   if (outer === undefined) return { result: await run(scenario, options), outliving: [], alone: true }
-  const alone = outer.returns
-  return outer.asAtFirst(async () => {
-    const result = await run(scenario, options)
-    return { result, outliving: outer.changed(), alone }
-  })
+  return outer.alone(() => run(scenario, options))
 }

@@ -24,7 +24,7 @@ const ALL: Most = { entries: Infinity, words: Infinity, copied: Infinity }
 
 /** The content of an object at one moment. */
 export interface Contents {
-  /** The fields, elements or entries that were read; none for typed arrays. */
+  /** The fields, elements or entries that were read; none for typed arrays and for copies of long lists. */
   readonly entries: readonly Entry[]
   /** Whether `restore` can restore everything. */
   readonly isWhole: boolean
@@ -41,8 +41,25 @@ export function contentsOf(object: object, allowance = new Allowance(), most = M
   return isBinary(object) ? new Bytes(object, allowance, most) : new Entries(object, allowance, most)
 }
 
+/** The length above which only the elements of an array are copied. That is far faster than reading them as fields. */
+const LONG_LIST = 100
+
+function elementsOf(list: unknown[]): Contents {
+  const copy = Array.from(list)
+  return {
+    entries: [],
+    isWhole: true,
+    isSame: () => list.length === copy.length && copy.every((item, i) => Object.is(item, list[i])),
+    restore() {
+      Reflect.set(list, 'length', copy.length)
+      for (let i = 0; i < copy.length; i++) if (!Object.is(copy[i], list[i])) Reflect.set(list, i, copy[i])
+    },
+  }
+}
+
 /** Reads an entire object of any size. */
 export function allOf(object: object): Contents {
+  if (Array.isArray(object) && object.length > LONG_LIST) return elementsOf(object)
   return contentsOf(object, new Allowance(Infinity, Infinity), ALL)
 }
 
@@ -108,7 +125,12 @@ class Entries implements Contents {
     const { object, entries } = this
     if (!this.isWhole) return
     if (object instanceof Map || object instanceof Set) {
-      object.clear()
+      // A loop over the collection would visit a key again if it were deleted and added.
+      let kept = 0
+      for (const key of object.keys()) {
+        if (kept < entries.length && Object.is(key, entries[kept][0])) kept++
+        else object.delete(key)
+      }
       for (const [key, value] of entries) {
         if (object instanceof Map) object.set(key, value)
         else object.add(value)

@@ -1,149 +1,8 @@
-import { builtinModule } from '../../../engine/kernel/guard/index.js'
 import { isSaved } from '../../../engine/kernel/guard/saved-calls.js'
 import { configure, type Parameters, type Scenario, type ScenarioOptions } from '../../scenario/index.js'
-import { allOf, Allowance, type Contents, contentsOf } from './contents.js'
-
-/** The part of Node's `inspector` that reports which variables a function can reach. */
-interface Inspector {
-  readonly Session: new () => {
-    connect(): void
-    disconnect(): void
-    post(method: string, parameters: object, answered: (error: unknown, answer: unknown) => void): void
-    on(event: string, listener: (message: { readonly params: Script }) => void): void
-  }
-}
-
-interface Vm {
-  runInThisContext(code: 'globalThis'): Record<symbol, unknown>
-}
-
-interface Script {
-  readonly scriptId: string
-  readonly url: string
-}
-
-interface Property {
-  readonly name: string
-  readonly value?: { readonly objectId?: string; readonly value?: unknown }
-}
-
-/** Variables by their names. */
-type Variables = Readonly<Record<string, unknown>>
-
-/** Passes values between this code and the inspector, which identifies objects by its own numbers. */
-const exchange: { asked?: unknown; scopes?: ArrayLike<{ description?: string; object: Variables }> } = {}
-const EXCHANGE = 'seedbed/exchange'
-
-/** The files of scripts, by the host's numbers. Scripts that were loaded after the last request are missing. */
-const files = new Map<string, string>()
-let own: string | undefined
-
-function scriptOf(found: ReadonlyMap<string, Property['value']>): string | undefined {
-  return (found.get('[[FunctionLocation]]')?.value as { scriptId: string } | undefined)?.scriptId
-}
-
-/**
- * Finds the variables that functions can reach: those of their modules, and those of the functions that returned them. This needs a host
- * with Node's inspector.
- */
-class Scopes {
-  private readonly session: InstanceType<Inspector['Session']>
-
-  private constructor({ Session }: Inspector) {
-    this.session = new Session()
-  }
-
-  /** Calls `work` with the scopes. Returns undefined if the host has no inspector. */
-  static use<T>(work: (scopes: Scopes) => T): T | undefined {
-    const inspector = builtinModule<Inspector>('node:inspector')
-    if (inspector === undefined) return undefined
-    const scopes = new Scopes(inspector)
-    // The inspector works in the main context. jest runs tests in another one.
-    const shared = builtinModule<Vm>('node:vm')!.runInThisContext('globalThis')
-    shared[Symbol.for(EXCHANGE)] = exchange
-    try {
-      scopes.session.connect()
-      if (files.size === 0) scopes.listFiles()
-      return work(scopes)
-    } catch {
-      // This is another engine, or the inspector is switched off.
-      return undefined
-    } finally {
-      scopes.session.disconnect()
-      delete shared[Symbol.for(EXCHANGE)]
-      delete exchange.asked
-      delete exchange.scopes
-    }
-  }
-
-  /**
-   * Returns the variables that a function can reach, by scope, the innermost first. Global variables are omitted. For a function of a
-   * library, the variables of its module are omitted as well.
-   */
-  around(asked: object): Variables[] {
-    const found = this.internal(asked)
-    const scopes = found.get('[[Scopes]]')?.objectId
-    if (scopes === undefined) return []
-    const functionDeclaration = `function () { globalThis[Symbol.for('${EXCHANGE}')].scopes = this }`
-    this.post('Runtime.callFunctionOn', { objectId: scopes, functionDeclaration })
-    const variables = Array.from(exchange.scopes!)
-      .filter(({ description }) => description !== 'Global')
-      .map(({ object }) => object)
-    return this.isOfLibrary(files.get(scriptOf(found) ?? '')) ? variables.slice(0, -1) : variables
-  }
-
-  /** Returns the file that contains a function, as a path or a URL. */
-  fileOf(asked: object): string | undefined {
-    const script = scriptOf(this.internal(asked))
-    if (script === undefined) return undefined
-    if (!files.has(script)) this.listFiles()
-    return files.get(script)
-  }
-
-  /**
-   * Returns whether a file belongs to this library, to Node or to another package. Their variables, such as tables and buffers, do not
-   * affect results.
-   */
-  isOfLibrary(file: string | undefined): boolean {
-    if (file === undefined) return false
-    if (file.includes('/node_modules/') || file.startsWith('node:')) return true
-    own ??= /^.*\/(?=(src|dist)\/)/.exec(this.fileOf(Scopes) ?? '')?.[0] ?? ''
-    return (
-      own !== '' &&
-      file.startsWith(own) &&
-      /^(src|dist|protocols|scenarios|servers(?!\/[^/]+\/test\/))\//.test(file.slice(own.length))
-    )
-  }
-
-  /** Requests the files of all scripts. The host sends all of them at once, which takes some time. */
-  private listFiles(): void {
-    this.session.on('Debugger.scriptParsed', ({ params }) => files.set(params.scriptId, params.url))
-    this.post('Debugger.enable', {})
-    this.post('Debugger.disable', {})
-  }
-
-  private internal(asked: object): ReadonlyMap<string, Property['value']> {
-    exchange.asked = asked
-    const expression = `globalThis[Symbol.for('${EXCHANGE}')].asked`
-    const { result } = this.post<{ result: { objectId: string } }>('Runtime.evaluate', { expression })
-    const { objectId } = result
-    const found = this.post<{ internalProperties?: Property[] }>('Runtime.getProperties', {
-      objectId,
-      ownProperties: true,
-    })
-    return new Map(found.internalProperties?.map(({ name, value }) => [name, value]))
-  }
-
-  /** Sends a request to the inspector. In the same thread, it answers before `post` returns. */
-  private post<T>(method: string, parameters: object): T {
-    let answer: unknown
-    this.session.post(method, parameters, (error, found) => {
-      if (error) throw new Error(`${method}: ${JSON.stringify(error)}`)
-      answer = found
-    })
-    return answer as T
-  }
-}
+import { Allowance, type Contents, contentsOf } from './contents.js'
+import { PrivateView } from './private-view.js'
+import { isModule, isObject, Scopes, type Variables } from './scopes.js'
 
 /** The largest number of functions and objects to check, beginning with those nearest to the scenario. */
 const MOST_FUNCTIONS = 150
@@ -154,6 +13,8 @@ interface Holder {
   readonly name: string
   /** A function that can reach the object. */
   readonly by: object | undefined
+  /** The object or function through which it was found. */
+  readonly parent: object | undefined
   readonly contents: Contents
 }
 
@@ -165,7 +26,8 @@ export interface Outliving {
   readonly file?: string
 }
 
-const states = new WeakMap<Scenario, OuterState>()
+const earliest = new WeakMap<Scenario, OuterState>()
+const latest = new WeakMap<Scenario, OuterState>()
 
 /**
  * The state outside of all runs that a scenario's functions can reach: variables of modules, variables of functions that created checks,
@@ -174,6 +36,7 @@ const states = new WeakMap<Scenario, OuterState>()
 export class OuterState {
   private readonly holders = new Map<object, Holder>()
   private readonly variables = new Map<object, Variables>()
+  private readonly foreign = new Map<object, boolean>()
 
   /** The methods of functions that the scenario calls, such as `_.random`. */
   private readonly methods: unknown[] = []
@@ -183,17 +46,26 @@ export class OuterState {
   private constructor() {}
 
   /**
-   * Returns the state that the scenario's functions could reach at the first call of this method; undefined if the host cannot determine
-   * it.
+   * Records the current state, at the start of a campaign or a test. Returns undefined if the host cannot determine it.
    *
    * @throws InputError for an invalid parameter
    */
-  static of(scenario: Scenario, parameters: Parameters = {}): OuterState | undefined {
-    const known = states.get(scenario)
-    if (known !== undefined) return known
+  static take(scenario: Scenario, parameters: Parameters = {}): OuterState | undefined {
     const state = OuterState.around(scenario.options(configure(scenario, parameters)))
-    if (state !== undefined) states.set(scenario, state)
+    if (state === undefined) return undefined
+    if (!earliest.has(scenario)) earliest.set(scenario, state)
+    latest.set(scenario, state)
     return state
+  }
+
+  /** Returns the state that was taken last, or else takes it. It is for runs that belong to no campaign. */
+  static latest(scenario: Scenario, parameters?: Parameters): OuterState | undefined {
+    return latest.get(scenario) ?? OuterState.take(scenario, parameters)
+  }
+
+  /** Returns the state that was taken first, or else takes it. It identifies the scenario, because no campaign had changed it. */
+  static earliest(scenario: Scenario): OuterState | undefined {
+    return earliest.get(scenario) ?? OuterState.take(scenario)
   }
 
   /** A story belongs to its test, and reaches the state of the test runner. */
@@ -243,35 +115,64 @@ export class OuterState {
     return [...this.variables.keys()].map((one) => Function.prototype.toString.call(one))
   }
 
-  /** Restores the original contents of all objects, does some work, and then restores their current contents. */
-  asAtFirst<T>(work: () => Promise<T>): Promise<T> {
-    return this.withoutChanges(() => {
-      this.restore()
-      return work()
-    })
-  }
-
-  /** Does some work, and then gives all objects the contents that they have now. */
-  async withoutChanges<T>(work: () => Promise<T>): Promise<T> {
-    const now = [...this.holders].flatMap(([object, { contents }]) =>
-      contents.isWhole && !contents.isSame() ? [allOf(object)] : [],
+  /** Returns the functions in all variables and fields. */
+  functions(): object[] {
+    const fields = [...this.holders.values()].flatMap(({ contents }) =>
+      contents.entries.map(([, value]) => value),
     )
-    try {
-      return await work()
-    } finally {
-      this.restore()
-      for (const contents of now) contents.restore()
-    }
+    const variables = [...this.variables.values()].flatMap((some) => Object.values(some))
+    return [...new Set([...fields, ...variables])].filter((value) => typeof value === 'function')
   }
 
-  private restore(): void {
-    for (const { contents } of this.holders.values()) if (!contents.isSame()) contents.restore()
+  /** Makes runs that see the original contents of the objects. Other code sees neither these contents nor the changes of the runs. */
+  asAtFirst<T>(work: () => Promise<T>): Promise<T> {
+    const whole = [...this.holders].flatMap(([object, { contents }]) => (contents.isWhole ? [object] : []))
+    const original = this.changedObjects().filter(([object]) => this.canRestore(object))
+    return new PrivateView(whole, (object) => this.canRestore(object), new Map(original)).during(work)
   }
 
-  /** Whether `asAtFirst` can restore everything. It cannot reassign variables or restore large objects. */
+  /** Makes one run with `asAtFirst`. Adds the variables that it has changed, and whether it began with the original state. */
+  alone<T>(run: () => Promise<T>): Promise<{ result: T; outliving: Outliving[]; alone: boolean }> {
+    const alone = this.returns
+    return this.asAtFirst(async () => ({ result: await run(), outliving: this.changed(), alone }))
+  }
+
+  /** Repeats runs. Other code does not see what they do to the objects that earlier runs have changed. */
+  withoutChanges<T>(work: () => Promise<T>): Promise<T> {
+    const changed = this.changedObjects().flatMap(([object]) => (this.canRestore(object) ? [object] : []))
+    return changed.length === 0 ? work() : new PrivateView(changed, () => true).during(work)
+  }
+
+  /** Whether `asAtFirst` can restore everything. It cannot reassign variables, or restore large objects and those of Node and packages. */
   get returns(): boolean {
-    const lost = [...this.holders.values()].some(({ contents }) => !contents.isWhole && !contents.isSame())
-    return !lost && this.reassigned().length === 0
+    return (
+      this.changedObjects().every(([object]) => this.canRestore(object)) && this.reassigned().length === 0
+    )
+  }
+
+  private changedObjects(): [object, Contents][] {
+    return [...this.holders].flatMap(([object, { contents }]): [object, Contents][] =>
+      contents.isSame() ? [] : [[object, contents]],
+    )
+  }
+
+  private canRestore(object: object): boolean {
+    if (!this.foreign.has(object))
+      this.foreign.set(object, Scopes.use((scopes) => this.isForeign(object, scopes)) ?? true)
+    return this.holders.get(object)!.contents.isWhole && !this.foreign.get(object)
+  }
+
+  /** Returns whether an object belongs to Node or a package, such as a stream or its buffer. Its fields must agree with state that is not known here. */
+  private isForeign(object: object, scopes: Scopes): boolean {
+    const isOfOthers = (code: unknown): boolean =>
+      typeof code === 'function' && ['node', 'package'].includes(scopes.authorOf(scopes.fileOf(code)))
+    if (typeof object === 'function') return isOfOthers(object)
+    // A Buffer has no state besides its bytes.
+    if (!ArrayBuffer.isView(object))
+      for (let above = Reflect.getPrototypeOf(object); above !== null; above = Reflect.getPrototypeOf(above))
+        if (isOfOthers(Object.getOwnPropertyDescriptor(above, 'constructor')?.value)) return true
+    const { parent } = this.holders.get(object)!
+    return parent !== undefined && this.isForeign(parent, scopes)
   }
 
   private reassigned(): [string, object][] {
@@ -287,26 +188,25 @@ export class OuterState {
 
   private walk(parts: object, scopes: Scopes): void {
     const allowance = new Allowance()
-    const waiting: [value: unknown, name: string, by: object | undefined][] = [[parts, '', undefined]]
+    const waiting: [value: unknown, name: string, by?: object, parent?: object][] = [[parts, '']]
     // The loop adds items to the list that it reads.
-    for (const [value, name, by] of waiting) {
+    for (const [value, name, by, parent] of waiting) {
       if (this.holders.size >= MOST_OBJECTS) break
-      // Node and the guard change global variables. Restoring them would break later runs.
-      if (!isObject(value) || value === globalThis || this.holders.has(value)) continue
+      if (!isState(value) || this.holders.has(value)) continue
       if (typeof value !== 'function') {
         const contents = contentsOf(value, allowance)
-        this.holders.set(value, { name, by, contents })
+        this.holders.set(value, { name, by, parent, contents })
         for (const [key, inner] of contents.entries)
-          if (isObject(inner)) waiting.push([inner, inside(name, key, inner), by])
+          if (isObject(inner)) waiting.push([inner, inside(name, key, inner), by, value])
         this.reachesSaved ||= contents.entries.some(([, inner]) => isSaved(inner, value))
         continue
       }
       const source = Function.prototype.toString.call(value)
       if (this.variables.size >= MOST_FUNCTIONS || source.includes('[native code]')) continue
-      this.holders.set(value, { name, by: value, contents: contentsOf(value, allowance) })
+      this.holders.set(value, { name, by: value, parent, contents: contentsOf(value, allowance) })
       const mentioned = mentionedIn(source, scopes.around(value))
       this.variables.set(value, mentioned)
-      for (const [variable, found] of Object.entries(mentioned)) waiting.push([found, variable, value])
+      for (const [variable, found] of Object.entries(mentioned)) waiting.push([found, variable, value, value])
       this.lookForSaved(Object.values(mentioned), source)
     }
   }
@@ -321,10 +221,13 @@ export class OuterState {
   }
 }
 
-type Anything = object | ((...given: never) => unknown)
-
-function isObject(value: unknown): value is Anything {
-  return (typeof value === 'object' && value !== null) || typeof value === 'function'
+/** Leaves out the global variables, which Node and the guard change, and the counters that istanbul adds to a file to measure its coverage. */
+function isState(value: unknown): value is object {
+  return (
+    isObject(value) &&
+    value !== globalThis &&
+    !['statementMap', 'fnMap', 's'].every((key) => Object.hasOwn(value, key))
+  )
 }
 
 /** Returns the variables whose names occur in a function, including imports from other modules. */
@@ -341,11 +244,6 @@ function mentionedIn(source: string, scopes: readonly Variables[]): Variables {
     }
   }
   return mentioned
-}
-
-function isModule(value: unknown): value is Variables {
-  if (typeof value !== 'object' || value === null) return false
-  return Reflect.get(value, Symbol.toStringTag) === 'Module' || Reflect.get(value, '__esModule') === true
 }
 
 function inside(name: string, key: unknown, inner: object): string {

@@ -5,7 +5,7 @@ import { lacksStacks } from '../../run/sample.js'
 import { type RunSummary, summarize } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
 import type { CampaignResult } from '../campaign-result.js'
-import { outlives, runAlone } from './confirm.js'
+import { outlives, runFrom } from './confirm.js'
 import { OuterState, type Outliving } from './outer-state.js'
 import { runTwice, type VerifyOptions } from './verify-run.js'
 import { subjectOf } from '../../run/subject.js'
@@ -28,6 +28,8 @@ export interface RepeatOptions extends Omit<VerifyOptions, 'seed'> {
   readonly signal?: { readonly aborted: boolean } | undefined
   /** Whether the scenario is one of this package, which saves no clock. This saves the time of a search. */
   readonly isListed?: boolean
+  /** The state at the start of the campaign. Default: the latest one of the scenario. */
+  readonly outer?: OuterState | undefined
   /** Runs a seed as if it were the first. Default: in this thread. */
   readonly runFirst?: (seed: number) => Promise<First | undefined>
 }
@@ -63,15 +65,19 @@ export class Repetition {
   async failure(): Promise<RunSummary | undefined> {
     const { scenario, options } = this
     const { isIsolated } = hostingOf(subjectOf(scenario, options).parts)
-    const outer = isIsolated || options.isListed ? undefined : OuterState.of(scenario, options.parameters)
+    const outer = isIsolated || options.isListed ? undefined : this.outer
     const work = async (): Promise<RunSummary | undefined> =>
       (await this.differing()) ?? (outer?.reachesSaved ? this.calling() : undefined)
     // A test may collect values in its checks, and expects them once for each seed.
     return outer?.withoutChanges(work) ?? work()
   }
 
+  private get outer(): OuterState | undefined {
+    return this.options.outer ?? OuterState.latest(this.scenario, this.options.parameters)
+  }
+
   private optionsOf(seed: number): VerifyOptions {
-    const { signal: _, isListed: __, runFirst: ___, ...code } = this.options
+    const { signal: _, isListed: __, runFirst: ___, outer: ____, ...code } = this.options
     return { ...code, seed }
   }
 
@@ -124,7 +130,7 @@ export class Repetition {
     if (difference !== undefined && call !== undefined)
       return failed(first, `${head}: ${call.sentence}\n${difference}`)
     const alone = await this.runFirst(seed)
-    const outliving = alone?.outliving.length ? outlives(alone.outliving) : undefined
+    const outliving = this.outlivingIn(alone)
     if (difference !== undefined) {
       const isNamed = outliving === undefined || difference.includes(outliving)
       return failed(first, `${head}: ${isNamed ? '' : `${outliving}\n`}${difference}`)
@@ -137,9 +143,17 @@ export class Repetition {
     return failed(first, `${head}: ${outliving ?? call?.sentence ?? outlives([])}`)
   }
 
+  private outlivingIn(alone: First | undefined): string | undefined {
+    const variables = alone?.outliving ?? this.outer?.changed() ?? []
+    return variables.length > 0 ? outlives(variables) : undefined
+  }
+
   private async runFirst(seed: number): Promise<First | undefined> {
     if (this.options.runFirst !== undefined) return this.options.runFirst(seed)
-    const { result, outliving } = await runAlone(this.scenario, { ...this.optionsOf(seed), quiet: true })
+    const { result, outliving } = await runFrom(this.outer, this.scenario, {
+      ...this.optionsOf(seed),
+      quiet: true,
+    })
     return { summary: result, outliving }
   }
 }

@@ -53,7 +53,7 @@ export async function findSharing(
   const scenario = await load()
   const parts = scenario.options(configure(scenario, parameters))
   const servers = serverIds(parts)
-  const outer = OuterState.of(scenario, parameters)
+  const outer = OuterState.take(scenario, parameters)
   const runs = new Runs(load, parameters)
   await runs.run(drawPlan(parts, seeds[0]), seeds[0], { scenario })
   const variables = outer?.changed() ?? []

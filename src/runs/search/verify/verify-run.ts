@@ -130,7 +130,7 @@ export async function verifyRun(scenario: Scenario, options: VerifyOptions): Pro
   const { result, shared, divergence, differences } = await runTwice(scenario, options)
   const isSuspected =
     differences.length > 0 ||
-    (OuterState.of(scenario, options.parameters)?.reachesSaved === true &&
+    (OuterState.latest(scenario, options.parameters)?.reachesSaved === true &&
       !hostingOf(scenario.options(result.parameters)).isIsolated)
   const call = isSuspected ? await findSavedCall(() => run(scenario, { ...options, quiet: true })) : undefined
   const reasons = [
@@ -150,7 +150,7 @@ interface Compared extends Watched {
 
 /** Runs a seed twice with a trace, the second time after a run of another seed. */
 export async function runTwice(scenario: Scenario, options: VerifyOptions): Promise<Compared> {
-  const outer = OuterState.of(scenario, options.parameters)
+  const outer = OuterState.latest(scenario, options.parameters)
   const one = await watchedRun(scenario, options)
   await run(scenario, { ...options, seed: other(options.seed), quiet: true })
   const two = await watchedRun(scenario, options)

@@ -57,7 +57,7 @@ export async function plantMistakes(scenario: Scenario, options: PlantOptions = 
   const caller = callingFile(plantMistakes)
   const paths = files?.map((file) => resolve(dirname(caller ?? '.'), plainPath(file)))
   const { source, code, from } = await jobOf(scenario, { ...rest, workers: 1 }, caller)
-  const subject = await source.subject().finally(() => source.close())
+  const subject = await source.subjectFor('planting').finally(() => source.close())
   if (subject === undefined)
     throw new InputError('module', `other threads cannot load "${scenario.name}", because ${source.obstacle}`)
   return plant({

@@ -5,8 +5,9 @@ import type { Reference } from '../../files/reference.js'
 import { leftOpen } from '../../load/left-open.js'
 import { importAgain, loadModule } from '../../load/module.js'
 import { scenarioIn } from '../../load/scenario.js'
-import { loaded, type Subject } from '../../load/subject.js'
-import { outlineOf, type Settings, settingsOf } from '../likeness.js'
+import { importByNode, loaded, type Subject } from '../../load/subject.js'
+import { type Fingerprint, fingerprintOf } from '../fingerprint.js'
+import { type Loaded, loadedWith, outlineOf } from '../likeness.js'
 import {
   type FirstRun,
   type FirstTask,
@@ -43,7 +44,7 @@ export async function first({
   const runs: FirstRun[] = []
   for (const task of tasks) {
     const run = await runAsFirst(await loaded(subject), task)
-    if (run === undefined) break
+    if (!run.alone) break
     runs.push(run)
   }
   return runs
@@ -62,7 +63,8 @@ export async function locate({
       .catch(() => undefined))
   if (file === undefined || member !== undefined)
     return (await fits(subject.reference)) ? subject.reference : undefined
-  const members = Object.entries(await loadModule(file, 'module')).filter(([, value]) => isScenario(value))
+  const exports = await (subject.byNode ? importByNode(file) : loadModule(file, 'module'))
+  const members = Object.entries(exports).filter(([, value]) => isScenario(value))
   const found = new Map<unknown, Reference>()
   for (const [name, scenario] of members)
     if (await fits({ file, member: name })) found.set(scenario, { file, member: name })
@@ -70,8 +72,12 @@ export async function locate({
   return (await fits({ file })) ? { file } : [...found.values()].at(0)
 }
 
-export async function settings(subject: Subject): Promise<Settings | undefined> {
-  return settingsOf(await loaded(subject))
+export async function fingerprint(subject: Subject): Promise<Fingerprint | string> {
+  return fingerprintOf(await loaded(subject))()
+}
+
+export async function likeness(subject: Subject): Promise<Loaded | undefined> {
+  return loadedWith(await loaded(subject))
 }
 
 /** Looks for servers that depend on shared variables. Returns undefined if there are none, or if the modules cannot be loaded again. */

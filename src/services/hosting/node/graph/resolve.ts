@@ -42,6 +42,27 @@ function remembered(from: string, id: string, by: By): string {
   return file
 }
 
+/** Lists what the project's own files have imported in the programs of this thread. */
+export function ownImports(): { from: string; id: string; files: string[] }[] {
+  const filesOf = (from: string, id: string, by: By): string[] => {
+    try {
+      return [search(from, id, by)]
+    } catch {
+      return []
+    }
+  }
+  const lists = [...found.import, ...found.require].map(([path, ids]) => {
+    const from = onHost(path)
+    const own = isInstalled(from) ? [] : [...ids].filter(([, file]) => !isOfNode(file))
+    return own.map(([id, file]) => ({
+      from,
+      id,
+      files: [onHost(file), ...filesOf(from, id, 'import'), ...filesOf(from, id, 'require')],
+    }))
+  })
+  return lists.flat()
+}
+
 /** Returns whether a result of `resolve` is one of Node's modules. */
 export const isOfNode = (file: string): boolean => file.startsWith('node:')
 

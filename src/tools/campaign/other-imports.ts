@@ -1,0 +1,31 @@
+/** Programs load their files without the test runner. This asks the runner whether it would load the same ones. */
+import { existsSync, realpathSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { relative } from 'node:path'
+import { isOfPackage } from '../system/loops.js'
+import type { ProgramImport } from './hooks.js'
+
+/** The requests of vitest's workers to its server. The first is of version 4 and later. */
+type Requests = Record<
+  'resolve' | 'resolveId',
+  (id: string, from: string, mode: 'ssr') => Promise<{ readonly id: string } | null>
+>
+
+/** Returns a warning without a subject about the first import that the runner maps to another file of the project. */
+export async function otherImportIn(imports: readonly ProgramImport[]): Promise<string | undefined> {
+  const resolved = await Promise.all(imports.map((one) => fileOfRunner(one).catch(() => undefined)))
+  for (const [i, { id, files }] of imports.entries()) {
+    const other = resolved[i]
+    if (other === undefined || isOfPackage(other) || !existsSync(other)) continue
+    if (!files.some((file) => !existsSync(file) || realpathSync(file) === realpathSync(other)))
+      return `has a program that loads "${id}" from ${relative('', files[0])}, but the test runner would load ${relative('', other)}. Programs do not use the runner's aliases, conditions or mocks`
+  }
+  return undefined
+}
+
+async function fileOfRunner({ from, id }: ProgramImport): Promise<string | undefined> {
+  const { rpc } = (Reflect.get(globalThis, '__vitest_worker__') ?? {}) as { readonly rpc?: Requests }
+  // jest replaces `createRequire`, and applies its configuration.
+  if (rpc === undefined) return createRequire(from).resolve(id)
+  return (await rpc.resolve(id, from, 'ssr').catch(() => rpc.resolveId(id, from, 'ssr')))?.id
+}

@@ -1,0 +1,53 @@
+import { runInThisContext } from 'node:vm'
+import { expect, it } from 'vitest'
+import type { Scenario } from 'seedbed'
+import { differingPart, type Fingerprint, fingerprintOf } from '../../../src/tools/campaign/fingerprint.js'
+
+/** Returns the fingerprint of a scenario whose servers are the variable `server` of some code. */
+function of(code: string): Fingerprint | string {
+  const text = `(function () { ${code}; return { options: () => ({ servers: { process: server } }) } })()`
+  return fingerprintOf({ scenario: runInThisContext(text) as Scenario, parameters: {}, strategy: 'swarm' })()
+}
+
+const difference = (one: string, other: string): string | undefined =>
+  differingPart(of(one) as Fingerprint, of(other) as Fingerprint)
+
+it.each([
+  ['a function', 'const price = (n) => n || X, server = () => price(1)'],
+  ['a variable', 'const n = X, server = () => { { const n = 0 } return { n } }'],
+  ['an inherited method', 'class A {}; A.prototype.m = () => X; class server extends A {}'],
+  ['a static field', 'class server {}; server.n = X'],
+  ['a private field', 'class A { #n; constructor(n) { this.#n = n } }; const a = new A(X), server = () => a'],
+  ['a getter', 'const a = { get n() { return X } }, server = () => a.n'],
+  ['a bound argument', 'const server = Math.max.bind(null, X)'],
+  ['a map', 'const a = new Map([[0, new Date(X)]]), server = () => a'],
+  ['bytes', 'const a = Uint8Array.of(X), server = () => a'],
+])('sees a change of %s', (_, code) => {
+  const [one, same, other] = ['1', '1', '2'].map((value) => of(code.replace('X', value)) as Fingerprint)
+  expect(differingPart(one, same)).toBeUndefined()
+  expect(differingPart(one, other)).toBeTypeOf('string')
+})
+
+it('sees a global variable', ({ onTestFinished }) => {
+  onTestFinished(() => void Reflect.deleteProperty(globalThis, 'IS_FAST'))
+  const code = 'const server = () => typeof IS_FAST'
+  expect(difference(code, `globalThis.IS_FAST = true; ${code}`)).toContain('process')
+})
+
+it('ignores how a runner writes imports', () => {
+  const plain = "const price = (n) => n, server = () => { price('a') }"
+  const compiled = 'const m = { __esModule: true, price: n => n }, server = () => { (0, m.price)("a"); }'
+  expect(difference(plain, compiled)).toBeUndefined()
+})
+
+it.each([
+  ['a is a proxy', 'const a = new Proxy({}, {}), server = () => a'],
+  ['a is a WeakMap', 'const a = new WeakMap(), server = () => a'],
+  ['a is a Promise', 'const a = Promise.resolve(), server = () => a'],
+  ['uses `import`', 'const server = () => import("x")'],
+  ['uses `this`', 'const server = () => this.n'],
+  ['all of globalThis', 'const server = (name) => globalThis[name]'],
+  ['very much', 'const a = Array.from({ length: 30001 }, () => ({})), server = () => a'],
+])('has none for what it cannot read: %s', (reason, code) => {
+  expect(of(code)).toContain(reason)
+})

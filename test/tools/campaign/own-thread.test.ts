@@ -1,0 +1,70 @@
+import { Writable } from 'node:stream'
+import { finished } from 'node:stream/promises'
+import { setImmediate } from 'node:timers/promises'
+import { expect, it } from 'vitest'
+import { ensure, type Env, scenario, type Scenario } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+
+/** Returns a scenario that fails if a function returns false. It gets a number from the seed. */
+const judging = (isRight: (luck: number) => unknown, count = 1): Scenario =>
+  scenario({
+    name: 'judging',
+    servers: {
+      count,
+      process: (env: Env) => ({ start() {}, answer: isRight(env.random('luck').int(0, 9)) }),
+    },
+    duration: 10,
+    checks: [ensure('right', ({ n1 }) => n1.answer !== false)],
+  })
+
+const verdictOf = async (of: Scenario): Promise<string> =>
+  (await judgeCampaign(of, { seeds: 40, shrink: 0 })).verdict
+
+it('confirms a failure with the settings of its own campaign', async () => {
+  const settings = { isRight: true }
+  const shared = judging(() => settings.isRight)
+  expect(await verdictOf(shared)).toBe('pass')
+  settings.isRight = false
+  expect(await verdictOf(shared)).toBe('fail')
+})
+
+it('confirms a failure beside a reassigned variable, unless that causes it', async () => {
+  let ids = 0
+  const { verdict, findings } = await judgeCampaign(
+    judging((luck) => ++ids > 0 && luck !== 7),
+    { seeds: 40 },
+  )
+  expect([verdict, findings[0].failure?.violation.check]).toEqual(['fail', 'right'])
+  let runs = 0
+  expect(await verdictOf(judging(() => ++runs < 6))).toBe('undecided')
+})
+
+it.each(['pass', 'fail'])('neither hides nor undoes the changes of other code: %s', async (verdict) => {
+  const list: string[] = []
+  const judged = verdictOf(judging((luck) => list.push('run') > 0 && (verdict === 'pass' || luck !== 7)))
+  for (let added = 0; (await Promise.race([judged, setImmediate()])) === undefined; added++) {
+    expect(list.filter((one) => one === 'other')).toHaveLength(added)
+    list.push('other')
+  }
+  expect(await judged).toBe(verdict)
+})
+
+it('resets no stream', async () => {
+  let written = 0
+  let received = 0
+  const log = new Writable({ write: (_chunk, _encoding, done) => (received++, done()) })
+  log.cork()
+  expect(await verdictOf(judging((luck) => (written++, log.write('x'), luck !== 7)))).toBe('fail')
+  await finished(log.end())
+  expect(received).toBe(written)
+})
+
+it('leaves the counters of coverage alone', async () => {
+  const actualCoverage = { statementMap: {}, fnMap: {}, s: { 0: 0 } }
+  const { warnings } = await judgeCampaign(
+    judging(() => actualCoverage.s[0]++, 2),
+    { seeds: 1, strategy: 'swarm' },
+  )
+  expect(warnings).toEqual([])
+  expect(actualCoverage.s[0]).toBeGreaterThanOrEqual(4)
+})
