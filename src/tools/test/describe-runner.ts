@@ -22,9 +22,7 @@ export function describeRunner(current: CurrentTest, testFile: string, test: str
   const description = new Description(testFile)
   const ofNode = description.ofNode(name === 'vitest' ? [] : process.execArgv)
   // A program such as ts-node has installed its compiler without an option of Node.
-  const hasCompiler =
-    ofNode.import ?? ofNode.require ?? ofNode.loader ?? Reflect.get(process.features, 'typescript')
-  if (name === 'node' && /\.[cm]?tsx?$/.test(file) && !hasCompiler) return undefined
+  if (name === 'node' && /\.[cm]?tsx?$/.test(file) && !mayCompile(ofNode)) return undefined
   return {
     name,
     folder: relative(packageOf(testFile), STARTED_IN) === '' ? undefined : description.path('.'),
@@ -36,6 +34,9 @@ export function describeRunner(current: CurrentTest, testFile: string, test: str
     ...((description.isPartial || (name === 'node' && process.argv.length > 2)) && { partial: true }),
   }
 }
+
+const mayCompile = (options: Partial<TestRunner>): boolean =>
+  Boolean(options.import ?? options.require ?? options.loader ?? Reflect.get(process.features, 'typescript'))
 
 const unlessEmpty = <T>(list: readonly T[]): T[] | undefined =>
   list.length > 0 ? [...new Set(list)] : undefined

@@ -10,6 +10,7 @@ import type { Kept } from '../campaign/kept.js'
 import type { GivenJob } from '../campaign/options.js'
 import { withStates } from '../campaign/with-states.js'
 import { quotedPath, replayCommand } from '../files/quoted.js'
+import type { Reference } from '../files/reference.js'
 import { isStored as hasLine, regressionsFile } from '../files/regressions.js'
 import { writeWhole } from '../files/write-whole.js'
 import { failureMessage, type Notes } from './failure-message.js'
@@ -76,22 +77,16 @@ async function describe(
 }
 
 async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Promise<string> {
-  const { job, files, rerun } = place
+  const { job, files } = place
   const { failure, story } = kept.shrunk ?? kept
   const { shrunk } = kept
-  const runner = files.runner()
-  // The file of a built-in scenario replays without its test too.
-  const needsModule = files.writes && (runner === undefined || job.source.guess?.name !== undefined)
-  const home = needsModule ? (await job.source.subject())?.reference : undefined
+  const home = await moduleOf(place)
   const isLeftOut =
     !hasLine(files.testFile, { test: files.test, failure }) && (await isTypo(failure, job.code))
   files.withdraw()
   const isStored = !isLeftOut && files.store(failure)
   const file = files.write(failure, home)
-  const command =
-    (runner ? !runner.partial : home) && file
-      ? replayCommand(file)
-      : ((file ?? isStored) && rerun?.(file)) || runAgain(failure, isStored)
+  const command = commandOf(failure, { file, isStored, hasModule: home !== undefined }, place)
   const result = await repeated(failure, job)
   return failureMessage({
     ...{ failure, result, story, file, command, shrunk, shrunkMs: shrunk?.stop?.afterMs },
@@ -105,6 +100,12 @@ async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Pr
       trouble: files.troubles,
     },
   })
+}
+
+/** Returns the module for a failure file. A built-in scenario replays without its test too, and so must the scenario of an unknown runner. */
+async function moduleOf({ files, job: { source } }: TestContext): Promise<Reference | undefined> {
+  const isNeeded = files.writes && (files.runner() === undefined || source.guess?.name !== undefined)
+  return isNeeded ? (await source.subject())?.reference : undefined
 }
 
 /** Writes the HTML report, and returns its path. */
@@ -138,7 +139,19 @@ async function repeated(failure: Failure, { code, source }: GivenJob): Promise<R
   return result.digest === failure.digest && result.verdict !== 'pass' ? result : undefined
 }
 
-function runAgain({ seed }: Failure, isStored: boolean): string {
+/** Returns the command or the advice that repeats a failure. */
+function commandOf(
+  { seed }: Failure,
+  {
+    file,
+    isStored,
+    hasModule,
+  }: { readonly file?: string; readonly isStored: boolean; readonly hasModule: boolean },
+  { files, rerun }: TestContext,
+): string {
+  const runner = files.runner()
+  if (file !== undefined && (runner ? !runner.partial : hasModule)) return replayCommand(file)
+  if (rerun !== undefined && files.writes) return rerun(file)
   return isStored
     ? 'run this test again: it begins with this failure'
     : `run this test again with SEEDBED_SEED=${seed}`
