@@ -58,6 +58,41 @@ function write(path, format, text) {
   writeFileSync(`${path}.d.${format === 'js' ? 'ts' : 'cts'}`, indented)
 }
 
+/** Replaces the types of valibot by `unknown`. Only internal names have them, and they need a recent TypeScript and the DOM. @param {string} text */
+function withoutSchemas(text) {
+  const rest = text.replace(/^import .* from 'valibot';\r?\n/m, '')
+  if (rest === text) return text
+  let changed = ''
+  let end = 0
+  /** @param {ts.Node} node */
+  const visit = (node) => {
+    if (!ts.isTypeReferenceNode(node) || !/^(v\.(?!Infer)|BaseIssue)/.test(node.getText())) node.forEachChild(visit)
+    else {
+      changed += `${rest.slice(end, node.getStart())}unknown`
+      end = node.end
+    }
+  }
+  visit(ts.createSourceFile('module.d.ts', rest, ts.ScriptTarget.Latest, true))
+  return changed + rest.slice(end)
+}
+
+/** TypeScript has `NoInfer` since 5.4. This folder gives earlier versions a replacement. */
+const NO_INFER = 'types/no-infer'
+
+/** @param {string} folder */
+function writeNoInfer(folder) {
+  write(`${folder}/index`, 'js', 'export type Given<T> = NoInfer<T>;\n')
+  write(`${folder}/earlier`, 'js', 'export type Given<T> = [T][T extends unknown ? 0 : never];\n')
+  const typesVersions = { '<5.4': { 'index.d.ts': ['earlier.d.ts'] } }
+  writeFileSync(`${folder}/package.json`, JSON.stringify({ types: 'index.d.ts', typesVersions }))
+}
+
+/** @param {string} module @param {string} text */
+const importOfNoInfer = (module, text) =>
+  text.includes('NoInfer<')
+    ? `import type { Given as NoInfer } from '${posix.relative(posix.dirname(typesPath(module)), NO_INFER)}';\n`
+    : ''
+
 /** @param {string} out Folder to write into. */
 export function writeDeclarations(out) {
   const compiled = `${out}/compiled`
@@ -73,7 +108,8 @@ export function writeDeclarations(out) {
   function copy(module, format) {
     if (written.has(`${module}.${format}`)) return
     written.add(`${module}.${format}`)
-    const text = readFileSync(`${compiled}/${module}.d.ts`, 'utf8')
+    const original = readFileSync(`${compiled}/${module}.d.ts`, 'utf8')
+    const text = /^src\/(engine|runs)\//.test(module) ? withoutSchemas(original) : original
     let changed = ''
     let end = 0
     for (const { fileName, pos, end: after } of ts.preProcessFile(text, true, false).importedFiles) {
@@ -84,7 +120,7 @@ export function writeDeclarations(out) {
       changed += text.slice(end, pos + 1) + specifierOf(typesPath(module), target, format)
       end = after + 1
     }
-    write(`${out}/${typesPath(module)}`, format, changed + text.slice(end))
+    write(`${out}/${typesPath(module)}`, format, changed + text.slice(end) + importOfNoInfer(module, text))
   }
 
   for (const { name, source } of entries())
@@ -93,5 +129,6 @@ export function writeDeclarations(out) {
       copy(module, formatOf(module, format))
       write(`${out}/${name}`, format, `export * from '${specifierOf(name, module, format)}';\n`)
     }
+  writeNoInfer(`${out}/${NO_INFER}`)
   rmSync(compiled, { recursive: true })
 }

@@ -54,7 +54,7 @@ export function entries() {
       if (source === undefined && !existsSync(`${root}src/services`)) return []
       if (source === undefined)
         throw new Error(`package.json exports ${key}, but it has no source ${name}.ts`)
-      const needsNode = target.require.default.endsWith('.js')
+      const needsNode = !target.require.default.endsWith('/index.cjs')
       return [{ specifier: key.replace(/^\./, 'seedbed'), name, source, needsNode }]
     })
   })

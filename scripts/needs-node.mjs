@@ -1,11 +1,17 @@
 // Lets the entries that need Node load src/tools/system/needs-node.ts before anything else. An import in their sources would not do: the
-// bundler puts it behind those of shared chunks.
+// bundler puts it behind those of shared chunks. Also writes the files by which `require` loads these entries.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { buildSync } from 'esbuild'
 import { entries } from './entries.mjs'
 
 /** These entries need Node too, although they have a copy in CommonJS. */
 const CAMPAIGNS = ['seedbed/test', 'seedbed/campaign']
+
+/** Loads an ES module with Node's own `require`. That of jest cannot, and a copy in CommonJS would make the package too large. */
+const BY_NODE = `"use strict";require("../needs-node.cjs");
+const { createRequire } = require("node:vm").runInThisContext("process").getBuiltinModule("node:module");
+module.exports = createRequire(__filename)("./index.js");
+`
 
 /** @param {string} out Folder of the build. */
 export function refuseOtherHosts(out) {
@@ -19,4 +25,7 @@ export function refuseOtherHosts(out) {
     for (const file of refusing.map(({ name }) => `${out}/${name}.${extension}`))
       if (existsSync(file)) writeFileSync(file, line + readFileSync(file, 'utf8'))
   }
+  for (const { name, needsNode, specifier } of refusing)
+    if (needsNode && specifier !== 'seedbed/vitest')
+      writeFileSync(`${out}/${name.replace(/index$/, 'require.cjs')}`, BY_NODE)
 }

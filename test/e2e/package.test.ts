@@ -152,6 +152,11 @@ describe('the packed library in an empty project', () => {
     })
   })
 
+  it('accepts every version of its optional peers, which npm would otherwise refuse', () => {
+    const { peerDependencies } = JSON.parse(text('package.json')) as { peerDependencies: object }
+    expect(new Set(Object.values(peerDependencies))).toEqual(new Set(['*']))
+  })
+
   it('starts the command by its name', () => {
     const output = execFileSync(`${join('node_modules/.bin/seedbed')} --help`, {
       cwd: project,

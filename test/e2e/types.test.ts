@@ -17,7 +17,7 @@ const imports = specifiers.map((name, i) => `import * as _${i} from '${name}'\n`
 const requires = specifiers.map((name, i) => `import _${i} = require('${name}')\n`).join('')
 
 /** What the compiler says of programs that take every entry, its declarations included. */
-function complaints(files: Record<string, string>, options: object): Promise<{ code: number; text: string }> {
+function complaints(files: Record<string, string>, options: object, compiler = 'typescript-7'): Promise<{ code: number; text: string }> {
   for (const [file, text] of Object.entries(files)) project.write(file, text)
   const compilerOptions = {
     ...{ strict: true, noEmit: true, target: 'es2022', skipLibCheck: false },
@@ -25,7 +25,7 @@ function complaints(files: Record<string, string>, options: object): Promise<{ c
     ...options,
   }
   project.write('tsconfig.json', JSON.stringify({ compilerOptions, files: Object.keys(files) }))
-  return project.shell(`node ${join(root, 'node_modules/typescript-7/bin/tsc')}`)
+  return project.shell(`node ${join(root, 'node_modules', compiler, 'bin/tsc')}`)
 }
 
 it('every entry has types of the format of its code', () => {
@@ -36,7 +36,7 @@ it('every entry has types of the format of its code', () => {
     if (target === null || typeof target === 'string') continue
     const { import: esm, require: cjs } = target
     expect(esm.types).toBe(esm.default.replace(/\.js$/, '.d.ts'))
-    if (onlyEsm.includes(entry)) expect(cjs.default).toBe(esm.default)
+    if (onlyEsm.includes(entry)) expect(cjs.default).toBe(entry === './vitest' ? esm.default : esm.default.replace('index.js', 'require.cjs'))
     else expect(cjs.types).toBe(cjs.default.replace(/\.cjs$/, '.d.cts'))
   }
 })
@@ -44,6 +44,11 @@ it('every entry has types of the format of its code', () => {
 it('every entry has types for import and for require, each in the format of its code', async () => {
   const files = { 'imports.mts': imports, 'requires.cts': requires }
   expect(await complaints(files, { module: 'node16' })).toEqual({ code: 0, text: '' })
+})
+
+it('every entry has types with the resolution that ignores `exports`', async () => {
+  const options = { module: 'commonjs', moduleResolution: 'node10', ignoreDeprecations: '6.0', skipLibCheck: true }
+  expect(await complaints({ 'imports.ts': imports }, options, 'typescript')).toEqual({ code: 0, text: '' })
 })
 
 it('arbitraries have the types of the fast-check that the program loads', async () => {

@@ -3,7 +3,7 @@ import type { Edition } from '../edition.js'
 import { isAsynchronous } from '../edition.js'
 import { Backend } from './backend.js'
 import { PgliteDatabase } from './database.js'
-import { isInstalled, pgliteVersion } from './package.js'
+import { checkVersion, isInstalled, pgliteVersion } from './package.js'
 import { Server } from './server.js'
 import { templateOf } from './template.js'
 
@@ -13,6 +13,7 @@ export function pgliteEdition(): Edition | undefined {
   return {
     name: `PGlite ${pgliteVersion()}`,
     prepare(statements) {
+      checkVersion(pgliteVersion())
       const template = templateOf(statements)
       const scripts = statements.map(({ sql }) => sql)
       return async (incarnation, options) => {

@@ -1,6 +1,7 @@
 // @module-tag long
 import { expect, it } from 'vitest'
 import { connect, outcomeOf, played, simulated } from './lab.js'
+import { checkVersion } from '../pglite/package.js'
 
 const schema = `CREATE EXTENSION pgcrypto; CREATE EXTENSION citext; CREATE EXTENSION "uuid-ossp";
   CREATE TABLE notes (id uuid DEFAULT uuid_generate_v4(), tenant citext, hash text DEFAULT crypt('pw', gen_salt('bf', 4)));
@@ -44,4 +45,9 @@ it('gives a role of the schema its own rights', async () => {
     'shop: SELECT count(*) FROM notes => 2',
   ]
   expect(await played(lines, { server: false, schema })).toEqual(lines)
+})
+
+it('refuses an older PGlite', () => {
+  expect(() => checkVersion('0.3.14')).toThrow('0.6.3 or later, but 0.3.14 is installed')
+  for (const version of ['0.6.3', '0.6.10']) expect(() => checkVersion(version)).not.toThrow()
 })

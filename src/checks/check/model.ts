@@ -1,4 +1,4 @@
-import { InputError } from '../../engine/input/index.js'
+import { InputError, sharedByCopies } from '../../engine/input/index.js'
 import { showValue, structureKey } from './values.js'
 import type { Operation } from '../history/operation.js'
 
@@ -182,7 +182,7 @@ export function nondeterministic<S, I, O>(
   return made
 }
 
-const sources = new WeakMap<Model, Model>()
+const sources = sharedByCopies('model-sources', new WeakMap<Model, Model>())
 
 /** Returns the model from which `nondeterministic` has made this one, and any other model itself. */
 export const sourceOf = (model: Model): Model => sources.get(model) ?? model

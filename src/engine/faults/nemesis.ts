@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../input/index.js'
+import { InputError, refuseUnknownFields, shown, sharedByCopies } from '../input/index.js'
 import type { RandomStream } from '../kernel/index.js'
 import { drawCustomFaults, withNodeIds } from './custom/custom-fault.js'
 import { definitionOf, type FaultDefinition, isDefinition } from './custom/definition.js'
@@ -99,7 +99,7 @@ const known: Record<keyof NemesisOptions, true> = {
 /** The default of `most` for faults that are drawn before a run. */
 const DEFAULT_MOST = 24
 
-const builtIn = new WeakSet<object>()
+const builtIn = sharedByCopies('built-in-nemeses', new WeakSet<object>())
 
 /** Returns whether `nemesis` has made these faults of a scenario. A function of the user may draw invalid faults. */
 export const isBuiltInNemesis = (faults: unknown): boolean => builtIn.has(faults as object)

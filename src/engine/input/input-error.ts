@@ -1,4 +1,5 @@
 import { distance } from 'fastest-levenshtein'
+import { sameInCopies } from './copies.js'
 
 /**
  * Returns the allowed word that is most similar to an unknown one. Returns undefined if none is similar enough: at most two fifths of the
@@ -34,6 +35,7 @@ export class InputError extends Error {
     super(place === '' ? problem : `${place}: ${problem}`)
   }
 }
+sameInCopies('InputError', InputError)
 
 /** Returns an InputError for a word that is not allowed. */
 export function unknownWord(

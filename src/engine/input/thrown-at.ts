@@ -1,4 +1,5 @@
 import { frameOf, placeOf, type Frame } from './stack-frame.js'
+import { sharedByCopies } from './copies.js'
 
 /** The place in the user's code where an error was thrown. It is the same on every machine, because files have no folders and lines no columns. */
 export interface ThrownAt {
@@ -62,7 +63,7 @@ export function runningPackage(error: unknown): string | undefined {
 
 const IN_PACKAGE = /^(?:.*\/)?node_modules\/((?:@[^/]+\/)?[^/.][^/]*)\/(.+)$/
 
-const laterFrames = new WeakMap<object, () => readonly string[]>()
+const laterFrames = sharedByCopies('later-frames', new WeakMap<object, () => readonly string[]>())
 
 /** Keeps the frames that follow those in the stack of an error. Below many calls within packages, only these name the user's code. @internal */
 export function keepLaterFrames(error: object, frames: () => readonly string[]): void {
@@ -86,7 +87,7 @@ interface Remarks {
   readonly origin?: ErrorOrigin
 }
 
-const remarks = new WeakMap<object, () => Remarks>()
+const remarks = sharedByCopies('remarks', new WeakMap<object, () => Remarks>())
 
 /** Keeps lines and facts for the report of an error whose stack has no line of the user's code. @internal */
 export function keepRemarks(error: object, find: () => Remarks): void {

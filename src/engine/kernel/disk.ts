@@ -1,4 +1,5 @@
 import { shown } from '../input/input-error.js'
+import { sameInCopies } from '../input/index.js'
 
 /**
  * A node's disk as its process sees it: named files of records. A record is plain data, written and checked as one (each carries a
@@ -77,6 +78,7 @@ export abstract class DiskError extends Error {
     super(message)
   }
 }
+sameInCopies('DiskError', DiskError)
 
 /** No space left on the disk. @public */
 export class DiskFullError extends DiskError {
@@ -86,6 +88,7 @@ export class DiskFullError extends DiskError {
     super(`no space left on the disk to write to "${file}"`, file)
   }
 }
+sameInCopies('DiskFullError', DiskFullError)
 
 /** A record's checksum does not match its content. @public */
 export class CorruptRecordError extends DiskError {
@@ -101,6 +104,7 @@ export class CorruptRecordError extends DiskError {
     super(`record ${index} of "${file}" ${torn ? 'is torn' : 'does not match its checksum'}`, file)
   }
 }
+sameInCopies('CorruptRecordError', CorruptRecordError)
 
 /** An unflushed write that was lost in a crash. @internal */
 export interface LostWrite {

@@ -1,6 +1,7 @@
 import type { Splits } from './splits.js'
 import type { HostDisk } from './disk.js'
 import type { Env, NodeId } from './env.js'
+import { sharedByCopies } from '../input/index.js'
 
 /** Options for the end of a process, and for the time after it. @public */
 export interface ExitOptions<M = any> {
@@ -188,7 +189,7 @@ export interface HostEnv<M = any> extends Env<M> {
  * crash: see `Remains`. All crashes share one object, because a stack trace would cost
  * more than the crash. @internal
  */
-export const CRASH_SIGNAL: Error = Object.freeze(
+export const CRASH_SIGNAL: Error = sharedByCopies('crash-signal', Object.freeze(
   Object.assign(
     new Error(
       'this node has crashed: nothing it does has an effect any more ' +
@@ -196,4 +197,4 @@ export const CRASH_SIGNAL: Error = Object.freeze(
     ),
     { name: 'CrashSignal' },
   ),
-)
+))

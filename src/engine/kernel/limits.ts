@@ -1,3 +1,5 @@
+import { sameInCopies } from '../input/index.js'
+
 /** Limits of one run. A run that reaches a limit ends undecided, with a sentence that names the limit. @public */
 export interface Limits {
   /**
@@ -55,3 +57,4 @@ export class LimitError extends Error {
     super(sentence + (busy.with === '' ? '' : `. ${most}: ${busy.with}`))
   }
 }
+sameInCopies('LimitError', LimitError)

@@ -1,5 +1,6 @@
 import type { Process } from './process.js'
 import type { SimNode } from './sim-node.js'
+import { sameInCopies } from '../input/index.js'
 
 /** The methods of a client that sends requests and ignores the replies. */
 const OF_SENDER = ['start', 'invoke', 'timeout']
@@ -68,3 +69,4 @@ export class MissingHandlerError extends Error {
     return new MissingHandlerError(message, '', undefined)
   }
 }
+sameInCopies('MissingHandlerError', MissingHandlerError)

@@ -1,6 +1,7 @@
 import { refuseUnknownFields, shown } from '../input/input-error.js'
 import { type Env, type NodeId, RemoteError } from './env.js'
 import { reasonOf } from './reason-of.js'
+import { sameInCopies } from '../input/index.js'
 
 /** The copies of seedbed for ESM, CommonJS and the command share this mark. */
 const REFUSAL = Symbol.for('seedbed.refusal')
@@ -40,6 +41,7 @@ export class Refusal extends Error {
     this.leader = leader
   }
 }
+sameInCopies('Refusal', Refusal)
 
 /** The fields of a reply that carries an error. */
 export interface Failed {

@@ -4,6 +4,7 @@ import { wholeStack } from './guard/calling-line.js'
 import { currentSite, outsideHandlers, watchedLightly } from './guard/context.js'
 import { CRASH_SIGNAL } from './host-env.js'
 import type { Steps } from './turn.js'
+import { sameInCopies } from '../input/index.js'
 
 /** The default of `limits.steps`: some seconds of CPU time. */
 export const MOST_STEPS = 2_000_000_000
@@ -34,6 +35,7 @@ export class EndlessError extends Error {
     this.stack = [`${this.name}: ${this.message}`, ...frames].join('\n')
   }
 }
+sameInCopies('EndlessError', EndlessError)
 
 /**
  * Counts the steps of the current event, and stops a handler that takes too many. The count does not depend on the machine or its load, so the

@@ -1,4 +1,4 @@
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, shown, sameInCopies } from '../../engine/input/index.js'
 import type { Timetable } from '../scenario/index.js'
 
 /** One operation of a client. It starts at `at` ms, or later when the client's previous operation has ended. @public */
@@ -73,6 +73,7 @@ export class PendingOperations {
     return operations
   }
 }
+sameInCopies('PendingOperations', PendingOperations)
 
 /** Returns operations with other times. */
 export function withOperationsMoved(

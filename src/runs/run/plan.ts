@@ -10,7 +10,7 @@ import {
 import { asData } from '../../engine/faults/combine.js'
 import type { Delay, Loss, Schedule } from '../../engine/network/index.js'
 import * as v from 'valibot'
-import { InputError, schemaError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, schemaError, shown, unknownWord, sharedByCopies } from '../../engine/input/index.js'
 import { clientIds, type ScenarioOptions } from '../scenario/index.js'
 import { faultNames, quorumOf } from '../scenario/node-ids.js'
 import { timetableOf } from '../scenario/workload.js'
@@ -94,7 +94,7 @@ export interface PlanFields extends Omit<Plan, 'operations'> {
 const MOST_EAGER_OPERATIONS = 10_000
 
 /** The operations of plans whose field `operations` is a getter. */
-const behindGetter = new WeakMap<Plan, PlanFields['operations']>()
+const behindGetter = sharedByCopies('pending-operations', new WeakMap<Plan, PlanFields['operations']>())
 
 /** Returns a plan with these fields. Pending operations are generated when `operations` is first read. */
 export function planOf(fields: PlanFields): Plan {

@@ -1,6 +1,7 @@
 import { combine, type FaultModel, type Nemesis } from '../../engine/faults/index.js'
 import { defaultFaultModel } from '../../engine/faults/index.js'
 import type { ScenarioOptions } from './options.js'
+import { sharedByCopies } from '../../engine/input/index.js'
 
 /**
  * Returns normalised options: a single fault becomes a list, a list that contains nemeses becomes one nemesis, and the `mostDown` of the
@@ -21,7 +22,7 @@ export function withSettledFaults(options: ScenarioOptions): ScenarioOptions {
 }
 
 /** For each fault model that a nemesis has limited, the one that the scenario states. */
-const stated = new WeakMap<FaultModel, FaultModel>()
+const stated = sharedByCopies('stated-fault-models', new WeakMap<FaultModel, FaultModel>())
 
 /** Replaces the faults. The `mostDown` of the former nemesis stays, unless the new one has its own. */
 export function withOtherFaults(

@@ -1,18 +1,16 @@
 import { InputError, thrownAt, unknownWord, withPlace } from '../../engine/input/index.js'
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { join, resolve } from 'node:path'
+import Module, { createRequire } from 'node:module'
+import { resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import type { Jiti, JitiOptions, TransformOptions, TransformResult } from 'jiti'
+import type { Jiti, JitiOptions } from 'jiti'
 import { errorText } from '../files/error-text.js'
 import { statOf } from '../files/write-whole.js'
-import { withSteps } from '../system/loops.js'
-import { builtFile, cacheFolder, entryNames, version } from '../system/own-package.js'
+import { builtFile, entryNames } from '../system/own-package.js'
 import { oneLine } from '../report/text/safe-text.js'
 import { asLoading, refuseEndings } from './supervised.js'
 import { countingSteps } from './counting.js'
-import { editedSource, editsSources } from './edited-sources.js'
 import { notingWhatStarts } from './left-open.js'
 
 /** Replaces the text of a module, and some packages that it imports. */
@@ -53,22 +51,14 @@ export async function loadModule(
 async function importModule(file: string, byNode = true, edited?: Edited): Promise<Record<string, unknown>> {
   // Scenarios of the package do not need the compiler.
   const { createJiti } = await import('../system/jiti.js')
+  const { compile } = await import('./compile.js')
   const entries = await ownEntries()
+  redirectRequire(entries)
   // Node's functions must be replaced before a package of the user stores references to them.
   if (readFileSync(file, 'utf8').includes('seedbed/node')) void entries['seedbed/node']
   const options = {
-    // Compiled files are cached by content: loading the TypeScript compiler took half the time of a short command.
-    fsCache: !editsSources() && join(cacheFolder(), `scenarios-${version()}`),
-    transform(given: TransformOptions): TransformResult {
-      const { filename = file } = given
-      const source = editedSource(filename, given.source)
-      return {
-        code: withSteps(
-          filename,
-          createJiti(import.meta.url, { fsCache: false }).transform({ ...given, source }),
-        ),
-      }
-    },
+    fsCache: false,
+    transform: compile,
     interopDefault: false,
     virtualModules: Object.defineProperties(entries, Object.getOwnPropertyDescriptors(edited?.modules ?? {})),
   }
@@ -89,6 +79,20 @@ async function importModule(file: string, byNode = true, edited?: Edited): Promi
   return inner && createRequire(import.meta.url).cache[file]?.exports === inner
     ? { ...inner, ...found }
     : found
+}
+
+let isRedirected = false
+
+/** Gives these entries also to the CommonJS modules that Node itself loads. They would get a second copy of the package. */
+function redirectRequire(entries: Record<string, unknown>): void {
+  if (isRedirected) return
+  isRedirected = true
+  const names = new Set(Object.keys(entries))
+  const loader = Module.prototype as { require: (this: unknown, id: string) => unknown }
+  const { require } = loader
+  loader.require = function (id) {
+    return names.has(id) ? entries[id] : require.call(this, id)
+  }
 }
 
 /** Returns a loader that resolves the `paths` of the nearest `tsconfig.json`; undefined if that file cannot be read. */

@@ -25,10 +25,10 @@ export class DependencyGraph {
   private kinds = new Uint8Array(1024)
   private labels = new Int32Array(1024)
   /** The position of each vertex's first outgoing edge in the columns below. Valid after {@link seal}. */
-  start = new Int32Array(0)
-  target = new Int32Array(0)
-  kind = new Uint8Array(0)
-  label = new Int32Array(0)
+  start: Int32Array = new Int32Array(0)
+  target: Int32Array = new Int32Array(0)
+  kind: Uint8Array = new Uint8Array(0)
+  label: Int32Array = new Int32Array(0)
 
   constructor(
     readonly transactions: number,

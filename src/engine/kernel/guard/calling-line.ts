@@ -1,4 +1,4 @@
-import { frameOf, placeOf } from '../../input/index.js'
+import { frameOf, placeOf, sameInCopies } from '../../input/index.js'
 import { isOwnCode, packageFolderOf } from '../own-code.js'
 
 const ENOUGH_FRAMES = 100
@@ -140,3 +140,4 @@ function lineOf(frame: string | undefined): string | undefined {
 export class NondeterminismError extends Error {
   override readonly name = 'NondeterminismError'
 }
+sameInCopies('NondeterminismError', NondeterminismError)

@@ -5,6 +5,7 @@ import { type AsyncHooks, builtinModule, hostGlobals, otherRuntime, startedSoFar
 import { Ours, Started, watchAwaits, watchAwaitsLightly } from './foreign.js'
 import { realWork } from './real-work.js'
 import type { Site, Watched, WatchedLightly, WatchedStory } from './site.js'
+import { sharedByCopies } from '../../input/index.js'
 
 export const present = {
   /** The lightly watched world that is running, or whose promises settle after its turn. */
@@ -180,9 +181,15 @@ export function outsideHandlers<T>(call: () => T): T {
   }
 }
 
-/** Reports that a program has asked for a function that the simulation lacks. This violates `determinism`, with this sentence. */
-export function reportUnavailable(sentence: string): void {
+/** One function for each copy of the package, because any of them may be running the program. */
+const reporters = sharedByCopies<((sentence: string) => void)[]>('unavailable', [])
+reporters.push((sentence) => {
   watchedLightly()?.suspect()
   const site = currentSite()
   site?.world.nondeterministic(site, sentence)
+})
+
+/** Reports that a program has asked for a function that the simulation lacks. This violates `determinism`, with this sentence. */
+export function reportUnavailable(sentence: string): void {
+  for (const report of reporters) report(sentence)
 }

@@ -1,5 +1,7 @@
+import { sharedByCopies } from '../../input/index.js'
+
 /** Traps and the hosts of programs put proxies around clocks and sources of randomness. A breakpoint needs the function itself. */
-const targets = new WeakMap<object, unknown>()
+const targets = sharedByCopies('wrapped-functions', new WeakMap<object, unknown>())
 
 /** Records that a proxy passes its calls on to a function, and returns the proxy. */
 export function wrapping<W>(original: unknown, wrapper: W): W {

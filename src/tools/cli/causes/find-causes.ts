@@ -7,6 +7,7 @@ import type { Subject } from '../../load/subject.js'
 import { type Branch, branchesOf } from './branches.js'
 import type { Coverage, CoverageTask } from './coverage.js'
 import { groupByCause } from './group-by-cause.js'
+import { conditionFlags } from '../../system/conditions.js'
 
 /** Failures that probably have the same cause. */
 export interface Cause {
@@ -80,7 +81,7 @@ async function inNewProcesses(
   const pool = new Tinypool({
     filename: builtFile('cli/worker.js'),
     runtime: 'child_process',
-    execArgv: ['--max-opt=1'],
+    execArgv: ['--max-opt=1', ...conditionFlags()],
     isolateWorkers: true,
     minThreads: 0,
     maxThreads: processes,

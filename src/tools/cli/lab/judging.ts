@@ -3,6 +3,7 @@ import type { Property } from 'seedbed/lab'
 import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../system/own-package.js'
 import { overdueAfter } from '../threads/watch.js'
+import { conditionFlags } from '../../system/conditions.js'
 
 /** The task of one process. */
 export interface JudgeTask {
@@ -102,7 +103,7 @@ const FATAL = ['SIGABRT', 'SIGTRAP', 'SIGILL']
 async function judgeInProcess(task: JudgeTask, keep: (result: Result) => void): Promise<string | undefined> {
   const child = fork(builtFile('cli/lab-worker.js'), {
     // Code from `eval` would count no steps, and would see the real `process`.
-    execArgv: ['--disallow-code-generation-from-strings'],
+    execArgv: ['--disallow-code-generation-from-strings', ...conditionFlags()],
     stdio: ['ignore', 'ignore', task.output === true ? 'inherit' : 'ignore', 'ipc'],
   })
   let phase: 'starting' | 'loading' | 'judging' = 'starting'

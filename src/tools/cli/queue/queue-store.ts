@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module'
 import type * as BullMQ from 'bullmq'
 import type { Redis } from 'ioredis'
 import { InputError } from '../../../engine/input/index.js'
@@ -36,6 +37,8 @@ export class QueueStore {
    */
   static async connect(url: string): Promise<QueueStore> {
     const [bullmq, { Redis }] = await Promise.all([import('bullmq'), import('ioredis')]).catch(notInstalled)
+    requireVersion('bullmq', 6)
+    requireVersion('ioredis', 5)
     const redis = new Redis(url, {
       lazyConnect: true,
       maxRetriesPerRequest: null,
@@ -142,4 +145,11 @@ function notInstalled(error: NodeJS.ErrnoException): never {
     '--queue',
     'requires packages that are not installed: npm install --save-dev bullmq ioredis',
   )
+}
+
+/** The manifest accepts every version, so that seedbed installs in projects that never use a queue. */
+function requireVersion(name: string, least: number): void {
+  const { version } = createRequire(import.meta.url)(`${name}/package.json`) as { version: string }
+  if (Number.parseInt(version) < least)
+    throw new InputError('--queue', `requires ${name} ${least} or later, but ${version} is installed`)
 }

@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { builtFile } from '../../system/own-package.js'
+import { conditionFlags } from '../../system/conditions.js'
 
 /** Outgoing connections take higher ports, and so cannot take that of a server while it is down. */
 const [FIRST_PORT, PORTS] = [20_000, 12_000]
@@ -52,7 +53,7 @@ export class ServerProcess {
   private start(): void {
     const child = (this.child = fork(builtFile('cli/real-server.js'), [JSON.stringify(this.task)], {
       stdio: ['ignore', 2, 2, 'ipc'],
-      execArgv: [],
+      execArgv: conditionFlags(),
     }))
     child.once('message', () => {
       this.isUp = true

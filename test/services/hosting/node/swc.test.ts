@@ -1,6 +1,6 @@
 import * as swc from '@swc/core'
 import { expect, it } from 'vitest'
-import { compilerVersion, parseSync, transformSync } from '../../../../src/services/hosting/node/graph/swc.js'
+import { compilerVersion, parseSync, transformSync } from '../../../../src/tools/system/compiler/swc.js'
 
 const source = 'export const price: number | null = 7'
 const parser = { syntax: 'typescript' } as const

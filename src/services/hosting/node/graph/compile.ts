@@ -3,7 +3,7 @@ import vm from 'node:vm'
 import { outsideHandlers } from '../../../../engine/kernel/guard/index.js'
 import { withReports } from './branches.js'
 import { Cache, hashOf } from './cache.js'
-import { inSource, type Moved } from './layout.js'
+import { inSource, type Moved } from '../../../../tools/system/compiler/layout.js'
 import { IMPORT, withImportVariable } from './lexer.js'
 import {
   inserted,
@@ -17,9 +17,9 @@ import {
 import { nestBuildOf } from './nest-plugins.js'
 import { isTypeScript, packageOf, sourceOf } from './packages.js'
 import { fromEngine } from './syntax-errors.js'
-import { compilerVersion } from './swc.js'
+import { compilerVersion } from '../../../../tools/system/compiler/swc.js'
 import { linked, transform, type Transformed } from './transform.js'
-import { type CompilerOptions, tsconfigOf } from './tsconfig.js'
+import { type CompilerOptions, tsconfigOf } from '../../../../tools/system/compiler/tsconfig.js'
 import { isWasm, wrapperOf } from './wasm-module.js'
 import { errorOnMachine, onHost, onMachine } from '../../../../tools/system/paths.js'
 

@@ -28,7 +28,7 @@ export function textOf(file: string): string {
   return text
 }
 
-export const isTypeScript = (file: string): boolean => /\.(?:[cm]?ts|tsx)$/.test(file)
+export { isTypeScript } from '../../../../tools/system/compiler/translate.js'
 
 export const isInstalled = (file: string): boolean => file.includes(`${path.sep}node_modules${path.sep}`)
 

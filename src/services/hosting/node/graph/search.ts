@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { type PathConditionsMap, resolveExports, resolveImports } from 'resolve-pkg-maps'
 import { nodeError } from '../../machine/errors.js'
 import { isInstalled, isTypeScript, type Package, packageFolders, packageOf } from './packages.js'
-import { tsconfigOf } from './tsconfig.js'
+import { tsconfigOf } from '../../../../tools/system/compiler/tsconfig.js'
 import { hasExactName } from '../../machine/host/checkout.js'
 import { hostCwd, onHost, pathOfUrl } from '../../../../tools/system/paths.js'
 

@@ -2,6 +2,7 @@
 import vm from 'node:vm'
 import { asScript } from './lexer.js'
 import { isTypeScript } from './packages.js'
+import { mistakeIn } from '../../../../tools/system/compiler/swc.js'
 
 /** Returns an error whose stack begins with the position. Lines count from 1, columns from 0. */
 export function syntaxError(
@@ -30,16 +31,14 @@ function lineOf(thrown: unknown): number | undefined {
   return line === undefined ? undefined : Number(line)
 }
 
-/** Converts an error of swc, whose text quotes numbered lines and underlines the mistake. */
+/** Converts an error of swc. */
 export function fromCompiler(thrown: unknown, file: string, source: string): Error {
   const report = thrown instanceof Error ? thrown.message : String(thrown)
-  const [, message] = /^\s*[x×] (.*?)\.?$/m.exec(report) ?? []
-  if (message === undefined) return new Error(`${file} cannot be compiled: ${report}`, { cause: thrown })
-  const [, number = '1', indent = ''] =
-    /^ *(\d+) [|│].*\n *[:·] ( *)\S/m.exec(report) ?? /^ *(\d+) [|│]/m.exec(report) ?? []
-  const line = Number(number)
+  const mistake = mistakeIn(report)
+  if (mistake === undefined) return new Error(`${file} cannot be compiled: ${report}`, { cause: thrown })
+  const { message, line, column } = mistake
   const ofNode = isTypeScript(file) ? undefined : messageOfEngine(source, line)
-  return syntaxError(file, source, line, ofNode ?? message, indent.length)
+  return syntaxError(file, source, line, ofNode ?? message, column)
 }
 
 /** Returns the message of the engine for an ES module, if it finds a mistake on the same line. */

@@ -2,13 +2,12 @@
 import process from 'node:process'
 import vm from 'node:vm'
 import type * as Swc from '@swc/core'
-import { withEnumTypes, withoutNullTypes } from './metadata.js'
-import { composed, laidOut, type Moved } from './layout.js'
+import type { Moved } from '../../../../tools/system/compiler/layout.js'
 import { IMPORT, importsOf, isStatic, namesOf, withImportVariable, withoutSourceImports } from './lexer.js'
 import { isTypeScript } from './packages.js'
-import { transformSync } from './swc.js'
+import { translate, type Unit } from '../../../../tools/system/compiler/translate.js'
 import { fromCompiler, syntaxError } from './syntax-errors.js'
-import type { CompilerOptions } from './tsconfig.js'
+import type { CompilerOptions } from '../../../../tools/system/compiler/tsconfig.js'
 
 export interface Transformed {
   readonly kind: 'commonjs' | 'esm'
@@ -56,14 +55,6 @@ export function transform(
   const source = emitted?.code.replace(/\r\n/g, '\n') ?? original
   const unit = { file, options, ...(emitted && { origin: { text: original, map: emitted.map } }) }
   return (kind === 'commonjs' ? commonjs(unit, source) : undefined) ?? esm(unit, source)
-}
-
-/** A file that is being compiled. */
-interface Unit {
-  readonly file: string
-  readonly options: CompilerOptions | undefined
-  /** The text of the file and a source map, if the code comes from another compiler. */
-  readonly origin?: { readonly text: string; readonly map: string }
 }
 
 function commonjs(unit: Unit, source: string): Transformed | undefined {
@@ -165,72 +156,14 @@ function awaitsOutside(code: string): boolean {
 
 /** @param shown - the text from which a syntax error quotes */
 function swc(
-  { file, options, origin }: Unit,
+  unit: Unit,
   source: string,
   module: Swc.ModuleConfig,
   shown = source,
 ): { code: string; moved: Moved } {
-  const language = languageOf(file, options)
-  const ignoresNull = language.transform?.decoratorMetadata === true && options?.strictNullChecks !== true
-  let output: Swc.Output
   try {
-    output = transformSync(ignoresNull ? withoutNullTypes(source, language) : source, {
-      swcrc: false,
-      configFile: false,
-      inputSourceMap: false,
-      sourceMaps: true,
-      inlineSourcesContent: false,
-      isModule: true,
-      minify: true,
-      module,
-      jsc: { ...language, minify: { compress: false, mangle: false, format: { comments: false } } },
-    })
+    return translate(unit, source, { module })
   } catch (error) {
-    throw fromCompiler(error, file, shown)
-  }
-  const mappings = mappingsIn(output.map!)
-  const { code, moved } =
-    origin === undefined
-      ? laidOut(output.code, mappings, source)
-      : laidOut(output.code, composed(output.code, mappings, mappingsIn(origin.map)), origin.text)
-  return { code: withEnumTypes(code), moved }
-}
-
-const mappingsIn = (map: string): string => (JSON.parse(map) as { mappings: string }).mappings
-
-/** The settings of TypeScript files that have no `tsconfig.json`. */
-const DEFAULTS: CompilerOptions = {
-  experimentalDecorators: true,
-  emitDecoratorMetadata: true,
-  useDefineForClassFields: true,
-}
-
-/** Translates the options of a `tsconfig.json`. */
-function languageOf(file: string, options = DEFAULTS): Swc.JscConfig {
-  const hasJsx = file.endsWith('x')
-  const isClassic = options.jsx === 'react'
-  const react: Swc.ReactConfig = isClassic
-    ? { runtime: 'classic', pragma: options.jsxFactory, pragmaFrag: options.jsxFragmentFactory }
-    : { runtime: 'automatic', importSource: options.jsxImportSource }
-  if (!isTypeScript(file))
-    return {
-      target: 'esnext',
-      parser: { syntax: 'ecmascript', jsx: hasJsx, explicitResourceManagement: true },
-      transform: { react },
-    }
-  const isLegacy = options.experimentalDecorators === true
-  return {
-    // Newer syntax, such as `using`, is translated for Node 20.
-    target: 'es2022',
-    parser: { syntax: 'typescript', tsx: hasJsx, decorators: true },
-    transform: {
-      react,
-      legacyDecorator: isLegacy,
-      decoratorMetadata: isLegacy && options.emitDecoratorMetadata === true,
-      ...(!isLegacy && { decoratorVersion: '2023-11' }),
-      // The reader of `tsconfig.json` has set it for targets from ES2022.
-      useDefineForClassFields: options.useDefineForClassFields ?? (options.target === undefined && !isLegacy),
-      verbatimModuleSyntax: options.verbatimModuleSyntax === true,
-    },
+    throw fromCompiler(error, unit.file, shown)
   }
 }

@@ -3,7 +3,7 @@ import type * as Swc from '@swc/core'
 import { outsideHandlers } from '../../../../engine/kernel/guard/index.js'
 import { compile, positionInSource } from '../graph/compile.js'
 import { isTypeScript, projectOf, textOf } from '../graph/packages.js'
-import { parseSync } from '../graph/swc.js'
+import { parseSync } from '../../../../tools/system/compiler/swc.js'
 
 /**
  * Returns whether an error of the module that is being loaded would be caught. For each pending `require` or `import`, the callers in its own package

@@ -5,7 +5,7 @@
 import { createRequire } from 'node:module'
 import process from 'node:process'
 import type * as Swc from '@swc/core'
-import { InputError } from '../../../../engine/input/index.js'
+import { InputError } from '../../../engine/input/index.js'
 
 interface Binary {
   transformSync(source: string, isTree: false, options: Buffer): Swc.Output
@@ -46,6 +46,14 @@ const asBuffer = (options: unknown): Buffer => Buffer.from(JSON.stringify(option
 
 export const compilerVersion = (): string => fromPackage<{ version: string }>('/package.json').version
 
+export function hasCompiler(): boolean {
+  try {
+    return compilerVersion() !== ''
+  } catch {
+    return false
+  }
+}
+
 export const transformSync = (source: string, options: Swc.Options): Swc.Output =>
   binary().transformSync(source, false, asBuffer(options))
 
@@ -54,4 +62,12 @@ export function parseSync(source: string, options: Swc.ParserConfig | undefined)
     | Swc.Module
     | { program: Swc.Module }
   return 'program' in parsed ? parsed.program : parsed
+}
+
+/** Reads the text of a syntax error, which quotes numbered lines and underlines the mistake. */
+export function mistakeIn(report: string): { message: string; line: number; column: number } | undefined {
+  const [, message] = /^\s*[x×] (.*?)\.?$/m.exec(report) ?? []
+  const [, number = '1', indent = ''] =
+    /^ *(\d+) [|│].*\n *[:·] ( *)\S/m.exec(report) ?? /^ *(\d+) [|│]/m.exec(report) ?? []
+  return message === undefined ? undefined : { message, line: Number(number), column: indent.length }
 }

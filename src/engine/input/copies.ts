@@ -1,0 +1,20 @@
+/** A process may load this package twice, such as by `import` and by `require`. A scenario of one copy then runs in the other. */
+
+/** Returns the value that the first copy has given for this name. */
+export function sharedByCopies<T extends object>(name: string, value: T): T {
+  const key = Symbol.for(`seedbed.${name}`)
+  if (!(key in globalThis)) Object.defineProperty(globalThis, key, { value })
+  return Reflect.get(globalThis, key) as T
+}
+
+/** Lets `instanceof` accept the instances of this class from all copies. Its subclasses keep the usual test. */
+export function sameInCopies(name: string, type: { readonly prototype: object }): void {
+  const mark = Symbol.for(`seedbed.class.${name}`)
+  Object.defineProperty(type.prototype, mark, { value: true })
+  Object.defineProperty(type, Symbol.hasInstance, {
+    value(this: unknown, found: unknown): boolean {
+      if (this !== type) return Function.prototype[Symbol.hasInstance].call(this, found)
+      return typeof found === 'object' && found !== null && mark in found
+    },
+  })
+}

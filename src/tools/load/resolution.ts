@@ -1,0 +1,44 @@
+/** Resolves the imports of compiled modules with the conditions of Node and of their project. jiti has no option for that. */
+import { isBuiltin } from 'node:module'
+import type { Jiti } from 'jiti'
+import type { Tsconfig } from '../system/compiler/tsconfig.js'
+import { nodeConditions } from '../system/conditions.js'
+import { isOfPackage } from '../system/loops.js'
+
+type Resolve = (id: string, options: { conditions: string[]; try: true }) => string | undefined
+
+const KEY = 'seedbed.resolution'
+const projects = new Map<string, Tsconfig | undefined>()
+
+/** Returns code that begins by replacing the functions with which it loads other modules. */
+export function withResolution(file: string, code: string, project: Tsconfig | undefined): string {
+  const { customConditions, paths, baseUrl } = project?.options ?? {}
+  if (nodeConditions().length === 0 && !(customConditions ?? paths ?? baseUrl)) return code
+  projects.set(file, project)
+  Reflect.set(globalThis, Symbol.for(KEY), loadersOf)
+  // The module may declare its own `Symbol`.
+  const start = `[require,jitiImport,jitiESMResolve]=globalThis[globalThis.Symbol.for("${KEY}")](require,__filename);`
+  const isStrict = /^(?:\s|\/\/.*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*["']use strict["']/.test(code)
+  return `${isStrict ? '"use strict";' : ''}${start}${code}`
+}
+
+function loadersOf(jiti: Jiti, file: string): unknown[] {
+  const project = projects.get(file)
+  const ofNode = ['node', ...nodeConditions()]
+  const located = (given: string | URL, kind: 'import' | 'require'): string => {
+    const id = String(given)
+    if (/^(?:\.|\w+:)/.test(id) || id in jiti.options.virtualModules! || isBuiltin(id)) return id
+    const find = (name: string, more: readonly string[] = []): string | undefined =>
+      (jiti.resolve as Resolve)(name, { conditions: [...ofNode, kind, ...more], try: true })
+    const byTypeScript = [...(project?.aliases(id) ?? []), id].map((name) => find(name, project?.options.customConditions))
+    // In installed packages and declarations, TypeScript only looks for types.
+    return byTypeScript.find((path) => path && !isOfPackage(path) && !/\.d\.[cm]?ts$/.test(path)) ?? find(id) ?? id
+  }
+  return [
+    Object.assign((id: string): unknown => jiti(located(id, 'require')), jiti, {
+      resolve: (id: string, options?: object) => jiti.resolve(options ? id : located(id, 'require'), options),
+    }),
+    (id: string) => jiti.import(located(id, 'import')),
+    (id: string, parent?: string) => jiti.esmResolve(parent ? id : located(id, 'import'), parent),
+  ]
+}
