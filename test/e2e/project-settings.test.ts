@@ -57,8 +57,8 @@ describe('the command compiles a scenario', () => {
     ['whose settings cannot be read', { 'a.ts': 'throw new Error("loaded!")', 'tsconfig.json': { extends: 'missing' } }, /loaded!/],
     ['that assigns its export', { 'a.ts': 'throw new Error(require("./b.cts"))', 'b.cts': 'export = "loaded!"', 'tsconfig.json': {} }, /loaded!/],
     ['whose CommonJS modules get the same seedbed', {
-      'a.ts': `import './b.mjs'`,
-      'b.mjs': `import c from './c.cjs'; import { Raft } from 'seedbed/protocols/raft'; throw new Error('same:' + (c.Raft === Raft))`,
+      'a.ts': `import { isSame } from './b.mjs'; throw new Error('same:' + isSame)`,
+      'b.mjs': `import c from './c.cjs'; import { Raft } from 'seedbed/protocols/raft'; export const isSame = c.Raft === Raft`,
       'c.cjs': `exports.Raft = require('seedbed/protocols/raft').Raft`,
     }, /same:true/],
   ])('%s', { tags: ['long'] }, async ([, files, expected]) => {

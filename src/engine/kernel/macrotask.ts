@@ -1,3 +1,5 @@
+import { builtinModule } from './guard/host.js'
+
 interface Port {
   onmessage: (() => void) | null
   addEventListener(type: 'message', listener: () => void): void
@@ -10,12 +12,15 @@ const host = globalThis as unknown as {
   MessageChannel: new () => { port1: Port; port2: Port }
 }
 
+/** With jsdom, jest hides both. */
+const immediate = host.setImmediate ?? builtinModule<typeof host>('node:timers')?.setImmediate
+
 /**
  * Calls back when all promises that can settle have settled: a macrotask runs only when the microtask queue is empty. The kernel uses the
  * host's event loop only here. Virtual time does not pass.
  */
 export const afterMicrotasks: (callback: () => void) => void =
-  typeof host.setImmediate === 'function' ? byImmediate(host.setImmediate) : byMessageChannel
+  typeof immediate === 'function' ? byImmediate(immediate) : byMessageChannel
 
 /** Does the same as `afterMicrotasks`, and returns a promise. */
 export function macrotask(): Promise<void> {

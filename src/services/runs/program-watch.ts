@@ -8,12 +8,16 @@ import { runUntilSettled } from './smoke/rounds.js'
 import { SmokeTest } from './smoke/smoke-test.js'
 import { type Waiting, watchWaiting } from './waiting.js'
 import type { Observed } from './observed.js'
+import { InputError } from '../../engine/input/index.js'
 
 const looked: ProgramWatch['looked'] = (node, { processes }, events) =>
   processes.lookedUp(node.id, events, recordOf(node)?.unknownHosts)
 
 /** Watches the connections of programs. The plan may add a smoke test, and the options a survey. */
 export function watchPrograms({ world, parts, plan, history, options }: WatchSite): ProgramWatch {
+  // Programs could not find a world of another context, and would use real timers and sockets.
+  if (!Object.prototype.isPrototypeOf.call(Object.prototype, world))
+    throw new InputError('scenario', 'programs cannot run in the sandbox of jest. Export the scenario from a module of its own, and give it to assertPasses')
   if (!isHosting(parts.servers.process)) return { looked, beforeChecks() {}, end: () => ({}) }
   const connections = new Connections(world)
   const findWaiting = watchWaiting(world, connections, parts, options.observes === 'lines')

@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs'
+// With jsdom, jest has no such global.
+import { TextDecoder } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
 import { type Failure, parseFailure } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'

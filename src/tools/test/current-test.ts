@@ -26,7 +26,7 @@ export interface VitestTask {
   readonly tasks?: readonly VitestTask[]
   readonly concurrent?: boolean
   readonly timeout?: number
-  readonly context?: { readonly signal?: AbortSignal }
+  readonly context?: { readonly signal?: { readonly aborted: boolean } }
   readonly result?: { readonly duration?: number; readonly retryCount?: number }
 }
 

@@ -21,9 +21,9 @@ interface Token {
  * @param mappings - the field of its source map
  */
 export function laidOut(code: string, mappings: string, source: string): { code: string; moved: Moved } {
-  const tokens = tokensOf(code, mappings)
-  const inOrder = longestInOrder(withoutDecorators(code, tokens))
   const sourceLines = source.split('\n')
+  const tokens = tokensOf(code, mappings, sourceLines)
+  const inOrder = longestInOrder(withoutDecorators(code, tokens))
   const moved: Record<number, number[]> = {}
   let result = ''
   let done = 0
@@ -92,13 +92,16 @@ export function composed(code: string, mappings: string, earlier: string): strin
   )
 }
 
-function tokensOf(code: string, mappings: string): Token[] {
+function tokensOf(code: string, mappings: string, sourceLines: readonly string[]): Token[] {
   const tokens: Token[] = []
   let start = 0
   for (const segments of decode(mappings)) {
     for (const segment of segments) {
       if (segment.length === 1) continue
-      const offset = start + segment[0]
+      let offset = start + segment[0]
+      // swc may map `throw` and `return` to the semicolon before them. No line can begin directly behind these words.
+      const word = code[offset] === ';' && /^;(throw|return)/.exec(code.slice(offset, offset + 7))?.[1]
+      if (word && sourceLines[segment[2]]?.startsWith(word, segment[3])) offset++
       // Of two positions at one offset, the first is the end of the token before.
       if (tokens.at(-1)?.offset === offset) tokens.pop()
       tokens.push({ offset, line: segment[2], column: segment[3] })
