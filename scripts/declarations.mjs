@@ -66,7 +66,8 @@ function withoutSchemas(text) {
   let end = 0
   /** @param {ts.Node} node */
   const visit = (node) => {
-    if (!ts.isTypeReferenceNode(node) || !/^(v\.(?!Infer)|BaseIssue)/.test(node.getText())) node.forEachChild(visit)
+    if (!ts.isTypeReferenceNode(node) || !/^(v\.(?!Infer)|BaseIssue)/.test(node.getText()))
+      node.forEachChild(visit)
     else {
       changed += `${rest.slice(end, node.getStart())}unknown`
       end = node.end

@@ -15,7 +15,8 @@ function write(files: Files, folder = mkdtempSync(join(inject('project'), 'setti
 }
 
 /** Returns what the command prints about a module. These modules throw their result. */
-const loaded = async (folder: string, env = {}): Promise<string> => (await seedbed(['run', './a.ts'], folder, env)).stderr
+const loaded = async (folder: string, env = {}): Promise<string> =>
+  (await seedbed(['run', './a.ts'], folder, env)).stderr
 
 const CLASSES = `const seen: unknown[] = []
 Reflect.metadata = (key, type) => () => void (key === 'design:returntype' && seen.push(type.name))
@@ -29,16 +30,24 @@ throw new Error([...seen, 'unset' in new Till()].join())`
 
 describe('the command compiles a scenario', () => {
   it('with the current settings for fields and decorators, and keeps its lines', async () => {
-    const folder = write({ 'a.ts': CLASSES, 'tsconfig.json': { extends: './base.json' }, 'base.json': { compilerOptions: { target: 'es2022' } } })
+    const folder = write({
+      'a.ts': CLASSES,
+      'tsconfig.json': { extends: './base.json' },
+      'base.json': { compilerOptions: { target: 'es2022' } },
+    })
     expect(await loaded(folder)).toMatch(/object,true.*a\.ts:9/s)
     const compilerOptions = { target: 'es2021', experimentalDecorators: true, emitDecoratorMetadata: true }
-    expect(await loaded(write({ 'base.json': { compilerOptions } }, folder))).toMatch(/Number,string,false.*a\.ts:9/s)
+    expect(await loaded(write({ 'base.json': { compilerOptions } }, folder))).toMatch(
+      /Number,string,false.*a\.ts:9/s,
+    )
   })
 
   it('with the conditions of Node and of the referenced project', async () => {
     const choice = (name: string) => ({ [name]: './new.ts', default: './old.ts' })
     const folder = write({
-      'package.json': { imports: { '#a': choice('development'), '#b': choice('source'), '#c': choice('other') } },
+      'package.json': {
+        imports: { '#a': choice('development'), '#b': choice('source'), '#c': choice('other') },
+      },
       'tsconfig.json': { files: [], references: [{ path: './app.json' }] },
       'app.json': { compilerOptions: { customConditions: ['source'], paths: { '@/*': ['./*'] } } },
       'new.ts': `export const is = 'new'`,
@@ -53,14 +62,30 @@ describe('the command compiles a scenario', () => {
 
   it.for<[string, Files, RegExp]>([
     ['and warns of decorators without settings', { 'a.ts': CLASSES }, /as experimental ones.*string,true/s],
-    ['and names the line of a syntax error', { 'a.ts': '\nconst = 1', 'tsconfig.json': {} }, /ParseError.*a\.ts:2/s],
-    ['whose settings cannot be read', { 'a.ts': 'throw new Error("loaded!")', 'tsconfig.json': { extends: 'missing' } }, /loaded!/],
-    ['that assigns its export', { 'a.ts': 'throw new Error(require("./b.cts"))', 'b.cts': 'export = "loaded!"', 'tsconfig.json': {} }, /loaded!/],
-    ['whose CommonJS modules get the same seedbed', {
-      'a.ts': `import { isSame } from './b.mjs'; throw new Error('same:' + isSame)`,
-      'b.mjs': `import c from './c.cjs'; import { Raft } from 'seedbed/protocols/raft'; export const isSame = c.Raft === Raft`,
-      'c.cjs': `exports.Raft = require('seedbed/protocols/raft').Raft`,
-    }, /same:true/],
+    [
+      'and names the line of a syntax error',
+      { 'a.ts': '\nconst = 1', 'tsconfig.json': {} },
+      /ParseError.*a\.ts:2/s,
+    ],
+    [
+      'whose settings cannot be read',
+      { 'a.ts': 'throw new Error("loaded!")', 'tsconfig.json': { extends: 'missing' } },
+      /loaded!/,
+    ],
+    [
+      'that assigns its export',
+      { 'a.ts': 'throw new Error(require("./b.cts"))', 'b.cts': 'export = "loaded!"', 'tsconfig.json': {} },
+      /loaded!/,
+    ],
+    [
+      'whose CommonJS modules get the same seedbed',
+      {
+        'a.ts': `import { isSame } from './b.mjs'; throw new Error('same:' + isSame)`,
+        'b.mjs': `import c from './c.cjs'; import { Raft } from 'seedbed/protocols/raft'; export const isSame = c.Raft === Raft`,
+        'c.cjs': `exports.Raft = require('seedbed/protocols/raft').Raft`,
+      },
+      /same:true/,
+    ],
   ])('%s', { tags: ['long'] }, async ([, files, expected]) => {
     expect(await loaded(write(files))).toMatch(expected)
   })
@@ -79,7 +104,12 @@ it('a scenario has the same runs in both copies of the package', () => {
       for (let seed = 1; seed <= 10; seed++) runs.push(await run(prices, { seed }))
       console.log(runs.map(({ verdict, digest }) => verdict + digest).join())
     }`
-  const lines = execFileSync(process.execPath, ['a.mjs'], { cwd: write({ 'a.mjs': program }), encoding: 'utf8' }).trim().split('\n')
+  const lines = execFileSync(process.execPath, ['a.mjs'], {
+    cwd: write({ 'a.mjs': program }),
+    encoding: 'utf8',
+  })
+    .trim()
+    .split('\n')
   expect(lines[0].match(/pass/g)).toHaveLength(10)
   expect(lines).toEqual(Array(4).fill(lines[0]))
 })

@@ -17,7 +17,11 @@ const imports = specifiers.map((name, i) => `import * as _${i} from '${name}'\n`
 const requires = specifiers.map((name, i) => `import _${i} = require('${name}')\n`).join('')
 
 /** What the compiler says of programs that take every entry, its declarations included. */
-function complaints(files: Record<string, string>, options: object, compiler = 'typescript-7'): Promise<{ code: number; text: string }> {
+function complaints(
+  files: Record<string, string>,
+  options: object,
+  compiler = 'typescript-7',
+): Promise<{ code: number; text: string }> {
   for (const [file, text] of Object.entries(files)) project.write(file, text)
   const compilerOptions = {
     ...{ strict: true, noEmit: true, target: 'es2022', skipLibCheck: false },
@@ -36,7 +40,10 @@ it('every entry has types of the format of its code', () => {
     if (target === null || typeof target === 'string') continue
     const { import: esm, require: cjs } = target
     expect(esm.types).toBe(esm.default.replace(/\.js$/, '.d.ts'))
-    if (onlyEsm.includes(entry)) expect(cjs.default).toBe(entry === './vitest' ? esm.default : esm.default.replace('index.js', 'require.cjs'))
+    if (onlyEsm.includes(entry))
+      expect(cjs.default).toBe(
+        entry === './vitest' ? esm.default : esm.default.replace('index.js', 'require.cjs'),
+      )
     else expect(cjs.types).toBe(cjs.default.replace(/\.cjs$/, '.d.cts'))
   }
 })
@@ -47,7 +54,12 @@ it('every entry has types for import and for require, each in the format of its 
 })
 
 it('every entry has types with the resolution that ignores `exports`', async () => {
-  const options = { module: 'commonjs', moduleResolution: 'node10', ignoreDeprecations: '6.0', skipLibCheck: true }
+  const options = {
+    module: 'commonjs',
+    moduleResolution: 'node10',
+    ignoreDeprecations: '6.0',
+    skipLibCheck: true,
+  }
   expect(await complaints({ 'imports.ts': imports }, options, 'typescript')).toEqual({ code: 0, text: '' })
 })
 

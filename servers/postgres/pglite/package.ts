@@ -112,5 +112,8 @@ const OLDEST = '0.6.3'
 /** @throws InputError for an older PGlite, which the project may have installed for its own tests */
 export function checkVersion(version: string): void {
   if (version.localeCompare(OLDEST, 'en', { numeric: true }) < 0)
-    throw new InputError('postgres', `requires ${NAME} ${OLDEST} or later, but ${version} is installed. Update it, or use an installed PostgreSQL with \`server: true\``)
+    throw new InputError(
+      'postgres',
+      `requires ${NAME} ${OLDEST} or later, but ${version} is installed. Update it, or use an installed PostgreSQL with \`server: true\``,
+    )
 }

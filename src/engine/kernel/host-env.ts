@@ -189,12 +189,15 @@ export interface HostEnv<M = any> extends Env<M> {
  * crash: see `Remains`. All crashes share one object, because a stack trace would cost
  * more than the crash. @internal
  */
-export const CRASH_SIGNAL: Error = sharedByCopies('crash-signal', Object.freeze(
-  Object.assign(
-    new Error(
-      'this node has crashed: nothing it does has an effect any more ' +
-        '(if this turns up as an unhandled rejection, a handler has started a promise that it does not return)',
+export const CRASH_SIGNAL: Error = sharedByCopies(
+  'crash-signal',
+  Object.freeze(
+    Object.assign(
+      new Error(
+        'this node has crashed: nothing it does has an effect any more ' +
+          '(if this turns up as an unhandled rejection, a handler has started a promise that it does not return)',
+      ),
+      { name: 'CrashSignal' },
     ),
-    { name: 'CrashSignal' },
   ),
-))
+)

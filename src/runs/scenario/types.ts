@@ -51,6 +51,9 @@ export type Known<T extends string, Names extends string> = string extends T ? T
 /** The process of a name, or else all processes. */
 export type At<N, T> = T extends keyof N ? N[T] : N[keyof N]
 
+/** TypeScript 5.0 repeats no signature, so a handler does not match the patterns below. It then takes and returns anything. */
+type Unchecked<F, Result> = F extends (...given: any[]) => void ? Result : never
+
 /** The argument and the result of each signature of a function. A function with fewer than eight repeats its first one. */
 type Signatures<F> = F extends {
   (first: infer A, ...rest: any[]): infer RA
@@ -63,7 +66,7 @@ type Signatures<F> = F extends {
   (first: infer I, ...rest: any[]): infer RI
 }
   ? [A, RA] | [B, RB] | [C, RC] | [D, RD] | [E, RE] | [G, RG] | [H, RH] | [I, RI]
-  : never
+  : Unchecked<F, [any, any]>
 
 /** The arguments alone. A handler that calls its own kind of node has no known result yet. */
 type Arguments<F> = F extends {
@@ -77,7 +80,7 @@ type Arguments<F> = F extends {
   (first: infer I, ...rest: any[]): void
 }
   ? { any: A | B | C | D | E | G | H | I; last: I }
-  : never
+  : Unchecked<F, { any: any; last: any }>
 
 /** The first argument of a handler; `never` if the process lacks the handler. */
 export type Taken<P, Handler extends string> = 0 extends 1 & P

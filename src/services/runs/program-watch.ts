@@ -17,7 +17,10 @@ const looked: ProgramWatch['looked'] = (node, { processes }, events) =>
 export function watchPrograms({ world, parts, plan, history, options }: WatchSite): ProgramWatch {
   // Programs could not find a world of another context, and would use real timers and sockets.
   if (!Object.prototype.isPrototypeOf.call(Object.prototype, world))
-    throw new InputError('scenario', 'programs cannot run in the sandbox of jest. Export the scenario from a module of its own, and give it to assertPasses')
+    throw new InputError(
+      'scenario',
+      'programs cannot run in the sandbox of jest. Export the scenario from a module of its own, and give it to assertPasses',
+    )
   if (!isHosting(parts.servers.process)) return { looked, beforeChecks() {}, end: () => ({}) }
   const connections = new Connections(world)
   const findWaiting = watchWaiting(world, connections, parts, options.observes === 'lines')

@@ -53,7 +53,9 @@ function optionsFor(file: string, source: string, options: CompilerOptions): Com
 /** Returns whether the project's TypeScript is older than version 6, which has raised the default of `target`. */
 function defaultsToES5(file: string): boolean {
   try {
-    return Number.parseInt((createRequire(file)('typescript/package.json') as { version: string }).version) < 6
+    return (
+      Number.parseInt((createRequire(file)('typescript/package.json') as { version: string }).version) < 6
+    )
   } catch {
     return false
   }
@@ -66,7 +68,9 @@ function asJavaScript(file: string, source: string, options: CompilerOptions): s
     const mistake = mistakeIn(error instanceof Error ? error.message : String(error))
     if (mistake === undefined) throw error
     // The syntax errors of jiti have this form.
-    throw new Error(`ParseError: ${mistake.message}\n${file}:${mistake.line}:${mistake.column}`, { cause: error })
+    throw new Error(`ParseError: ${mistake.message}\n${file}:${mistake.line}:${mistake.column}`, {
+      cause: error,
+    })
   }
 }
 

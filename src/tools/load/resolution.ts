@@ -30,9 +30,13 @@ function loadersOf(jiti: Jiti, file: string): unknown[] {
     if (/^(?:\.|\w+:)/.test(id) || id in jiti.options.virtualModules! || isBuiltin(id)) return id
     const find = (name: string, more: readonly string[] = []): string | undefined =>
       (jiti.resolve as Resolve)(name, { conditions: [...ofNode, kind, ...more], try: true })
-    const byTypeScript = [...(project?.aliases(id) ?? []), id].map((name) => find(name, project?.options.customConditions))
+    const byTypeScript = [...(project?.aliases(id) ?? []), id].map((name) =>
+      find(name, project?.options.customConditions),
+    )
     // In installed packages and declarations, TypeScript only looks for types.
-    return byTypeScript.find((path) => path && !isOfPackage(path) && !/\.d\.[cm]?ts$/.test(path)) ?? find(id) ?? id
+    return (
+      byTypeScript.find((path) => path && !isOfPackage(path) && !/\.d\.[cm]?ts$/.test(path)) ?? find(id) ?? id
+    )
   }
   return [
     Object.assign((id: string): unknown => jiti(located(id, 'require')), jiti, {

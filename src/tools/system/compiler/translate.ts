@@ -16,20 +16,24 @@ export interface Unit {
 export const isTypeScript = (file: string): boolean => /\.(?:[cm]?ts|tsx)$/.test(file)
 
 /** Returns JavaScript that is on the lines of the source. @throws the error of swc */
-export function translate({ file, options, origin }: Unit, source: string, format: Pick<Swc.Options, 'module' | 'isModule'>): { code: string; moved: Moved } {
+export function translate(
+  { file, options, origin }: Unit,
+  source: string,
+  format: Pick<Swc.Options, 'module' | 'isModule'>,
+): { code: string; moved: Moved } {
   const language = languageOf(file, options)
   const ignoresNull = language.transform?.decoratorMetadata === true && options?.strictNullChecks !== true
   const output = transformSync(ignoresNull ? withoutNullTypes(source, language) : source, {
-      swcrc: false,
-      configFile: false,
-      inputSourceMap: false,
-      sourceMaps: true,
-      inlineSourcesContent: false,
-      isModule: true,
-      minify: true,
-      ...format,
-      jsc: { ...language, minify: { compress: false, mangle: false, format: { comments: false } } },
-    })
+    swcrc: false,
+    configFile: false,
+    inputSourceMap: false,
+    sourceMaps: true,
+    inlineSourcesContent: false,
+    isModule: true,
+    minify: true,
+    ...format,
+    jsc: { ...language, minify: { compress: false, mangle: false, format: { comments: false } } },
+  })
   const mappings = mappingsIn(output.map!)
   const { code, moved } =
     origin === undefined

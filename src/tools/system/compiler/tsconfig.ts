@@ -37,7 +37,12 @@ export function tsconfigOf(file: string): Tsconfig | undefined {
 export function projectOf(file: string): Tsconfig | undefined {
   const near = tsconfigOf(file)
   if (!near?.references.length || near.includes(file)) return near
-  return near.references.filter(existsSync).map(read).find(({ includes }) => includes(file)) ?? near
+  return (
+    near.references
+      .filter(existsSync)
+      .map(read)
+      .find(({ includes }) => includes(file)) ?? near
+  )
 }
 
 const reader = (): typeof Reader => require('get-tsconfig') as typeof Reader
@@ -54,8 +59,11 @@ function read(file: string): Tsconfig {
     if (!byFile.has(file)) {
       const config = parseTsconfig(file)
       const aliases = createPathsMatcher({ path: file, config }) ?? (() => [])
-      const references = (config.references ?? []).map(({ path: to }) => path.resolve(file, '..', to, to.endsWith('.json') ? '' : 'tsconfig.json'))
-      const includes = (one: string): boolean => createFilesMatcher({ path: file, config }, true)(one) !== undefined
+      const references = (config.references ?? []).map(({ path: to }) =>
+        path.resolve(file, '..', to, to.endsWith('.json') ? '' : 'tsconfig.json'),
+      )
+      const includes = (one: string): boolean =>
+        createFilesMatcher({ path: file, config }, true)(one) !== undefined
       byFile.set(file, { options: config.compilerOptions ?? {}, aliases, references, includes })
     }
     return byFile.get(file)!

@@ -11,7 +11,7 @@ import v8 from 'node:v8'
 import type vm from 'node:vm'
 import { threadId } from 'node:worker_threads'
 import { outsideHandlers } from '../../../../engine/kernel/guard/index.js'
-import { cacheFolder, version } from '../../../../tools/system/own-package.js'
+import { cacheFolder, version, packedFile } from '../../../../tools/system/own-package.js'
 import type { Insertion } from '../../../../tools/system/loops.js'
 import { packageOf } from './packages.js'
 import { stampOf } from './stamps.js'
@@ -151,8 +151,10 @@ let thisBuild: string | undefined
 
 /** Identifies the code of the loader, which changes without a new version in a clone of seedbed. */
 function buildOf(own: string): string {
-  const folder = path.dirname(own)
-  const files = own.endsWith('.ts') ? readdirSync(folder).map((name) => path.join(folder, name)) : [own]
+  const folders = [path.dirname(own), packedFile('src/tools/system/compiler')]
+  const files = own.endsWith('.ts')
+    ? folders.flatMap((folder) => readdirSync(folder).map((name) => path.join(folder, name)))
+    : [own]
   return [version(), ...files.map((file) => hashOf(readFileSync(file)))].join()
 }
 

@@ -1,0 +1,28 @@
+import { spawnSync } from 'node:child_process'
+import { rmSync } from 'node:fs'
+import { expect, it, onTestFinished } from 'vitest'
+import { UserProject } from '../user-project.js'
+
+it('jest runs programs from CommonJS without a flag, and never in its sandbox', async ({ skip }) => {
+  if (spawnSync('jest', ['--version']).status !== 0) skip('jest is not in PATH')
+  const project = new UserProject()
+  onTestFinished(() => rmSync(project.folder, { recursive: true, force: true }))
+  project.write('package.json', '{ "jest": { "transform": {} } }')
+  project.write('member.js', `setTimeout(() => { throw new Error('broken') }, 100)`)
+  project.write(
+    'ticks.js',
+    `const servers = require('seedbed/node').cluster('./member.js', { count: 1 })
+    exports.ticks = require('seedbed').scenario({ name: 'ticks', servers, duration: 300, checks: [] })`,
+  )
+  project.write(
+    'ticks.test.js',
+    `// jsdom lacks these.
+    delete globalThis.setImmediate; delete globalThis.MessageChannel
+    const { run, scenario } = require('seedbed'), { assertPasses } = require('seedbed/test'), { ticks } = require('./ticks.js')
+    jest.setTimeout(600_000)
+    test('program', () => expect(assertPasses(ticks, { seeds: 1 })).rejects.toThrow('broken'))
+    test('sandbox', () => expect(run(ticks, { seed: 1 })).rejects.toThrow('sandbox of jest'))
+    test('protocol', () => run(scenario({ name: 'idle', servers: { count: 1, process: class { async start() {} } }, duration: 1, checks: [] }), { seed: 1 }))`,
+  )
+  expect((await project.shell('jest -i')).text).toContain('3 passed, 3 total')
+})
