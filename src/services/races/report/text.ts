@@ -1,4 +1,4 @@
-import pc, { type createColors } from 'picocolors'
+import pc from 'picocolors'
 import { grouped } from '../../../tools/report/causes/repeats.js'
 import { counted } from '../../../tools/report/html/page.js'
 import { safeText, visible } from '../../../tools/report/text/safe-text.js'
@@ -23,7 +23,7 @@ import {
   untested,
 } from './parts.js'
 
-type Colours = ReturnType<typeof createColors>
+type Colours = ReturnType<typeof pc.createColors>
 type Paint = (text: string) => string
 
 /** One column is left for the backslash that `safeText` may add. */

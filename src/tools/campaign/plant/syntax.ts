@@ -35,9 +35,18 @@ export function withSyntax<T>(filename: string, source: string, read: (program: 
       outcome = { error }
     }
   }
-  const babel = { plugins: [() => ({ pre, visitor: {} })] }
+  // jiti expects experimental decorators. Standard ones may also follow `export`, or belong to an `accessor`.
+  const parserOpts = { plugins: ['decoratorAutoAccessors'] }
+  const text = source.replace(/^export(?=\s+@)/gm, ';     ')
+  const babel = { parserOpts, plugins: [() => ({ pre, visitor: {} })] }
   const ts = /\.[cm]?tsx?$/.test(filename)
-  createJiti(import.meta.url, { fsCache: false }).transform({ filename, source, ts, async: true, babel })
+  createJiti(import.meta.url, { fsCache: false }).transform({
+    filename,
+    source: text,
+    ts,
+    async: true,
+    babel,
+  })
   if (outcome !== undefined && 'error' in outcome) throw outcome.error
   return outcome?.result
 }

@@ -22,6 +22,7 @@ interface Token {
  */
 export function laidOut(code: string, mappings: string, source: string): { code: string; moved: Moved } {
   const sourceLines = source.split('\n')
+  const lineOf = (token: Token): string => sourceLines[token.line] ?? ''
   const tokens = tokensOf(code, mappings, sourceLines)
   const inOrder = longestInOrder(withoutDecorators(code, tokens))
   const moved: Record<number, number[]> = {}
@@ -34,6 +35,7 @@ export function laidOut(code: string, mappings: string, source: string): { code:
   for (const token of tokens) {
     const { offset } = token
     if (offset < done) continue
+    const sourceLine = lineOf(token)
     column += offset - done
     for (; lineBreak !== -1 && lineBreak < offset; lineBreak = code.indexOf('\n', lineBreak + 1)) {
       line++
@@ -43,8 +45,7 @@ export function laidOut(code: string, mappings: string, source: string): { code:
     done = offset
     if (token === inOrder[next]) {
       next++
-      const isAhead = token.line > line || (token.line === line && token.column > column)
-      if (isAhead && allowsSpace(code, offset, sourceLines[token.line]?.[token.column - 1])) {
+      if (isAfter(token, line, column) && allowsSpace(code, offset, sourceLine[token.column - 1])) {
         if (token.line > line && !RESTRICTED.test(code.slice(Math.max(0, offset - 10), offset))) {
           result += '\n'.repeat(token.line - line)
           line = token.line
@@ -57,7 +58,7 @@ export function laidOut(code: string, mappings: string, source: string): { code:
       }
     }
     if (token.line !== line || line in moved) (moved[line] ??= []).push(column, token.line, token.column)
-    const keyword = spacedKeyword(code, token, sourceLines[token.line] ?? '')
+    const keyword = spacedKeyword(code, token, sourceLine)
     if (keyword === undefined) continue
     result += `${keyword} `
     done += keyword.length
@@ -65,6 +66,9 @@ export function laidOut(code: string, mappings: string, source: string): { code:
   }
   return { code: result + code.slice(done), moved }
 }
+
+const isAfter = (token: Token, line: number, column: number): boolean =>
+  token.line > line || (token.line === line && token.column > column)
 
 /** Returns the position in the source for one in the code that `laidOut` returned. Lines and columns count from 1. */
 export function inSource(moved: Moved, line: number, column: number): [line: number, column: number] {

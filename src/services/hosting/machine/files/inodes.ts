@@ -1,4 +1,4 @@
-import fs, { type Dirent, type Stats } from 'node:fs'
+import fs from 'node:fs'
 import { outsideHandlers } from '../../../../engine/kernel/guard/index.js'
 import { FILE_CONSTANTS } from '../linux.js'
 
@@ -161,7 +161,7 @@ const DEVICE = 2049
 const BLOCK = 4096
 
 /** Returns the result of `stat` for a file. */
-export function statsOf(inode: Inode, { bigint = false }: { readonly bigint?: unknown }): Stats {
+export function statsOf(inode: Inode, { bigint = false }: { readonly bigint?: unknown }): fs.Stats {
   const { mode, links: nlink, uid, gid, ino, size, atime, mtime, ctime, birthtime } = inode
   const blocks = Math.ceil(size / BLOCK) * (BLOCK / 512)
   const numbers = { dev: DEVICE, mode, nlink, uid, gid, rdev: 0, blksize: BLOCK, ino, size, blocks }
@@ -190,7 +190,7 @@ const kinds: Readonly<Record<number, number>> = {
 type Kind = (name: string, kind: number, folder: string) => fs.Dirent
 
 /** Returns a folder entry as `readdir` returns it. */
-export function entryOf(name: string, { mode }: Inode, folder: string): Dirent {
+export function entryOf(name: string, { mode }: Inode, folder: string): fs.Dirent {
   const kind = kinds[mode & S_IFMT]
   return Reflect.construct(Dirent as unknown as Kind, [name, kind, folder]) as fs.Dirent
 }
