@@ -116,6 +116,9 @@ interface Define {
 const timeoutOf = ({ timeout, budget }: SimTestOptions): number => timeout ?? 600_000 + (Number(budget) || 0)
 
 function define(as: typeof test.skip, given: readonly unknown[], definition: Error): void {
+  // The manifest accepts every version. `test.for` came with vitest 2.
+  if (typeof test.for !== 'function')
+    throw new InputError('simTest', 'requires vitest 2 or later; use assertPasses of seedbed/test')
   const { name, scenario, options } = readSimTest<SimTestOptions>(given)
   as(name, { timeout: timeoutOf(options) }, ({ task, skip }) =>
     runTest(scenario, options, { task, skip }, definition),
