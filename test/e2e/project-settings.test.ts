@@ -61,6 +61,16 @@ describe('the command compiles a scenario', () => {
   })
 
   it.for<[string, Files, RegExp]>([
+    [
+      'with the default export of a CommonJS module in each file',
+      {
+        'seven.cjs': 'module.exports = () => 7',
+        'b.ts': "import seven from './seven.cjs'\nexport const first = seven()",
+        'a.ts':
+          "#!/usr/bin/env node\nimport { first } from './b.js'\nimport seven from './seven.cjs'\nconst require = 1\nthrow new Error(`sum ${first + seven() + require}`)",
+      },
+      /sum 15/,
+    ],
     ['and warns of decorators without settings', { 'a.ts': CLASSES }, /as experimental ones.*string,true/s],
     [
       'and names the line of a syntax error',
