@@ -25,10 +25,10 @@ const modulesOf = {
     storage: ['kernel'],
     faults: ['input', 'kernel', 'network', 'storage'],
     // Observes the kernel: types only, see below.
-    trace: ['kernel'],
+    trace: ['input', 'kernel'],
   },
   checks: {
-    history: [],
+    history: ['input'],
     check: ['input', 'history', 'trace'],
   },
   runs: {
@@ -79,7 +79,7 @@ const modulesOf = {
       ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
       ...['system', 'report', 'files', 'load'],
     ],
-    test: ['input', 'scenario', 'run', 'search', 'report', 'files', 'load', 'campaign'],
+    test: ['input', 'kernel', 'scenario', 'run', 'search', 'report', 'files', 'load', 'campaign'],
     vitest: ['input', 'scenario', 'run', 'files', 'load', 'campaign', 'test'],
     // A process on real sockets and files.
     real: ['input', 'kernel'],

@@ -2,6 +2,7 @@
  * Reads the answer of every function of the user that judges. Each form of answer has one function here.
  * An answer that cannot be interpreted is a `WrongAnswer`, so it can never count as a pass.
  */
+import { isError, isMap, isSet } from '../../engine/input/any-realm.js'
 import { InputError, isObject, shown, thrownAt } from '../../engine/input/index.js'
 import type { CheckResult } from './check.js'
 import { type Judge, lacksReturn, writesTextForFalse } from './function-source.js'
@@ -71,7 +72,7 @@ const noReturn = (expected: string): Error =>
   new UnusableCheck(`returned nothing, because its function has no return; expected ${expected}`)
 
 const isNoData = (answer: object): boolean =>
-  isPromise(answer) || answer instanceof Error || isIterator(answer)
+  isPromise(answer) || isError(answer) || isIterator(answer)
 
 const TRUE_OR_FALSE = 'true or false'
 
@@ -95,7 +96,7 @@ export function holds(answer: unknown, predicate?: Judge): boolean {
 /** `filter` gives an empty list, and `map` a list of booleans. Both are true in JavaScript, like the object `{ verdict: 'fail' }`. */
 function hasNoTruth(answer: unknown): boolean {
   if (Array.isArray(answer)) return answer.every((item) => typeof item === 'boolean')
-  if (answer instanceof Map || answer instanceof Set) return answer.size === 0
+  if (isMap(answer) || isSet(answer)) return answer.size === 0
   return (
     isObject(answer) && 'verdict' in answer && Object.keys(answer).every((key) => OF_RESULTS.includes(key))
   )
@@ -157,8 +158,8 @@ export function resultOf(answer: CheckResult | string | false | null | undefined
 
 function describeAnswer(answer: unknown): string {
   if (isPromise(answer)) return 'a promise, and checks must answer at once'
-  if (answer instanceof Error) return `the error "${answer.message}" instead of throwing it`
-  if (answer instanceof Map || answer instanceof Set) return `a ${answer.constructor.name} of ${answer.size}`
+  if (isError(answer)) return `the error "${answer.message}" instead of throwing it`
+  if (isMap(answer) || isSet(answer)) return `a ${answer.constructor.name} of ${answer.size}`
   return isIterator(answer) ? 'an iterator' : shown(answer)
 }
 

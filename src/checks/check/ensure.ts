@@ -1,3 +1,4 @@
+import { isNativePromise } from '../../engine/input/any-realm.js'
 import { unknownWord } from '../../engine/input/index.js'
 import { containsAsync, HAS_ASYNC } from './function-source.js'
 import { type Check, type NodeView, PASS } from './check.js'
@@ -53,7 +54,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>>(
             if (!isSkipped) throw error
           }
           // An async condition rejects its promise when it reads a server that is not running.
-          if (isSkipped && !(answer instanceof Promise)) return undefined
+          if (isSkipped && !(isNativePromise(answer))) return undefined
           hasJudged = true
           const found = conditionOf(answer)
           if (found === true) return undefined

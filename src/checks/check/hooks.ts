@@ -1,4 +1,5 @@
 /** Examines the object that the `monitor` of a check or a state returns. A function with an unknown name would never be called. */
+import { isObjectPrototype } from '../../engine/input/any-realm.js'
 import { isObject, nearest, shown, unknownWord } from '../../engine/input/index.js'
 import { dataOf, UnusableCheck, WrongAnswer } from './answers.js'
 import type { Judge } from './function-source.js'
@@ -34,7 +35,7 @@ export function checkedMonitor<M>(monitor: M): M {
 export function uncalledMethods(monitor: object): string[] {
   // Each run asks this for each of its monitors, and most of them have only hooks.
   if (
-    Object.getPrototypeOf(monitor) === Object.prototype &&
+    isObjectPrototype(Object.getPrototypeOf(monitor)) &&
     Object.keys(monitor).every((name) => KNOWN.has(name))
   )
     return []

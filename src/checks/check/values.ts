@@ -1,10 +1,11 @@
+import { isSet } from '../../engine/input/any-realm.js'
 import { structureKey } from '../history/same-value.js'
 
 export { sameValue, structureKey } from '../history/same-value.js'
 
 /** Formats a recorded value for a sentence. */
 export function showValue(value: unknown): string {
-  if (value instanceof Set) return `{${[...value].map(showValue).join(', ')}}`
+  if (isSet(value)) return `{${[...value].map(showValue).join(', ')}}`
   return typeof value === 'bigint' ? String(value) : (JSON.stringify(value, withBigints) ?? String(value))
 }
 

@@ -1,3 +1,5 @@
+import { isArrayBuffer, isMap, isObjectPrototype, isSet } from '../../engine/input/any-realm.js'
+
 /** Returns whether two recorded values are equal: primitives by value, objects by structure. @public */
 export function sameValue(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true
@@ -9,7 +11,7 @@ export function sameValue(a: unknown, b: unknown): boolean {
 }
 
 const isPlain = (value: object): value is Record<string, unknown> =>
-  Object.getPrototypeOf(value) === Object.prototype
+  isObjectPrototype(Object.getPrototypeOf(value))
 
 /** Compares properties. A missing property equals one with the value undefined, as in `structureKey`. */
 function sameProperties(a: Record<string, unknown>, b: Record<string, unknown>): boolean {
@@ -51,8 +53,8 @@ function objectKey(value: object): string {
     for (const item of value) key += structureKey(item)
     return key + ']'
   }
-  if (value instanceof Set) return `S(${[...value].map(structureKey).sort().join('')})`
-  if (value instanceof Map)
+  if (isSet(value)) return `S(${[...value].map(structureKey).sort().join('')})`
+  if (isMap(value))
     return `M(${[...value]
       .map(([k, v]) => structureKey(k) + structureKey(v))
       .sort()
@@ -73,7 +75,7 @@ function objectKey(value: object): string {
 /** Returns the contents of an object that has them outside its fields, such as a regular expression, a URL or an error. */
 function textOf(value: object): string {
   if (isPlain(value) || ArrayBuffer.isView(value)) return ''
-  if (value instanceof ArrayBuffer) return structureKey(new Uint8Array(value))
+  if (isArrayBuffer(value)) return structureKey(new Uint8Array(value))
   const text: unknown =
     Object.keys(value).length === 0 ? (value as { toString?(): unknown }).toString?.() : undefined
   return typeof text === 'string' && text !== '[object Object]' ? `T${structureKey(text)}` : ''

@@ -1,5 +1,6 @@
 import { distance } from 'fastest-levenshtein'
 import { sameInCopies } from './copies.js'
+import { isUint8Array } from './any-realm.js'
 
 /**
  * Returns the allowed word that is most similar to an unknown one. Returns undefined if none is similar enough: at most two fifths of the
@@ -77,7 +78,7 @@ function asText(value: unknown): string {
   if (typeof value === 'function') return Function.prototype.toString.call(value)
   try {
     return JSON.stringify(value, (_name, part: unknown) =>
-      typeof part === 'bigint' ? String(part) : part instanceof Uint8Array ? `${part.length} bytes` : part,
+      typeof part === 'bigint' ? String(part) : isUint8Array(part) ? `${part.length} bytes` : part,
     )
   } catch {
     return 'an object that holds itself'

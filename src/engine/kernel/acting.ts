@@ -1,3 +1,4 @@
+import { isUint8Array } from '../input/any-realm.js'
 import type { HostHooks } from './host-env.js'
 import type { Steps, Turn } from './turn.js'
 
@@ -38,7 +39,7 @@ class Counter {
   spend<T>(steps: number, value: T): T {
     this.left -=
       steps +
-      (typeof value === 'string' ? 2 * value.length : value instanceof Uint8Array ? value.length >>> 4 : 0)
+      (typeof value === 'string' ? 2 * value.length : isUint8Array(value) ? value.length >>> 4 : 0)
     return value
   }
 

@@ -1,4 +1,5 @@
 /** Writes plain data as JSON, for real networks, disks and snapshots. A value that JSON lacks becomes a text that begins with `~` and a letter. */
+import { isObjectPrototype, isUint8Array } from '../input/any-realm.js'
 import { seal } from './seal.js'
 
 /** The most bytes in a message on a real network. @internal */
@@ -32,7 +33,7 @@ function tagOf(value: unknown): string | undefined {
   if (typeof value === 'number')
     return Object.is(value, -0) ? '~n-0' : Number.isFinite(value) ? undefined : `~n${value}`
   if (typeof value === 'bigint') return `~i${value}`
-  if (value instanceof Uint8Array)
+  if (isUint8Array(value))
     return `~${value.constructor.name === 'Buffer' ? 'B' : 'b'}${toBase64(value)}`
   return value === undefined ? '~u' : undefined
 }
@@ -42,12 +43,12 @@ const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
 
 /** @param withTexts - whether a text that looks like a tag counts */
 function needsTags(given: unknown, withTexts: boolean): boolean {
-  if (given instanceof Uint8Array) return true
+  if (isUint8Array(given)) return true
   // JSON writes only the result of `toJSON`. The fields of such an object may have cycles.
   const value = hasToJson(given) ? given.toJSON() : given
   if (typeof value === 'string' && !withTexts) return false
   if (typeof value !== 'object' || value === null) return tagOf(value) !== undefined
-  if (value instanceof Uint8Array) return true
+  if (isUint8Array(value)) return true
   if (Array.isArray(value)) {
     for (const item of value) if (needsTags(item, withTexts)) return true
   } else for (const key in value) if (needsTags(value[key as never], withTexts)) return true
@@ -78,7 +79,7 @@ function freezeIfJson(value: unknown, depth: number): boolean {
   if (Array.isArray(value)) {
     for (const item of value) if (!freezeIfJson(item, depth + 1)) return false
   } else {
-    if (Object.getPrototypeOf(value) !== Object.prototype) return false
+    if (!isObjectPrototype(Object.getPrototypeOf(value))) return false
     for (const key in value) if (!freezeIfJson(value[key as never], depth + 1)) return false
   }
   Object.freeze(value)
@@ -105,7 +106,7 @@ function restored(value: unknown): unknown {
 }
 
 function frozen(value: unknown, depth: number): unknown {
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
+  if (typeof value !== 'object' || value === null || isUint8Array(value)) return value
   if (depth > DEEPEST) throw new RangeError('the value is nested too deeply')
   if (Array.isArray(value)) for (const item of value) frozen(item, depth + 1)
   else for (const key in value) frozen(value[key as never], depth + 1)
@@ -147,7 +148,7 @@ export const fitsIn = (value: unknown, bytes: number): boolean =>
 function sizeAtMost(value: unknown): number {
   if (typeof value === 'string') return 6 * value.length + 6
   if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? Infinity : 26
-  if (value instanceof Uint8Array) return 2 * value.length + 10
+  if (isUint8Array(value)) return 2 * value.length + 10
   let size = 3
   if (Array.isArray(value)) for (const item of value) size += sizeAtMost(item)
   else for (const key in value) size += 6 * key.length + 3 + sizeAtMost(value[key as never])

@@ -1,4 +1,4 @@
-import { builtinModule } from './guard/host.js'
+import { realSetImmediate } from './guard/fake-timers.js'
 
 interface Port {
   onmessage: (() => void) | null
@@ -6,21 +6,13 @@ interface Port {
   postMessage(message: null): void
 }
 
-/** The functions of a host: Node has the first, browsers have the second. */
-const host = globalThis as unknown as {
-  setImmediate?: (callback: () => void) => void
-  MessageChannel: new () => { port1: Port; port2: Port }
-}
-
-/** With jsdom, jest hides both. */
-const immediate = host.setImmediate ?? builtinModule<typeof host>('node:timers')?.setImmediate
+const host = globalThis as unknown as { MessageChannel: new () => { port1: Port; port2: Port } }
 
 /**
  * Calls back when all promises that can settle have settled: a macrotask runs only when the microtask queue is empty. The kernel uses the
  * host's event loop only here. Virtual time does not pass.
  */
-export const afterMicrotasks: (callback: () => void) => void =
-  typeof immediate === 'function' ? byImmediate(immediate) : byMessageChannel
+export const afterMicrotasks: (callback: () => void) => void = realSetImmediate() ?? byMessageChannel
 
 /** Does the same as `afterMicrotasks`, and returns a promise. */
 export function macrotask(): Promise<void> {
@@ -111,11 +103,6 @@ export function inTurns(work: () => boolean, batch: Batch): Promise<void> {
     }
     forOwners(owners, ask)
   })
-}
-
-/** Keeps the original function, because tests of the host may replace it with their own clock. */
-function byImmediate(setImmediate: (callback: () => void) => void): (callback: () => void) => void {
-  return (callback) => void setImmediate(callback)
 }
 
 /** The end of a channel that all callbacks share, because creating a channel costs more than using it. */

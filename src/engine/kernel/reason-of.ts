@@ -1,7 +1,9 @@
+import { isError } from '../input/any-realm.js'
+
 /** Returns the message of an error. Anything can be thrown, such as an object without a prototype, or one whose getters throw. */
 export function reasonOf(error: unknown): string {
   try {
-    return String(error instanceof Error ? error.message : error)
+    return String(isError(error) ? error.message : error)
   } catch {
     return 'a value that has no text'
   }

@@ -1,3 +1,4 @@
+import { isObjectPrototype, isUint8Array } from '../input/any-realm.js'
 import { hashNumber, hashString, mix } from './hash.js'
 
 const DEPTH_LIMIT = 64
@@ -78,7 +79,7 @@ function sealArray(value: readonly unknown[], hash: number, depth: number): numb
 
 /** Returns whether a value is a Uint8Array or a Buffer. Another subclass would lose its methods on a real network. */
 function isBytes(value: object): value is Uint8Array {
-  if (!(value instanceof Uint8Array)) return false
+  if (!(isUint8Array(value))) return false
   const { name } = value.constructor
   return name === 'Uint8Array' || name === 'Buffer'
 }
@@ -107,7 +108,7 @@ function add(hash: number, word: number): number {
 
 function sealObject(value: object, hash: number, depth: number): number {
   const prototype: unknown = Object.getPrototypeOf(value)
-  if ((prototype !== Object.prototype && prototype !== null) || depth > DEPTH_LIMIT) {
+  if ((!isObjectPrototype(prototype) && prototype !== null) || depth > DEPTH_LIMIT) {
     if (isBytes(value)) return hashBytes(value, hash)
     throw NOT_PLAIN
   }
@@ -154,7 +155,7 @@ const sameBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.
 
 function copied(value: unknown, copyBytes: typeof sameBytes): unknown {
   if (typeof value !== 'object' || value === null) return value
-  const copy = value instanceof Uint8Array ? copyBytes(value) : Object.freeze(withCopies(value, copyBytes))
+  const copy = isUint8Array(value) ? copyBytes(value) : Object.freeze(withCopies(value, copyBytes))
   holdBytes.add(copy)
   return copy
 }
@@ -187,7 +188,7 @@ function offender(
     return { found: `a cycle, or nesting deeper than ${DEPTH_LIMIT}`, path: path.slice(0, 3) }
   const prototype = Object.getPrototypeOf(value) as { constructor?: { name?: string } } | null
   if (isBytes(value)) return undefined
-  if (!Array.isArray(value) && prototype !== Object.prototype && prototype !== null) {
+  if (!Array.isArray(value) && !isObjectPrototype(prototype) && prototype !== null) {
     return { found: `an instance of ${prototype.constructor?.name ?? 'a class'}`, path }
   }
   for (const key in value) {
@@ -212,7 +213,7 @@ export function damaged(message: unknown, drawn: number): unknown {
 }
 
 function collect(value: unknown, path: readonly string[], leaves: (readonly string[])[]): void {
-  if (typeof value === 'object' && value !== null && !(value instanceof Uint8Array)) {
+  if (typeof value === 'object' && value !== null && !(isUint8Array(value))) {
     for (const key in value) {
       if (key !== 'type') collect((value as Record<string, unknown>)[key], [...path, key], leaves)
     }
@@ -231,7 +232,7 @@ function withChanged(value: unknown, path: readonly string[]): unknown {
 }
 
 function changed(value: unknown): unknown {
-  if (value instanceof Uint8Array) return value.map((byte, index) => (index === 0 ? byte ^ 1 : byte))
+  if (isUint8Array(value)) return value.map((byte, index) => (index === 0 ? byte ^ 1 : byte))
   switch (typeof value) {
     case 'number':
       return value + 1

@@ -1,3 +1,4 @@
+import { isMap, isSet } from '../input/any-realm.js'
 import { hashString, mix } from '../kernel/hash.js'
 import type { EventKind, Observer } from '../kernel/observer.js'
 import type { Micros } from '../kernel/time.js'
@@ -85,7 +86,7 @@ function abstract(value: unknown): number {
 
 function hashObject(value: object): number {
   if (Array.isArray(value)) return mix(6, magnitude(value.length))
-  return value instanceof Map || value instanceof Set ? mix(7, magnitude(value.size)) : 8
+  return isMap(value) || isSet(value) ? mix(7, magnitude(value.size)) : 8
 }
 
 function magnitude(amount: number): number {

@@ -1,3 +1,4 @@
+import { isMap, isSet } from '../input/any-realm.js'
 import { stateOf } from '../kernel/member-state.js'
 import { SHOWN_AS, shownAs } from '../kernel/shown-as.js'
 import type { Refusal } from '../kernel/turn.js'
@@ -156,7 +157,7 @@ export class ProcessLog {
     this.skipped.push(value)
     const wasList = Array.isArray(before)
     const copy =
-      Array.isArray(value) || value instanceof Set
+      Array.isArray(value) || isSet(value)
         ? this.copyList(value as Iterable<unknown>, wasList ? before : undefined, depth)
         : this.copyFields(value, !wasList && isPlain(before) ? (before as Fields) : undefined, depth)
     this.skipped.pop()
@@ -178,7 +179,7 @@ export class ProcessLog {
 
   /** Copies the fields of an object, or the entries of a map. No getter is called. */
   private copyFields(value: object, before: Fields | undefined, depth: number): Fields {
-    const map = value instanceof Map ? (value as Map<unknown, unknown>) : this.withHidden(value, depth)
+    const map = isMap(value) ? (value) : this.withHidden(value, depth)
     const getters = map === undefined ? this.gettersOf(value) : []
     const entries: [string, unknown][] = []
     let isSame = before !== undefined

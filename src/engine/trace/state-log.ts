@@ -1,3 +1,4 @@
+import { isMap, isNativePromise, isSet } from '../input/any-realm.js'
 import { stateOf } from '../kernel/member-state.js'
 import type { View } from '../kernel/process.js'
 import { SHOWN_AS, shownAs } from '../kernel/shown-as.js'
@@ -18,9 +19,9 @@ function showState(value: unknown, depth = DEEPEST): string {
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return String(value)
   if (Array.isArray(value)) return parts('[', value.length, lastOf(value), ']', depth)
-  if (value instanceof Set) return parts('{', value.size, lastOf(value), '}', depth)
-  if (value instanceof Map) {
-    const entries = lastOf<[unknown, unknown]>(value as Map<unknown, unknown>)
+  if (isSet(value)) return parts('{', value.size, lastOf(value), '}', depth)
+  if (isMap(value)) {
+    const entries = lastOf<[unknown, unknown]>(value)
     return parts(
       '{',
       value.size,
@@ -30,7 +31,7 @@ function showState(value: unknown, depth = DEEPEST): string {
       ([key, held]) => `${showState(key, 0)}: ${showState(held, depth - 1)}`,
     )
   }
-  if (value instanceof Promise) return 'a promise'
+  if (isNativePromise(value)) return 'a promise'
   return SHOWN_AS in value ? showState(shownAs(value), depth) : showObject(value, depth)
 }
 

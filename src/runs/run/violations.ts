@@ -1,3 +1,4 @@
+import { isError } from '../../engine/input/any-realm.js'
 import { reasonOf } from '../../engine/kernel/reason-of.js'
 import type { CheckResult, Violation } from '../../checks/check/index.js'
 import {
@@ -13,7 +14,7 @@ import type { SimNode, World } from '../../engine/kernel/index.js'
 
 /** Formats a thrown value for a sentence. */
 export function errorText(error: unknown): string {
-  return error instanceof Error ? `${error.name}: ${reasonOf(error)}` : reasonOf(error)
+  return isError(error) ? `${error.name}: ${reasonOf(error)}` : reasonOf(error)
 }
 
 /** Returns the violation for an error of the user's code. The message names the line that threw. */

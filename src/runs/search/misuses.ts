@@ -1,4 +1,5 @@
 /** Watches how one check of the user treats the data that it gets. Each of these mistakes lets a check pass, and each may also be intended. */
+import { isMap, isObjectPrototype, isSet } from '../../engine/input/any-realm.js'
 import { frameOf, nearest, placeOf } from '../../engine/input/index.js'
 import { isOwnCode, packageFolderOf } from '../../engine/kernel/own-code.js'
 
@@ -64,7 +65,7 @@ export class Misuses {
   /** Returns a proxy for plain data, a Map or a Set, and any other value itself. @param path - such as `stats` */
   data<T>(value: T, path: string): T {
     if (typeof value !== 'object' || value === null) return value
-    if (!isCollection(value) && !Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype)
+    if (!isCollection(value) && !Array.isArray(value) && !isObjectPrototype(Object.getPrototypeOf(value)))
       return value
     // A proxy must return the very fields of a frozen target, so its target is a copy.
     const copy = (): object => (Array.isArray(value) ? [...(value as unknown[])] : { ...value })
@@ -121,7 +122,7 @@ export class Misuses {
 
 const CHANGES = 'A check must only read, so work on a copy'
 
-const isCollection = (value: object): boolean => value instanceof Map || value instanceof Set
+const isCollection = (value: object): boolean => isMap(value) || isSet(value)
 
 const isName = (key: string): boolean => /^[A-Za-z_]{4,}$/.test(key) && !OPTIONAL.has(key)
 

@@ -1,4 +1,5 @@
 /** Finds out whether one package of a hosted program takes most of a run. Only a hint on stderr depends on these measurements. */
+import { performance } from 'node:perf_hooks'
 import type { Profiler } from 'node:inspector'
 import { fileURLToPath } from 'node:url'
 import { onUse } from '../../tools/system/used-files.js'

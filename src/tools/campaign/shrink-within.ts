@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks'
 import type { Mutant, Parameters, Scenario } from 'seedbed'
 import {
   type Failure,

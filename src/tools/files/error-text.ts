@@ -1,4 +1,5 @@
 import { inspect } from 'node:util'
+import { isError } from '../../engine/input/any-realm.js'
 
 /** Matches the place before the heading of lines that are printed as they are. */
 export const BLOCK = /(?=\n(?:last output|output of go|details):\n)/
@@ -16,7 +17,7 @@ export function errorText(error: unknown): string {
 }
 
 function linesOf(error: unknown, depth: number): string[] {
-  if (!(error instanceof Error)) return (typeof error === 'string' ? error : inspect(error)).split('\n')
+  if (!(isError(error))) return (typeof error === 'string' ? error : inspect(error)).split('\n')
   // Node appends the files that have led to a missing module. The place of the error says the same.
   const message = String(error.message).replace(/\nRequire stack:(\n- .*)*/, '')
   const causes = [...(error instanceof AggregateError ? (error.errors as unknown[]) : []), error.cause]

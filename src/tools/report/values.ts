@@ -1,10 +1,12 @@
+import { isMap, isSet, isUint8Array } from '../../engine/input/any-realm.js'
+
 /** Formats a value on one line, and truncates long values. */
 export function brief(value: unknown, most = 60): string {
   const text =
     typeof value === 'string'
       ? value
       : (JSON.stringify(value, (_name, part: unknown) =>
-          part instanceof Uint8Array ? `${part.length} bytes` : part,
+          isUint8Array(part) ? `${part.length} bytes` : part,
         ) ?? 'nothing')
   if (text.length > 2 * most) return `${oneLine(text.slice(0, 2 * most)).slice(0, most - 1)}…`
   const line = oneLine(text)
@@ -46,10 +48,10 @@ function written(value: unknown, most: number): string {
   if (typeof value === 'number' && !Number.isInteger(value)) return String(Number(value.toPrecision(12)))
   if (typeof value !== 'object' || value === null) return String(value)
   if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`
-  const isList = Array.isArray(value) || value instanceof Set
+  const isList = Array.isArray(value) || isSet(value)
   const entries = isList
     ? [...(value as Iterable<unknown>)].map((part) => ['', part] as const)
-    : value instanceof Map
+    : isMap(value)
       ? [...(value as ReadonlyMap<unknown, unknown>)]
       : Object.entries(value)
   const parts: string[] = []

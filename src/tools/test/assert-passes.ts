@@ -30,6 +30,7 @@ import { OPTIONS_OF_RUNNERS } from './options.js'
 import { Owner, type Position } from './owners.js'
 import { TestFiles } from './test-files.js'
 import { withoutTimeouts } from '../cli/runner/hold-timers.js'
+import { asAssertion } from './assertions.js'
 import { currentTest } from './current-test.js'
 import { describeRunner } from './describe-runner.js'
 import { testFileOf } from './test-file.js'
@@ -122,13 +123,13 @@ export async function assertPasses(scenario: Scenario, given: AssertPassesOption
   const runner = () => position.runner ?? (isStarted ? describeRunner(current, testFile, name) : undefined)
   const files = new TestFiles(new Owner(testFile, name, scenario, position), runner, options.store ?? true)
   const limit = new TimeLimit(current, options.timeout, position.task !== undefined)
-  const outcome = await withoutTimeouts(() =>
+  const outcome = await withoutTimeouts(() => asAssertion(current, () =>
     judge(
       scenario,
       { ...(options.file === undefined ? withPathsFrom(caller ?? testFile, options) : options), position },
       files,
       limit,
-    ),
+    )),
   )
   if (outcome === undefined) return
   const { verdict } = outcome

@@ -11,6 +11,7 @@ export interface CurrentTest {
   readonly file?: string
   readonly title?: string
   readonly project?: string
+  readonly task?: VitestTask
   /** The time after which the runner ends the test, ms. */
   readonly timeout?: number
   /** Returns whether the runner has cancelled the test, or has ended it. */
@@ -75,7 +76,7 @@ function inVitest(given: VitestTask | undefined): CurrentTest | undefined {
   const signal = task.context?.signal?.aborted ? undefined : task.context?.signal
   const isOver = (): boolean =>
     signal?.aborted === true || task.result?.duration !== undefined || task.result?.retryCount !== attempt
-  return { ...ofFile, title: namesOf(task).join(' '), timeout: task.timeout, isOver }
+  return { ...ofFile, task, title: namesOf(task).join(' '), timeout: task.timeout, isOver }
 }
 
 function inJest(): CurrentTest | undefined {

@@ -1,4 +1,5 @@
 import inspector from 'node:inspector'
+import { runInThisContext } from 'node:vm'
 import { Worker } from 'node:worker_threads'
 import { CHECKS, eventTimeout, KEY, noVerdict } from '../campaign/threads/pulse.js'
 
@@ -21,8 +22,14 @@ setInterval(() => {
 export function startWatchdog(): void {
   // A debugger may pause a handler for any time.
   if (Symbol.for(KEY) in globalThis || inspector.url() !== undefined) return
+  // jest gives each test file its own global object. They share the pulse of the main one.
+  const main = runInThisContext('globalThis') as Record<symbol, Float64Array | undefined>
+  const value = main[Symbol.for(KEY)] ?? watchedPulse()
+  for (const holder of [main, globalThis]) Object.defineProperty(holder, Symbol.for(KEY), { value })
+}
+
+function watchedPulse(): Float64Array {
   const pulse = new Float64Array(new SharedArrayBuffer(16))
-  Object.defineProperty(globalThis, Symbol.for(KEY), { value: pulse })
   const timeout = eventTimeout()
   const text = `${noVerdict(timeout)}. \`seedbed run\` with this seed shows its position`
   const workerData = { pulse, every: timeout / CHECKS, text }
@@ -31,4 +38,5 @@ export function startWatchdog(): void {
   } catch {
     // The process may not start threads. Its tests run without the watch.
   }
+  return pulse
 }

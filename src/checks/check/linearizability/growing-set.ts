@@ -1,3 +1,4 @@
+import { isSet } from '../../../engine/input/any-realm.js'
 import type { Operation } from '../../history/operation.js'
 import type { GrowthView } from '../model.js'
 import { showValue, valueIdentity } from '../values.js'
@@ -89,7 +90,7 @@ class GrowingSet {
   private gatherRead(operation: Operation<unknown, unknown>): boolean {
     const { output } = operation
     if (output === undefined) return this.free.push(operation) > 0
-    if (!Array.isArray(output) && !(output instanceof Set)) return false
+    if (!Array.isArray(output) && !(isSet(output))) return false
     const returned = until(operation)
     const elements = new Set<Element>()
     for (const value of output as Iterable<unknown>) {

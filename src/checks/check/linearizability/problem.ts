@@ -1,3 +1,4 @@
+import { isObjectPrototype } from '../../../engine/input/any-realm.js'
 import type { Operation } from '../../history/operation.js'
 import { structureKey, valueIdentity } from '../values.js'
 import type { Model, RegisterView } from '../model.js'
@@ -191,7 +192,7 @@ function inOrderOf(times: Float64Array): Int32Array {
  */
 function classKey(value: unknown): string {
   if (typeof value === 'number') return `n${value};`
-  if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype)
+  if (typeof value !== 'object' || value === null || !isObjectPrototype(Object.getPrototypeOf(value)))
     return structureKey(value)
   let key = '{'
   for (const name in value) {

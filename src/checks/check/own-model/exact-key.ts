@@ -1,3 +1,4 @@
+import { isMap, isObjectPrototype, isRegExp, isSet } from '../../../engine/input/any-realm.js'
 import { structureKey } from '../values.js'
 
 /**
@@ -13,13 +14,13 @@ export class ExactKeys {
     if (typeof value !== 'object' || value === null) return structureKey(value)
     if (Array.isArray(value)) return `[${value.map((item) => this.of(item)).join('')}]`
     const type = Object.getPrototypeOf(value) as object | null
-    const kind = type === null || type === Object.prototype ? '' : this.kindOf(value, type)
-    const items = value instanceof Map || value instanceof Set ? this.of([...value]) : ''
+    const kind = type === null || isObjectPrototype(type) ? '' : this.kindOf(value, type)
+    const items = isMap(value) || isSet(value) ? this.of([...value]) : ''
     return `{${kind}${items}${this.of(Object.entries(value))}}`
   }
 
   private kindOf(value: object, type: object): string {
-    const text = 'getTime' in value || value instanceof RegExp ? structureKey(value) : ''
+    const text = 'getTime' in value || isRegExp(value) ? structureKey(value) : ''
     return `${this.numberOf(hasPrivateFields(type) ? value : type)}/${text}`
   }
 

@@ -1,6 +1,7 @@
 import { toEDNString, toKeyword } from 'edn-data'
 import type { EDNVal } from 'edn-data/dist/types'
 import { stringify } from 'lossless-json'
+import { isSet } from '../../../engine/input/any-realm.js'
 import { namesOtherValue } from '../import/completion-fit.js'
 import type { Operation } from '../operation.js'
 
@@ -64,7 +65,7 @@ function eventsOf(history: readonly Operation[]): Event[] {
 }
 
 function setsAsArrays(_name: string, value: unknown): unknown {
-  return value instanceof Set ? [...(value as Set<unknown>)] : value
+  return isSet(value) ? [...(value)] : value
 }
 
 function eventFields(
@@ -109,7 +110,7 @@ function edn(fields: Record<string, unknown>): string {
 /** Converts a value to EDN. Objects become maps with keywords as keys. */
 function ednValue(value: unknown): EDNVal {
   if (Array.isArray(value)) return value.map((item) => ednValue(item ?? null))
-  if (value instanceof Set) return new Set([...(value as Set<unknown>)].map(ednValue))
+  if (isSet(value)) return new Set([...(value)].map(ednValue))
   if (typeof value !== 'object' || value === null) return value as EDNVal
   return new Map(
     Object.entries(value)

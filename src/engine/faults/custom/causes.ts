@@ -1,3 +1,4 @@
+import { isNativePromise } from '../../input/any-realm.js'
 import { InputError, shown, thrownAt, withPlace } from '../../input/index.js'
 import { type Fault, recordOf } from '../fault.js'
 import type { CustomFault } from '../kinds/custom.js'
@@ -54,7 +55,7 @@ function resultOf(field: string, causes: () => unknown): readonly unknown[] {
     throw new InputError(field, withPlace(`it threw ${String(error)}`, thrownAt(error)))
   }
   if (Array.isArray(result)) return result
-  const found = result instanceof Promise ? 'a promise' : shown(result)
+  const found = isNativePromise(result) ? 'a promise' : shown(result)
   throw new InputError(
     field,
     `it returned ${found}; expected a list of faults, such as [at(0).slow(node, 5)]`,

@@ -1,3 +1,4 @@
+import { isNativePromise } from '../../input/any-realm.js'
 import type { Env, Process, SimNode, World } from '../../kernel/index.js'
 import type { CustomFault } from '../kinds/custom.js'
 import type { Touch } from '../kinds/site.js'
@@ -78,7 +79,7 @@ function callInNode(
   const work = (): unknown => {
     try {
       const result = hook()
-      return result instanceof Promise ? result.then(use, report) : use?.(result)
+      return isNativePromise(result) ? result.then(use, report) : use?.(result)
     } catch (error) {
       // The fault has had an effect if its node crashed between two of its effects.
       if (!node.up) use?.(true)

@@ -14,6 +14,8 @@ export interface Host {
     off?: (event: string, listener: (...details: never[]) => void) => void
     listenerCount?: (event: string) => number
     emit?: (event: string, ...details: unknown[]) => boolean
+    hrtime?: unknown
+    nextTick?: unknown
     getBuiltinModule?: (name: string) => unknown
     /** Runs the ticks and promise jobs that are due. */
     _tickCallback?: () => void

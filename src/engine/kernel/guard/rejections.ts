@@ -4,6 +4,7 @@ import { NondeterminismError } from './calling-line.js'
 import { actingStory, currentSite, originOf, present, round, tracksPromises } from './context.js'
 import type { WatchedLightly, WatchedStory } from './site.js'
 import { builtinModule, type Host, hostGlobals, otherRuntime, runningResources } from './host.js'
+import { unfaked } from './fake-timers.js'
 import { Ours } from './foreign.js'
 
 type Emit = (event: string, ...details: unknown[]) => boolean
@@ -51,8 +52,10 @@ function rethrow(reason: unknown): void {
 
 /** Catches the error of a run's microtask at once. If it reached Node, Node's stack of asynchronous calls would break, which ends the process. */
 function queueCaught(callback: () => void): void {
-  if (actingTurn() === null || typeof callback !== 'function') return queueBefore(callback)
-  queueBefore(() => {
+  const isOfRun = actingTurn() !== null || actingStory() !== null
+  const queue = isOfRun ? unfaked(queueBefore, 'queueMicrotask') : queueBefore
+  if (actingTurn() === null || typeof callback !== 'function') return queue(callback)
+  queue(() => {
     try {
       callback()
     } catch (error) {

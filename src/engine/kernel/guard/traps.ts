@@ -1,9 +1,11 @@
 import { shown } from '../../input/index.js'
 import { actingHost, actingTurn } from '../acting.js'
 import { actingStory, currentSite, mayBePage, outsideHandlers, uncounted, watchedLightly } from './context.js'
+import { hasFakeTimersModule, unfaked } from './fake-timers.js'
 import { clock, forbidden, type Forbidden } from './forbidden.js'
 import { builtinModule, hostGlobals } from './host.js'
 import { atLine, caller, isReporting, NondeterminismError } from './calling-line.js'
+import { setFakesAside } from './simulated-clocks.js'
 import { wrapping } from './wrappers.js'
 
 /** Drops the console output of the handlers and checks of one run. */
@@ -67,21 +69,39 @@ type AnyFunction = (this: unknown, ...given: unknown[]) => unknown
 const made = new WeakMap<object, unknown>()
 const talking = ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table', 'group', 'assert']
 
-let places: Forbidden[] | undefined
+let places: Forbidden[] = []
+/** The holders of clocks at the time when `places` was listed. Fake timers replace them. */
+let holders: unknown[] | undefined
 let installed: Trap[] = []
+let restoreFakes: (() => void) | undefined
 
 /** Replaces all functions whose results the seed does not decide. Outside of handlers, each trap does the same as its function. */
 export function installTraps(): void {
-  places ??= forbidden()
+  restoreFakes = setFakesAside()
+  const { process, performance } = hostGlobals
+  const current = [performance, process?.hrtime]
+  if (!holders?.every((holder, i) => holder === current[i])) places = forbidden()
+  holders = current
   for (const place of places) install(place.holder, place.key, (found) => trapOf(found as AnyFunction, place))
   installInDate(hostGlobals.Date)
   installInFormats()
   for (const key of talking) install(hostGlobals.console, key, (found) => aside(found as AnyFunction, key))
-  const { process } = hostGlobals
   if (process !== undefined)
     for (const key of ['exit', 'reallyExit', 'abort'])
       install(process, key, (found) => ending(found as AnyFunction, key))
+  if (process !== undefined && unfaked(process.nextTick, 'nextTick') !== process.nextTick)
+    install(process, 'nextTick', (found) => realInRuns(found as AnyFunction))
   trapImports()
+}
+
+/** Wraps a fake `nextTick`, which would never call a handler or a story back. */
+function realInRuns(fake: AnyFunction): unknown {
+  return new Proxy(fake, {
+    apply(target, self, given: unknown[]) {
+      const isOfRun = actingTurn() !== null || actingStory() !== null
+      return Reflect.apply(isOfRun ? unfaked(target, 'nextTick') : target, self, given)
+    },
+  })
 }
 
 /** Wraps a function that ends the host's process. In a handler it throws an error instead. The host of a program ends only that program. */
@@ -99,6 +119,8 @@ function ending(original: AnyFunction, name: string): unknown {
  * handlers a trap does the same as its function. A module of Node that is first imported later has the original functions.
  */
 function trapImports(): void {
+  // Node would also copy the fakes into named imports, where they would outlive their test.
+  if (hasFakeTimersModule()) return
   builtinModule<{ syncBuiltinESMExports?(): void }>('node:module')?.syncBuiltinESMExports?.()
 }
 
@@ -156,12 +178,15 @@ export function removeTraps(): void {
     // The getter of `format` throws for its prototype.
     const now =
       key === 'format' ? (Object.getOwnPropertyDescriptor(holder, key) as { get?: unknown }).get : holder[key]
+    // The runner has removed or renewed its fake timers meanwhile.
+    if (now !== trap && (key === 'setTimeout' || key === 'Date')) restoreFakes = undefined
     if (now !== trap) continue
     if (before === undefined) delete holder[key]
     else if (before.writable) holder[key] = before.value
     else Object.defineProperty(holder, key, before)
   }
   installed = []
+  restoreFakes?.()
 }
 
 function install(holder: Record<string, unknown>, key: string, trapFor: (found: unknown) => unknown): void {

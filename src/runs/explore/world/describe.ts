@@ -1,3 +1,4 @@
+import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import type { LocalState } from './local-state.js'
 import type { WorldSpace } from './world-space.js'
 import type { WorldAction, WorldState } from './world-state.js'
@@ -69,9 +70,9 @@ export class Describer {
     // Two parts of a process may refer to each other.
     if (within.includes(value)) return '…'
     const inside = [...within, value]
-    if (value instanceof Set || Array.isArray(value))
+    if (isSet(value) || Array.isArray(value))
       return [...(value as Iterable<unknown>)].map((part) => this.plain(part, inside))
-    const fields = value instanceof Map ? [...(value as Map<string, unknown>)] : Object.entries(value)
+    const fields = isMap(value) ? [...(value as Map<string, unknown>)] : Object.entries(value)
     const shown = fields.filter(([name, part]) => name !== 'env' && !this.isGiven(part))
     return Object.fromEntries(shown.map(([name, part]) => [name, this.plain(part, inside)]))
   }

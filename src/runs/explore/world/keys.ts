@@ -1,3 +1,4 @@
+import { isMap, isObjectPrototype, isSet } from '../../../engine/input/any-realm.js'
 import { RandomStream } from '../../../engine/kernel/index.js'
 import type { Snapshots } from './snapshots.js'
 
@@ -80,9 +81,9 @@ export class Keys {
       return key + ']'
     }
     const kind = this.prototypeKey(value)
-    if (value instanceof Set)
+    if (isSet(value))
       return `S${kind}(${this.arranged([...value].map((item) => this.key(item, seen))).join('')})`
-    if (value instanceof Map) {
+    if (isMap(value)) {
       const entries = [...value].map(([k, v]) => this.key(k, seen) + this.key(v, seen))
       return `M${kind}(${this.arranged(entries).join('')})`
     }
@@ -95,7 +96,7 @@ export class Keys {
 
   private prototypeKey(value: object): string {
     const prototype = Object.getPrototypeOf(value) as object | null
-    if (prototype === null || builtIn.has(prototype)) return ''
+    if (prototype === null || isObjectPrototype(prototype) || builtIn.has(prototype)) return ''
     return `${this.identity(prototype)}/`
   }
 
@@ -106,4 +107,4 @@ export class Keys {
   }
 }
 
-const builtIn = new Set<object>([Object.prototype, Map.prototype, Set.prototype])
+const builtIn = new Set<object>([Map.prototype, Set.prototype])

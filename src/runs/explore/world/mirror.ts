@@ -1,3 +1,4 @@
+import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import { RandomStream } from '../../../engine/kernel/index.js'
 import type { Snapshots } from './snapshots.js'
 
@@ -38,10 +39,10 @@ export class Mirror {
     const copy = emptyLike(value)
     seen.set(value, copy)
     const part = (item: unknown): unknown => this.copy(item, seen)
-    if (copy instanceof Map)
+    if (isMap(copy))
       for (const [key, item] of [...(value as unknown as typeof copy)].reverse())
         copy.set(part(key), part(item))
-    else if (copy instanceof Set)
+    else if (isSet(copy))
       for (const item of [...(value as unknown as typeof copy)].reverse()) copy.add(part(item))
     else for (const [key, item] of Object.entries(value).reverse()) Reflect.set(copy, key, part(item))
     if (Object.isFrozen(value)) Object.freeze(copy)
@@ -52,6 +53,6 @@ export class Mirror {
 
 function emptyLike(value: object): object {
   if (Array.isArray(value)) return Object.assign([], { length: value.length })
-  const empty = value instanceof Map ? new Map() : value instanceof Set ? new Set() : {}
+  const empty = isMap(value) ? new Map() : isSet(value) ? new Set() : {}
   return Object.setPrototypeOf(empty, Object.getPrototypeOf(value) as object | null) as object
 }

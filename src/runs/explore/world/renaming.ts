@@ -1,3 +1,4 @@
+import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import { type NodeId, RandomStream, seal } from '../../../engine/kernel/index.js'
 import { PlainStyleError } from './snapshots.js'
 import type { WorldSpace } from './world-space.js'
@@ -66,14 +67,14 @@ class RenamedValues {
       this.rename(item, given, seen, node)
       return item
     }
-    if (value instanceof Map) {
-      const entries = [...(value as Map<unknown, unknown>)].map(
+    if (isMap(value)) {
+      const entries = [...(value)].map(
         ([key, item]) => [part(key), part(item)] as const,
       )
       value.clear()
       for (const [key, item] of entries) value.set(key, item)
-    } else if (value instanceof Set) {
-      const items = [...(value as Set<unknown>)].map(part)
+    } else if (isSet(value)) {
+      const items = [...(value)].map(part)
       value.clear()
       for (const item of items) value.add(item)
     } else if (Array.isArray(value)) {

@@ -1,3 +1,4 @@
+import { isError, isMap, isNativePromise, isSet } from '../../../engine/input/any-realm.js'
 import { RandomStream } from '../../../engine/kernel/index.js'
 
 /**
@@ -57,7 +58,7 @@ export class Snapshots {
   /** Returns whether no part of the value can ever change. Use it for values of a process, never for snapshots. */
   isImmutable(value: object): boolean {
     if (this.immutable.has(value)) return true
-    if (!Object.isFrozen(value) || value instanceof Map || value instanceof Set) return false
+    if (!Object.isFrozen(value) || isMap(value) || isSet(value)) return false
     const parts = Object.values(value).every((part) =>
       typeof part === 'object' && part !== null
         ? this.isImmutable(part as object)
@@ -93,7 +94,7 @@ export class Snapshots {
 
   private makeConstant(value: object): void {
     if (this.constants.has(value) || value instanceof RandomStream) return
-    if (value instanceof Map || value instanceof Set)
+    if (isMap(value) || isSet(value))
       throw this.refusal(`is a ${value.constructor.name} that all processes share; nodes share nothing`)
     if (typeof value !== 'function' && this.isImmutable(value)) return
     this.constants.add(value)
@@ -124,7 +125,7 @@ export class Snapshots {
     if (keep ? this.isImmutable(value) : this.immutable.has(value)) return value
     const known = seen.get(value)
     if (known !== undefined) return known
-    if (value instanceof Map || value instanceof Set) return this.copyCollection(value, seen, keep)
+    if (isMap(value) || isSet(value)) return this.copyCollection(value, seen, keep)
     if (keep) this.refuseHidden(value)
     const copy = (Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value) as object)) as Fields
     seen.set(value, copy)
@@ -142,16 +143,16 @@ export class Snapshots {
     seen: Map<object, object>,
     keep: boolean,
   ): object {
-    const copy = value instanceof Map ? new Map<unknown, unknown>() : new Set<unknown>()
+    const copy = isMap(value) ? new Map<unknown, unknown>() : new Set<unknown>()
     Object.setPrototypeOf(copy, Object.getPrototypeOf(value) as object)
     seen.set(value, copy)
-    if (value instanceof Map)
+    if (isMap(value))
       for (const [key, item] of value)
-        (copy as Map<unknown, unknown>).set(
+        (copy).set(
           this.part('a key', key, seen, keep),
           this.part(String(key), item, seen, keep),
         )
-    else for (const item of value) (copy as Set<unknown>).add(this.part('an item', item, seen, keep))
+    else for (const item of value) (copy).add(this.part('an item', item, seen, keep))
     if (keep)
       for (const name of ['set', 'add', 'delete', 'clear'])
         Object.defineProperty(copy, name, { value: readOnly })
@@ -173,10 +174,10 @@ export class Snapshots {
   /** Rejects objects whose state is not in their fields, because a copy would lose it. */
   private refuseHidden(value: object): void {
     if (
-      value instanceof Promise ||
+      isNativePromise(value) ||
       value instanceof WeakMap ||
       value instanceof WeakSet ||
-      value instanceof Error ||
+      isError(value) ||
       ArrayBuffer.isView(value) ||
       Object.prototype.toString.call(value) === '[object Date]'
     )

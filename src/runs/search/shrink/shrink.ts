@@ -1,7 +1,7 @@
 import type { Violation } from '../../../checks/check/index.js'
 import { InputError, shown } from '../../../engine/input/index.js'
 import { keepingTraps } from '../../../engine/kernel/guard/guard.js'
-import { hostGlobals } from '../../../engine/kernel/guard/host.js'
+import { realClock } from '../../../engine/kernel/guard/fake-timers.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import { failureOf, type Failure, storedPlan } from '../failure.js'
@@ -200,10 +200,10 @@ function signalOf({
   if (!(typeof shrinkFor === 'number' && shrinkFor > 0))
     throw new InputError('shrinkFor', `${shown(shrinkFor)} is not a number of ms above 0`)
   // Only this limit reads the real clock. No run depends on it.
-  const end = hostGlobals.performance.now() + shrinkFor
+  const end = realClock.now() + shrinkFor
   return {
     get aborted() {
-      return signal?.aborted === true || hostGlobals.performance.now() >= end
+      return signal?.aborted === true || realClock.now() >= end
     },
   }
 }

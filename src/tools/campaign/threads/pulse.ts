@@ -1,5 +1,6 @@
 /** Notices when a single event blocks a thread for minutes. The kernel cannot stop code whose steps are not counted. */
 import { getEnvironmentData, setEnvironmentData, type Worker } from 'node:worker_threads'
+import { realInterval } from '../../system/real-interval.js'
 
 export const KEY = 'seedbed.pulse'
 /** The default of `SEEDBED_EVENT_TIMEOUT`, ms. */
@@ -34,17 +35,17 @@ export function watchPulses(threads: number, blocked: (seed: number, text: strin
   const pulses = new Float64Array(new SharedArrayBuffer(16 * threads))
   setEnvironmentData(KEY, { taken: new Int32Array(new SharedArrayBuffer(4)), pulses } satisfies Shared)
   const seen = Array.from({ length: threads }, () => ({ events: 0, checks: 0 }))
-  const timer = setInterval(() => {
+  const stop = realInterval(() => {
     for (const [i, last] of seen.entries()) {
       const [events, seed] = [pulses[2 * i], pulses[2 * i + 1] - 1]
       last.checks = seed >= 0 && events === last.events ? last.checks + 1 : 0
       last.events = events
       if (last.checks < CHECKS) continue
-      clearInterval(timer)
+      stop()
       return blocked(seed, `seed ${seed} ${noVerdict(timeout)}`)
     }
-  }, timeout / CHECKS).unref()
-  return () => clearInterval(timer)
+  }, timeout / CHECKS)
+  return stop
 }
 
 /** Lets the kernel of this thread show its progress to the thread that has started it. */
@@ -62,7 +63,7 @@ export async function endThreads(
   // Each request adds a listener.
   for (const thread of threads) thread.setMaxListeners?.(0)
   const end = (): Promise<unknown> => Promise.all(threads.map((thread) => thread.terminate()))
-  const again = setInterval(() => void end(), 20)
+  const stop = realInterval(() => void end(), 20)
   await end()
-  clearInterval(again)
+  stop()
 }

@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { type Failure, outlives } from 'seedbed/search'

@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks'
 import type { PlanSize, ShrinkProgress } from 'seedbed/search'
 import { quotedPath } from '../../files/quoted.js'
 import { amount, count } from '../output/table.js'

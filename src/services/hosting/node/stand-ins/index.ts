@@ -5,6 +5,7 @@ import { http2 } from '../../http2/format.js'
 import Module from 'node:module'
 import v8 from 'node:v8'
 import { InputError } from '../../../../engine/input/index.js'
+import { simulateClocks } from '../../../../engine/kernel/guard/simulated-clocks.js'
 import { routeChannels } from './channels.js'
 import { routeClocks } from './clocks.js'
 import { routeDatagrams } from './datagrams.js'
@@ -56,6 +57,11 @@ export function standIn(): void {
   hasReplaced = true
   registerHttp2(http2)
   registerWaitFinder((site) => new WaitFinder(site))
+  simulateClocks(routeAll)
+  releaseShapes()
+}
+
+function routeAll(): void {
   routeGlobals()
   routeClocks()
   routeTimers()
@@ -82,7 +88,6 @@ export function standIn(): void {
   routeRefusals()
   // Also updates named imports, such as `import { randomUUID } from 'node:crypto'`.
   Module.syncBuiltinESMExports()
-  releaseShapes()
 }
 
 /**

@@ -1,0 +1,99 @@
+/** Fits the `expect` of vitest and jest to a test with many runs. They have no public interface for this, so each part may be missing. */
+import { actingStory, isObserving } from '../../engine/kernel/guard/context.js'
+import type { CurrentTest } from './current-test.js'
+import { sameInEveryRun, type SnapshotState } from './snapshots.js'
+
+interface ExpectState {
+  assertionCalls: number
+  readonly expectedAssertionsNumber?: number | null
+  readonly snapshotState?: SnapshotState
+  /** The errors that jest reports at the end of the test, such as those of snapshots. */
+  readonly suppressedErrors?: Error[]
+}
+
+interface Expect {
+  getState(): ExpectState
+}
+
+interface Task {
+  /** `_local` is true if the test uses the `expect` of its context. */
+  readonly context?: { readonly _local?: boolean; readonly expect: Expect }
+  readonly result?: { state: string; errors?: Error[] }
+}
+
+type Undo = () => void
+
+/** Runs the work of a test, and counts it as an assertion. Meanwhile, an `expect` that fails in a run fails that run. */
+export async function asAssertion<T>(test: CurrentTest, work: () => Promise<T>): Promise<T> {
+  const { context, result } = (test.task ?? {}) as Task
+  const { snapshotState, suppressedErrors } = stateOf(test) ?? {}
+  const undos = [
+    snapshotState?._counters && override(snapshotState, 'match', sameInEveryRun(snapshotState)),
+    suppressedErrors && throwInRuns(suppressedErrors),
+    result && hardenSoftAssertions(result),
+  ]
+  try {
+    return await work()
+  } finally {
+    for (const undo of undos) undo?.()
+    if (!test.isOver?.()) count(context?._local ? context.expect.getState() : stateOf(test))
+  }
+}
+
+function stateOf({ runner }: CurrentTest): ExpectState | undefined {
+  const globals = globalThis as Record<symbol, Partial<Expect & { state: ExpectState }> | undefined>
+  return runner === 'vitest' ? globals[Symbol.for('expect-global')]?.getState?.() : globals[Symbol.for('$$jest-matchers-object')]?.state
+}
+
+/** Satisfies `hasAssertions` and `requireAssertions`. The number is not 0, but vanishes in a sum: `expect.assertions(n)` counts only the user's. */
+function count(state: ExpectState | undefined): void {
+  if (state?.assertionCalls === 0 && typeof state.expectedAssertionsNumber !== 'number') state.assertionCalls = Number.MIN_VALUE
+}
+
+/** Makes `expect.soft` throw in runs. vitest marks the test as failed before it adds the error. */
+function hardenSoftAssertions(result: NonNullable<Task['result']>): Undo {
+  const { state } = result
+  const errors = (result.errors ??= [])
+  const { length } = errors
+  const undo = throwInRuns(errors, () => {
+    if (errors.length === length) result.state = state
+  })
+  return () => {
+    undo()
+    if (result.errors?.length === 0 && !overridden.has(errors)) delete result.errors
+  }
+}
+
+/** Throws the errors that a story or a check adds to a runner's list. The run then fails, and its seed is known. */
+function throwInRuns(errors: Error[], onThrow?: () => void): Undo {
+  return override(errors, 'push', (...added: Error[]): number => {
+    const story = actingStory()
+    if (story === null && !isObserving()) return Array.prototype.push.apply(errors, added)
+    onThrow?.()
+    // vitest has already turned the error into plain data.
+    const [{ name, message, stack }] = added
+    const error = Object.assign(new Error(message), { name, stack })
+    // The story expects no exception here, and may catch it by accident.
+    story?.strayRejection(error)
+    throw error
+  })
+}
+
+/** The number of running tests that need the overridden method of an object. */
+const overridden = new Map<object, number>()
+
+/** Hides an inherited method until the last of these tests has ended. */
+function override(holder: object, key: string, value: unknown): Undo {
+  const tests = overridden.get(holder) ?? 0
+  if (tests === 0) {
+    if (Object.hasOwn(holder, key)) return () => undefined
+    Object.defineProperty(holder, key, { value, configurable: true, writable: true })
+  }
+  overridden.set(holder, tests + 1)
+  return () => {
+    const left = overridden.get(holder)! - 1
+    if (left > 0) return void overridden.set(holder, left)
+    overridden.delete(holder)
+    Reflect.deleteProperty(holder, key)
+  }
+}

@@ -1,0 +1,60 @@
+/** Lets all runs of a story share their snapshots. vitest and jest number the snapshots of a test, so each run would get its own. */
+import { actingStory } from '../../engine/kernel/guard/context.js'
+
+interface Comparison {
+  /** The name of the test, with the hint of the snapshot. */
+  readonly testName: string
+  readonly key?: string
+  readonly isInline?: boolean
+  readonly rawSnapshot?: unknown
+  readonly testIdentity?: unknown
+}
+
+/** The snapshots of a test file, in both runners. */
+export interface SnapshotState {
+  readonly _counters: ReadonlyMap<string, number>
+  readonly _snapshotData: Readonly<Record<string, string | undefined>>
+  readonly _updateSnapshot: 'all' | 'new' | 'none'
+  readonly match: (this: SnapshotState, comparison: Comparison) => { readonly key: string }
+}
+
+const SUFFIX = ' > every run'
+
+/** Returns a replacement for `match`. The first run that reaches a snapshot may write it, and the others only compare. */
+export function sameInEveryRun(state: SnapshotState): SnapshotState['match'] {
+  const { match } = state
+  /** The keys of the snapshots with each name, in the order of the story. Null if each run has its own. */
+  const keysByName = new Map<string, string[] | null>()
+  const namesByRun = new WeakMap<object, string[]>()
+  return (given) => {
+    const run = actingStory()
+    if (run === null || given.isInline || given.rawSnapshot) return match.call(state, given)
+    const { testName: name } = given
+    if (!keysByName.has(name)) keysByName.set(name, isStoredForEachRun(state, name) ? null : [])
+    const keys = keysByName.get(name)
+    if (!keys) return match.call(state, given)
+    const earlier = namesByRun.get(run) ?? []
+    namesByRun.set(run, [...earlier, name])
+    const position = earlier.filter((one) => one === name).length
+    const comparison = { ...given, testName: name + SUFFIX, key: keys.at(position) }
+    if (comparison.key !== undefined) return match.call(readOnly(state, comparison), { ...comparison, testIdentity: undefined })
+    const result = match.call(state, comparison)
+    keys.push(result.key)
+    return result
+  }
+}
+
+/** Returns whether the file has a snapshot for each run, as earlier versions wrote them. These apply until the runner updates the file. */
+function isStoredForEachRun(state: SnapshotState, name: string): boolean {
+  const hasNext = (one: string): boolean => state._snapshotData[`${one} ${(state._counters.get(one) ?? 0) + 1}`] !== undefined
+  return state._updateSnapshot !== 'all' && hasNext(name) && !hasNext(name + SUFFIX)
+}
+
+/** Returns a view that writes no snapshot and has its own counters. */
+function readOnly(state: SnapshotState, { testName, key }: Comparison): SnapshotState {
+  const view = Object.create(state) as Record<string, object | undefined> & { _counters: Map<string, number> }
+  for (const field of ['_counters', '_matched', '_unmatched']) view[field] &&= Reflect.construct(view[field].constructor, []) as object
+  // jest's message names a snapshot by this counter.
+  view._counters.set(testName, Number(key!.split(' ').at(-1)) - 1)
+  return Object.assign(view, { _updateSnapshot: 'none' }) as unknown as SnapshotState
+}
