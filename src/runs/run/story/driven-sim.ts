@@ -33,14 +33,14 @@ const OF_PROGRAM = /of (?!0 ms)/
 export class DrivenSim implements Sim {
   readonly servers: readonly NodeView[]
   readonly clients: readonly NodeView[]
-  readonly #run: Controls
+  readonly #controls: Controls
   readonly #nodes: NamedNodes
   readonly #onTimer = new Set<(node: SimNode, name?: string) => void>()
   #requests = 0
 
   constructor(run: Controls) {
     const { world } = run.site
-    this.#run = run
+    this.#controls = run
     this.#nodes = new NamedNodes(run.nodes)
     this.servers = this.#nodes.withRole('server')
     this.clients = this.#nodes.withRole('client')
@@ -51,19 +51,19 @@ export class DrivenSim implements Sim {
   }
 
   get now(): number {
-    return toMillis(this.#run.site.world.now)
+    return toMillis(this.#controls.site.world.now)
   }
 
   get random(): RandomStream {
-    return this.#run.site.streams.get('story')
+    return this.#controls.site.streams.get('story')
   }
 
   get history(): readonly Operation[] {
-    return this.#run.site.history.operations()
+    return this.#controls.site.history.operations()
   }
 
   get notes(): readonly Note[] {
-    return this.#run.notes
+    return this.#controls.notes
   }
 
   node(name: string): NodeView {
@@ -72,19 +72,19 @@ export class DrivenSim implements Sim {
 
   assume<T>(premise: T): Truthy<T> {
     checkPremise(premise)
-    const call = this.#run.called('assume')
-    return premise ? (premise as Truthy<T>) : this.#run.discard(call)
+    const call = this.#controls.called('assume')
+    return premise ? (premise as Truthy<T>) : this.#controls.discard(call)
   }
 
   advance(ms: number): Promise<void> {
     const within = checkedTime('sim.advance', ms)
-    return this.#run.waits.add(this.#run.called('advance'), { within, expire: () => undefined })
+    return this.#controls.waits.add(this.#controls.called('advance'), { within, expire: () => undefined })
   }
 
   step(count = 1, options?: Within): Promise<boolean> {
     if (!(Number.isInteger(count) && count >= 0))
       throw new InputError('sim.step', `found ${shown(count)}; expected a whole number of events, 0 or more`)
-    const { turn } = this.#run.site.world
+    const { turn } = this.#controls.site.world
     let [left, seen] = [count, -1]
     const look = (): { value: boolean } | undefined => {
       // The story's own faults and requests come before the first look, and do not count.
@@ -92,7 +92,7 @@ export class DrivenSim implements Sim {
       seen = turn.progress
       return left === 0 ? { value: true } : undefined
     }
-    return this.#run.waits.add(this.#run.called('step'), {
+    return this.#controls.waits.add(this.#controls.called('step'), {
       within: limitIn(options, 'step'),
       look,
       expire: () => false,
@@ -100,20 +100,20 @@ export class DrivenSim implements Sim {
   }
 
   expire(node: Node, name: string): Promise<boolean> {
-    const { world } = this.#run.site
+    const { world } = this.#controls.site
     const own = world.nodeNamed(this.#nodes.one(node, 'expire').id)
     checkText('sim.expire', name, 'the name of a timer after the node')
     if (own.lastEnv?.host)
       throw new InputError('sim.expire', `${own.id} runs a program; use sim.nextTimer or sim.advance`)
-    const call = this.#run.called('expire')
-    this.#run.spelling.uses('timer', name, () => call)
+    const call = this.#controls.called('expire')
+    this.#controls.spelling.uses('timer', name, () => call)
     let value = false
     world.actFirst(() => {
       const timer = own.timers.get(name)
       value = timer?.armed === true
       if (value) world.timers.expire(own, timer!)
     })
-    return this.#run.waits.add(call, {
+    return this.#controls.waits.add(call, {
       within: 0,
       look: () => ({ value }),
       expire: () => value,
@@ -127,14 +127,14 @@ export class DrivenSim implements Sim {
       value = condition()
       // `exports?.charges` may wait for a list to exist, and gives the same list each time. `filter` gives a new one.
       if (!Array.isArray(value) || value.length > 0 || condition() !== value) return value
-      this.#run.site.monitors.ofStory.add(call.placed(EMPTY_LIST))
+      this.#controls.site.monitors.ofStory.add(call.placed(EMPTY_LIST))
       return true
     }
     const look = (): { value: Truthy<T> } | undefined => {
-      const { isTrue } = this.#run.consult(() => call, condition, ask)
+      const { isTrue } = this.#controls.consult(() => call, condition, ask)
       return isTrue ? { value: value as Truthy<T> } : undefined
     }
-    const call = this.#run.called('until')
+    const call = this.#controls.called('until')
     return this.#wait(call, options, look, () => 'the condition did not come true', condition)
   }
 
@@ -143,14 +143,14 @@ export class DrivenSim implements Sim {
     checkFields('nextTimer', given, { name: true, within: true })
     const { name, ...options } = given
     if (name !== undefined) checkText('sim.nextTimer.name', name, 'the name of a timer')
-    const call = this.#run.called('nextTimer')
-    if (name !== undefined) this.#run.spelling.uses('timer', name, () => call)
+    const call = this.#controls.called('nextTimer')
+    if (name !== undefined) this.#controls.spelling.uses('timer', name, () => call)
     const listener = (at: SimNode, expired = ''): void => {
       const counts = name === undefined ? !at.env?.host || OF_PROGRAM.test(expired) : name === expired
       if (at.id === id && counts) this.#onTimer.delete(listener)
     }
     const missing = (): string => {
-      const set = [...this.#run.site.world.nodeNamed(id).timers.values()].filter(({ armed }) => armed)
+      const set = [...this.#controls.site.world.nodeNamed(id).timers.values()].filter(({ armed }) => armed)
       const others = set.map((timer) => timer.name).join(', ') || 'none'
       return `no timer ${name === undefined ? '' : `"${name}" `}of ${id} (set: ${others}) expired`
     }
@@ -167,7 +167,7 @@ export class DrivenSim implements Sim {
     if ('within' in Object(options))
       throw new InputError('sim.request.within', 'sim.request does not wait; use sim.ask to wait')
     checkFields('request', options, { server: true })
-    return this.#send(this.#run.called('request'), client, input, options)
+    return this.#send(this.#controls.called('request'), client, input, options)
   }
 
   operate(node: Node, command: string, given?: unknown): void {
@@ -182,7 +182,7 @@ export class DrivenSim implements Sim {
   ask(client: Node, input: unknown, given: Within & Addressed = {}): Promise<any> {
     checkFields('ask', given, { within: true, server: true })
     const { server: _, ...options } = given
-    const call = this.#run.called('ask')
+    const call = this.#controls.called('ask')
     const answer = this.#send(call, client, input, given)
     const request = (): string => `the request ${shown(input)} of ${this.#nodes.one(client, 'ask').id}`
     const look = (): { value: unknown } | undefined => {
@@ -205,8 +205,8 @@ export class DrivenSim implements Sim {
   }
 
   restart(node: Node): void {
-    this.#run.called('restart')
-    this.#run.faults.restart(this.#nodes.one(node, 'restart').id)
+    this.#controls.called('restart')
+    this.#controls.faults.restart(this.#nodes.one(node, 'restart').id)
   }
 
   isolate(...nodes: readonly Node[]): Lasting {
@@ -250,13 +250,13 @@ export class DrivenSim implements Sim {
   }
 
   heal(): void {
-    this.#run.called('heal')
-    this.#run.faults.end((fault) => fault === undefined || !('node' in fault))
+    this.#controls.called('heal')
+    this.#controls.faults.end((fault) => fault === undefined || !('node' in fault))
   }
 
   messages(filter: MessageFilter = {}): SimMessage[] {
     // Conditions call this after every event, so its line is recorded only on demand.
-    return this.#run.messages.list(matcherOf(this.#run, filter, 'messages', () => new Call('messages')))
+    return this.#controls.messages.list(matcherOf(this.#controls, filter, 'messages', () => new Call('messages')))
   }
 
   hold(filter: MessageFilter = {}): Lasting {
@@ -276,9 +276,9 @@ export class DrivenSim implements Sim {
   }
 
   #take(action: 'deliver' | 'lose', filter: MessageFilter, options: Within | undefined): Promise<SimMessage> {
-    const { messages } = this.#run
-    const call = this.#run.called(action)
-    const matches = matcherOf(this.#run, filter, action, () => call)
+    const { messages } = this.#controls
+    const call = this.#controls.called(action)
+    const matches = matcherOf(this.#controls, filter, action, () => call)
     let value: SimMessage | undefined
     const look = (): { value: SimMessage } | undefined => {
       if (value !== undefined) return { value }
@@ -292,11 +292,11 @@ export class DrivenSim implements Sim {
   }
 
   #addRule(action: 'hold' | 'loseAll', filter: MessageFilter): Lasting {
-    const { messages, faults, rules } = this.#run
-    const call = this.#run.called(action)
+    const { messages, faults, rules } = this.#controls
+    const call = this.#controls.called(action)
     const rule = {
       action,
-      matches: matcherOf(this.#run, filter, action, () => call),
+      matches: matcherOf(this.#controls, filter, action, () => call),
       applied: () => void rules.set(call, true),
     }
     if (typeof filter !== 'function' && !messages.isMessage(filter) && Object.keys(filter).length > 0)
@@ -305,21 +305,21 @@ export class DrivenSim implements Sim {
   }
 
   #inject(method: string, fault: Written): Lasting {
-    this.#run.called(method)
-    return this.#lasting(this.#run.faults.inject(fault, `sim.${method}`))
+    this.#controls.called(method)
+    return this.#lasting(this.#controls.faults.inject(fault, `sim.${method}`))
   }
 
   #lasting(end: () => void): Lasting {
     return {
       end: () => {
-        this.#run.called('end')
+        this.#controls.called('end')
         end()
       },
     }
   }
 
   #send({ method }: Call, node: Node, input: unknown, options: Addressed): Answer {
-    const { drivers } = this.#run.site
+    const { drivers } = this.#controls.site
     if (drivers.size === 0)
       throw new InputError(`sim.${method}`, 'the scenario has no clients; add some, such as callers(…)')
     const client = this.#nodes.one(node, method, 'client').id
@@ -360,10 +360,10 @@ export class DrivenSim implements Sim {
         kinds.length === 0
           ? []
           : [`under way: ${kinds.slice(0, 4).join(', ')}${kinds.length > 4 ? ' …' : ''}`]
-      const states = stateLines(this.#run.site.world.nodes, String(condition))
+      const states = stateLines(this.#controls.site.world.nodes, String(condition))
       throw call.error([`${missing()} within ${within} ms`, ...states, ...underWay].join('\n  '))
     }
-    return this.#run.waits.add(call, { within, look, expire })
+    return this.#controls.waits.add(call, { within, look, expire })
   }
 }
 
