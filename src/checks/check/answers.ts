@@ -71,8 +71,7 @@ export function giving<A extends unknown[], R>(
 const noReturn = (expected: string): Error =>
   new UnusableCheck(`returned nothing, because its function has no return; expected ${expected}`)
 
-const isNoData = (answer: object): boolean =>
-  isPromise(answer) || isError(answer) || isIterator(answer)
+const isNoData = (answer: object): boolean => isPromise(answer) || isError(answer) || isIterator(answer)
 
 const TRUE_OR_FALSE = 'true or false'
 

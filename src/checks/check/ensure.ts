@@ -54,7 +54,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>>(
             if (!isSkipped) throw error
           }
           // An async condition rejects its promise when it reads a server that is not running.
-          if (isSkipped && !(isNativePromise(answer))) return undefined
+          if (isSkipped && !isNativePromise(answer)) return undefined
           hasJudged = true
           const found = conditionOf(answer)
           if (found === true) return undefined

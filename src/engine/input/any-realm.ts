@@ -31,4 +31,6 @@ export const isArrayBuffer = (value: unknown): value is ArrayBuffer => hasTag(va
 /** Returns whether a prototype is the `Object.prototype` of a realm. */
 export const isObjectPrototype = (prototype: unknown): boolean =>
   prototype === Object.prototype ||
-  (prototype !== null && Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype as object, 'isPrototypeOf'))
+  (prototype !== null &&
+    Object.getPrototypeOf(prototype) === null &&
+    Object.hasOwn(prototype as object, 'isPrototypeOf'))

@@ -38,8 +38,7 @@ class Counter {
   /** Subtracts the steps of a slow operation, and those for the length of its text or buffer. Returns the value. The next loop asks for more. */
   spend<T>(steps: number, value: T): T {
     this.left -=
-      steps +
-      (typeof value === 'string' ? 2 * value.length : isUint8Array(value) ? value.length >>> 4 : 0)
+      steps + (typeof value === 'string' ? 2 * value.length : isUint8Array(value) ? value.length >>> 4 : 0)
     return value
   }
 

@@ -33,8 +33,7 @@ function tagOf(value: unknown): string | undefined {
   if (typeof value === 'number')
     return Object.is(value, -0) ? '~n-0' : Number.isFinite(value) ? undefined : `~n${value}`
   if (typeof value === 'bigint') return `~i${value}`
-  if (isUint8Array(value))
-    return `~${value.constructor.name === 'Buffer' ? 'B' : 'b'}${toBase64(value)}`
+  if (isUint8Array(value)) return `~${value.constructor.name === 'Buffer' ? 'B' : 'b'}${toBase64(value)}`
   return value === undefined ? '~u' : undefined
 }
 

@@ -79,7 +79,7 @@ function sealArray(value: readonly unknown[], hash: number, depth: number): numb
 
 /** Returns whether a value is a Uint8Array or a Buffer. Another subclass would lose its methods on a real network. */
 function isBytes(value: object): value is Uint8Array {
-  if (!(isUint8Array(value))) return false
+  if (!isUint8Array(value)) return false
   const { name } = value.constructor
   return name === 'Uint8Array' || name === 'Buffer'
 }
@@ -213,7 +213,7 @@ export function damaged(message: unknown, drawn: number): unknown {
 }
 
 function collect(value: unknown, path: readonly string[], leaves: (readonly string[])[]): void {
-  if (typeof value === 'object' && value !== null && !(isUint8Array(value))) {
+  if (typeof value === 'object' && value !== null && !isUint8Array(value)) {
     for (const key in value) {
       if (key !== 'type') collect((value as Record<string, unknown>)[key], [...path, key], leaves)
     }

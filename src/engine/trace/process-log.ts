@@ -179,7 +179,7 @@ export class ProcessLog {
 
   /** Copies the fields of an object, or the entries of a map. No getter is called. */
   private copyFields(value: object, before: Fields | undefined, depth: number): Fields {
-    const map = isMap(value) ? (value) : this.withHidden(value, depth)
+    const map = isMap(value) ? value : this.withHidden(value, depth)
     const getters = map === undefined ? this.gettersOf(value) : []
     const entries: [string, unknown][] = []
     let isSame = before !== undefined

@@ -33,6 +33,9 @@ import { waitsOf } from './waits.js'
 import { Watcher } from './watcher.js'
 import type { Origin } from '../../checks/check/origin.js'
 
+/** Tells the adapters of test runners whether an assertion belongs to a check. */
+export const currentCheck = { isRunning: false }
+
 type AnyWatcher = Watcher<Monitor> | Watcher<SometimesMonitor>
 
 /** A function of a monitor. */
@@ -164,10 +167,13 @@ export class Monitors {
     const acting = this.world.turn.beginLooking()
     for (const hook of hooks) {
       try {
+        currentCheck.isRunning = true
         const answer = kind === undefined ? hook.call(given) : hook.call(given, kind, data)
         if (answer !== undefined) this.read(hook, answer, node)
       } catch (error) {
         this.threw(hook.watcher, error, node)
+      } finally {
+        currentCheck.isRunning = false
       }
     }
     this.world.turn.endLooking(acting)
@@ -270,6 +276,7 @@ export class Monitors {
   private askAtEnd(hook: Hook, run: RunEnd): void {
     const { watcher } = hook
     try {
+      currentCheck.isRunning = true
       const answer = hook.call(run)
       if (answer === undefined) return
       if (hook.isOfState || answer === false) return this.read(hook, answer)
@@ -278,6 +285,8 @@ export class Monitors {
       if (result.verdict === 'fail') this.violations.push(violationOfRun(watcher.name, result))
     } catch (error) {
       this.threw(watcher, error)
+    } finally {
+      currentCheck.isRunning = false
     }
   }
 

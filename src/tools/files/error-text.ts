@@ -17,7 +17,7 @@ export function errorText(error: unknown): string {
 }
 
 function linesOf(error: unknown, depth: number): string[] {
-  if (!(isError(error))) return (typeof error === 'string' ? error : inspect(error)).split('\n')
+  if (!isError(error)) return (typeof error === 'string' ? error : inspect(error)).split('\n')
   // Node appends the files that have led to a missing module. The place of the error says the same.
   const message = String(error.message).replace(/\nRequire stack:(\n- .*)*/, '')
   const causes = [...(error instanceof AggregateError ? (error.errors as unknown[]) : []), error.cause]

@@ -123,13 +123,15 @@ export async function assertPasses(scenario: Scenario, given: AssertPassesOption
   const runner = () => position.runner ?? (isStarted ? describeRunner(current, testFile, name) : undefined)
   const files = new TestFiles(new Owner(testFile, name, scenario, position), runner, options.store ?? true)
   const limit = new TimeLimit(current, options.timeout, position.task !== undefined)
-  const outcome = await withoutTimeouts(() => asAssertion(current, () =>
-    judge(
-      scenario,
-      { ...(options.file === undefined ? withPathsFrom(caller ?? testFile, options) : options), position },
-      files,
-      limit,
-    )),
+  const outcome = await withoutTimeouts(() =>
+    asAssertion(current, () =>
+      judge(
+        scenario,
+        { ...(options.file === undefined ? withPathsFrom(caller ?? testFile, options) : options), position },
+        files,
+        limit,
+      ),
+    ),
   )
   if (outcome === undefined) return
   const { verdict } = outcome

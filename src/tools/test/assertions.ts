@@ -1,5 +1,6 @@
 /** Fits the `expect` of vitest and jest to a test with many runs. They have no public interface for this, so each part may be missing. */
-import { actingStory, isObserving } from '../../engine/kernel/guard/context.js'
+import { actingStory } from '../../engine/kernel/guard/context.js'
+import { currentCheck } from '../../runs/run/monitors.js'
 import type { CurrentTest } from './current-test.js'
 import { sameInEveryRun, type SnapshotState } from './snapshots.js'
 
@@ -42,12 +43,15 @@ export async function asAssertion<T>(test: CurrentTest, work: () => Promise<T>):
 
 function stateOf({ runner }: CurrentTest): ExpectState | undefined {
   const globals = globalThis as Record<symbol, Partial<Expect & { state: ExpectState }> | undefined>
-  return runner === 'vitest' ? globals[Symbol.for('expect-global')]?.getState?.() : globals[Symbol.for('$$jest-matchers-object')]?.state
+  return runner === 'vitest'
+    ? globals[Symbol.for('expect-global')]?.getState?.()
+    : globals[Symbol.for('$$jest-matchers-object')]?.state
 }
 
 /** Satisfies `hasAssertions` and `requireAssertions`. The number is not 0, but vanishes in a sum: `expect.assertions(n)` counts only the user's. */
 function count(state: ExpectState | undefined): void {
-  if (state?.assertionCalls === 0 && typeof state.expectedAssertionsNumber !== 'number') state.assertionCalls = Number.MIN_VALUE
+  if (state?.assertionCalls === 0 && typeof state.expectedAssertionsNumber !== 'number')
+    state.assertionCalls = Number.MIN_VALUE
 }
 
 /** Makes `expect.soft` throw in runs. vitest marks the test as failed before it adds the error. */
@@ -68,7 +72,7 @@ function hardenSoftAssertions(result: NonNullable<Task['result']>): Undo {
 function throwInRuns(errors: Error[], onThrow?: () => void): Undo {
   return override(errors, 'push', (...added: Error[]): number => {
     const story = actingStory()
-    if (story === null && !isObserving()) return Array.prototype.push.apply(errors, added)
+    if (story === null && !currentCheck.isRunning) return Array.prototype.push.apply(errors, added)
     onThrow?.()
     // vitest has already turned the error into plain data.
     const [{ name, message, stack }] = added

@@ -37,7 +37,8 @@ export function sameInEveryRun(state: SnapshotState): SnapshotState['match'] {
     namesByRun.set(run, [...earlier, name])
     const position = earlier.filter((one) => one === name).length
     const comparison = { ...given, testName: name + SUFFIX, key: keys.at(position) }
-    if (comparison.key !== undefined) return match.call(readOnly(state, comparison), { ...comparison, testIdentity: undefined })
+    if (comparison.key !== undefined)
+      return match.call(readOnly(state, comparison), { ...comparison, testIdentity: undefined })
     const result = match.call(state, comparison)
     keys.push(result.key)
     return result
@@ -46,14 +47,16 @@ export function sameInEveryRun(state: SnapshotState): SnapshotState['match'] {
 
 /** Returns whether the file has a snapshot for each run, as earlier versions wrote them. These apply until the runner updates the file. */
 function isStoredForEachRun(state: SnapshotState, name: string): boolean {
-  const hasNext = (one: string): boolean => state._snapshotData[`${one} ${(state._counters.get(one) ?? 0) + 1}`] !== undefined
+  const hasNext = (one: string): boolean =>
+    state._snapshotData[`${one} ${(state._counters.get(one) ?? 0) + 1}`] !== undefined
   return state._updateSnapshot !== 'all' && hasNext(name) && !hasNext(name + SUFFIX)
 }
 
 /** Returns a view that writes no snapshot and has its own counters. */
 function readOnly(state: SnapshotState, { testName, key }: Comparison): SnapshotState {
   const view = Object.create(state) as Record<string, object | undefined> & { _counters: Map<string, number> }
-  for (const field of ['_counters', '_matched', '_unmatched']) view[field] &&= Reflect.construct(view[field].constructor, []) as object
+  for (const field of ['_counters', '_matched', '_unmatched'])
+    view[field] &&= Reflect.construct(view[field].constructor, []) as object
   // jest's message names a snapshot by this counter.
   view._counters.set(testName, Number(key!.split(' ').at(-1)) - 1)
   return Object.assign(view, { _updateSnapshot: 'none' }) as unknown as SnapshotState

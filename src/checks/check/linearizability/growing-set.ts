@@ -90,7 +90,7 @@ class GrowingSet {
   private gatherRead(operation: Operation<unknown, unknown>): boolean {
     const { output } = operation
     if (output === undefined) return this.free.push(operation) > 0
-    if (!Array.isArray(output) && !(isSet(output))) return false
+    if (!Array.isArray(output) && !isSet(output)) return false
     const returned = until(operation)
     const elements = new Set<Element>()
     for (const value of output as Iterable<unknown>) {

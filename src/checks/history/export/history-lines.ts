@@ -65,7 +65,7 @@ function eventsOf(history: readonly Operation[]): Event[] {
 }
 
 function setsAsArrays(_name: string, value: unknown): unknown {
-  return isSet(value) ? [...(value)] : value
+  return isSet(value) ? [...value] : value
 }
 
 function eventFields(
@@ -110,7 +110,7 @@ function edn(fields: Record<string, unknown>): string {
 /** Converts a value to EDN. Objects become maps with keywords as keys. */
 function ednValue(value: unknown): EDNVal {
   if (Array.isArray(value)) return value.map((item) => ednValue(item ?? null))
-  if (isSet(value)) return new Set([...(value)].map(ednValue))
+  if (isSet(value)) return new Set([...value].map(ednValue))
   if (typeof value !== 'object' || value === null) return value as EDNVal
   return new Map(
     Object.entries(value)

@@ -114,9 +114,6 @@ export function watchedLightly(): WatchedLightly | null {
   return watching.calls > 0 ? null : present.guard
 }
 
-/** Returns whether the running code observes a run, as a check does. */
-export const isObserving = (): boolean => watching.calls > 0
-
 /** Marks all code from now on as that of a story, or with null as that of none. */
 export function enterStory(story: WatchedStory | null, depth = watching.calls): void {
   present.story = story

@@ -5,7 +5,8 @@ type Defer = (callback: () => void) => void
 
 /** The clock for limits of real time. Fake timers replace only the global variable. */
 export const realClock =
-  builtinModule<Pick<typeof hostGlobals, 'performance'>>('node:perf_hooks')?.performance ?? hostGlobals.performance
+  builtinModule<Pick<typeof hostGlobals, 'performance'>>('node:perf_hooks')?.performance ??
+  hostGlobals.performance
 
 /** Returns the function that a fake of vitest, jest or sinon has replaced. Returns any other function itself. */
 export function unfaked<F>(found: F, name: string): F {
@@ -17,7 +18,9 @@ export function hasFakeTimersModule(): boolean {
   const timers = builtinModule<Record<string, Defer>>('node:timers')
   return (
     timers !== undefined &&
-    ['setTimeout', 'setInterval', 'setImmediate'].some((key) => 'clock' in timers[key] || timers[key].name.startsWith('bound '))
+    ['setTimeout', 'setInterval', 'setImmediate'].some(
+      (key) => 'clock' in timers[key] || timers[key].name.startsWith('bound '),
+    )
   )
 }
 
@@ -25,7 +28,8 @@ export function hasFakeTimersModule(): boolean {
 export function realSetImmediate(): Defer | undefined {
   const found = Reflect.get(globalThis, 'setImmediate') as Defer | undefined
   // Node's own function has a getter here, and fakes have at most a value.
-  const promisified = found && Object.getOwnPropertyDescriptor(found, Symbol.for('nodejs.util.promisify.custom'))
+  const promisified =
+    found && Object.getOwnPropertyDescriptor(found, Symbol.for('nodejs.util.promisify.custom'))
   return promisified !== undefined && 'get' in promisified ? found : (fromScheduler() ?? found)
 }
 

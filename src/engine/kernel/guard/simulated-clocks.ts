@@ -16,11 +16,13 @@ let simulated: readonly Slot[] = []
 
 /** Gives each property the value of its slot. Returns the former values of those that differed. */
 function exchange(slots: readonly Slot[]): Slot[] {
-  return slots.filter(({ holder, key, value }) => holder[key] !== value).map(({ holder, key, value }) => {
-    const before = { holder, key, value: holder[key] }
-    Reflect.set(holder, key, value)
-    return before
-  })
+  return slots
+    .filter(({ holder, key, value }) => holder[key] !== value)
+    .map(({ holder, key, value }) => {
+      const before = { holder, key, value: holder[key] }
+      Reflect.set(holder, key, value)
+      return before
+    })
 }
 
 /** Puts the simulated clocks in place. Returns the function that restores the fakes. */
@@ -39,8 +41,12 @@ export function simulateClocks(replace: () => void): void {
     [promises, TIMERS, 'timersPromisesModuleMethods'],
     [promises?.scheduler, ['wait']],
   ]
-  const places = holders.flatMap(([holder, keys, list]) => keys.filter((key) => key in Object(holder)).map((key) => ({ holder: holder as Holder, key, list })))
-  const clock = places.map(({ holder, key }) => (holder[key] as { clock?: Holder } | undefined)?.clock).find(Boolean) ?? {}
+  const places = holders.flatMap(([holder, keys, list]) =>
+    keys.filter((key) => key in Object(holder)).map((key) => ({ holder: holder as Holder, key, list })),
+  )
+  const clock =
+    places.map(({ holder, key }) => (holder[key] as { clock?: Holder } | undefined)?.clock).find(Boolean) ??
+    {}
   const faked = places.flatMap(({ holder, key, list }) => {
     // The fake clock keeps the originals of modules in lists, and the others in its own fields.
     const keeper = list ? (clock[list] as Holder[] | undefined)?.find((one) => one.methodName === key) : clock

@@ -68,13 +68,11 @@ class RenamedValues {
       return item
     }
     if (isMap(value)) {
-      const entries = [...(value)].map(
-        ([key, item]) => [part(key), part(item)] as const,
-      )
+      const entries = [...value].map(([key, item]) => [part(key), part(item)] as const)
       value.clear()
       for (const [key, item] of entries) value.set(key, item)
     } else if (isSet(value)) {
-      const items = [...(value)].map(part)
+      const items = [...value].map(part)
       value.clear()
       for (const item of items) value.add(item)
     } else if (Array.isArray(value)) {

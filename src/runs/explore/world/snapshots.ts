@@ -148,11 +148,11 @@ export class Snapshots {
     seen.set(value, copy)
     if (isMap(value))
       for (const [key, item] of value)
-        (copy).set(
+        (copy as Map<unknown, unknown>).set(
           this.part('a key', key, seen, keep),
           this.part(String(key), item, seen, keep),
         )
-    else for (const item of value) (copy).add(this.part('an item', item, seen, keep))
+    else for (const item of value) (copy as Set<unknown>).add(this.part('an item', item, seen, keep))
     if (keep)
       for (const name of ['set', 'add', 'delete', 'clear'])
         Object.defineProperty(copy, name, { value: readOnly })

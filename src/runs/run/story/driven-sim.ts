@@ -256,7 +256,9 @@ export class DrivenSim implements Sim {
 
   messages(filter: MessageFilter = {}): SimMessage[] {
     // Conditions call this after every event, so its line is recorded only on demand.
-    return this.#controls.messages.list(matcherOf(this.#controls, filter, 'messages', () => new Call('messages')))
+    return this.#controls.messages.list(
+      matcherOf(this.#controls, filter, 'messages', () => new Call('messages')),
+    )
   }
 
   hold(filter: MessageFilter = {}): Lasting {

@@ -1,0 +1,19 @@
+import { afterEach, expect, it } from 'vitest'
+import { enterStory } from '../../../src/engine/kernel/guard/context.js'
+import { sameInEveryRun, type SnapshotState } from '../../../src/tools/test/snapshots.js'
+
+afterEach(() => enterStory(null))
+
+it.each([
+  ['none', 'test'],
+  ['all', 'test > every run'],
+] as const)('keeps a stored snapshot for each run until an update: %s', (update, name) => {
+  const state: SnapshotState = {
+    _counters: new Map(),
+    _snapshotData: { 'test 1': 'a', 'test 2': 'b' },
+    _updateSnapshot: update,
+    match: ({ testName }) => ({ key: `${testName} 1` }),
+  }
+  enterStory({} as never)
+  expect(sameInEveryRun(state).call(state, { testName: 'test' }).key).toBe(`${name} 1`)
+})
