@@ -89,7 +89,8 @@ export function processOf(options: ProcessOptions): NodeJS.Process {
 
 /** Returns what programs get for an unknown property of the real `process`: a function is refused, and any other value is hidden. */
 function instead(key: string): unknown {
-  const value: unknown = Reflect.get(realProcess, key)
+  // The getter of `_channel` prints a warning. Within a program, that would block the real stderr for good.
+  const value: unknown = Object.getOwnPropertyDescriptor(realProcess, key)?.value
   return typeof value === 'function' ? refusing(`process.${key}`, value) : undefined
 }
 
