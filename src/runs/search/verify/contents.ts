@@ -1,3 +1,4 @@
+import { isArrayBuffer, isMap, isSet } from '../../../engine/input/any-realm.js'
 import { shown } from '../../../engine/input/index.js'
 import { type Check, type NodeView, PASS } from '../../../checks/check/index.js'
 
@@ -67,7 +68,7 @@ export function allOf(object: object): Contents {
 function entriesOf(object: object, most = MOST.entries): Entry[] {
   const found: Entry[] = []
   if (isBinary(object)) return found
-  if (object instanceof Map || object instanceof Set) {
+  if (isMap(object) || isSet(object)) {
     const entries = object.entries() as Iterable<Entry>
     if (most > 0)
       for (const entry of entries) {
@@ -89,7 +90,7 @@ function entriesOf(object: object, most = MOST.entries): Entry[] {
 }
 
 function sizeOf(object: object): number {
-  if (object instanceof Map || object instanceof Set) return object.size
+  if (isMap(object) || isSet(object)) return object.size
   return Array.isArray(object) ? object.length : Object.getOwnPropertyNames(object).length
 }
 
@@ -124,7 +125,7 @@ class Entries implements Contents {
   restore(): void {
     const { object, entries } = this
     if (!this.isWhole) return
-    if (object instanceof Map || object instanceof Set) {
+    if (isMap(object) || isSet(object)) {
       // A loop over the collection would visit a key again if it were deleted and added.
       let kept = 0
       for (const key of object.keys()) {
@@ -132,7 +133,7 @@ class Entries implements Contents {
         else object.delete(key)
       }
       for (const [key, value] of entries) {
-        if (object instanceof Map) object.set(key, value)
+        if (isMap(object)) object.set(key, value)
         else object.add(value)
       }
       return
@@ -180,7 +181,7 @@ class Bytes implements Contents {
 }
 
 function isBinary(object: object): object is Binary {
-  return ArrayBuffer.isView(object) || object instanceof ArrayBuffer
+  return ArrayBuffer.isView(object) || isArrayBuffer(object)
 }
 
 function bytesOf(object: Binary): Uint8Array {
@@ -231,7 +232,7 @@ function reachable(
     visit(found, path)
     entriesOf(found).forEach(([key, value], index) => {
       if (isObject(value)) waiting.push([value, path + stepTo(found, key, index)])
-      if (found instanceof Map && isObject(key)) waiting.push([key, `${path}<key ${index}>`])
+      if (isMap(found) && isObject(key)) waiting.push([key, `${path}<key ${index}>`])
     })
   }
 }
@@ -242,8 +243,8 @@ function isObject(value: unknown): value is object {
 
 /** Returns the last part of the path to a value: its position in the object that contains it. */
 function stepTo(holder: object, key: unknown, index: number): string {
-  if (holder instanceof Map) return `.get(${shown(key)})`
-  if (holder instanceof Set) return `<item ${index}>`
+  if (isMap(holder)) return `.get(${shown(key)})`
+  if (isSet(holder)) return `<item ${index}>`
   return Array.isArray(holder) ? `[${String(key)}]` : `.${String(key)}`
 }
 
@@ -331,7 +332,7 @@ export class SharedState {
 
 /** Returns whether an object is constant. Messages are frozen; the contents of a map or set cannot be. */
 function isConstant(object: object): boolean {
-  return Object.isFrozen(object) && !(object instanceof Map || object instanceof Set)
+  return Object.isFrozen(object) && !(isMap(object) || isSet(object))
 }
 
 function nameOf(object: object): string {
