@@ -115,8 +115,14 @@ export function refuseUnlessProcess(made: unknown): void {
   )
 }
 
+/** Also recognises a class that Babel or TypeScript has compiled to a function: its prototype has methods or a parent, or is fixed. */
 function isClass(factory: ProcessFactory): factory is new (env: Env) => Process {
-  return typeof factory === 'function' && /^class\b/.test(Function.prototype.toString.call(factory))
+  const field = typeof factory === 'function' && Object.getOwnPropertyDescriptor(factory, 'prototype')
+  if (!field) return false
+  const prototype = Object(field.value) as object
+  const parent: unknown = Object.getPrototypeOf(prototype)
+  const hasMethods = Object.getOwnPropertyNames(prototype).some((name) => name !== 'constructor')
+  return !field.writable || hasMethods || (parent !== null && Object.getPrototypeOf(parent) !== null)
 }
 
 /** A property of the function itself, because a process may load this module twice. */

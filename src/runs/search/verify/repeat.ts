@@ -65,14 +65,14 @@ export class Repetition {
   async failure(): Promise<RunSummary | undefined> {
     const { scenario, options } = this
     const { isIsolated } = hostingOf(subjectOf(scenario, options).parts)
-    const outer = isIsolated || options.isListed ? undefined : this.outer
+    const outer = isIsolated || options.isListed ? undefined : this.$outer
     const work = async (): Promise<RunSummary | undefined> =>
       (await this.differing()) ?? (outer?.reachesSaved ? this.calling() : undefined)
     // A test may collect values in its checks, and expects them once for each seed.
     return outer?.withoutChanges(work) ?? work()
   }
 
-  private get outer(): OuterState | undefined {
+  private get $outer(): OuterState | undefined {
     return this.options.outer ?? OuterState.latest(this.scenario, this.options.parameters)
   }
 
@@ -130,7 +130,7 @@ export class Repetition {
     if (difference !== undefined && call !== undefined)
       return failed(first, `${head}: ${call.sentence}\n${difference}`)
     const alone = await this.runFirst(seed)
-    const outliving = this.outlivingIn(alone)
+    const outliving = this.$outlivingIn(alone)
     if (difference !== undefined) {
       const isNamed = outliving === undefined || difference.includes(outliving)
       return failed(first, `${head}: ${isNamed ? '' : `${outliving}\n`}${difference}`)
@@ -143,14 +143,14 @@ export class Repetition {
     return failed(first, `${head}: ${outliving ?? call?.sentence ?? outlives([])}`)
   }
 
-  private outlivingIn(alone: First | undefined): string | undefined {
-    const variables = alone?.outliving ?? this.outer?.changed() ?? []
+  private $outlivingIn(alone: First | undefined): string | undefined {
+    const variables = alone?.outliving ?? this.$outer?.changed() ?? []
     return variables.length > 0 ? outlives(variables) : undefined
   }
 
   private async runFirst(seed: number): Promise<First | undefined> {
     if (this.options.runFirst !== undefined) return this.options.runFirst(seed)
-    const { result, outliving } = await runFrom(this.outer, this.scenario, {
+    const { result, outliving } = await runFrom(this.$outer, this.scenario, {
       ...this.optionsOf(seed),
       quiet: true,
     })
