@@ -70,7 +70,7 @@ export default defineConfig({
           tags,
           setupFiles,
           include: ['{test,servers,protocols,scenarios,studio}/**/*.test.{ts,js}'],
-          exclude: ['test/e2e/**', ...inBrowser, ...rules],
+          exclude: ['test/{e2e,runners}/**', ...inBrowser, ...rules],
           // Files share a process, as scenarios do in a campaign: what one of them leaves behind fails another.
           // Loading the library anew for each cost more than most of them.
           isolate: false,
@@ -94,6 +94,10 @@ export default defineConfig({
       {
         // `npm run check:static` runs these beside oxlint and tsc.
         test: { name: 'static', include: rules, ...patience },
+      },
+      {
+        // It installs packages from the registry, so only `npm run test:runners` runs it.
+        test: { name: 'runners', include: ['test/runners/*.test.ts'], maxConcurrency: 2, ...patience },
       },
       {
         // Runs the packed tarball: no alias, nothing from src/.

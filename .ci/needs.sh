@@ -54,6 +54,10 @@ prepare_actionlint() {
   from_conda actionlint "actionlint=$ACTIONLINT"
 }
 
+prepare_newest_node() {
+  from_conda node "nodejs=$NEWEST_NODE"
+}
+
 prepare_debian() {
   local missing=()
   [ -n "$(command -v postgres || ls /usr/lib/postgresql)" ] || missing+=(postgresql)
@@ -78,8 +82,7 @@ prepare_wine() {
 
 # Installs the servers, the browser, Go, Docker Compose, jest, Bun, Deno and the second Node. Without them, their tests would be skipped.
 prepare_programs() {
-  need debian
-  from_conda node "nodejs=$NEWEST_NODE"
+  need debian newest_node
   from_conda mongodb "mongodb=$MONGODB"
   from_conda go "go-nocgo=$GO"
   from_conda compose "docker-compose=$COMPOSE"

@@ -8,9 +8,9 @@ import { CODE, importGraph } from './import-graph.mjs'
 /** @typedef {Map<string, string>} Texts The text of each file, by its path from the root. */
 /** @typedef {{ file: string, distance: number }} Affected A test file, and the number of uses between it and the nearest change. */
 
-/** `npm run check:static` runs the excluded files. */
+/** `npm run check:static` and `npm run test:runners` run the excluded files. */
 const TEST =
-  /^(?!test\/(architecture|exports|family-lists)\.test|.*\/fixtures\/)(test|servers|protocols|scenarios|studio)\/.*\.test\.[jt]s$/
+  /^(?!test\/(architecture|exports|family-lists)\.test|test\/runners\/|.*\/fixtures\/)(test|servers|protocols|scenarios|studio)\/.*\.test\.[jt]s$/
 
 /** The files whose users this search can find. A change to any other file affects all tests. */
 const KNOWN =

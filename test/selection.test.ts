@@ -42,6 +42,7 @@ describe('a change affects', () => {
       'test/runs/a/starts.test.ts': 'new URL(`../b/programs/${name}.cjs`, import.meta.url)',
       'test/runs/b/programs/echo.cjs': '',
       'test/runs/b/other.test.ts': '// See examples/till/till.ts.',
+      'test/runners/matrix.test.ts': "import '../../src/engine/one/high.js'",
       'test/e2e/page.test.ts': 'read(`${root}docs/page.md`)',
       'test/e2e/store.test.ts': "seedbed(['node', '--with', 'store'])",
     }),

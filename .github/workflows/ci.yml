@@ -41,7 +41,7 @@ jobs:
         stages:
           - start site accessibility windows from-git
           # The last stage reads the records of the others.
-          - test long published-bugs newest-node skips
+          - test long published-bugs newest-node runners skips
     steps:
       - uses: actions/checkout@v5
       - uses: mamba-org/setup-micromamba@v2

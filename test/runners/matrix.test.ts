@@ -1,0 +1,334 @@
+// Installs the tarball into small projects with different runners, and takes a bug from a red test to a green one.
+import { type ChildProcess, exec, execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { delimiter, dirname, join, resolve } from 'node:path'
+import { transformSync } from 'esbuild'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { root } from '../../scripts/entries.mjs'
+import { attachDebugger } from '../e2e/debugger.js'
+
+/** Without the fix, it books a repeated bill again after a restart. */
+const till = (fix = '') => `import type { Env } from 'seedbed'
+export class Till {
+  seen = new Set<unknown>()
+  constructor(private readonly env: Env) {}
+  ${fix}
+  serve({ bill }: { bill: string }): string {
+    if (this.seen.has(bill)) return 'done'
+    this.seen.add(bill)
+    this.env.disk.append('bills', bill)
+    this.env.disk.flush()
+    return 'done'
+  }
+}`
+const FIX = "start(): void { this.seen = new Set(this.env.disk.recover('bills')) }"
+
+const SCENARIO = `import { Till } from '@shop/till'
+import { callers, nemesis, scenario, services } from 'seedbed'
+import { recordedOnce } from 'seedbed/check'
+const billing = scenario({
+  name: 'billing',
+  servers: services({ till: Till }),
+  clients: callers('till', { count: 1, requests: 3, retries: 2, timeout: 100, request: ({ n }) => ({ bill: 'b' + n }) }),
+  faults: nemesis({ only: ['loss', 'crash'] }),
+  duration: 1000,
+  checks: [recordedOnce('bills', (bill: string) => bill)],
+})`
+const SIM_TEST = `import { simTest } from 'seedbed/vitest'\n${SCENARIO}\nsimTest(billing)`
+const assertion = (runner: string) => `import { describe, it } from '${runner}'
+import { assertPasses } from 'seedbed/test'
+${SCENARIO}
+describe('the till (v2)', () => {
+  it('books once', async () => { await assertPasses(billing) }${runner === 'node:test' ? '' : ', 600_000'})
+})`
+
+const ALIAS = "resolve: { alias: { '@shop/till': process.cwd() + '/till/src/index.ts' } }"
+const paths = { '@shop/till': ['./till/src/index.ts'] }
+const moduleNameMapper = { '^@shop/till$': '<rootDir>/till/src/index.ts' }
+const COVERAGE = 'coverage/coverage-final.json'
+
+/** Objects are written as JSON. The text of a `.cjs` file is TypeScript, and is compiled. */
+type Files = Record<string, string | object>
+
+interface Row {
+  readonly name: string
+  readonly type: 'commonjs' | 'module'
+  readonly packages: Record<string, string>
+  /** The script `test`. */
+  readonly test: string
+  readonly files: Files
+  readonly also: readonly ('shrink' | 'report' | 'break' | 'nearby' | 'coverage')[]
+  /** The file with the bug. Default: `till/src/index.ts`. */
+  readonly source?: string
+  readonly needs?: 'pnpm' | 'newest Node'
+}
+
+/** In each project, only its configuration leads from `@shop/till` to the source. Any other way loads an old build that is correct. */
+const ROWS: Row[] = [
+  {
+    name: 'vitest-2: CommonJS, --config, istanbul',
+    type: 'commonjs',
+    packages: { vitest: '2', '@vitest/coverage-istanbul': '2' },
+    test: 'vitest run --config config/unit.mts --coverage',
+    files: {
+      'config/unit.mts': `export default { ${ALIAS}, test: { coverage: { provider: 'istanbul' } } }`,
+      'billing.test.ts': SIM_TEST,
+    },
+    also: ['shrink', 'report', 'coverage'],
+  },
+  {
+    name: 'vitest-3: pnpm workspace, projects, threads',
+    type: 'module',
+    needs: 'pnpm',
+    packages: { vitest: '3' },
+    test: 'vitest run',
+    files: {
+      'pnpm-workspace.yaml': 'packages: [app, till]',
+      'vitest.config.ts': "export default { test: { projects: ['app'] } }",
+      'app/package.json': { name: 'app', type: 'module', dependencies: { '@shop/till': 'workspace:*' } },
+      'app/vitest.config.ts': `export default { ${ALIAS}, test: { pool: 'threads' } }`,
+      'app/billing.test.ts': SIM_TEST,
+    },
+    also: ['nearby'],
+  },
+  {
+    name: 'vitest-4: jsdom, fake timers',
+    type: 'module',
+    packages: { vitest: '4', jsdom: '26' },
+    test: 'vitest run',
+    files: {
+      'vitest.config.ts': `export default { ${ALIAS}, test: { environment: 'jsdom', setupFiles: 'setup.ts' } }`,
+      'setup.ts': `import { afterEach, expect, vi } from 'vitest'
+vi.useFakeTimers({ now: 7 })
+afterEach(() => expect(Date.now()).toBe(7))`,
+      'billing.test.ts': SIM_TEST,
+    },
+    also: ['report'],
+  },
+  {
+    name: 'vitest-5: paths of TypeScript, coverage by V8',
+    type: 'module',
+    needs: 'newest Node',
+    packages: { vitest: '5', '@vitest/coverage-v8': '5' },
+    test: 'vitest run',
+    files: {
+      'tsconfig.json': { compilerOptions: { paths } },
+      'vitest.config.ts':
+        'export default { resolve: { tsconfigPaths: true }, test: { coverage: { enabled: true } } }',
+      'billing.test.ts': assertion('vitest'),
+    },
+    also: ['coverage'],
+  },
+  {
+    name: 'jest-29: ts-jest with diagnostics, CommonJS, coverage',
+    type: 'commonjs',
+    packages: { jest: '29', 'ts-jest': '29', typescript: '5', '@types/node': '20' },
+    test: 'jest',
+    files: {
+      'tsconfig.json': {
+        compilerOptions: { module: 'commonjs', target: 'es2020', strict: true, esModuleInterop: true, paths },
+      },
+      'jest.config.json': { preset: 'ts-jest', moduleNameMapper, collectCoverage: true },
+      'billing.test.ts': `import 'seedbed/node'\n${assertion('@jest/globals')}`,
+    },
+    also: ['break', 'coverage'],
+  },
+  {
+    name: 'jest-30: Babel, --config, jsdom, fake timers',
+    type: 'commonjs',
+    packages: {
+      jest: '30',
+      'jest-environment-jsdom': '30',
+      '@babel/preset-env': '7',
+      '@babel/preset-typescript': '7',
+    },
+    test: 'jest --config config/unit.json',
+    files: {
+      'babel.config.json': {
+        presets: [['@babel/preset-env', { targets: { node: 'current' } }], '@babel/preset-typescript'],
+      },
+      'config/unit.json': {
+        rootDir: '..',
+        moduleNameMapper,
+        testEnvironment: 'jsdom',
+        setupFilesAfterEnv: ['./setup.js'],
+      },
+      'setup.js': 'jest.useFakeTimers({ now: 7 })\nafterEach(() => expect(Date.now()).toBe(7))',
+      'billing.test.ts': assertion('@jest/globals'),
+    },
+    also: ['shrink', 'report'],
+  },
+  {
+    name: 'node-plain: CommonJS, a condition',
+    type: 'commonjs',
+    packages: {},
+    test: 'node --conditions source --test',
+    source: 'till/src/index.cjs',
+    files: { 'billing.test.cjs': assertion('node:test') },
+    also: ['break'],
+  },
+  {
+    name: 'node-tsx: paths of TypeScript',
+    type: 'module',
+    packages: { tsx: '4' },
+    test: 'tsx --test billing.test.ts',
+    files: { 'tsconfig.json': { compilerOptions: { paths } }, 'billing.test.ts': assertion('node:test') },
+    also: ['shrink', 'report'],
+  },
+]
+
+const { SEEDBED_NEWEST_NODE, SEEDBED_TARBALL, SEEDBED_KEEP_PROJECTS } = process.env
+const [, PACKAGES_OF] = /^PACKAGES_OF=(.+)/m.exec(readFileSync(join(root, '.ci/needs.sh'), 'utf8'))!
+
+/** The settings with which npm reaches the registry. pnpm and the npm of another Node would read other files. */
+const REGISTRY = execFileSync('npm', ['config', 'get', 'registry', 'cafile', 'cache'], { encoding: 'utf8' })
+  .split('\n')
+  .filter((line) => /=(?!null$)/.test(line))
+  .map((line) => `npm_config_${line}`.split(/=(.*)/, 2))
+
+let work: string
+let tarball: string
+beforeAll(() => {
+  work = realpathSync(mkdtempSync(join(tmpdir(), 'seedbed-runners-')))
+  const pack = () =>
+    execFileSync(process.execPath, ['scripts/pack.mjs', work], { cwd: root, encoding: 'utf8' })
+  tarball = resolve(SEEDBED_TARBALL ?? pack().trim())
+})
+afterAll(() => (SEEDBED_KEEP_PROJECTS ? console.warn(`kept: ${work}`) : rmSync(work, { recursive: true })))
+
+class Project {
+  readonly folder: string
+  private readonly env: NodeJS.ProcessEnv
+
+  constructor(private readonly row: Row) {
+    this.folder = join(work, row.name.split(':')[0])
+    const node = row.needs === 'newest Node' ? SEEDBED_NEWEST_NODE! : process.execPath
+    // The project gets neither the variables of this runner nor the commands of this repository.
+    const ofRunner = /^(VITEST|NODE_|SEEDBED_|npm_|(TEST|MODE|DEV|PROD|SSR|FORCE_COLOR)$)/
+    const path = process.env.PATH!.split(delimiter).filter((folder) => !folder.includes('node_modules'))
+    this.env = {
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !ofRunner.test(name))),
+      ...Object.fromEntries(REGISTRY),
+      PATH: [dirname(node), join(work, 'pnpm/node_modules/.bin'), ...path].join(delimiter),
+      TMPDIR: work,
+      NO_COLOR: '1',
+      npm_config_before: PACKAGES_OF,
+      npm_config_audit: 'false',
+      npm_config_update_notifier: 'false',
+      // npx must not download a package if the installed command is missing.
+      npm_config_yes: 'false',
+    }
+  }
+
+  write(files: Files): void {
+    for (const [name, content] of Object.entries(files)) {
+      const text = typeof content === 'string' ? content : JSON.stringify(content)
+      const file = join(this.folder, name)
+      mkdirSync(dirname(file), { recursive: true })
+      writeFileSync(
+        file,
+        name.endsWith('.cjs') ? transformSync(text, { loader: 'ts', format: 'cjs' }).code : text,
+      )
+    }
+  }
+
+  read(file: string): string {
+    return readFileSync(join(this.folder, file), 'utf8')
+  }
+
+  /** Runs a command line, requires its exit code, and returns both streams. */
+  run(code: number, command: string, onStart?: (child: ChildProcess) => void): Promise<string> {
+    return new Promise((done, fail) => {
+      const child = exec(command, { cwd: this.folder, env: this.env }, (_error, stdout, stderr) => {
+        const text = stdout + stderr
+        writeFileSync(`${this.folder}.log`, `$ ${command}\n${text}\n`, { flag: 'a' })
+        if (child.exitCode === code) done(text)
+        else fail(new Error(`${command}: found exit code ${child.exitCode}; expected ${code}\n${text}`))
+      })
+      onStart?.(child)
+    })
+  }
+
+  async install(): Promise<void> {
+    const { type, packages, test, files, needs } = this.row
+    const main = './dist/index.cjs'
+    const dependencies = needs === 'pnpm' ? {} : { '@shop/till': 'file:till' }
+    this.write({
+      'package.json': { private: true, type, scripts: { test }, dependencies, devDependencies: packages },
+      'till/package.json': {
+        name: '@shop/till',
+        type,
+        main,
+        exports: { source: './src/index.cjs', default: main },
+      },
+      'till/dist/index.cjs': till(FIX),
+      ...files,
+    })
+    if (needs !== 'pnpm') return void (await this.run(0, `npm install --save-dev '${tarball}'`))
+    await this.run(0, 'npm install --prefix ../pnpm pnpm@10')
+    // pnpm has no `before`.
+    const minutes = Math.floor((Date.now() - Date.parse(PACKAGES_OF)) / 60_000)
+    const pnpm = `npm_config_minimum_release_age=${minutes} pnpm`
+    await this.run(0, `${pnpm} install && ${pnpm} add --save-dev --workspace-root '${tarball}'`)
+  }
+}
+
+/** Returns the first command for a replay that an output names. */
+function replayIn(output: string): string {
+  const command = /npx seedbed replay \S+\.json/
+  expect(output).toMatch(command)
+  return command.exec(output)![0]
+}
+
+async function findAndFix(row: Row): Promise<void> {
+  const { also, source = 'till/src/index.ts' } = row
+  const test = row.needs === 'pnpm' ? 'pnpm test' : 'npm test'
+  const project = new Project(row)
+  await project.install()
+  project.write({ [source]: till() })
+
+  const red = await project.run(1, test)
+  expect(red).toMatch(/billing violates bills-recorded-once.*crash till/s)
+  expect(red).not.toMatch(/warning/i)
+  let replay = replayIn(red)
+  const file = replay.split(' ').at(-1)!
+  const { digest } = JSON.parse(project.read(file))
+  const reproduced = new RegExp(`reproduced: same digest.*digest +${digest}`, 's')
+  const coveredAt = () => statSync(join(project.folder, COVERAGE), { throwIfNoEntry: false })?.mtimeMs
+  const covered = coveredAt()
+  expect(await project.run(1, replay)).toMatch(reproduced)
+
+  if (also.includes('break')) {
+    let stops: string[] = []
+    const command = `node --inspect-port=0 node_modules/.bin/seedbed replay ${file} --break till@15.5`
+    expect(await project.run(1, command, (child) => (stops = attachDebugger(child)))).toMatch(reproduced)
+    expect(stops).toEqual(['beforeStep'])
+  }
+  if (also.includes('shrink')) replay = replayIn(await project.run(0, `npx seedbed shrink ${file}`))
+  if (also.includes('report')) {
+    expect(await project.run(1, `${replay} --report run.html`)).toContain('reproduced: same digest')
+    expect(project.read('run.html')).toContain('was recorded twice')
+  }
+
+  project.write({ [source]: till(FIX) })
+  expect(await project.run(0, replay)).toContain('now all checks pass')
+  if (also.includes('nearby')) {
+    await project.run(0, `${replay} --nearby`)
+    const stored = `${Object.keys(row.files).find((name) => name.includes('.test.'))}.seedbed.json`
+    expect(JSON.parse(project.read(stored)).regressions).toMatchObject([{ fixed: expect.anything() }])
+  }
+  expect(coveredAt(), 'replays leave the report of coverage alone').toBe(covered)
+  expect(await project.run(0, test)).toMatch(/\b1 passed|\bpass 1\b/)
+  if (also.includes('coverage')) expect(project.read(COVERAGE)).toContain(source)
+}
+
+// On a busy machine, an installation alone can take five minutes.
+for (const row of ROWS)
+  it.concurrent(row.name, { timeout: 1_800_000 }, async ({ skip }) => {
+    if (row.needs === 'newest Node' && !SEEDBED_NEWEST_NODE) {
+      console.warn(`skipped: ${row.name}; set SEEDBED_NEWEST_NODE to the path of a newer Node`)
+      skip()
+    }
+    await findAndFix(row)
+  })
