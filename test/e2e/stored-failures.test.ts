@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { lacksUnix } from '../host.js'
 import { attachDebugger } from './debugger.js'
@@ -18,27 +18,34 @@ const IMPORTS =
 const FAILURE = 'seedbed-failures/*.min.json'
 
 describe.skipIf(lacksUnix('a POSIX shell'))('stored failures', () => {
-  it('adopts a failure of the command, replays it through its test, and reports a renamed test', async () => {
+  beforeAll(async () => {
     project.write('pay.ts', PAY)
-    const tests =
-      "test('other', () => process.exit(9))\ndescribe.each(['a', 'b'])('bank %s', () => simTest(pay))"
-    project.write('pay.test.ts', IMPORTS + tests)
     await seedbed('run pay.ts --workers 1')
-    expect(await seedbed(`adopt ${FAILURE} --into pay.test.ts`)).toEqual({
-      code: 2,
-      text: expect.stringContaining('one of "bank a pay", "bank b pay"'),
-    })
-    expect(existsSync(join(project.folder, 'pay.test.ts.seedbed.json'))).toBe(false)
-    await seedbed(`adopt ${FAILURE} --into pay.test.ts --test 'bank b pay'`)
-    const replayed = async (code: string) => {
-      project.write('pay.test.ts', IMPORTS + code)
-      return (await seedbed('replay pay.test.ts.seedbed.json')).text
-    }
-    expect(await replayed(tests)).toContain('reproduced: same digest')
-    expect(await replayed(tests.replace('bank', 'banks'))).toContain(
-      '"bank b pay" is not a test of pay.test.ts',
-    )
   })
+
+  it(
+    'adopts a failure of the command, replays it through its test, and reports a renamed test',
+    { tags: 'long' },
+    async () => {
+      const tests =
+        "test('other', () => process.exit(9))\ndescribe.each(['a', 'b'])('bank %s', () => simTest(pay))"
+      project.write('pay.test.ts', IMPORTS + tests)
+      expect(await seedbed(`adopt ${FAILURE} --into pay.test.ts`)).toEqual({
+        code: 2,
+        text: expect.stringContaining('one of "bank a pay", "bank b pay"'),
+      })
+      expect(existsSync(join(project.folder, 'pay.test.ts.seedbed.json'))).toBe(false)
+      await seedbed(`adopt ${FAILURE} --into pay.test.ts --test 'bank b pay'`)
+      const replayed = async (code: string) => {
+        project.write('pay.test.ts', IMPORTS + code)
+        return (await seedbed('replay pay.test.ts.seedbed.json')).text
+      }
+      expect(await replayed(tests)).toContain('reproduced: same digest')
+      expect(await replayed(tests.replace('bank', 'banks'))).toContain(
+        '"bank b pay" is not a test of pay.test.ts',
+      )
+    },
+  )
 
   it('--break stops before its step, and a breakpoint in the handler is hit once', async () => {
     const { file, violation } = JSON.parse((await seedbed(`replay ${FAILURE} --json 2>/dev/null`)).text)

@@ -176,3 +176,17 @@ test('later', () => new Promise((resolve) => setTimeout(resolve, 500)))`,
   expect(said.runner + project.read('errors')).toContain('the third argument of test()')
   expect(readdirSync(project.folder).filter((name) => name.includes('seedbed'))).toEqual([])
 })
+
+it('lists the unreached lines of each scenario that only its test file has', async () => {
+  const price =
+    "const price = (kind) => (cents) => {\nif (kind === 'net')\nreturn cents + 0\nelse\nreturn cents * 1\n}"
+  const tests =
+    "describe.each(['net', 'gross'])('%s', (kind) => simTest(prices(price(kind)), { seeds: 1, lines: true }))"
+  project.write('a.test.js', `${VITEST}import { describe } from 'vitest'\n${price}\n${tests}`)
+  expect(await sh('vitest run')).toEqual(
+    ends(
+      0,
+      /"net prices": no run has reached:\n[^\n]*cents \* 1.*"gross prices": no run has reached:\n[^\n]*cents \+ 0/s,
+    ),
+  )
+})

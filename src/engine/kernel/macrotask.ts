@@ -24,8 +24,8 @@ let owners: readonly Batch[] = []
 const working = new WeakSet<Batch>()
 
 /**
- * Does some work, and tells its owner whenever the work gets the thread and gives it up. No other code runs in between. The owner is no
- * longer told after the work has waited for anything but `macrotask` and `inTurns`.
+ * Does some work, and calls its owner whenever the work gets the thread and gives it up. No other code runs in between. The owner is no
+ * longer called after the work has waited for anything but `macrotask` and `inTurns`.
  */
 export async function inOwnTurns<T>(work: () => Promise<T>, owner: Batch): Promise<T> {
   working.add(owner)

@@ -1,4 +1,4 @@
-/** What a failure file says about the test that has found it. */
+/** The field `test` of a failure file: the test that has found the failure, and its runner. */
 import * as v from 'valibot'
 
 /** The options of Node that a replay may switch on, without `--experimental-`. */

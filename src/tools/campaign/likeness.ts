@@ -16,7 +16,7 @@ export function outlineOf({ scenario, parameters }: Code): string {
 /** The values that a scenario's functions can reach, by the names of their variables and fields. */
 type Settings = ReadonlyMap<string, ReadonlySet<unknown>>
 
-/** What a thread has after it has loaded a scenario. */
+/** The files and variables of a thread that has loaded a scenario. */
 export interface Loaded {
   readonly files: readonly string[]
   readonly globals: readonly string[]

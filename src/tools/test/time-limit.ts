@@ -18,7 +18,7 @@ export class TimeLimit {
     timeout: number | undefined,
     private readonly isSimTest: boolean,
   ) {
-    this.ofRunner = (isSimTest ? timeout : test.timeout) || Infinity
+    this.ofRunner = Math.max((isSimTest ? timeout : test.timeout) || Infinity, timeout ?? 0)
     this.ofFailure = SHARE_IF_FAILING * Math.min(timeout || Infinity, this.ofRunner)
   }
 

@@ -1,3 +1,4 @@
+// @module-tag long
 import { spawnSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag long
 import { readFileSync, rmSync } from 'node:fs'
 import { afterAll, expect, it } from 'vitest'
 import { UserProject } from '../user-project.js'

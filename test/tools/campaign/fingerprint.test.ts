@@ -1,3 +1,4 @@
+// @module-tag long
 import { runInThisContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import type { Scenario } from 'seedbed'

@@ -27,7 +27,7 @@ interface Property {
 /** Variables by their names. */
 export type Variables = Readonly<Record<string, unknown>>
 
-/** Who has written some code. Functions of the engine and bound functions have no file, and count as `native`. */
+/** The origin of some code. Functions of the engine and bound functions have no file, and count as `native`. */
 export type Author = 'user' | 'seedbed' | 'package' | 'node' | 'native'
 
 interface Properties {
