@@ -1,5 +1,5 @@
 import { shown } from '../input/input-error.js'
-import { sameInCopies } from '../input/index.js'
+import { sameInCopies } from '../input/copies.js'
 
 /**
  * A node's disk as its process sees it: named files of records. A record is plain data, written and checked as one (each carries a

@@ -1,6 +1,6 @@
 import type { Disk } from './disk.js'
 import type { RandomStream } from './random.js'
-import { sameInCopies } from '../input/index.js'
+import { sameInCopies } from '../input/copies.js'
 
 /** The name of a node, such as `n1`. @public */
 export type NodeId = string

@@ -1,7 +1,7 @@
 import { refuseUnknownFields, shown } from '../input/input-error.js'
 import { type Env, type NodeId, RemoteError } from './env.js'
 import { reasonOf } from './reason-of.js'
-import { sameInCopies } from '../input/index.js'
+import { sameInCopies } from '../input/copies.js'
 
 /** The copies of seedbed for ESM, CommonJS and the command share this mark. */
 const REFUSAL = Symbol.for('seedbed.refusal')
