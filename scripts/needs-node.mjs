@@ -7,10 +7,14 @@ import { entries } from './entries.mjs'
 /** These entries need Node too, although they have a copy in CommonJS. */
 const CAMPAIGNS = ['seedbed/test', 'seedbed/campaign']
 
-/** Loads an ES module with Node's own `require`. That of jest cannot, and a copy in CommonJS would make the package too large. */
+/**
+ * Loads an ES module with Node's own `require`. That of jest cannot, and a copy in CommonJS would make the package too large.
+ * The last line gives the functions of a test in jest's sandbox the simulated clocks too.
+ */
 const BY_NODE = `"use strict";require("../needs-node.cjs");
 const { createRequire } = require("node:vm").runInThisContext("process").getBuiltinModule("node:module");
 module.exports = createRequire(__filename)("./index.js");
+require("node:vm").runInThisContext("globalThis")[Symbol.for("seedbed.route-sandbox")]?.(globalThis);
 `
 
 /** @param {string} out Folder of the build. */

@@ -105,7 +105,7 @@ export class ProcessReader<F extends string> {
         ? `${id} shows no "${inView}", but ${names}`
         : `"${inView}" of ${id} is ${describe(value)}`
     throw new Unreadable(
-      `${found}; it must be ${what}. Say where it is: cluster(file, { view: (exports) => ({ ${inView}: … }) })`,
+      `${found}; it must be ${what}. Say where it is: cluster(…, { view: (instance) => ({ ${inView}: … }) })`,
       value === undefined || value === null,
     )
   }

@@ -1,7 +1,7 @@
 /** Plugs services into the core. Each process of a program carries this object, and the core finds it with `hostingOf`. */
 import { unwrapped } from '../engine/kernel/guard/wrappers.js'
 import { hosting as mark, type ProcessFactory } from '../engine/kernel/index.js'
-import type { Hosting } from '../runs/run/hosting.js'
+import { type Hosting, WITHOUT_PROGRAMS } from '../runs/run/hosting.js'
 import type { CampaignHooks } from '../tools/campaign/hooks.js'
 import type { TraceReader } from '../tools/report/trace-reader.js'
 import { sampled, sampledIfSlow } from './campaign/costly-package.js'
@@ -30,6 +30,9 @@ const forTools: CampaignHooks = {
   showsOthers: async (...given) => (await import('./campaign/findings/causes-in.js')).showsOthers(...given),
 }
 
+const inspect: Hosting['inspect'] = (trace, { servers }) =>
+  void Object.assign(trace, { formats: formatsOf(servers), reader })
+
 const plugIn: Hosting = {
   isCostly: true,
   isIsolated: true,
@@ -38,7 +41,7 @@ const plugIn: Hosting = {
   mostRestarts: 4,
 
   watch: watchPrograms,
-  inspect: (trace, { servers }) => void Object.assign(trace, { formats: formatsOf(servers), reader }),
+  inspect,
   explain,
 
   portfolio: portfolioOf,
@@ -58,3 +61,9 @@ const plugIn: Hosting = {
 
 /** Marks a factory whose processes host ordinary programs. */
 export const hosting = (factory: ProcessFactory): ProcessFactory => mark(factory, plugIn)
+
+/** Functions of the test start as fast as processes, so they get the same search. Only reports need more, to read their sockets. */
+const forFunctions: Partial<Hosting> = { ...WITHOUT_PROGRAMS, inspect }
+
+/** Marks a factory whose processes run functions of the test. */
+export const hostingFunctions = (factory: ProcessFactory): ProcessFactory => mark(factory, forFunctions)

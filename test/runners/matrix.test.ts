@@ -35,6 +35,39 @@ const billing = scenario({
   duration: 1000,
   checks: [recordedOnce('bills', (bill: string) => bill)],
 })`
+/** A class that knows nothing of seedbed. With the clocks or timers of its test, it would not tick, or its runs would differ. */
+const TICKER = `export class Ticker {
+  ticks = new Map<number, number>()
+  constructor(send: (message: Ticker['ticks']) => void) {
+    setInterval(() => send(this.ticks.set(Date.now(), performance.now() + process.uptime())), 50 + 50 * Math.random())
+    process.nextTick(() => console.log(new Error('only printed').stack))
+  }
+}`
+/** The tests of members that a function starts. Each runner has two such files, because jest loads `seedbed/node` only once. */
+const members = (runner: string) => `import { cluster } from 'seedbed/node'
+import { it } from '${runner}'
+import { strict as assert } from 'node:assert'
+import { ensure, nemesis, scenario } from 'seedbed'
+import { assertPasses } from 'seedbed/test'
+${TICKER}
+let lastId = 0
+const ticking = (name: string, idOf: () => number, most: number) => assertPasses(scenario({
+  name,
+  servers: cluster(({ peers, send, onMessage, store }) => {
+    const heard = { count: 0 }
+    onMessage((ticks) => { if (ticks instanceof Map) store.set('heard', heard.count++ + idOf()) })
+    new Ticker((ticks) => peers.forEach((peer) => send(peer, ticks)))
+    return heard
+  }),
+  faults: nemesis(),
+  duration: 1000,
+  checks: [ensure('few', ({ n1 }) => n1.view.count <= most)],
+}), { seeds: 25, store: false })
+it('runs members', async () => {
+  await ticking('correct', () => 0, Infinity)
+  await assert.rejects(ticking('wrong', () => 0, 3), /wrong violates few/)
+  await assert.rejects(ticking('shared', () => ++lastId, Infinity), /lastId of .* carries data between members/)
+}${runner === 'node:test' ? '' : ', 600_000'})`
 const SIM_TEST = `import { simTest } from 'seedbed/vitest'\n${SCENARIO}\nsimTest(billing)`
 const assertion = (runner: string) => `import { describe, it } from '${runner}'
 import { assertPasses } from 'seedbed/test'
@@ -321,6 +354,12 @@ async function findAndFix(row: Row): Promise<void> {
   expect(coveredAt(), 'replays leave the report of coverage alone').toBe(covered)
   expect(await project.run(0, test)).toMatch(/\b1 passed|\bpass 1\b/)
   if (also.includes('coverage')) expect(project.read(COVERAGE)).toContain(source)
+
+  const [name, text] = Object.entries(row.files).find(([name]) => name.includes('.test.')) as [string, string]
+  const runner = /'(@jest\/globals|node:test)'/.exec(text)?.[1] ?? 'vitest'
+  project.write({ [name]: members(runner), [name.replace('billing', 'members')]: members(runner) })
+  const inOneProcess = runner === '@jest/globals' ? ' -- --runInBand' : ''
+  expect(await project.run(0, test + inOneProcess)).not.toMatch(/warning/i)
 }
 
 // On a busy machine, an installation alone can take five minutes.

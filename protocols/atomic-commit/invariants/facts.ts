@@ -98,8 +98,12 @@ const NOTED = new Set(['begun', 'voted', 'decided', 'learned'])
 
 /** Returns whether the checks read the fields of this server instead of its notes. */
 export function isShown({ role, process }: NodeView): boolean {
-  return role === 'server' && process !== null && fieldsOf(process as object) !== undefined
+  if (role !== 'server' || process === null) return false
+  return fieldsOf(process as object) !== undefined || isOfCluster(process as object)
 }
+
+/** Returns whether a process is a member of a `cluster`. The checks read its view. */
+const isOfCluster = (process: object): boolean => 'loadedModules' in process && 'view' in process
 
 /**
  * Returns whether a process has the fields of a participant of this package, from which checks read the state of its

@@ -1,4 +1,5 @@
 import { isUint8Array } from '../input/any-realm.js'
+import { sharedByRealms } from './guard/host.js'
 import type { HostHooks } from './host-env.js'
 import type { Steps, Turn } from './turn.js'
 
@@ -6,9 +7,9 @@ import type { Steps, Turn } from './turn.js'
  * The current turn of the world that is running. Code that runs meanwhile was called by that world. The turn is stored on the global object
  * because a process may load this module twice: once as it is, and once transformed by a test runner.
  */
-const present = ((globalThis as unknown as Record<symbol, { turn: Turn | null } | undefined>)[
-  Symbol.for('seedbed.turn')
-] ??= { turn: null })
+const present = sharedByRealms('turn', (realm) =>
+  Object.assign(new realm.Object(), { turn: null as Turn | null }),
+)
 
 /** The name of the global variable through which compiled code counts its steps. @internal */
 export const COUNTER = '$seedbedSteps'

@@ -64,6 +64,14 @@ export interface ConnectionFaults {
 export interface HostHooks {
   /** The view of a cluster's member after its last event. It stands for the fields of a process. @internal */
   readonly shownState?: Readonly<Record<string, unknown>> | undefined
+  /** Whether the program uses the modules of the test, and so shares them with other nodes. @internal */
+  readonly sharesModules?: boolean
+  /** Whether the program sends its own values as messages, as a process does, and not only bytes. @internal */
+  readonly sendsValues?: boolean
+  /** Whether the running code is a view, which only reads the program. @internal */
+  readonly isViewed?: boolean
+  /** Returns whether a message of this node to itself takes as long as one to another node. @internal */
+  isLateToItself?(message: unknown): boolean
   /** The defaults of Node with which the program has started. @internal */
   readonly nodeDefaults?: NodeDefaults | undefined
   /** The time zone of the program, such as `Europe/Berlin`. Default: UTC. */
@@ -184,6 +192,8 @@ export interface HostEnv<M = any> extends Env<M> {
   exit(reason: string, options?: ExitOptions<M>): never
 }
 
+const IS_CRASH = Symbol.for('seedbed.is-crash')
+
 /**
  * The error that unwinds a handler whose node has crashed during the handler. A handler that catches it cannot act after its
  * crash: see `Remains`. All crashes share one object, because a stack trace would cost
@@ -197,7 +207,10 @@ export const CRASH_SIGNAL: Error = sharedByCopies(
         'this node has crashed: nothing it does has an effect any more ' +
           '(if this turns up as an unhandled rejection, a handler has started a promise that it does not return)',
       ),
-      { name: 'CrashSignal' },
+      { name: 'CrashSignal', [IS_CRASH]: true },
     ),
   ),
 )
+
+/** Returns whether an error is the `CRASH_SIGNAL` of any realm. In jest, the hosts of programs run outside the sandbox of the test. */
+export const isCrashSignal = (error: unknown): boolean => error === CRASH_SIGNAL || IS_CRASH in Object(error)

@@ -17,9 +17,11 @@ export function isLeader(state: unknown): boolean {
 }
 
 /** The mark that `cluster` leaves on the factory of its processes. */
-interface ClusterMark {
+export interface ClusterMark {
   readonly members: readonly string[]
   readonly hasView: boolean
+  /** The functions of the user that start members. All members share the variables that they can reach. */
+  readonly starts: readonly object[]
 }
 
 export const clusterOf = (factory: object): ClusterMark | undefined =>

@@ -142,6 +142,10 @@ export function hosting(factory: ProcessFactory, plugIn?: object): ProcessFactor
 export const isHosting = (factory: ProcessFactory | undefined): boolean =>
   factory !== undefined && mark in factory
 
-/** Returns the plug-in of the first of these factories that has one. */
-export const plugInOf = (factories: readonly (ProcessFactory | undefined)[]): object | undefined =>
-  factories.map((factory) => (factory as { [mark]?: object } | undefined)?.[mark]).find(Boolean)
+type PlugIn = { readonly isIsolated?: boolean }
+
+/** Returns the plug-in of these factories. That of programs in files comes first, because it also serves the functions of a test. */
+export function plugInOf(factories: readonly (ProcessFactory | undefined)[]): object | undefined {
+  const all = factories.map((factory) => (factory as { [mark]?: PlugIn } | undefined)?.[mark])
+  return all.find((one) => one?.isIsolated) ?? all.find(Boolean)
+}

@@ -68,7 +68,10 @@ export class Traffic implements Carrier {
 
   private route(from: number, to: number, message: unknown, sent: number): void {
     const { scheduler, transport } = this
-    const due = transport.route(from, to, message, scheduler.now, sent)
+    const isLate = from === to && this.roster.nodes[from].env?.host?.isLateToItself?.(message) === true
+    const due =
+      (isLate ? transport.$routeToItself?.(from, scheduler.now) : undefined) ??
+      transport.route(from, to, message, scheduler.now, sent)
     if (due >= 0) scheduler.pushDelivery(due, to, from, sent, message)
     else if (due === DROPPED) this.drop(from, to, sent, transport.reason)
   }

@@ -11,6 +11,8 @@ export interface Transport {
   attach(carrier: Carrier): void
   /** Returns the time of arrival (microseconds), DROPPED or KEPT. `sent` identifies the event of the sending. */
   route(from: number, to: number, message: unknown, now: Micros, sent: number): Micros
+  /** Returns the time of arrival of a node's message to itself that has a latency. It is never lost. */
+  $routeToItself?(node: number, now: Micros): Micros
   /** Counts a message on a link on which it is not sent, because only the twin of the receiver gets it. */
   skip?(from: number, to: number): void
   /** Returns whether a message that has now reached the end of its link may be delivered. */

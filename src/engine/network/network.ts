@@ -117,6 +117,12 @@ export class Network implements Transport {
     return this.fifo ? inOrder(link, now + latency) : now + latency
   }
 
+  /** @internal */
+  $routeToItself(node: number, now: Micros): Micros {
+    const link = this.link(node, node)
+    return this.arrival(link, now + link.nextLatency())
+  }
+
   skip(from: number, to: number): void {
     this.link(from, to).nextLatency()
   }

@@ -86,7 +86,7 @@ export interface ProgramWatch extends Pick<WorldListener, 'sent' | 'noted'> {
   end(site: RunSite, recovery: Recovery | undefined): Pick<Outcome, 'traffic' | 'observed'>
 }
 
-const WITHOUT_PROGRAMS: Traits = {
+export const WITHOUT_PROGRAMS: Traits = {
   isCostly: false,
   isIsolated: false,
   hasLongIncidents: false,

@@ -26,13 +26,18 @@ export function inspect(world: World, recorder: Recorder, parts: ScenarioOptions
   const onLine = (text: string): void => processes.print(turn.node?.id, recorder.events, text)
   if (silence !== undefined) silence.onLine = onLine
   let linesLeft = MOST_LINES
+  /** A program in a file writes and sends through Node's modules, far from its own line. */
+  const isIsolated = (): boolean => {
+    const host = turn.node?.lastEnv?.host
+    return Boolean(host) && !(host!.sharesModules && host!.sendsValues)
+  }
   const onOutput = (): void => {
-    if (turn.node?.lastEnv?.host || linesLeft-- <= 0) return
+    if (isIsolated() || linesLeft-- <= 0) return
     const line = laterLine()
     if (!processes.lines.get(turn.cause)?.push(line)) processes.lines.set(turn.cause, [line])
   }
   const onRefusal = (refusal: Refusal): void => {
-    if (turn.node === null || turn.node.lastEnv?.host) return
+    if (turn.node === null || isIsolated()) return
     onOutput()
     processes.refused(turn.node.id, recorder.events, refusal)
   }

@@ -277,7 +277,7 @@ export class Simulation implements WorldListener {
 
   handled(node: SimNode): void {
     this.live.adversary?.handled(node)
-    if (this.situations !== null && node.process !== null) this.situations.handled(node.index, node.process)
+    if (this.situations !== null && node.process !== null) this.situations.handled(node.index, stateOf(node)!)
     if (this.coverage !== null && node.process !== null) this.coverage.visited(stateOf(node)!)
     this.recordState(node)
     this.monitors.nodeChanged(node)

@@ -5,14 +5,23 @@ import type { FaultField } from '../../engine/faults/custom/fields.js'
 import type { FaultKind } from '../../engine/faults/index.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import type { Scenario } from './scenario.js'
-import type { Asked, At, Known, NameOf, ReplyTo } from './types.js'
+import type { Asked, At, Fitting, Known, NameOf, ReplyTo } from './types.js'
 
 type Nodes<S> = S extends Scenario<any, infer N, any> ? (unknown extends N ? Record<string, any> : N) : never
 type OfClients<S, K extends string> =
   S extends Scenario<any, any, infer C> ? (C extends Record<K, unknown> ? C[K] : any) : never
 type Called<S> = S extends Scenario<any, any, infer C> ? (C extends { server: infer P } ? P : never) : never
-type Request<S, Q> = [Called<S>] extends [never] ? OfClients<S, 'request'> : Asked<Called<S>, Q>
-type Reply<S, Q> = [Called<S>] extends [never] ? OfClients<S, 'reply'> : ReplyTo<Called<S>, Q>
+type Request<S, Q> = [Called<S>] extends [never]
+  ? [Calls<S>] extends [never]
+    ? OfClients<S, 'request'>
+    : Q
+  : Asked<Called<S>, Q>
+type Calls<S> = S extends Scenario<any, any, infer C> ? (C extends { calls: infer All } ? All : never) : never
+type Reply<S, Q> = [Called<S>] extends [never]
+  ? [Calls<S>] extends [never]
+    ? OfClients<S, 'reply'>
+    : Fitting<Calls<S>, Q>
+  : ReplyTo<Called<S>, Q>
 type ClientName = `c${number}`
 type Node<S, T extends string> = NodeView | Known<T, NameOf<Nodes<S>> | ClientName>
 type Client<T extends string> = NodeView | Known<T, ClientName>

@@ -101,7 +101,7 @@ type HasSeveral<P> = 0 extends 1 & P
     : false
 
 /** The results of the signatures that take the request `Q`. */
-type Fitting<S, Q> = S extends [infer A, infer R] ? (Q extends A ? Awaited<R> : never) : never
+export type Fitting<S, Q> = S extends [infer A, infer R] ? (Q extends A ? Awaited<R> : never) : never
 
 /** The reply of `serve` to the request `Q`. If `serve` has a signature for each kind of request, only the one that fits counts. */
 export type ReplyTo<P, Q = Taken<P, 'serve'>> = 0 extends 1 & P
@@ -112,12 +112,32 @@ export type ReplyTo<P, Q = Taken<P, 'serve'>> = 0 extends 1 & P
       : Fitting<Signatures<F>, Q>
     : never
 
+/** One signature for each function of an instance. Its request has the name of the function in the field `f`. */
+type MemberCalls<I> = I extends unknown
+  ? {
+      [K in keyof I]-?: I[K] extends (request: infer Q) => infer R
+        ? [request: { readonly f: K } & Q, reply: [Awaited<R>] extends [void] ? null : NullFor<Awaited<R>>]
+        : never
+    }[keyof I]
+  : never
+
+type NullFor<R> = R extends undefined ? null : R
+
+/** The requests and replies of `memberClient`. The exports of a program in a file are unknown. */
+type WithMembers<I> = 0 extends 1 & I
+  ? { request: any; reply: any }
+  : [MemberCalls<I>] extends [never]
+    ? { request: any; reply: any }
+    : { request: MemberCalls<I>[0]; reply: MemberCalls<I>[1]; calls: MemberCalls<I> }
+
 /** The requests and replies of a client. */
 export type Exchange<C, N> = 0 extends 1 & C
   ? { request: any; reply: any }
   : C extends { '~calls': infer To }
     ? { request: Taken<At<N, To>, 'serve'>; reply: ReplyTo<At<N, To>>; server: At<N, To> }
-    : { request: Taken<C, 'invoke'>; reply: C extends { '~reply': infer R } ? R : any }
+    : C extends { '~members': true }
+      ? WithMembers<Extract<N[keyof N], { exports: unknown }>['exports']>
+      : { request: Taken<C, 'invoke'>; reply: C extends { '~reply': infer R } ? R : any }
 
 type Wide<T> = T extends string ? string : T extends number ? number : boolean
 

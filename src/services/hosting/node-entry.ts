@@ -2,6 +2,7 @@
 export { answersEveryRequest, answersWithoutErrors, staysUp } from './programs/checks.js'
 export { client, type ClientOptions, type ClientSite } from './programs/client.js'
 export { cluster, type ClusterOptions } from './programs/cluster/cluster.js'
+export type { ClusterMember } from './programs/cluster/cluster-member.js'
 export { memberClient, type MemberClientOptions } from './programs/cluster/member-client.js'
 export {
   deployment,

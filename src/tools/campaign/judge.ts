@@ -18,7 +18,7 @@ import type { CampaignJob } from './job.js'
 import type { Kept } from './kept.js'
 import { repetitionOf } from './repetition.js'
 import { coverageOfAllShards, seedsOfAllShards } from './shards.js'
-import { failedBySharing, MOST_COMPARED } from './shared-state.js'
+import { afterSharing, failedBySharing, MOST_COMPARED } from './shared-state.js'
 import { keepSmokeTest, type KeptSmokeTest } from './smoke-test.js'
 import { hostingOf } from '../../runs/run/hosting.js'
 import { type Findings, newFindings, type KeptOutage, failedOutages } from './findings.js'
@@ -144,6 +144,8 @@ export class Judge {
     this.unrepeated = await this.repetition.failure()
     if (this.unrepeated !== undefined) return
     const found = await findUnknownFields(this.job.code.scenario, this.job.code, this.job.source.outer)
+    const { $warning: message } = this.repetition
+    if (message !== undefined) found.push({ message, isBlind: false })
     if (found.length > 0) whole.unknownFields = found
   }
 
@@ -210,14 +212,20 @@ export class Judge {
 
   /** Fails a run if its servers depend on shared variables. */
   private async withSharing(whole: CampaignResult): Promise<CampaignResult> {
-    if (whole.failed > 0 || this.job.signal.aborted) return whole
+    if (this.job.signal.aborted) return whole
+    const failed = whole.failures.find(({ verdict }) => verdict === 'fail')
+    const ofMembers = await this.repetition.$sharing(failed && this.found.kept.get(failed.seed)?.failure)
+    if (ofMembers === undefined && whole.failed > 0) return whole
     const runs = this.firstRuns
       .filter(({ seed }) => seed < this.from + whole.runs)
       .sort((a, b) => a.seed - b.seed)
-    const shared = await failedBySharing(this.job.source, runs)
+    const shared = ofMembers ?? (await failedBySharing(this.job.source, runs))
     if (shared === undefined) return whole
     this.found.kept.delete(shared.seed)
-    const others = whole.failures.filter(({ seed }) => seed !== shared.seed)
+    // The shared variable may have caused the other failures.
+    const others = whole.failures
+      .filter(({ seed }) => seed !== shared.seed)
+      .map((run) => (run.verdict === 'fail' ? afterSharing(run) : run))
     const failures = [shared, ...others].sort((a, b) => a.seed - b.seed)
     return {
       ...whole,

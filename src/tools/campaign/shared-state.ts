@@ -1,9 +1,8 @@
 import { basename } from 'node:path'
 import type { Violation } from 'seedbed'
-import type { Sharing } from 'seedbed/search'
+import type { RunSummary, Sharing } from 'seedbed/search'
+import { SHARED_STATE } from '../../runs/search/verify/sharing.js'
 import type { Source } from './source.js'
-
-export const SHARED_STATE = 'shared-state'
 
 /** The maximum number of seeds to compare. */
 export const MOST_COMPARED = 50
@@ -25,6 +24,14 @@ export async function failedBySharing<Run extends { readonly seed: number }>(
     undecided: [],
   }
 }
+
+/** Returns a failure as undecided, because its servers share a variable. */
+export const afterSharing = (run: RunSummary): RunSummary => ({
+  ...run,
+  verdict: 'undecided',
+  violations: [],
+  undecided: [`${run.violations[0].check} failed, but the members share a variable, which may be the cause`],
+})
 
 function sentenceOf({ nodes, variables }: Sharing): string {
   const byFile = new Map<string, string[]>()

@@ -118,9 +118,11 @@ export class Adversary implements RunContext {
     const moments = this.moments.at(index)
     if (moments === undefined) return
     const view = env?.host?.shownState
-    if (view !== undefined) moments.compareView(view, this.scope.servers)
+    const sendsValues = env?.host?.sendsValues === true
+    if (view !== undefined && !sendsValues) moments.compareView(view, this.scope.servers)
     // The fields of a host say nothing about its program.
-    if (this.readsFields && process !== null && env?.host === null) moments.compare(process)
+    const state = sendsValues ? view : env?.host === null ? process : null
+    if (this.readsFields && state) moments.compare(state)
     for (const moment of moments.take()) for (const react of this.momentListeners) react(moment)
   }
 

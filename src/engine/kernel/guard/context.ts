@@ -1,11 +1,17 @@
 import { counter, letAct } from '../acting.js'
 import { afterEachTurn } from '../macrotask.js'
 import { caller, isReporting } from './calling-line.js'
-import { type AsyncHooks, builtinModule, hostGlobals, otherRuntime, startedSoFar } from './host.js'
+import {
+  type AsyncHooks,
+  builtinModule,
+  hostGlobals,
+  otherRuntime,
+  sharedByRealms,
+  startedSoFar,
+} from './host.js'
 import { Ours, Started, watchAwaits, watchAwaitsLightly } from './foreign.js'
 import { realWork } from './real-work.js'
 import type { Site, Watched, WatchedLightly, WatchedStory } from './site.js'
-import { sharedByCopies } from '../../input/index.js'
 
 export const present = {
   /** The lightly watched world that is running, or whose promises settle after its turn. */
@@ -21,9 +27,7 @@ let spinning: Watched | null = null
  * The number of active calls from handlers to observers, such as checks. Observers may read any clock. The number is stored on the global
  * object because a process may load this module twice: for the command, and for the scenario.
  */
-const watching = ((globalThis as unknown as Record<symbol, { calls: number } | undefined>)[
-  Symbol.for('seedbed.watching')
-] ??= { calls: 0 })
+const watching = sharedByRealms('watching', (realm) => Object.assign(new realm.Object(), { calls: 0 }))
 
 /** Whether an error has interrupted the host's processing of ticks and promises. The rest of them has to wait. */
 export const round = { interrupted: false }
@@ -90,6 +94,7 @@ let endAwaits: (() => void) | null = null
 let endLightly: (() => void) | null = null
 
 export function startTracking(watch: 'close' | 'light'): void {
+  reporters.add(reportHere)
   if (watch === 'light') {
     endLightly = watchAwaitsLightly(watchedLightly, markIfOfStory)
     return
@@ -102,11 +107,12 @@ export function stopTracking(watch: 'close' | 'light'): void {
   if (watch === 'light') {
     endLightly?.()
     endLightly = null
-    return
+  } else {
+    tracking?.disable()
+    endAwaits?.()
+    endAwaits = null
   }
-  tracking?.disable()
-  endAwaits?.()
-  endAwaits = null
+  if (endLightly === null && endAwaits === null) reporters.delete(reportHere)
 }
 
 /** Returns the lightly watched world whose code is running. Returns null for code of observers. */
@@ -181,13 +187,14 @@ export function outsideHandlers<T>(call: () => T): T {
   }
 }
 
-/** One function for each copy of the package, because any of them may be running the program. */
-const reporters = sharedByCopies<((sentence: string) => void)[]>('unavailable', [])
-reporters.push((sentence) => {
+/** One function for each copy of the package that watches a run, because any of them may be running the program. */
+const reporters = sharedByRealms('reporters', (realm) => new realm.Set<(sentence: string) => void>())
+
+function reportHere(sentence: string): void {
   watchedLightly()?.suspect()
   const site = currentSite()
   site?.world.nondeterministic(site, sentence)
-})
+}
 
 /** Reports that a program has asked for a function that the simulation lacks. This violates `determinism`, with this sentence. */
 export function reportUnavailable(sentence: string): void {

@@ -14,6 +14,14 @@ export const clock = 'ask env.now()'
 const timer = 'use env.setTimer(name, ms) or env.sleep(ms)'
 const network = 'use env.send or env.call'
 
+/** The advice for a member of a cluster that calls a real function of Node. */
+export const IMPORT_FIRST =
+  "a module may have saved this function before seedbed replaced it. Import 'seedbed/node' before that module, or let each member load it: cluster(file, { start })"
+
+/** The advice for a process that uses Node's clocks, timers or random numbers. */
+export const RUN_UNCHANGED =
+  "to run such code unchanged, start it with cluster of 'seedbed/node': servers: cluster(({ id, peers, send, onMessage }) => new YourServer(…))"
+
 /** Path from the global object → its functions → the replacement. `node:` stands for a module of Node. */
 const table: readonly (readonly [path: string, keys: readonly string[], instead: string])[] = [
   ['Math', ['random'], random],

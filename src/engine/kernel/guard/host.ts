@@ -56,6 +56,24 @@ export function builtinModule<T>(name: string): T | undefined {
   }
 }
 
+type Realm = typeof globalThis
+
+/** Node's own global object. jest runs each test file with another one. */
+const mainRealm =
+  builtinModule<{ runInThisContext(code: string): Realm }>('node:vm')?.runInThisContext('globalThis') ??
+  globalThis
+
+/**
+ * Returns a value that all copies of this package in a thread share. In jest, a test loads `seedbed` in its sandbox, and `seedbed/node` outside it.
+ *
+ * @param make - creates the value with the classes of the main realm, so that it keeps no sandbox in memory
+ */
+export function sharedByRealms<T extends object>(name: string, make: (realm: Realm) => T): T {
+  const key = Symbol.for(`seedbed.${name}`)
+  if (!(key in mainRealm)) Object.defineProperty(mainRealm, key, { value: make(mainRealm), writable: true })
+  return Reflect.get(mainRealm, key) as T
+}
+
 const hooks = builtinModule<AsyncHooks>('node:async_hooks')
 let asked = 0
 

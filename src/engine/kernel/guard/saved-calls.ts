@@ -7,7 +7,7 @@ import { actingHost } from '../acting.js'
 import { isOwnCode, packageFolderOf } from '../own-code.js'
 import { isReporting } from './calling-line.js'
 import { currentSite, outsideHandlers, watchedLightly } from './context.js'
-import { clock, forbidden } from './forbidden.js'
+import { clock, forbidden, IMPORT_FIRST } from './forbidden.js'
 import { builtinModule, hostGlobals } from './host.js'
 import { unwrapped } from './wrappers.js'
 
@@ -76,10 +76,12 @@ export async function findSavedCall(
 ): Promise<SavedCall | undefined> {
   let found: SavedCall | undefined
   const stop = breakAtOriginals((original) => {
-    // Hosted programs get simulated functions, which may use the real ones.
-    if (found?.byHandler || actingHost() !== null) return
+    // Programs in files load their modules in the simulation, so they cannot have saved a real function.
+    const host = actingHost()
+    if (found?.byHandler || (host !== null && host.sharesModules !== true)) return
     const inHandler = watchedLightly()?.handles === true || currentSite() !== null
-    if (inHandler || found === undefined) found = outsideHandlers(() => callOf(original, inHandler)) ?? found
+    if (inHandler || found === undefined)
+      found = outsideHandlers(() => callOf(original, inHandler, host !== null)) ?? found
   })
   if (stop === undefined) return undefined
   try {
@@ -133,7 +135,7 @@ function breakAtOriginals(onCall: (original: Original) => void): (() => void) | 
 const ENOUGH_FRAMES = 40
 
 /** Describes the call at which a breakpoint has stopped. Returns undefined if seedbed or Node has made it. */
-function callOf({ call, instead }: Original, byHandler: boolean): SavedCall | undefined {
+function callOf({ call, instead }: Original, byHandler: boolean, byMember: boolean): SavedCall | undefined {
   const stacks = Error as { stackTraceLimit?: number }
   const { stackTraceLimit } = stacks
   stacks.stackTraceLimit = ENOUGH_FRAMES
@@ -155,6 +157,7 @@ function callOf({ call, instead }: Original, byHandler: boolean): SavedCall | un
   if (innermost === undefined) return undefined
   const inPackage = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(outer[0].path)?.[1]
   const line = `${placeOf(innermost)}${inPackage === undefined ? '' : `, through the package ${inPackage}`}`
+  if (byMember) return { sentence: `a member called the real ${call} (${line}): ${IMPORT_FIRST}`, byHandler }
   const sentence = byHandler
     ? `a handler called ${call} (${line}) by a reference that was saved before the run: ${instead}, which the seed decides`
     : `${call} was called outside of handlers (${line}), and the seed does not decide its result`

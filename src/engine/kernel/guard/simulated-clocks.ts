@@ -1,5 +1,5 @@
 /** Programs reach their virtual time through the same properties that fake timers replace. During runs, the fakes are therefore set aside. */
-import { builtinModule, hostGlobals } from './host.js'
+import { builtinModule, sharedByRealms } from './host.js'
 
 type Holder = Record<string, unknown>
 
@@ -11,8 +11,8 @@ interface Slot {
 
 const TIMERS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kind}`, `clear${kind}`])
 
-/** The clocks and timers that programs need. Empty unless programs are loaded. */
-let simulated: readonly Slot[] = []
+/** The clocks and timers that programs need, by global object. Empty unless programs are loaded. */
+const simulated = sharedByRealms('clocks', (realm) => new realm.WeakMap<object, readonly Slot[]>())
 
 /** Gives each property the value of its slot. Returns the former values of those that differed. */
 function exchange(slots: readonly Slot[]): Slot[] {
@@ -27,16 +27,16 @@ function exchange(slots: readonly Slot[]): Slot[] {
 
 /** Puts the simulated clocks in place. Returns the function that restores the fakes. */
 export function setFakesAside(): () => void {
-  const fakes = exchange(simulated)
+  const fakes = exchange(simulated.get(globalThis) ?? [])
   return () => void exchange(fakes)
 }
 
 /** Calls the code that replaces Node's clocks. Fakes of vitest or sinon stay on top, and leave the replacements behind when they are removed. */
-export function simulateClocks(replace: () => void): void {
+export function simulateClocks(replace: () => void, realm: object = globalThis): void {
   const promises = builtinModule<Holder>('node:timers/promises')
   const holders: [holder: unknown, keys: string[], list?: string][] = [
-    [globalThis, [...TIMERS, 'Date', 'performance', 'Intl', 'Temporal']],
-    [hostGlobals.process, ['hrtime']],
+    [realm, [...TIMERS, 'Date', 'performance', 'Intl', 'Temporal']],
+    [Reflect.get(realm, 'process'), ['hrtime']],
     [builtinModule('node:timers'), TIMERS, 'timersModuleMethods'],
     [promises, TIMERS, 'timersPromisesModuleMethods'],
     [promises?.scheduler, ['wait']],
@@ -55,7 +55,10 @@ export function simulateClocks(replace: () => void): void {
   })
   const fakes = exchange(faked)
   replace()
-  simulated = places.map(({ holder, key }) => ({ holder, key, value: holder[key] }))
+  simulated.set(
+    realm,
+    places.map(({ holder, key }) => ({ holder, key, value: holder[key] })),
+  )
   for (const { holder, key, keeper, field } of faked) keeper[field] = holder[key]
   exchange(fakes)
 }

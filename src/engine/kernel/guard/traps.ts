@@ -2,7 +2,7 @@ import { shown } from '../../input/index.js'
 import { actingHost, actingTurn } from '../acting.js'
 import { actingStory, currentSite, mayBePage, outsideHandlers, uncounted, watchedLightly } from './context.js'
 import { hasFakeTimersModule, unfaked } from './fake-timers.js'
-import { clock, forbidden, type Forbidden } from './forbidden.js'
+import { clock, forbidden, type Forbidden, RUN_UNCHANGED } from './forbidden.js'
 import { builtinModule, hostGlobals } from './host.js'
 import { atLine, caller, isReporting, NondeterminismError } from './calling-line.js'
 import { setFakesAside } from './simulated-clocks.js'
@@ -250,6 +250,6 @@ function refuseInHandlers(call: string, usual: string): void {
   if (site === null || isReporting()) return
   const where = atLine(outsideHandlers(caller).line)
   const sentence = `${site.node} called ${call}${where} ${site.during}: ${instead}, which the seed decides`
-  site.world.nondeterministic(site, sentence)
+  site.world.nondeterministic(site, program === null ? `${sentence}\n${RUN_UNCHANGED}` : sentence)
   throw new NondeterminismError(sentence)
 }

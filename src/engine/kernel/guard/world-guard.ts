@@ -15,6 +15,7 @@ import {
   present,
   tracksPromises,
 } from './context.js'
+import { IMPORT_FIRST } from './forbidden.js'
 import { attended, guarded, outlives } from './guard.js'
 import type { RealWork } from './real-work.js'
 import { startedByRun } from './rejections.js'
@@ -112,6 +113,7 @@ class CloseGuard implements WorldGuard, Watched {
       `${started}${atLine(programLine())}, which no simulation decides (${site.during})`,
       ...(call === undefined ? [] : [`the call was ${call}`]),
       ...(isClient ? ['import the packages of clients after seedbed/node'] : []),
+      ...(actingHost()?.sharesModules ? [IMPORT_FIRST] : []),
     ]
     this.nondeterministic(site, parts.join('; '))
   }
@@ -151,7 +153,7 @@ class CloseGuard implements WorldGuard, Watched {
     }
     if (!node.up || node.incarnation !== site.incarnation) {
       // A handler that was waiting may have been about to await this promise when its node crashed.
-      if (error === CRASH_SIGNAL && !site.waits)
+      if (error === CRASH_SIGNAL && !site.waits && !node.lastEnv?.host)
         this.nondeterministic(site, `${stray} met the crash of ${node.id}`)
       else if (cameBeforeCrash(error, node, site)) report()
       return

@@ -1,7 +1,7 @@
-import { sharedByCopies } from '../../input/index.js'
+import { sharedByRealms } from './host.js'
 
 /** Traps and the hosts of programs put proxies around clocks and sources of randomness. A breakpoint needs the function itself. */
-const targets = sharedByCopies('wrapped-functions', new WeakMap<object, unknown>())
+const targets = sharedByRealms('wrapped-functions', (realm) => new realm.WeakMap<object, unknown>())
 
 /** Records that a proxy passes its calls on to a function, and returns the proxy. */
 export function wrapping<W>(original: unknown, wrapper: W): W {

@@ -6,6 +6,8 @@ import { type RunSummary, summarize } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
 import type { CampaignResult } from '../campaign-result.js'
 import { outlives, runFrom } from './confirm.js'
+import { MemberSharing } from './member-sharing.js'
+import type { Plan } from '../../run/plan.js'
 import { OuterState, type Outliving } from './outer-state.js'
 import { runTwice, type VerifyOptions } from './verify-run.js'
 import { subjectOf } from '../../run/subject.js'
@@ -41,18 +43,25 @@ type Origin = 'here' | 'this-version' | 'any-version'
 export class Repetition {
   private readonly selected = new Map<number, { readonly first: RunSummary; readonly origin: Origin }>()
   private readonly early = new Set<number>()
+  /** The first runs, whatever their verdict. */
+  private readonly $firstRuns: RunSummary[] = []
+  private readonly $members: MemberSharing | undefined
+  private $shared: Promise<RunSummary | undefined> | undefined
 
   /** @param from - the first seed of all shards */
   constructor(
     private readonly scenario: Scenario,
     private readonly from: number,
     private readonly options: RepeatOptions,
-  ) {}
+  ) {
+    this.$members = options.isListed ? undefined : MemberSharing.of(subjectOf(scenario, options))
+  }
 
   /** Call it for each run of the campaign. */
   look(first: RunSummary, origin: Origin = 'here'): void {
     const { seed, verdict } = first
     const offset = seed - this.from
+    if (offset < MOST_WATCHED) this.$firstRuns.push(first)
     if (verdict !== 'pass') return
     if (offset < MOST_WATCHED) this.early.add(seed)
     // The last seed of each ten needs three other runs for its plan.
@@ -66,10 +75,41 @@ export class Repetition {
     const { scenario, options } = this
     const { isIsolated } = hostingOf(subjectOf(scenario, options).parts)
     const outer = isIsolated || options.isListed ? undefined : this.$outer
+    const shared = await this.$sharing()
+    if (shared !== undefined) return shared
+    // Members may save the simulated functions, and processes may not.
+    const reachesSaved =
+      this.$members?.hasSavedClock === true || (!this.$members?.areAllServers && outer?.reachesSaved)
     const work = async (): Promise<RunSummary | undefined> =>
-      (await this.differing()) ?? (outer?.reachesSaved ? this.calling() : undefined)
+      (await this.differing()) ?? (reachesSaved ? this.calling() : undefined)
     // A test may collect values in its checks, and expects them once for each seed.
     return outer?.withoutChanges(work) ?? work()
+  }
+
+  /**
+   * Returns a run in which the members of a cluster depend on a variable that they share, as a failed one.
+   *
+   * @param failure - a failure of the campaign. If it also occurs without sharing, it counts, and the result is undefined
+   */
+  async $sharing(failure?: { readonly seed: number; readonly plan: Plan }): Promise<RunSummary | undefined> {
+    const shared = await (this.$shared ??= this.$findSharing())
+    if (shared === undefined || failure === undefined) return shared
+    return (await this.$members!.failsApart(failure.seed, failure.plan)) ? undefined : shared
+  }
+
+  /** The sentence about variables that `$sharing` could not test. */
+  get $warning(): string | undefined {
+    return this.$members?.warning
+  }
+
+  private async $findSharing(): Promise<RunSummary | undefined> {
+    const runs = this.$firstRuns.sort((a, b) => a.seed - b.seed)
+    if (runs.length === 0) return undefined
+    // A campaign may have ended at its first seed, because of a variable that matters only after a crash.
+    const found = await this.$members?.find(Array.from({ length: MOST_WATCHED }, (_, i) => runs[0].seed + i))
+    if (found === undefined) return undefined
+    const run = runs.find(({ seed }) => seed === found.seed) ?? runs[0]
+    return { ...run, verdict: 'fail', violations: [found.violation], undecided: [] }
   }
 
   private get $outer(): OuterState | undefined {

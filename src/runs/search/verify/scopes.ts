@@ -69,6 +69,40 @@ export class Scopes {
 
   /** Calls `work` with the scopes. Returns undefined if the host has no inspector. */
   static use<T>(work: (scopes: Scopes) => T): T | undefined {
+    return Scopes.open((scopes) => {
+      try {
+        return work(scopes)
+      } finally {
+        scopes.session.disconnect()
+      }
+    })
+  }
+
+  /** Runs statements in the scope of some functions whenever `work` calls one of them. They are conditions of breakpoints, and never pause. */
+  static async evaluating(
+    statements: ReadonlyMap<object, string>,
+    work: () => Promise<unknown>,
+  ): Promise<void> {
+    let session: Scopes['session'] | undefined
+    Scopes.open((scopes) => {
+      ;({ session } = scopes)
+      // The code of the user may contain `debugger`.
+      session.on('Debugger.paused', () => scopes.post('Debugger.resume', {}))
+      scopes.post('Debugger.enable', {})
+      for (const [code, text] of statements) {
+        const { objectId } = scopes.properties(code)
+        session.post(
+          'Debugger.setBreakpointOnFunctionCall',
+          { objectId, condition: `${text}; false` },
+          () => {},
+        )
+      }
+    })
+    await work().finally(() => session?.disconnect())
+  }
+
+  /** Does the same as `use`, but `work` has to end the session. */
+  private static open<T>(work: (scopes: Scopes) => T): T | undefined {
     const inspector = builtinModule<Inspector>('node:inspector')
     if (inspector === undefined) return undefined
     const scopes = new Scopes(inspector)
@@ -83,7 +117,6 @@ export class Scopes {
       // This is another engine, or the inspector is switched off.
       return undefined
     } finally {
-      scopes.session.disconnect()
       delete shared[Symbol.for(EXCHANGE)]
       delete exchange.asked
       delete exchange.scopes

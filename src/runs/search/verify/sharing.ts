@@ -6,6 +6,8 @@ import { configure, serverIds, type Parameters, type Scenario } from '../../scen
 import { divergenceOf } from './divergence.js'
 import { OuterState, type Outliving } from './outer-state.js'
 
+export const SHARED_STATE = 'shared-state'
+
 /** Two servers that depend on variables they share. @internal */
 export interface Sharing {
   readonly seed: number

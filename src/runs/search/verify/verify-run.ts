@@ -1,5 +1,6 @@
-import { type Env, type ProcessFactory, RandomStream } from '../../../engine/kernel/index.js'
+import { type Env, type Process, type ProcessFactory, RandomStream } from '../../../engine/kernel/index.js'
 import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
+import { clusterOf } from '../../../engine/kernel/member-state.js'
 import { createProcess } from '../../../engine/kernel/process.js'
 import {
   type Mutant,
@@ -44,7 +45,7 @@ class DrawLog {
   }
 
   private factory(of: ProcessFactory): ProcessFactory {
-    return (env: Env) => {
+    const watched = (env: Env): Process => {
       const incarnation = (this.incarnations.get(env.id) ?? 0) + 1
       this.incarnations.set(env.id, incarnation)
       const logged = new Set<RandomStream>()
@@ -69,6 +70,8 @@ class DrawLog {
         .add(Object.getPrototypeOf(env) as object)
       return createProcess(of, env)
     }
+    // Checks need the mark of a cluster, to skip a member that is starting.
+    return clusterOf(of)?.starts.length ? Object.assign(watched, of) : watched
   }
 }
 

@@ -1,4 +1,5 @@
-import { CRASH_SIGNAL, type HostEnv, type RandomStream } from '../../../engine/kernel/index.js'
+import type { HostEnv, RandomStream } from '../../../engine/kernel/index.js'
+import { isCrashSignal } from '../../../engine/kernel/host-env.js'
 import { AsyncResource } from 'node:async_hooks'
 
 /**
@@ -28,7 +29,7 @@ export class Effects {
     try {
       return act()
     } catch (error) {
-      if (error !== CRASH_SIGNAL) throw error
+      if (!isCrashSignal(error)) throw error
       this.over = true
       return instead
     }

@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs'
+import { isCrashSignal } from '../../../engine/kernel/host-env.js'
 import {
   actingHost,
   CRASH_SIGNAL,
@@ -7,6 +8,7 @@ import {
   type HostHooks,
   type NodeId,
 } from '../../../engine/kernel/index.js'
+import { isError, isNativePromise } from '../../../engine/input/any-realm.js'
 import { Addresses } from './addresses.js'
 import { CensusOfProgram } from './census.js'
 import { Effects } from './effects.js'
@@ -36,6 +38,8 @@ export interface Running extends ProgramOptions {
   readonly statedEnv?: ProgramOptions['env']
   /** Whether the program receives standard input. */
   readonly input?: boolean
+  /** Whether its code has been loaded outside the simulation, and so shares its modules with other nodes. */
+  readonly sharesModules?: boolean
   /** Creates the runtime of an incarnation. It must not run code of the program yet. */
   readonly runtime: (machine: Machine, options: Running) => Runtime
 }
@@ -110,6 +114,11 @@ export class Program implements Machine, HostHooks, ClientProcess {
 
   get loadedModules(): number {
     return this.#runtime.loadedModules ?? 0
+  }
+
+  /** @internal */
+  get sharesModules(): boolean {
+    return this.options.sharesModules === true
   }
 
   get longTimers(): ReadonlyMap<string, boolean> {
@@ -281,7 +290,7 @@ export class Program implements Machine, HostHooks, ClientProcess {
     } catch (error) {
       fatal = { error }
     }
-    if (fatal !== undefined && fatal.error !== CRASH_SIGNAL && !this.#effects.over) this.dieOf(fatal.error)
+    if (fatal !== undefined && !isCrashSignal(fatal.error) && !this.#effects.over) this.dieOf(fatal.error)
   }
 
   handledLate(promise: Promise<unknown>): void {
@@ -309,7 +318,7 @@ export class Program implements Machine, HostHooks, ClientProcess {
     this.#runtime.enter?.()
     try {
       const result = work()
-      if (result instanceof Promise) result.catch((error) => this.uncaught(error, 'uncaughtException'))
+      if (isNativePromise(result)) result.catch((error) => this.uncaught(error, 'uncaughtException'))
     } catch (error) {
       this.uncaught(error, 'uncaughtException')
     }
@@ -354,9 +363,10 @@ export class Program implements Machine, HostHooks, ClientProcess {
   /** Ends the program with an error that it cannot catch. */
   protected dieOf(error: unknown): void {
     try {
-      const text = error instanceof Error ? (error.stack ?? String(error)) : String(error)
+      // The log is part of the digest, and a test runner decides the stacks of the modules that it has loaded.
+      const text = (isError(error) && !this.sharesModules ? error.stack : undefined) ?? String(error)
       for (const line of text.split('\n')) this.line('stderr', line)
-      const reason = portable(error instanceof Error ? error.message : String(error))
+      const reason = portable(isError(error) ? error.message : String(error))
       const mayFail = this.options.mayFail === true || this.#tcp.tap?.ended !== undefined
       this.#failure = { reason, ...(!mayFail && { error }) }
       try {
@@ -366,7 +376,7 @@ export class Program implements Machine, HostHooks, ClientProcess {
       }
       this.terminate(reason)
     } catch (crash) {
-      if (crash !== CRASH_SIGNAL) throw crash
+      if (!isCrashSignal(crash)) throw crash
     }
   }
 

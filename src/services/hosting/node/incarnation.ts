@@ -32,6 +32,8 @@ export interface Incarnation extends Pick<
   readonly main: Incarnation
   /** The thread whose code is running. */
   readonly running: Incarnation
+  /** Whether it runs functions of the test. It then has the test's modules, `console` and global variables. */
+  readonly sharesModules?: boolean
   readonly files: FilesApi
   /** The loaded modules of a main thread, by file. */
   readonly modules?: Readonly<Record<string, { readonly exports: unknown } | undefined>>

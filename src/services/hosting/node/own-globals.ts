@@ -13,20 +13,16 @@ import { portableStack, STACK_DEPTH } from './portable-stack.js'
 import { isReviewed, propertiesOf, refusing } from './stand-ins/unreviewed.js'
 import { propertiesOfLinux } from './stand-ins/platform.js'
 
-/** The global variables and process-wide settings of one program. They are in place only while its code runs. */
-export class OwnGlobals {
-  private own: Properties = []
-  private shared: Properties = []
-  // A full listing, so that nothing that happened before this program counts as its own.
-  private outside = Outside.list()
-  /** The global names at the end of the program's last event. */
-  private names: GlobalNames | undefined
-  private ownKeys: readonly GlobalName[] = []
+/** The process-wide settings of one program. They are in place only while its code runs. */
+export class OwnSettings {
   readonly defaults: Required<NodeDefaults>
   private values: unknown[]
   private before: unknown[] = []
 
-  constructor(env: HostEnv) {
+  constructor(
+    env: HostEnv,
+    private readonly settings = settingsOfModules,
+  ) {
     this.defaults = defaultsOf(env)
     this.values = settings.map(([holder, name, first]) =>
       first ? first(this.defaults) : (Reflect.get(holder, name) as unknown),
@@ -35,25 +31,55 @@ export class OwnGlobals {
 
   /** Installs the program's values before its code runs. */
   install(): void {
+    this.before = this.exchange(this.values)
+  }
+
+  /** Removes the program's values after its code has run. */
+  uninstall(): void {
+    this.values = this.exchange(this.before)
+  }
+
+  /** Sets the settings that differ, and returns the former values. */
+  private exchange(values: readonly unknown[]): unknown[] {
+    return this.settings.map(([holder, name], i) => {
+      const former: unknown = Reflect.get(holder, name)
+      if (former !== values[i]) Reflect.set(holder, name, values[i])
+      return former
+    })
+  }
+}
+
+/** The settings and the global variables of a program that loads its own modules. */
+export class OwnGlobals extends OwnSettings {
+  private own: Properties = []
+  private shared: Properties = []
+  // A full listing, so that nothing that happened before this program counts as its own.
+  private outside = Outside.list()
+  /** The global names at the end of the program's last event. */
+  private names: GlobalNames | undefined
+  private ownKeys: readonly GlobalName[] = []
+
+  constructor(env: HostEnv) {
+    super(env, settings)
+  }
+
+  override install(): void {
     const outside = Outside.now()
     if (outside !== this.outside) this.names = undefined
     this.outside = outside
     this.shared = take(this.outside.shared)
     put(this.own)
-    this.before = valuesNow()
-    change(this.before, this.values)
+    super.install()
   }
 
-  /** Removes the program's values after its code has run. */
-  uninstall(): void {
+  override uninstall(): void {
     if (this.names?.areComplete() !== true) {
       this.names = new GlobalNames()
       this.ownKeys = this.names.all.filter((key) => !this.outside.known.has(key))
     }
     this.own = take(this.ownKeys)
     put(this.shared)
-    this.values = valuesNow()
-    change(this.values, this.before)
+    super.uninstall()
   }
 }
 
@@ -117,7 +143,7 @@ const highWaterMark = (ofObjects: boolean): object =>
 type Setting = readonly [holder: object, name: string, first?: (defaults: Required<NodeDefaults>) => unknown]
 
 /** Settings that apply to the whole process in Node. Each program has its own values: the object, the property, and the initial value. */
-const settings: readonly Setting[] = [
+const settingsOfModules: readonly Setting[] = [
   [http, 'globalAgent', () => new http.Agent(agent)],
   [https, 'globalAgent', () => new https.Agent(agent)],
   [highWaterMark(false), 'value', (defaults) => defaults.highWaterMark],
@@ -129,6 +155,11 @@ const settings: readonly Setting[] = [
     (defaults) => defaults.autoSelectFamilyAttemptTimeout,
   ],
   [Buffer, 'poolSize', (defaults) => defaults.bufferPoolSize],
+]
+
+/** These and the settings that a program shares with the test if it shares its modules. */
+const settings: readonly Setting[] = [
+  ...settingsOfModules,
   [EventEmitter, 'defaultMaxListeners'],
   [Error, 'stackTraceLimit', () => STACK_DEPTH],
   [Error, 'prepareStackTrace', () => portableStack],
@@ -140,14 +171,6 @@ const settings: readonly Setting[] = [
 /** Returns whether a property is one of these settings. */
 export const isSetting = (holder: object, key: PropertyKey): boolean =>
   settings.some((setting) => setting[0] === holder && setting[1] === key)
-
-const valuesNow = (): unknown[] => settings.map(([holder, name]) => Reflect.get(holder, name) as unknown)
-
-/** Sets the settings that differ. Most programs change none. */
-function change(from: readonly unknown[], to: readonly unknown[]): void {
-  for (let i = 0; i < settings.length; i++)
-    if (from[i] !== to[i]) Reflect.set(settings[i][0], settings[i][1], to[i])
-}
 
 const require = createRequire(import.meta.url)
 

@@ -1,7 +1,9 @@
 import type { EventEmitter } from 'node:events'
+import { isCrashSignal } from '../../../engine/kernel/host-env.js'
 import { isBuiltin } from 'node:module'
 import type { PassThrough } from 'node:stream'
-import { CRASH_SIGNAL } from '../../../engine/kernel/index.js'
+import { isNativePromise } from '../../../engine/input/any-realm.js'
+import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { errorOfRejection } from '../machine/errors.js'
 import type { Running } from '../machine/program.js'
 import type { Machine, Origin, Runtime } from '../machine/runtime.js'
@@ -17,9 +19,10 @@ import { graphFor } from './native/add-ons.js'
 import { variablesOfNext } from './next-start.js'
 import { isRefusal, OtherRuntimes } from './other-runtimes.js'
 import { OwnBuiltIns } from './own-built-ins.js'
-import { modulesOfNode, OwnGlobals } from './own-globals.js'
+import { modulesOfNode, OwnGlobals, OwnSettings } from './own-globals.js'
 import { consoleOf, processOf } from './process.js'
 import { standIn } from './stand-ins/index.js'
+import { hideStackFormatting, variablesOfTest } from './stand-ins/test-realm.js'
 import { explainByConnection } from './tcp/origin.js'
 import { Workers } from './workers/workers.js'
 import { absolute, onHost } from '../../../tools/system/paths.js'
@@ -29,8 +32,10 @@ standIn()
 
 /** The code of a Node program that has no file, or is a client. */
 interface Code {
-  /** Runs the program and returns its exports. */
-  readonly main?: () => unknown
+  /** Runs the program and returns its exports. With a file, it gets the exports of that file, and its result replaces them. */
+  readonly main?: (exports: any) => unknown
+  /** Whether it goes on when it has no timer or socket left. */
+  readonly keepsRunning?: boolean
   readonly operation?: (input: unknown, exports: unknown) => Promise<void>
 }
 
@@ -42,6 +47,13 @@ export function inNode<T extends Omit<Running, 'runtime'> & Code>(program: T): T
     ...(file !== undefined && { project: projectOf(file) }),
     runtime: (machine, options) => new NodeRuntime(machine, options),
   }
+}
+
+/** The parts of Node of which each incarnation has its own. */
+interface Parts {
+  readonly process: NodeJS.Process & EventEmitter
+  readonly graph: Graph
+  readonly globals: Record<string, unknown>
 }
 
 /** The main thread of a Node program: its modules, its globals and its worker threads. */
@@ -61,16 +73,15 @@ class NodeRuntime implements Runtime, Incarnation {
   readonly census
   readonly handles = new Set<object>()
   readonly leftovers = new Set<{ disable(): void }>()
-  readonly globals: Record<string, unknown>
+  readonly sharesModules: boolean
   exports: unknown
   activeConnection: Opened | undefined
-  private readonly graph: Graph
-  private readonly ownGlobals: OwnGlobals
+  private parts: Parts | undefined
+  private readonly settings: OwnSettings
   private readonly ownBuiltIns: OwnBuiltIns | undefined
   private readonly otherRuntimes: OtherRuntimes
   private readonly workers: Workers
-  private readonly idleness: Idleness
-  private readonly process: NodeJS.Process & EventEmitter
+  private readonly idleness: Idleness | undefined
   private filesApi: FilesApi | undefined
 
   constructor(
@@ -89,13 +100,30 @@ class NodeRuntime implements Runtime, Incarnation {
     this.record = machine.record
     this.census = machine.census
     const { env } = machine.effects
-    this.ownGlobals = new OwnGlobals(env)
-    const isDeaf = (): boolean => options.input === true && !this.process.stdin.readableDidRead
-    const otherRuntimes = (this.otherRuntimes = new OtherRuntimes(machine, isDeaf))
-    const process = (this.process = processOf({
+    const { file, input, replace, sharesModules = false } = options
+    this.sharesModules = sharesModules
+    this.settings = sharesModules ? new OwnSettings(env) : new OwnGlobals(env)
+    const isDeaf = (): boolean => input === true && !this.process.stdin.readableDidRead
+    this.otherRuntimes = new OtherRuntimes(machine, isDeaf)
+    const fileSystem = (): Machine['fileSystem'] => machine.fileSystem
+    const line = machine.line.bind(machine)
+    this.workers = new Workers({ main: this, fileSystem, line, replace }, this.settings)
+    // Most functions of a test use neither `process` nor `fetch`, and creating them takes longer than a hundred events.
+    if (sharesModules) hideStackFormatting()
+    else this.parts = this.createParts()
+    // Clients wait for their next operation, members for messages, and programs with standard input for more of it.
+    const waits = options.operation !== undefined || input === true || options.keepsRunning === true
+    this.idleness = waits ? undefined : new Idleness(this, this.process)
+    this.ownBuiltIns = file === undefined ? undefined : new OwnBuiltIns(env)
+    begin(machine, this)
+  }
+
+  private createParts(): Parts {
+    const { machine, options, otherRuntimes } = this
+    const process = processOf({
       file: options.file ?? 'client',
       args: options.args ?? [],
-      env: options.env ?? {},
+      env: { ...(this.sharesModules && variablesOfTest()), ...options.env },
       observer: machine.record.observer,
       pid: machine.pid,
       input: options.input ?? false,
@@ -103,7 +131,7 @@ class NodeRuntime implements Runtime, Incarnation {
       killed: (signal) => machine.terminate(`killed by ${signal}`),
       later: (act) => void machine.loop.add('poll', act),
       output: { ...machine.output, stderr: otherRuntimes.watching(machine.output.stderr) },
-    }))
+    })
     const own = { process, console: consoleOf(process) }
     const builtin = modulesOfNode(own)
     Object.assign(process, {
@@ -111,30 +139,36 @@ class NodeRuntime implements Runtime, Incarnation {
     })
     // Packages such as @fastify/autoload load TypeScript files only if Node says that it can.
     Object.defineProperty(process, 'features', { value: { ...process.features, typescript: 'transform' } })
-    this.graph = graphFor(this, builtin, options.replace)
-    const fileSystem = (): Machine['fileSystem'] => machine.fileSystem
-    const line = machine.line.bind(machine)
-    this.workers = new Workers({ main: this, fileSystem, line, replace: options.replace }, this.ownGlobals)
-    this.globals = Object.assign(fetchGlobals(this.graph), own)
-    this.idleness = new Idleness(this, process)
-    this.ownBuiltIns = options.file === undefined ? undefined : new OwnBuiltIns(env)
-    begin(machine, this)
+    const graph = graphFor(this, builtin, options.replace)
+    return { process, graph, globals: Object.assign(fetchGlobals(graph), own) }
+  }
+
+  private get own(): Parts {
+    return (this.parts ??= outsideHandlers(() => this.createParts()))
+  }
+
+  private get process(): Parts['process'] {
+    return this.own.process
+  }
+
+  get globals(): Parts['globals'] {
+    return this.own.globals
   }
 
   get nodeDefaults(): Runtime['nodeDefaults'] {
-    return this.ownGlobals.defaults
+    return this.settings.defaults
   }
 
   get loadedModules(): number {
-    return this.graph.size
+    return this.parts?.graph.size ?? 0
   }
 
   get modules(): Graph['modules'] {
-    return this.graph.modules
+    return this.own.graph.modules
   }
 
   get hasFinished(): boolean {
-    return this.idleness.isOver
+    return this.idleness?.isOver === true
   }
 
   get running(): Incarnation {
@@ -151,13 +185,17 @@ class NodeRuntime implements Runtime, Incarnation {
 
   start(): unknown {
     const { file, main, preload = [], args = [] } = this.options
-    Object.assign(this.process.env, variablesOfNext(file ?? '', args, onHost(absolute('.'))))
+    if (file !== undefined)
+      Object.assign(this.process.env, variablesOfNext(file, args, onHost(absolute('.'))))
     this.loop.wake('timers')
     if (file !== undefined && this.options.input === true) this.otherRuntimes.starts(file)
-    for (const one of preload) this.graph.preload(absolute(one))
-    const exports = file === undefined ? main?.() : this.graph.start(absolute(file))
+    for (const one of preload) this.own.graph.preload(absolute(one))
+    const loaded = file === undefined ? undefined : this.own.graph.start(absolute(file))
+    const exports = main === undefined ? loaded : loaded instanceof Promise ? loaded.then(main) : main(loaded)
     const keep = (all: unknown): unknown => (this.exports = all)
-    return exports instanceof Promise ? this.idleness.startsUntil(exports.then(keep)) : keep(exports)
+    if (!isNativePromise(exports)) return keep(exports)
+    const started = exports.then(keep)
+    return this.idleness?.startsUntil(started) ?? started
   }
 
   input(text: string): void {
@@ -173,7 +211,7 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   enter(): void {
-    this.ownGlobals.install()
+    this.settings.install()
     this.ownBuiltIns?.install()
   }
 
@@ -186,16 +224,14 @@ class NodeRuntime implements Runtime, Incarnation {
       this.activeConnection = undefined
       // Otherwise the caller of the run would keep the program's clock and timers.
       this.ownBuiltIns?.uninstall()
-      this.ownGlobals.uninstall()
+      this.settings.uninstall()
     }
   }
 
   private endIfIdle(): void {
-    const { operation, input } = this.options
-    // Clients wait for their next operation, and programs with standard input for more of it.
-    if (this.effects.over || operation !== undefined || input === true) return
+    if (this.effects.over) return
     try {
-      this.idleness.check()
+      this.idleness?.check()
     } catch (error) {
       this.machine.uncaught(error, 'uncaughtException')
     }
@@ -211,7 +247,7 @@ class NodeRuntime implements Runtime, Incarnation {
 
   catches(thrown: unknown, origin: Origin, promise?: Promise<unknown>): { error: unknown } | undefined {
     const process: EventEmitter = this.process
-    if (this.workers.uncaught(thrown, origin, promise) || thrown === CRASH_SIGNAL || this.effects.over)
+    if (this.workers.uncaught(thrown, origin, promise) || isCrashSignal(thrown) || this.effects.over)
       return undefined
     // The program must not catch its own refusal.
     if (isRefusal(thrown)) return { error: thrown }
@@ -243,6 +279,6 @@ class NodeRuntime implements Runtime, Incarnation {
   release(): void {
     for (const one of this.leftovers) one.disable()
     this.leftovers.clear()
-    saveCaches()
+    if (this.parts !== undefined) saveCaches()
   }
 }

@@ -1,6 +1,6 @@
 /** Turns mistakes on and off in one thread, and records which code has run. */
 import { realpathSync } from 'node:fs'
-import { actingTurn } from '../../../engine/kernel/index.js'
+import { actingHost, actingTurn } from '../../../engine/kernel/index.js'
 import { editSources } from '../../load/edited-sources.js'
 import { isOwnFile } from '../../system/callers-folder.js'
 import { isOfPackage } from '../../system/loops.js'
@@ -39,7 +39,7 @@ export class Switchboard {
   }
 
   private readonly ask = (number: number): boolean => {
-    const isOfProcess = Boolean(actingTurn()?.node)
+    const isOfProcess = Boolean(actingTurn()?.node) && actingHost()?.isViewed !== true
     if (this.on === undefined) (isOfProcess ? this.recent : this.byOthers).add(number)
     return isOfProcess && number === this.on
   }

@@ -46,7 +46,10 @@ async function loadedWith({ files, ...subject }: PlantTask) {
   const { scenario, ...options } = await loaded(subject)
   const parts = scenario.options(options.parameters)
   if (hostingOf(parts).isIsolated)
-    throw new InputError('', `"${scenario.name}" has programs; expected processes that use Env`)
+    throw new InputError(
+      '',
+      `"${scenario.name}" has programs; expected processes that use Env, or a cluster that a function starts: cluster(() => new Server())`,
+    )
   return { board, scenario, options, parts }
 }
 

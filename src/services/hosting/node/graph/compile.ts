@@ -148,7 +148,11 @@ function transformed(
 
 function script(filename: string, source: string, head: string, code: string): Body {
   const key = `${head.length} ${filename}`
-  const text = counted(filename, key, `(${head}${code}\n})`, head.length + 1)
+  // With this comment, the inspector names the script by its path and not by a URL. Tools for coverage then skip it: its offsets are not those of the file.
+  const name = isOfPackage(filename)
+    ? ''
+    : `\n//# sourceURL=${onMachine(filename).replace(/[\n\r\u2028\u2029]/g, ' ')}`
+  const text = counted(filename, key, `(${head}${code}\n})`, head.length + 1) + name
   const create = (cachedData: Uint8Array | undefined): vm.Script =>
     new vm.Script(text, {
       filename: onMachine(filename),

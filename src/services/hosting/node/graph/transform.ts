@@ -3,6 +3,7 @@ import process from 'node:process'
 import vm from 'node:vm'
 import type * as Swc from '@swc/core'
 import type { Moved } from '../../../../tools/system/compiler/layout.js'
+import { withLateImports } from './late-imports.js'
 import { IMPORT, importsOf, isStatic, namesOf, withImportVariable, withoutSourceImports } from './lexer.js'
 import { isTypeScript } from './packages.js'
 import { translate, type Unit } from '../../../../tools/system/compiler/translate.js'
@@ -59,12 +60,15 @@ export function transform(
 
 function commonjs(unit: Unit, source: string): Transformed | undefined {
   const { options } = unit
-  const { code, moved } = swc(unit, source, {
+  const module: Swc.ModuleConfig = {
     type: 'commonjs',
     importInterop: options?.esModuleInterop === false ? 'none' : 'swc',
     ignoreDynamic: options?.module !== 'commonjs',
     preserveImportMeta: true,
-  })
+  }
+  const hoisted = swc(unit, source, module)
+  const late = withLateImports(source, hoisted.code)
+  const { code, moved } = late ? swc(unit, late.source, { ...module, lazy: late.lazy }, source) : hoisted
   const hasMeta = code.includes('import.') && importsOf(code)?.some(({ type }) => type === 'import-meta')
   if (hasMeta === true || awaitsOutside(code)) return undefined
   const all = options?.esModuleInterop === undefined ? code + EITHER_INTEROP : code

@@ -29,10 +29,10 @@ export function routeClocks(): void {
   })
   const { bigint } = originals.hrtime as unknown as { readonly bigint: () => bigint }
   Object.assign(process.hrtime, {
-    bigint: (): bigint => {
+    bigint: wrapping(bigint, (): bigint => {
       const incarnation = current()
       return incarnation === null ? bigint() : uptimeNanos(incarnation)
-    },
+    }),
   })
 }
 

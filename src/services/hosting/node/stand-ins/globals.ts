@@ -1,3 +1,4 @@
+import { inContext } from '../../machine/effects.js'
 import { classesOfFetch } from '../fetch-globals.js'
 import { globalDefined } from '../global-names.js'
 import { current, type Incarnation } from '../incarnation.js'
@@ -67,17 +68,27 @@ export function routeGlobals(): void {
     http,
     Object.fromEntries(ofHttp.map((name) => [name, () => Reflect.get(globalThis, name) as unknown])),
   )
+  routeOwnGlobals(globalThis)
+}
+
+/** Lets the global variables of a realm that each program has for itself lead to those of the running program. */
+export function routeOwnGlobals(realm: Realm): void {
   for (const name of names) {
-    const before = Object.getOwnPropertyDescriptor(globalThis, name)
+    const before = Object.getOwnPropertyDescriptor(realm, name)
     if (before === undefined) continue
-    let value = (globalThis as Record<string, unknown>)[name]
-    replace(globalThis, name, {
+    let value: unknown = Reflect.get(realm, name)
+    const owner = (): Incarnation | null => {
+      const incarnation = current()
+      // Functions of the test print as processes do.
+      return name === 'console' && incarnation?.sharesModules ? null : incarnation
+    }
+    replace(realm, name, {
       get: () => {
-        const incarnation = current()
+        const incarnation = owner()
         return incarnation === null ? value : incarnation.globals[name]
       },
       set: (next: unknown) => {
-        const incarnation = current()
+        const incarnation = owner()
         if (incarnation === null) value = next
         else incarnation.globals[name] = next
       },
@@ -86,13 +97,22 @@ export function routeGlobals(): void {
   }
 }
 
+/** Whether a function of the test has used an `AsyncLocalStorage` in a run. */
+let hasSharedContexts = false
+
+/** Does the same as `inContext`, but saves its cost for functions of the test as long as they use no `AsyncLocalStorage`. */
+export const inContextOf = ({ sharesModules }: Incarnation, act: () => void): (() => void) =>
+  sharesModules && !hasSharedContexts ? act : inContext(act)
+
 /**
  * Disables each `AsyncLocalStorage` when its program ends. Otherwise Node would keep tracking all promises of the process.
  */
 export function routeContexts(): void {
   const used = (name: 'run' | 'enterWith') =>
     function (this: AsyncLocalStorage<unknown>, incarnation: Incarnation, ...given: unknown[]) {
-      if (!incarnation.effects.over) incarnation.leftovers.add(this)
+      // Other nodes may still use one of a shared module.
+      if (incarnation.sharesModules) hasSharedContexts = true
+      else if (!incarnation.effects.over) incarnation.leftovers.add(this)
       return originals[name].apply(this, given)
     }
   const originals: Record<'run' | 'enterWith', AnyFunction> = route(AsyncLocalStorage.prototype, {

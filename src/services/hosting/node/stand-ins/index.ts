@@ -23,6 +23,7 @@ import { routePorts } from './ports.js'
 import { routeRandomness } from './randomness.js'
 import { routeRefusals } from './refusals.js'
 import { routeSignatures } from './signatures.js'
+import { routeSandbox, routeSavedProcess } from './test-realm.js'
 import { routeThreads } from './threads.js'
 import { routeTimers } from './timers.js'
 import { routeUtil } from './util.js'
@@ -58,6 +59,8 @@ export function standIn(): void {
   registerHttp2(http2)
   registerWaitFinder((site) => new WaitFinder(site))
   simulateClocks(routeAll)
+  // `scripts/needs-node.mjs` writes the file that calls it.
+  Object.defineProperty(all, Symbol.for('seedbed.route-sandbox'), { value: routeSandbox })
   releaseShapes()
 }
 
@@ -86,6 +89,7 @@ function routeAll(): void {
   routeChannels()
   routeListeners()
   routeRefusals()
+  routeSavedProcess(process)
   // Also updates named imports, such as `import { randomUUID } from 'node:crypto'`.
   Module.syncBuiltinESMExports()
 }

@@ -17,9 +17,13 @@ const parts: Readonly<Record<string, (realm: Realm) => void>> = {
   Atomics: routeAtomics,
 }
 
+export function routeLanguageOf(realm: Realm): void {
+  for (const routePart of Object.values(parts)) routePart(realm)
+}
+
 /** Replaces these parts in the global object and in each context that a program creates with `node:vm`. */
 export function routeLanguage(): void {
-  for (const routePart of Object.values(parts)) routePart(globalThis)
+  routeLanguageOf(globalThis)
   const { createContext }: Record<'createContext', AnyFunction> = route(vm, {
     createContext(_life, ...given: unknown[]) {
       const context = createContext(...given) as vm.Context

@@ -5,7 +5,7 @@ import { thrownAt } from '../../../../engine/input/index.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { dispose, Timeout } from '../../machine/timers.js'
 import { AbortError } from '../../machine/errors.js'
-import { inContext } from '../../machine/effects.js'
+import { inContextOf } from './globals.js'
 import { route, type Answer, type AnyFunction } from './route.js'
 
 interface WaitOptions {
@@ -84,7 +84,7 @@ function start(
 ): Timeout {
   const isOverdue = !repeats && Number(ms) < 0
   const call = (): unknown => Reflect.apply(act, timer, given)
-  const run = inContext(isOverdue ? () => whileOverdue(incarnation, call) : call)
+  const run = inContextOf(incarnation, isOverdue ? () => whileOverdue(incarnation, call) : call)
   const late = Number(ms) < -YEAR ? NEVER_DUE : OVERDUE
   const timer = incarnation.timers.after(
     isOverdue && overdue.has(incarnation) ? late : delay(incarnation, ms),
@@ -258,7 +258,7 @@ class Immediate {
       this._destroyed = true
       Reflect.apply(act, this, given)
     }
-    this.#timer = incarnation.loop.add('check', inContext(run))
+    this.#timer = incarnation.loop.add('check', inContextOf(incarnation, run))
   }
 
   ref(): this {

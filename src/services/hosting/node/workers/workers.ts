@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import realProcess from 'node:process'
 import { inContext } from '../../machine/effects.js'
 import type { Incarnation } from '../incarnation.js'
-import { OwnGlobals } from '../own-globals.js'
+import { OwnGlobals, type OwnSettings } from '../own-globals.js'
 import type { Segment } from '../../machine/tcp/segment.js'
 import { EXITED, type Parts, type Start, Thread } from './thread.js'
 
@@ -35,7 +35,7 @@ export class Workers {
 
   constructor(
     private readonly parts: Parts,
-    private readonly globalsOfMain: OwnGlobals,
+    private readonly globalsOfMain: OwnSettings,
   ) {
     all.set(parts.main, this)
   }
@@ -174,7 +174,7 @@ export class Workers {
   }
 
   /** Call it only while no thread's globals are installed, or for a thread that has run before. */
-  private globalsOf(thread: Thread | undefined): OwnGlobals {
+  private globalsOf(thread: Thread | undefined): OwnSettings {
     if (thread === undefined) return this.globalsOfMain
     if (!this.globals.has(thread)) this.globals.set(thread, new OwnGlobals(thread.effects.env))
     return this.globals.get(thread)!

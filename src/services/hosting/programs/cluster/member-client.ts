@@ -1,6 +1,14 @@
 import { WITHOUT_STATE } from '../../../../checks/check/invariant.js'
 import { InputError, refuseUnknownFields, shown } from '../../../../engine/input/index.js'
-import type { ClientEnv, ClientProcess, NodeId, ProcessFactory } from '../../../../engine/kernel/index.js'
+import type {
+  ClientEnv,
+  ClientProcess,
+  HostEnv,
+  NodeId,
+  ProcessFactory,
+} from '../../../../engine/kernel/index.js'
+import type { Makes } from '../../../../runs/scenario/types.js'
+import { ClusterRun } from './cluster-run.js'
 import type { MemberCall, MemberReply } from './member.js'
 
 /** Options of `memberClient`. @public */
@@ -40,6 +48,10 @@ const known: Record<keyof MemberClientOptions, true> = {
  * ```
  * @public
  */
+export function memberClient(
+  options?: MemberClientOptions & { readonly call?: undefined },
+): ProcessFactory & Makes<{ '~members': true }>
+export function memberClient(options?: MemberClientOptions): ProcessFactory
 export function memberClient(options: MemberClientOptions = {}): ProcessFactory {
   refuseUnknownFields('memberClient', options, known)
   const { call = '', at = 'leader', isRejected = () => false, timeout = 1000 } = options
@@ -51,7 +63,7 @@ export function memberClient(options: MemberClientOptions = {}): ProcessFactory 
   check('at', ['leader', 'any'].includes(at), '"leader" or "any"')
   check('isRejected', typeof isRejected === 'function', 'a function')
   check('timeout', Number.isFinite(timeout) && timeout > 0, 'a number of ms above 0')
-  return (env: ClientEnv) => {
+  return (env: ClientEnv & HostEnv) => {
     const client = new MemberClient(env, { call, at, isRejected, timeout })
     // Reports would show the fields of the client itself.
     return {
@@ -61,6 +73,11 @@ export function memberClient(options: MemberClientOptions = {}): ProcessFactory 
       timeout: client.timeout.bind(client),
     }
   }
+}
+
+function membersOf(env: HostEnv): NodeId[] {
+  const { members } = ClusterRun.of(env)
+  return env.nodes('server').filter((id) => members.has(id) || /^n\d+$/.test(id))
 }
 
 /** The operation that a client carries out. */
@@ -74,19 +91,18 @@ interface Operation {
 }
 
 class MemberClient implements ClientProcess {
-  private readonly members: readonly NodeId[]
+  private members: readonly NodeId[] = []
   private next = 0
   private operation: Operation | undefined
 
   constructor(
-    private readonly env: ClientEnv,
+    private readonly env: ClientEnv & HostEnv,
     private readonly options: Required<MemberClientOptions>,
-  ) {
-    this.members = env.nodes('server').filter((id) => /^n\d+$/.test(id))
-  }
+  ) {}
 
   invoke(input: unknown): void {
-    const { env, options, members } = this
+    const { env, options } = this
+    const members = (this.members = membersOf(env))
     const method = options.call || (Object(input) as { readonly f?: unknown }).f
     if (members.length === 0)
       throw new InputError('memberClient', 'the servers of the scenario must be a cluster()')

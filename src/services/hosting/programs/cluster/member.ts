@@ -1,7 +1,17 @@
 import { shown, thrownAt, withPlace } from '../../../../engine/input/index.js'
-import type { HostEnv, NodeId } from '../../../../engine/kernel/index.js'
+import { isNativePromise } from '../../../../engine/input/any-realm.js'
+import { DiskError, type HostEnv, type NodeId } from '../../../../engine/kernel/index.js'
+import { reasonOf } from '../../../../engine/kernel/reason-of.js'
 import { isLeader } from '../../../../engine/kernel/member-state.js'
 import { Program, type Running } from '../../machine/program.js'
+import { isSegment } from '../../machine/tcp/segment.js'
+import { isUdp } from '../../machine/udp/datagram.js'
+import { packed } from './carried.js'
+import type { ClusterMember } from './cluster-member.js'
+import { ClusterRun } from './cluster-run.js'
+import type { MemberSite } from './member-site.js'
+import { MemberStorage } from './member-storage.js'
+import { MemberTransport } from './member-transport.js'
 
 type State = Readonly<Record<string, unknown>>
 
@@ -24,41 +34,35 @@ export type MemberReply = { readonly type: 'member/reply'; readonly id: number }
 
 const LAUNCH = 'launch'
 
-/** The facts that all members of a cluster share during a run. */
-class Shared {
-  /** The calls that have arrived. The network may duplicate one, also across a restart. */
-  readonly calls = new Set<string>()
-  hasView = false
-  hasFailed = false
-  /** The error of a view before the member has had a state. */
-  early: string | undefined
-  /** A mistake in the view or in the exports of a member that has started. */
-  late: string | undefined
-
-  release(): void {}
-
-  /** Checks skip a member without a view, so a broken view must not pass. */
-  doubt(): string | undefined {
-    return this.late ?? (this.hasView || this.hasFailed ? undefined : this.early)
-  }
+/** The things that the members of one call of `cluster` have in common. */
+export interface Role {
+  readonly names: readonly NodeId[]
+  readonly view: ((instance: any) => unknown) | undefined
+  /** Returns the instance of a member. Without it, the exports of the file are the instance. */
+  readonly start: ((member: ClusterMember, exports: any) => unknown) | undefined
 }
 
-/** A program that is a member of a cluster. It has a view, and clients call its exports. */
-export class Member extends Program {
-  readonly #read: ((exports: any) => unknown) | undefined
-  readonly #shared: Shared
+/** A program that is a member of a cluster. It has a view, and clients call the functions of its instance. */
+export class Member extends Program implements MemberSite {
+  readonly #role: Role
+  readonly #run: ClusterRun
+  readonly #transport: MemberTransport | undefined
   #state: State | undefined
   #hasServed = false
   #isLaunched = false
+  #hasStarted = false
+  #isActing = false
+  #isViewed = false
   /** The messages that have arrived before its program has started. */
   readonly #early: [message: unknown, from: NodeId][] = []
 
-  constructor(env: HostEnv, options: Running, read: ((exports: any) => unknown) | undefined) {
-    super(env, options)
-    this.#read = read
-    const belongings = env.belongingsOf(env.nodes('server')[0])
-    if (!belongings.has('cluster')) belongings.set('cluster', new Shared())
-    this.#shared = belongings.get('cluster') as Shared
+  constructor(env: HostEnv, options: Running, role: Role) {
+    const main = (exports: unknown): unknown => this.#start(exports)
+    super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
+    this.#role = role
+    this.#run = ClusterRun.of(env)
+    this.#run.members.add(env.id)
+    this.#transport = role.start && new MemberTransport(this, (name, from) => this.#needs(name, from))
   }
 
   get isStarting(): boolean {
@@ -66,12 +70,25 @@ export class Member extends Program {
   }
 
   get shownState(): State | undefined {
-    return this.#state
+    const { view, start } = this.#role
+    return view === undefined && start !== undefined ? (this.exports as State | undefined) : this.#state
   }
 
-  /** The state for checks: the result of the cluster's `view`, or else the exports. */
+  /** The state for checks: the result of the cluster's `view`, or else the instance. */
   get view(): unknown {
-    return this.#read === undefined ? this.exports : this.#state
+    return this.#role.view === undefined ? this.exports : this.#state
+  }
+
+  get sendsValues(): boolean {
+    return this.#transport?.isUsed === true
+  }
+
+  get isViewed(): boolean {
+    return this.#isViewed
+  }
+
+  isLateToItself(message: unknown): boolean {
+    return this.#transport !== undefined && !isOfSocket(message)
   }
 
   /** Members start 1 ms apart. Real machines rarely start in the same ms, and some libraries elect the oldest member. */
@@ -95,11 +112,15 @@ export class Member extends Program {
   }
 
   override receive(message: unknown, from: NodeId): Promise<void> {
-    if (!this.#isLaunched) return Promise.resolve(void this.#early.push([message, from]))
     const call = message as MemberCall | null
-    if (call?.type !== 'member/call') return super.receive(message, from)
+    const isCall = call?.type === 'member/call'
+    if (this.#transport !== undefined && !isCall && !isOfSocket(message))
+      return Promise.resolve(this.#transport.receive(message, from))
+    if (!this.#isLaunched) return Promise.resolve(void this.#early.push([message, from]))
+    if (!isCall) return super.receive(message, from)
     return this.act(() => {
-      const [{ calls }, { id }] = [this.#shared, call]
+      const { calls } = this.#run
+      const { id } = call
       if (calls.has(`${from} ${id}`)) return
       calls.add(`${from} ${id}`)
       const answer = (outcome: Outcome): void =>
@@ -108,47 +129,107 @@ export class Member extends Program {
     })
   }
 
+  serve(request: unknown, from: NodeId): Promise<unknown> {
+    if (this.#transport === undefined) throw new Error(`${this.node} serves no requests`)
+    return this.#transport.serve(request, from)
+  }
+
+  override act(work: () => unknown): Promise<void> {
+    // Otherwise the runtime would be entered twice, as by the answers to two calls.
+    if (this.#isActing) return Promise.resolve(void work())
+    this.#isActing = true
+    return super.act(work)
+  }
+
   /** Reads the view in each event of the program, so that it sees the simulated clock, and a trace changes nothing. */
   override atRest(): void {
-    if (!this.#isLaunched) return
-    if (this.#read !== undefined && this.exports !== undefined) this.#look(this.#read)
-    if (!this.isStarting) this.#shared.hasView = true
-    else if (this.effects.uptime() > 0)
-      this.#shared.early ??= `${this.node} has no exports, because its top-level await has not ended`
+    if (!this.#isActing) return
+    const { view, names, start } = this.#role
+    if (view !== undefined && this.exports !== undefined) this.#look(view)
+    if (!this.#hasStarted && !this.isStarting) {
+      this.#hasStarted = true
+      this.#run.has(`view of ${names[0]}`)
+    } else if (!this.#hasStarted && this.exports === undefined && this.effects.uptime() > 0)
+      this.#run.lacks(
+        `view of ${names[0]}`,
+        start === undefined
+          ? `${this.node} has no exports, because its top-level await has not ended`
+          : `the function that starts ${this.node} has not returned`,
+      )
+    this.#isActing = false
     super.atRest()
   }
 
+  packed(value: unknown): unknown {
+    return packed(value, this.sharesModules)
+  }
+
+  attempt<T>(call: string, act: () => T): T | undefined {
+    try {
+      return this.effects.attempt(act, undefined)
+    } catch (error) {
+      if (!(error instanceof DiskError))
+        this.#run.mistake ??= withPlace(`${call}() of ${this.node}: ${reasonOf(error)}`, thrownAt(error))
+      throw error
+    }
+  }
+
   protected override dieOf(error: unknown): void {
-    this.#shared.hasFailed = true
+    // As for a process, an error of the disk that nothing catches is no bug.
+    if (error instanceof DiskError)
+      return this.effects.attempt(() => this.terminate(error.message), undefined)
+    this.#run.hasFailed = true
     super.dieOf(error)
   }
 
+  #start(exports: unknown): unknown {
+    const { names, start } = this.#role
+    const { env } = this.effects
+    const member: ClusterMember = {
+      id: this.node,
+      peers: names.filter((name) => name !== this.node),
+      members: [...names],
+      ...this.#transport!.functions(),
+      ...new MemberStorage(this).functions(),
+      note: (kind, data) => this.attempt('note', () => env.note(kind, this.packed(data))),
+    }
+    const instance = start!(member, exports)
+    return isNativePromise(instance) ? instance.then((found) => found ?? {}) : (instance ?? {})
+  }
+
+  #needs(name: 'onMessage' | 'onCall', from: NodeId | undefined): void {
+    const what = `${name} of ${this.#role.names[0]}`
+    if (from === undefined) return this.#run.has(what)
+    const sent = name === 'onCall' ? 'a call' : 'a message'
+    this.#run.lacks(what, `${this.node} got ${sent} from ${from}, but has never called ${name}(…)`)
+  }
+
   #look(read: (exports: unknown) => unknown): void {
-    const shared = this.#shared
     let problem: string
+    this.#isViewed = true
     try {
       const state = read(this.exports)
       if (typeof state === 'object' && state !== null && !('then' in state) && !Array.isArray(state)) {
         this.#state = state as State
         return
       }
-      problem = `returned ${state instanceof Promise ? 'a promise' : shown(state)}; expected an object such as { role, term }`
+      problem = `returned ${isNativePromise(state) ? 'a promise' : shown(state)}; expected an object such as { role, term }`
     } catch (error) {
       problem = `threw ${withPlace(String(error), thrownAt(error))}`
+    } finally {
+      this.#isViewed = false
     }
-    if (this.#state === undefined) shared.early = `the view of ${this.node} ${problem}`
-    else if (!this.effects.over) shared.late ??= `the view of ${this.node} ${problem}`
+    const sentence = `the view of ${this.node} ${problem}`
+    if (this.#state === undefined) this.#run.lacks(`view of ${this.#role.names[0]}`, sentence)
+    else if (!this.effects.over) this.#run.mistake ??= sentence
   }
 
   async #carryOut({ method, input, needsLeader }: MemberCall): Promise<Outcome> {
-    const [exports, state] = [Object(this.exports) as State, this.#state]
+    const exports = Object(this.exports) as State
+    const state = this.#state
     if (this.view === undefined) return { refused: 'is not ready' }
-    if (typeof exports[method] !== 'function') {
-      // A member may export its functions when it has started. A function that it lacks after that would never be tested.
-      if (this.#hasServed)
-        this.#shared.late ??= `${this.node} exports no function ${shown(method)}; export it, or remove it from the workload`
-      return { refused: `exports no function ${shown(method)}` }
-    }
+    if (typeof exports[method] !== 'function') return this.#lacksFunction(method)
+    this.#run.has(`function ${method}`)
     this.#hasServed = true
     if (needsLeader && state !== undefined && 'role' in state && !isLeader(state))
       return { refused: `has the role ${String(state.role)}, not leader` }
@@ -162,11 +243,25 @@ export class Member extends Program {
       // Sending freezes a value, and the program may still use it. Checkers take null for no value.
       return { result: structuredClone(result) ?? null }
     } catch {
-      this.#shared.late ??= `${method}() of ${this.node} returned an object with functions; expected plain data`
+      this.#run.mistake ??= `${method}() of ${this.node} returned an object with functions; expected plain data`
       return { result: null }
     }
   }
+
+  /** A member may get its functions when it has started. A function that all members lack after that would never be tested. */
+  #lacksFunction(method: string): Outcome {
+    const [has, add] = this.#role.start === undefined ? ['exports', 'export'] : ['has', 'add']
+    const refused = `${has} no function ${shown(method)}`
+    if (this.#hasServed)
+      this.#run.lacks(
+        `function ${method}`,
+        `${this.node} ${refused}; ${add} it, or remove it from the workload`,
+      )
+    return { refused }
+  }
 }
+
+const isOfSocket = (message: unknown): boolean => isSegment(message) || isUdp(message)
 
 function failureOf(thrown: unknown): Outcome {
   const { name = 'Error', message = thrown, code } = Object(thrown) as State

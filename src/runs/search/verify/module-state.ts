@@ -1,0 +1,251 @@
+/** Finds the variables and objects of modules that some functions can reach and have changed. It also reads those of packages. */
+import { isSaved } from '../../../engine/kernel/guard/saved-calls.js'
+import { unwrapped } from '../../../engine/kernel/guard/wrappers.js'
+import { Allowance, allOf, type Contents, contentsOf } from './contents.js'
+import { isModule, isObject, Scopes, type Variables } from './scopes.js'
+
+/** The largest numbers of functions and objects to read, beginning with the nearest ones. */
+const MOST = { functions: 1_000, objects: 10_000 }
+
+/** Test runners keep their own state, such as the calls of a mock. */
+const OF_RUNNER = /node_modules\/(@?vitest|@?jest|expect|tinyspy|chai)\b/
+
+/** The name of a variable, and its file. */
+export interface Named {
+  readonly name: string
+  readonly file: string | undefined
+}
+
+export type Saved = Pick<Contents, 'isSame' | 'restore'>
+
+/** A variable or an object that can get other contents. An object has the name of the variable through which it was found. */
+export interface Slot extends Named {
+  /** The contents when the state was read. */
+  readonly first: Saved
+  save(): Saved
+}
+
+/** A scope that some of the functions have in common. */
+interface Scope {
+  readonly file: string | undefined
+  /** Its distance from the outermost scope. */
+  readonly depth: number
+  /** The first of them reads its variables. */
+  readonly functions: object[]
+  readonly atFirst: Variables
+  /** The values of those among them that the functions name. */
+  readonly first: Record<string, unknown>
+}
+
+export interface Variable extends Named {
+  readonly scope: Scope
+}
+
+type Access = readonly [get: () => unknown, set: (value: unknown) => void]
+
+let captures = 0
+
+export class ModuleState {
+  /** Whether a module holds one of Node's real clocks or sources of randomness. */
+  hasSavedClock = false
+  /** The objects that have changed, and are too large to restore. */
+  readonly tooLarge: Named[] = []
+  private readonly unchanged = new Map<object, Named & { readonly first: Contents }>()
+  private readonly scopes = new Map<string, Scope>()
+  private readonly waiting: [value: unknown, origin: Named][] = []
+  private readonly allowance = new Allowance()
+  private functions = 0
+
+  /** Reads the current state. Returns undefined if the host has no inspector. */
+  static of(roots: readonly object[]): ModuleState | undefined {
+    return Scopes.use((scopes) => {
+      const state = new ModuleState()
+      state.walk(roots, scopes)
+      return state
+    })
+  }
+
+  /** Returns the objects that have changed, each only once. */
+  takeChangedObjects(): Slot[] {
+    const slots: Slot[] = []
+    for (const [object, known] of this.unchanged) {
+      if (known.first.isSame()) continue
+      this.unchanged.delete(object)
+      if (known.first.isWhole) slots.push({ ...known, save: () => allOf(object) })
+      else this.tooLarge.push(known)
+    }
+    return slots
+  }
+
+  /** Returns the variables that have another value, with that value. */
+  reassigned(): [Variable, unknown][] {
+    const read = (scopes: Scopes): [Variable, unknown][] =>
+      [...this.scopes.values()].flatMap((scope) => {
+        const names = Object.keys(scope.first)
+        const now = names.length === 0 ? {} : variablesOf(scope, scopes)
+        return names
+          .filter((name) => !Object.is(now[name], scope.first[name]))
+          .map((name): [Variable, unknown] => [{ name, file: scope.file, scope }, now[name]])
+      })
+    return Scopes.use(read) ?? []
+  }
+
+  /** Returns slots for variables. Only code in its scope can assign one, so `work` must call a function of that scope. Other variables get no slot. */
+  async slotsFor(
+    variables: readonly Variable[],
+    work: () => Promise<unknown>,
+  ): Promise<Map<Variable, Slot & { assign: Access[1] }>> {
+    const key = `seedbed$variables${captures++}`
+    const found = variables.map(() => new Map<number, Access>())
+    const conditions = new Map<object, string>()
+    for (const [i, { name, scope }] of variables.entries())
+      for (const [n, one] of scope.functions.entries()) {
+        const capture = `${key}[${i}].set(${n}, [() => ${name}, (seedbed$value) => { ${name} = seedbed$value }]);`
+        conditions.set(one, `${conditions.get(one) ?? ''}try { ${capture} } catch {}`)
+      }
+    Reflect.set(globalThis, key, found)
+    await Scopes.evaluating(conditions, work).finally(() => Reflect.deleteProperty(globalThis, key))
+    const slots = new Map<Variable, Slot & { assign: Access[1] }>()
+    for (const [i, variable] of variables.entries()) {
+      const access = [...found[i].values()].find((one) => reaches(one, variable))
+      if (access === undefined) continue
+      const first = savedValue(access, variable.scope.first[variable.name])
+      slots.set(variable, {
+        ...variable,
+        first,
+        save: () => savedValue(access, access[0]()),
+        assign: access[1],
+      })
+    }
+    return slots
+  }
+
+  private walk(roots: readonly object[], scopes: Scopes): void {
+    const seen = new Set<unknown>([
+      globalThis,
+      Reflect.get(globalThis, 'process'),
+      Reflect.get(globalThis, 'console'),
+    ])
+    for (const root of roots) this.waiting.push([root, { name: '', file: undefined }])
+    // The loop adds items to the list that it reads.
+    for (const [value, origin] of this.waiting) {
+      if (this.unchanged.size >= MOST.objects) break
+      if (!isObject(value) || seen.has(value) || isCoverage(value)) continue
+      seen.add(value)
+      if (typeof value === 'function') this.readFunction(value, origin, scopes)
+      else if (!isModule(value) || !(Symbol.toStringTag in value)) this.readObject(value, origin, scopes)
+    }
+    this.waiting.length = 0
+  }
+
+  private readObject(object: object, origin: Named, scopes: Scopes): void {
+    const first = contentsOf(object, this.allowance)
+    this.unchanged.set(object, { ...origin, first })
+    for (const [key, value] of first.entries) {
+      this.lookForSaved(value, object)
+      // The functions of a module count only if other code names them.
+      if (typeof value !== 'function' || !isModule(object)) this.waiting.push([value, origin], [key, origin])
+    }
+    const maker: unknown = (Object.getPrototypeOf(object) as { constructor?: unknown } | null)?.constructor
+    if (typeof maker !== 'function' || typeof object === 'function' || isNative(maker)) return
+    this.waiting.push([maker, origin])
+    if (/#\w/.test(sourceOf(maker)))
+      for (const [, value] of scopes.hiddenFieldsOf(object)) this.waiting.push([value, origin])
+  }
+
+  private readFunction(code: object, origin: Named, scopes: Scopes): void {
+    if (this.functions++ >= MOST.functions) return
+    if (isNative(code)) {
+      if (String(Reflect.get(code, 'name')).startsWith('bound '))
+        for (const [, value] of scopes.hiddenFieldsOf(code)) this.waiting.push([value, origin])
+      return
+    }
+    const { file, scopes: around } = scopes.closureOf(code)
+    if (!['user', 'package'].includes(scopes.authorOf(file)) || OF_RUNNER.test(file!)) return
+    const source = sourceOf(code)
+    const methods = methodsOf(code)
+    // A class has the text and the scopes of its methods.
+    const inside = methods.filter((method) => source.includes(sourceOf(method)))
+    const own = { name: String(Reflect.get(code, 'name')) || origin.name, file }
+    this.readObject(code, own, scopes)
+    for (const other of [Object.getPrototypeOf(code) as object, ...methods])
+      if (!inside.includes(other)) this.waiting.push([other, own])
+    const words = new Set(source.match(/[\w$]+/g))
+    for (const [i, variables] of around.entries()) {
+      const depth = around.length - i
+      const key = `${file} ${depth} ${Object.keys(variables).sort().join()}`
+      if (!this.scopes.has(key))
+        this.scopes.set(key, { file, depth, functions: [], atFirst: variables, first: {} })
+      this.scopes.get(key)!.functions.push(code, ...inside)
+      this.readScope(this.scopes.get(key)!, variables, words)
+    }
+  }
+
+  /** Reads the variables whose names a function contains. */
+  private readScope(scope: Scope, variables: Variables, words: ReadonlySet<string>): void {
+    const { file } = scope
+    // The engine lists variables in an order that differs between processes.
+    for (const name of Object.keys(variables).sort()) {
+      if (!words.has(name) || name === 'module') continue
+      const value = variables[name]
+      const mayChange = typeof value !== 'function' && !isModule(value)
+      // Two calls of one function have scopes with the same names. Only the variables of the first are watched.
+      if (mayChange) scope.first[name] = scope.atFirst[name]
+      this.lookForSaved(value)
+      this.waiting.push([value, { name, file }])
+      if (!isModule(value)) continue
+      for (const member of Object.keys(value))
+        if (words.has(member)) this.waiting.push([exportOf(value, member), { name: member, file: undefined }])
+    }
+  }
+
+  private lookForSaved(value: unknown, holder?: object): void {
+    this.hasSavedClock ||= unwrapped(value) === value && isSaved(value, holder)
+  }
+}
+
+const sourceOf = (code: object): string => Function.prototype.toString.call(code)
+const isNative = (code: object): boolean => sourceOf(code).endsWith('[native code] }')
+
+/** Recognises the counters that istanbul adds to a file. */
+const isCoverage = (value: object): boolean =>
+  Object.hasOwn(value, 'statementMap') && Object.hasOwn(value, 's')
+
+/** Returns the methods and accessors of a class, and its static ones. */
+function methodsOf(code: object): object[] {
+  return [code, Reflect.get(code, 'prototype') as unknown]
+    .flatMap((holder) => (isObject(holder) ? Object.values(Object.getOwnPropertyDescriptors(holder)) : []))
+    .flatMap((property): unknown[] => Object.values(property))
+    .filter((value): value is object => typeof value === 'function' && value !== code)
+}
+
+/** An export may not be initialised yet. */
+function exportOf(module: Variables, name: string): unknown {
+  try {
+    return module[name]
+  } catch {
+    return undefined
+  }
+}
+
+const variablesOf = ({ functions, depth }: Scope, scopes: Scopes): Variables =>
+  scopes.closureOf(functions[0]).scopes.at(-depth) ?? {}
+
+/** Returns whether a function has given access to the variable, and not to a parameter with its name. */
+function reaches([get, set]: Access, { name, scope }: Variable): boolean {
+  const mark = {}
+  try {
+    const before = get()
+    set(mark)
+    const found = Scopes.use((scopes) => variablesOf(scope, scopes)[name])
+    set(before)
+    return found === mark
+  } catch {
+    return false
+  }
+}
+
+const savedValue = ([get, set]: Access, value: unknown): Saved => ({
+  isSame: () => Object.is(get(), value),
+  restore: () => set(value),
+})

@@ -1,0 +1,54 @@
+/** A function of a store. */
+type MethodOf<S> = { [K in keyof S]: S[K] extends (...given: any[]) => unknown ? K : never }[keyof S] & string
+
+/**
+ * The argument of the function that starts a member of a `cluster`: its name, a transport and storage. Messages and stored values are copied. They may
+ * contain maps, sets, dates, errors, bytes and instances of classes, but no functions.
+ *
+ * @public
+ */
+export interface ClusterMember {
+  /** Its name, such as `n2`. */
+  readonly id: string
+  /** The other members that the same function starts. */
+  readonly peers: string[]
+  /** These and the member itself, in the same order for all. */
+  readonly members: string[]
+
+  /** Sends a message to any node. It may be lost, late, duplicated or overtaken. A message to the member itself may only be late. */
+  readonly send: (to: string, message: unknown) => void
+  /** Adds a listener for messages. Those that arrive before the first listener wait for it. */
+  readonly onMessage: (listener: (message: any, from: string) => unknown) => void
+  /**
+   * Sends a request, and resolves to the answer. It rejects with a `CallTimeoutError` after `timeout` ms (default: 1000), and with a `RemoteError` if the
+   * handler has thrown.
+   */
+  readonly call: <R = any>(
+    to: string,
+    request: unknown,
+    options?: { readonly timeout?: number },
+  ) => Promise<R>
+  /** Sets the function that answers calls. It may be async. Calls that arrive before it wait for it. */
+  readonly onCall: (handler: (request: any, from: string) => unknown) => void
+
+  /** Values on the member's disk. With `flush: false`, a crash may undo a write until the next flush. */
+  readonly store: {
+    readonly get: <T = any>(key: string) => T | undefined
+    readonly keys: () => string[]
+    readonly set: (key: string, value: unknown, options?: { readonly flush?: boolean }) => void
+    readonly delete: (key: string, options?: { readonly flush?: boolean }) => void
+    readonly flush: () => void
+  }
+  /**
+   * Puts an in-memory store on the member's disk, and resolves to that store. Calls of the methods in `writes` are recorded, and repeated after a restart.
+   * A write is safe when its method has returned, or when its promise has resolved. With `flushedBy`, it is safe only after a call of that method.
+   */
+  readonly persist: <S extends object>(
+    store: S,
+    writes: readonly MethodOf<S>[],
+    options?: { readonly flushedBy?: MethodOf<S> },
+  ) => Promise<S>
+
+  /** Reports a fact to the checks, like `env.note`. */
+  readonly note: (kind: string, data?: unknown) => void
+}

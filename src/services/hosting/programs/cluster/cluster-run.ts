@@ -1,0 +1,39 @@
+import type { HostEnv, NodeId } from '../../../../engine/kernel/index.js'
+
+const KEY = 'cluster'
+
+/** The facts that the members of a cluster and their clients share during a run. */
+export class ClusterRun {
+  /** The members that have started. */
+  readonly members = new Set<NodeId>()
+  /** The calls of clients that have arrived. The network may duplicate one, also across a restart. */
+  readonly calls = new Set<string>()
+  hasFailed = false
+  /** A mistake in a view, or in the functions of a member that has started. */
+  mistake: string | undefined
+  /** The things that members have lacked, such as a view or a listener, each with a sentence. It is null once one of them has had it. */
+  private readonly lacking = new Map<string, string | null>()
+
+  static of(env: HostEnv): ClusterRun {
+    const belongings = env.belongingsOf(env.nodes('server')[0])
+    if (!belongings.has(KEY)) belongings.set(KEY, new ClusterRun())
+    return belongings.get(KEY) as ClusterRun
+  }
+
+  /** Records that a member lacks something. That is a mistake unless it, or another one, has it at some time. */
+  lacks(what: string, sentence: string): void {
+    if (this.lacking.get(what) !== null) this.lacking.set(what, sentence)
+  }
+
+  has(what: string): void {
+    this.lacking.set(what, null)
+  }
+
+  release(): void {}
+
+  /** Checks skip a member without a view, so a broken view must not pass. Neither must messages that reach no code. */
+  doubt(): string | undefined {
+    if (this.mistake !== undefined || this.hasFailed) return this.mistake
+    return [...this.lacking.values()].find((sentence) => sentence !== null)
+  }
+}
