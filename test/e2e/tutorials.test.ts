@@ -7,6 +7,7 @@ import { followTutorial } from './reader.js'
 /** For each page, the exit codes of the commands whose output it shows. */
 const EXIT_CODES: Record<string, number[]> = {
   'failure.md': [1, 0, 1, 1, 0, 0],
+  'implementation.md': [1, 0],
   'lab.md': [1, 1, 1, 0],
   'protocol.md': [0, 1, 1, 1, 0, 0],
   'story.md': [1, 1, 0, 1, 0],

@@ -235,12 +235,12 @@ async function* ticks(
 const LONGEST = 2 ** 31 - 1
 
 /** Returns the delay that Node uses: at least 1 ms, and 1 ms for invalid or too large values. */
-function delay({ globals }: Incarnation, ms: unknown): number {
+function delay(incarnation: Incarnation, ms: unknown): number {
   const number = Number(ms)
   if (number >= 1 && number <= LONGEST) return Math.trunc(number)
   if (number > LONGEST) {
     const warning = `${number} does not fit into a 32-bit signed integer.\nTimeout duration was set to 1.`
-    ;(globals.process as NodeJS.Process).emitWarning(warning, 'TimeoutOverflowWarning')
+    ;(incarnation.globals.process as NodeJS.Process).emitWarning(warning, 'TimeoutOverflowWarning')
   }
   return 1
 }
