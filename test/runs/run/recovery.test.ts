@@ -170,6 +170,12 @@ describe('recovery', () => {
     ])
   })
 
+  it('takes two of four servers for no quorum', async () => {
+    const faults = [at(100).kill('n1'), at(100).kill('n2')]
+    const four = withServer(Adder, { servers: { count: 4, process: Adder }, faults })
+    expect((await run(four, { seed: 1 })).undecided).toEqual([expect.stringContaining('no quorum')])
+  })
+
   it('goes by the quorum that a scenario states', async () => {
     const faults = [at(100).kill('n1'), at(100).kill('n2')]
     const one = withServer(Adder, { servers: { count: 3, process: Adder, quorum: 1 }, faults })
