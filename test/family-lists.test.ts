@@ -6,5 +6,5 @@ import { familyLists } from '../scripts/families.mjs'
 it('the lists of families are complete', async () => {
   const style = JSON.parse(readFileSync('.oxfmtrc.json', 'utf8'))
   for (const [file, text] of Object.entries(familyLists()))
-    expect((await format(file, text, style)).code).toBe(readFileSync(file, 'utf8'))
+    expect((await format(file, text, style)).code, 'run `npm run families`').toBe(readFileSync(file, 'utf8'))
 })
