@@ -25,7 +25,7 @@ import type { Loaded } from '../files/loaded.js'
 import { attempt } from '../files/unwritten.js'
 import { keptLines } from '../output/describe.js'
 import { label } from '../output/layout.js'
-import { print, printJson } from '../output/print.js'
+import { jsonText, print, printJson } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import { amount, wrapped } from '../output/table.js'
 import { announceFailure, saveInterimResult } from '../supervised/known.js'
@@ -44,6 +44,8 @@ interface SearchOptions {
   readonly records: boolean
   /** The failure with which the search begins, if the stored plan is outdated. */
   readonly renewed?: Failure
+  /** Whether the command prints JSON. */
+  readonly json?: boolean
 }
 
 /** Says that a stored plan is outdated. With `--nearby`, it searches for the bug with today's requests and faults, and retires the plan. */
@@ -54,8 +56,9 @@ export async function replayOutdated(
   options: { readonly nearby?: boolean; readonly json?: boolean },
 ): Promise<Exit> {
   const { file, failure, retired = false } = stored
+  const { json } = options
   const nearby =
-    options.nearby && !retired ? await tryNearby(stored, loaded, { records: true, renewed }) : undefined
+    options.nearby && !retired ? await tryNearby(stored, loaded, { records: true, renewed, json }) : undefined
   const hint = retired
     ? []
     : [
@@ -63,7 +66,7 @@ export async function replayOutdated(
         `${label('')}${replayCommand(file)} --nearby`,
       ]
   const title = `${loaded.scenario.name} · seed ${failure.seed} · ${retired ? 'retired' : 'outdated'}`
-  if (options.json) printJson({ file, outdated: reason, retired, nearby: nearby?.json })
+  if (json) printJson({ file, outdated: reason, retired, nearby: nearby?.json })
   else print([title, `  ${reason}`, '', ...(nearby?.lines ?? hint)].join('\n'))
   if (nearby?.answer === 'fails') return Exit.failed
   return retired || (nearby && nearby.answer !== 'unchecked') ? Exit.passed : Exit.undecided
@@ -73,13 +76,13 @@ export async function replayOutdated(
 export async function tryNearby(
   stored: StoredFailure,
   loaded: Loaded,
-  { records, renewed }: SearchOptions,
+  { records, renewed, json = false }: SearchOptions,
 ): Promise<Searched> {
   const { failure } = stored
-  saveInterimResult('', Exit.interrupted)
+  saveInterimResult(json ? interruptedJson(stored) : '', Exit.interrupted)
   const nearby = await search(renewed ?? failure, loaded)
   const { runs, tried, answer, failed, fix, missing = -1 } = nearby
-  const kept = failed && (await keep(failed, stored, loaded))
+  const kept = failed && (await keep(failed, stored, loaded, json))
   const mark = renewed ? { retired: true as const } : { fixed: fix }
   const recorded = records && (kept ?? fix) ? record(stored, loaded, mark, kept?.failure) : undefined
   const effect = kept
@@ -94,7 +97,6 @@ export async function tryNearby(
     ...(kept ? ['', ...keptLines(kept)] : []),
     ...(recorded ? [`${label('commit')}${recorded}: ${effect}`] : []),
   ]
-  const found = kept ? { ...kept.failure.violation, ...keptJson(kept) } : null
   return {
     answer,
     lines,
@@ -104,9 +106,20 @@ export async function tryNearby(
       answer,
       missing: failure.situation?.steps[missing]?.text,
       recorded,
-      failure: found,
+      failure: kept ? foundJson(kept) : null,
     },
   }
+}
+
+const foundJson = (kept: Kept): object => ({ ...kept.failure.violation, ...keptJson(kept) })
+
+/** Returns what `--json` prints if the command is ended during the search, or while it shrinks what it has found. */
+function interruptedJson(
+  { file, failure: { scenario, seed, violation } }: StoredFailure,
+  kept?: Kept,
+): string {
+  const nearby = kept && { answer: 'fails', failure: foundJson(kept) }
+  return jsonText({ file, scenario, seed, interrupted: true, expected: { violation }, nearby })
 }
 
 async function search(failure: Failure, { scenario, mutant, accepted }: Loaded): Promise<Nearby> {
@@ -126,9 +139,11 @@ async function search(failure: Failure, { scenario, mutant, accepted }: Loaded):
 /** Writes a new failure as `NAME.nearby.json`: at once, so that Ctrl-C cannot lose it, and again after shrinking. */
 async function keep(
   failed: RunResult,
-  { file, reference, test, isLine, ...stored }: StoredFailure,
+  stored: StoredFailure,
   { scenario, mutant, marksOf, cwd = '' }: Loaded,
+  json: boolean,
 ): Promise<Kept> {
+  const { file, reference, test, isLine } = stored
   const stem = isLine
     ? join(cwd, FAILURES, `${scenario.name}-${idOf(stored.failure)}`)
     : file.replace(/(\.min|\.nearby)*(\.json)?$/, '')
@@ -140,7 +155,7 @@ async function keep(
   const whole = unexplained(failed).failure
   const early = write(whole)
   announceFailure(early.failure, early.file)
-  saveInterimResult('', Exit.failed)
+  saveInterimResult(json ? interruptedJson(stored, early) : '', Exit.failed)
   const small = (await shrinkWithin(whole, scenario, mutant, {}, {})) ?? recordOf(failed)
   return { ...write(small.failure), story: small.story }
 }

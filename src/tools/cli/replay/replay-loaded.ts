@@ -76,7 +76,7 @@ export async function replayLoaded(
   const isAsked = options.nearby === true
   const searches = (isAsked || isDoubtful) && result.verdict === 'pass' && failure.verdict === undefined
   const nearby = searches
-    ? await (await import('./nearby-plans.js')).tryNearby(stored, played, { records: isAsked })
+    ? await (await import('./nearby-plans.js')).tryNearby(stored, played, { records: isAsked, json })
     : undefined
   const exit =
     nearby?.answer === 'fails'
