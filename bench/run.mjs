@@ -21,7 +21,12 @@ const benchmarks = {
   },
   further: { file: 'bench/further/index.ts', does: 'finds flaws by further faults at the steps of a story' },
   clusters: { file: 'bench/clusters.mjs', does: 'finds flaws in a hosted Raft, with and without a view' },
-  members: { file: 'bench/members/index.ts', does: 'compares the cost of one class as a process, a function and a file', built: true, external: true },
+  members: {
+    file: 'bench/members/index.ts',
+    does: 'compares the cost of one class as a process, a function and a file',
+    built: true,
+    external: true,
+  },
   real: { file: 'bench/real.mjs', does: 'compares Raft on real sockets and files with etcd' },
   campaigns: {
     file: 'bench/campaigns.mjs',

@@ -3,7 +3,17 @@
 //   npm run bench -- members memory              shows the heap during 5,000 seeds of the function
 import { resolve } from 'node:path'
 import { cluster, type ClusterMember } from 'seedbed/node'
-import { callers, type Env, kv, kvWorkload, linearizable, nemesis, Refusal, scenario, type Servers } from 'seedbed'
+import {
+  callers,
+  type Env,
+  kv,
+  kvWorkload,
+  linearizable,
+  nemesis,
+  Refusal,
+  scenario,
+  type Servers,
+} from 'seedbed'
 import { electionSafety } from 'seedbed/protocols/raft'
 import { seedRunner } from 'seedbed/search'
 import { cpuSeconds } from '../cpu-seconds.js'
@@ -128,4 +138,6 @@ async function watchMemory(): Promise<void> {
 }
 
 const [first = '10', ...named] = process.argv.slice(2)
-await (first === 'memory' ? watchMemory() : compare(Number(first), named.length > 0 ? named : Object.keys(forms)))
+await (first === 'memory'
+  ? watchMemory()
+  : compare(Number(first), named.length > 0 ? named : Object.keys(forms)))

@@ -9,7 +9,13 @@ interface Entry {
 export type Message = { readonly term: number } & (
   | { readonly type: 'vote'; readonly last: number; readonly lastTerm: number }
   | { readonly type: 'voted' }
-  | { readonly type: 'append'; readonly prev: number; readonly prevTerm: number; readonly entries: Entry[]; readonly commit: number }
+  | {
+      readonly type: 'append'
+      readonly prev: number
+      readonly prevTerm: number
+      readonly entries: Entry[]
+      readonly commit: number
+    }
   | { readonly type: 'appended'; readonly index: number; readonly ok: boolean }
 )
 
@@ -91,7 +97,10 @@ export class Raft {
     this.around.send(from, { type: 'voted', term: this.term })
   }
 
-  private onAppend({ term, prev, prevTerm, entries, commit }: Message & { type: 'append' }, from: string): void {
+  private onAppend(
+    { term, prev, prevTerm, entries, commit }: Message & { type: 'append' },
+    from: string,
+  ): void {
     this.role = 'follower'
     this.wait()
     if (this.termAt(prev) !== prevTerm)

@@ -59,6 +59,6 @@ export function simulateClocks(replace: () => void, realm: object = globalThis):
     realm,
     places.map(({ holder, key }) => ({ holder, key, value: holder[key] })),
   )
-  for (const { holder, key, keeper, field } of faked) keeper[field] = holder[key]
+  for (const { holder, key, keeper, field } of faked) Reflect.set(keeper, field, holder[key])
   exchange(fakes)
 }

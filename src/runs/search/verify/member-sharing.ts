@@ -34,7 +34,7 @@ export class MemberSharing implements Batch {
   private readonly slots: Slot[] = []
   private readonly variables = new Map<string, Variable>()
   /** The variables that have changed, and that cannot be assigned from outside. */
-  private unreached: Named[] = []
+  private unassignable: Named[] = []
   private isProbing = false
   private outside: Values = new Map()
   /** The values that all members have in the current run, and those of the last member that has acted. */
@@ -65,7 +65,7 @@ export class MemberSharing implements Batch {
 
   /** A sentence about the changed variables that could not be tested, if there are any. */
   get warning(): string | undefined {
-    const untested = [...this.unreached, ...this.state.tooLarge]
+    const untested = [...this.unassignable, ...this.state.tooLarge]
     return untested.length === 0
       ? undefined
       : `members change ${listOf(untested)}. Whether that carries data between them could not be tested. To be sure, ${REMEDY}`
@@ -133,7 +133,7 @@ export class MemberSharing implements Batch {
     const slots = await this.state.slotsFor([...this.variables.values()], runAll)
     for (const [key, variable] of this.variables) {
       const slot = slots.get(variable)
-      if (slot === undefined) this.unreached.push(variable)
+      if (slot === undefined) this.unassignable.push(variable)
       else this.slots.push(slot)
       // These runs have changed it.
       slot?.assign(before.has(key) ? before.get(key) : variable.scope.first[variable.name])

@@ -16,8 +16,9 @@ import { propertiesOfLinux } from './stand-ins/platform.js'
 /** The process-wide settings of one program. They are in place only while its code runs. */
 export class OwnSettings {
   readonly defaults: Required<NodeDefaults>
-  private values: unknown[]
-  private before: unknown[] = []
+  /** The values that are not in place: the program's between its events, and the others during them. */
+  private readonly values: unknown[]
+  private isInstalled = false
 
   constructor(
     env: HostEnv,
@@ -31,21 +32,23 @@ export class OwnSettings {
 
   /** Installs the program's values before its code runs. */
   install(): void {
-    this.before = this.exchange(this.values)
+    if (!this.isInstalled) this.exchange()
   }
 
   /** Removes the program's values after its code has run. */
   uninstall(): void {
-    this.values = this.exchange(this.before)
+    if (this.isInstalled) this.exchange()
   }
 
-  /** Sets the settings that differ, and returns the former values. */
-  private exchange(values: readonly unknown[]): unknown[] {
-    return this.settings.map(([holder, name], i) => {
-      const former: unknown = Reflect.get(holder, name)
-      if (former !== values[i]) Reflect.set(holder, name, values[i])
-      return former
-    })
+  private exchange(): void {
+    const { settings, values } = this
+    this.isInstalled = !this.isInstalled
+    for (let i = 0; i < settings.length; i++) {
+      const former: unknown = Reflect.get(settings[i][0], settings[i][1])
+      if (former === values[i]) continue
+      Reflect.set(settings[i][0], settings[i][1], values[i])
+      values[i] = former
+    }
   }
 }
 

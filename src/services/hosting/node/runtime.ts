@@ -3,7 +3,7 @@ import { isCrashSignal } from '../../../engine/kernel/host-env.js'
 import { isBuiltin } from 'node:module'
 import type { PassThrough } from 'node:stream'
 import { isNativePromise } from '../../../engine/input/any-realm.js'
-import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import { outsideHandlers, uncounted } from '../../../engine/kernel/guard/context.js'
 import { errorOfRejection } from '../machine/errors.js'
 import type { Running } from '../machine/program.js'
 import type { Machine, Origin, Runtime } from '../machine/runtime.js'
@@ -144,7 +144,7 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   private get own(): Parts {
-    return (this.parts ??= outsideHandlers(() => this.createParts()))
+    return (this.parts ??= uncounted(() => outsideHandlers(() => this.createParts())) as Parts)
   }
 
   private get process(): Parts['process'] {
@@ -246,26 +246,28 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   catches(thrown: unknown, origin: Origin, promise?: Promise<unknown>): { error: unknown } | undefined {
-    const process: EventEmitter = this.process
     if (this.workers.uncaught(thrown, origin, promise) || isCrashSignal(thrown) || this.effects.over)
       return undefined
     // The program must not catch its own refusal.
     if (isRefusal(thrown)) return { error: thrown }
     const isRejection = origin === 'unhandledRejection'
-    if (isRejection && process.emit(origin, thrown, promise)) return undefined
+    // Without a `process`, it has no listeners.
+    const process: EventEmitter | undefined = this.parts?.process
+    if (isRejection && process?.emit(origin, thrown, promise)) return undefined
     const error = isRejection ? errorOfRejection(thrown) : thrown
-    process.emit('uncaughtExceptionMonitor', error, origin)
-    if (process.emit('uncaughtException', error, origin)) return undefined
+    process?.emit('uncaughtExceptionMonitor', error, origin)
+    if (process?.emit('uncaughtException', error, origin)) return undefined
     explainByConnection(error, this)
     return { error: this.otherRuntimes.insteadOf(error) ?? error }
   }
 
   handledLate(promise: Promise<unknown>): void {
-    this.process.emit('rejectionHandled', promise)
+    this.parts?.process.emit('rejectionHandled', promise)
   }
 
   exiting(code: number): number {
-    const { process } = this
+    const process = this.parts?.process
+    if (process === undefined) return code
     process.exitCode = code
     this.workers.whileExiting(() => process.emit('exit', code))
     return Number(process.exitCode)

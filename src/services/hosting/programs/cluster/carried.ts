@@ -53,8 +53,10 @@ export function packed(value: unknown, keepsClasses: boolean, depth = 0): unknow
 function packedFields(value: Fields, keepsClasses: boolean, depth: number): Fields {
   // The spread also keeps a field with the name `__proto__`.
   const copy = { ...value }
-  for (const key of Object.keys(copy))
-    if (typeof copy[key] === 'object') copy[key] = packed(copy[key], keepsClasses, depth + 1)
+  for (const key in copy) {
+    const field: unknown = copy[key]
+    if (typeof field === 'object') copy[key] = packed(field, keepsClasses, depth + 1)
+  }
   return copy
 }
 
@@ -64,7 +66,10 @@ export function unpacked(value: unknown): any {
   if (Array.isArray(value)) return value.map(unpacked)
   if (ArrayBuffer.isView(value)) return Uint8Array.prototype.slice.call(value)
   const copy: Fields = { ...value }
-  for (const key of Object.keys(copy)) if (typeof copy[key] === 'object') copy[key] = unpacked(copy[key])
+  for (const key in copy) {
+    const field: unknown = copy[key]
+    if (typeof field === 'object') copy[key] = unpacked(field)
+  }
   const restore = copy[RESTORE] as Restore | undefined
   if (restore === undefined) return copy
   delete copy[RESTORE]
