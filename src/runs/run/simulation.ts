@@ -192,7 +192,9 @@ export class Simulation implements WorldListener {
     const ofStory = this.story?.conclude()
     this.world.end()
     const { reached, unusable } = this.monitors
-    const { violations, undecided } = doubted ?? this.monitors
+    // A forbidden call explains why a member has not started.
+    const isExplained = !hasRealServers && this.monitors.violations[0]?.check === 'determinism'
+    const { violations, undecided } = isExplained ? this.monitors : (doubted ?? this.monitors)
     const optionalStates = [...this.monitors.optionalStates, ...this.layout.optionalStates()]
     if (unusable !== undefined) throw unusable
     const { missing, used } = this.world.software

@@ -17,6 +17,10 @@ const GENERAL_RULES: readonly (readonly [RegExp, string])[] = [
     'Each method must return: no message arrives and no time passes while it runs.',
   ],
   [
+    /, which the seed decides\n/,
+    'Take time, timers and random numbers from env, so that each run can be repeated.',
+  ],
+  [
     /^(messages or timers multiply|the limit of \d+ )/,
     'Messages and timers must not multiply: an answer should not cause further messages without end, and a timer that repeats needs a time above 0.',
   ],

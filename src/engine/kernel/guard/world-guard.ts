@@ -113,7 +113,7 @@ class CloseGuard implements WorldGuard, Watched {
       `${started}${atLine(programLine())}, which no simulation decides (${site.during})`,
       ...(call === undefined ? [] : [`the call was ${call}`]),
       ...(isClient ? ['import the packages of clients after seedbed/node'] : []),
-      ...(actingHost()?.sharesModules ? [IMPORT_FIRST] : []),
+      ...(actingHost()?.sharesModules ? [`${IMPORT_FIRST}. A member cannot use import()`] : []),
     ]
     this.nondeterministic(site, parts.join('; '))
   }

@@ -54,6 +54,8 @@ export class ModuleState {
   private readonly scopes = new Map<string, Scope>()
   private readonly waiting: [value: unknown, origin: Named][] = []
   private readonly allowance = new Allowance()
+  private readonly globals = globalVariables()
+  private readonly changedGlobals = new Set<string>()
   private functions = 0
 
   /** Reads the current state. Returns undefined if the host has no inspector. */
@@ -65,7 +67,7 @@ export class ModuleState {
     })
   }
 
-  /** Returns the objects that have changed, each only once. */
+  /** Returns the objects and global variables that have changed, each only once. */
   takeChangedObjects(): Slot[] {
     const slots: Slot[] = []
     for (const [object, known] of this.unchanged) {
@@ -74,6 +76,17 @@ export class ModuleState {
       if (known.first.isWhole) slots.push({ ...known, save: () => allOf(object) })
       else this.tooLarge.push(known)
     }
+    for (const [key, value] of globalVariables())
+      if (!this.changedGlobals.has(key) && !Object.is(value, this.globals.get(key))) {
+        this.changedGlobals.add(key)
+        const save = (): Saved => savedGlobal(key, Reflect.get(globalThis, key))
+        slots.push({
+          name: `globalThis.${key}`,
+          file: undefined,
+          first: savedGlobal(key, this.globals.get(key)),
+          save,
+        })
+      }
     return slots
   }
 
@@ -171,6 +184,8 @@ export class ModuleState {
     for (const other of [Object.getPrototypeOf(code) as object, ...methods])
       if (!inside.includes(other)) this.waiting.push([other, own])
     const words = new Set(source.match(/[\w$]+/g))
+    for (const [key, value] of this.globals)
+      if (words.has(key)) this.waiting.push([value, { name: `globalThis.${key}`, file: undefined }])
     for (const [i, variables] of around.entries()) {
       const depth = around.length - i
       const key = `${file} ${depth} ${Object.keys(variables).sort().join()}`
@@ -249,3 +264,19 @@ const savedValue = ([get, set]: Access, value: unknown): Saved => ({
   isSame: () => Object.is(get(), value),
   restore: () => set(value),
 })
+
+/** Returns the global variables that hold data. Those of Node have getters or hold functions. */
+function globalVariables(): Map<string, unknown> {
+  return new Map(
+    Object.keys(globalThis).flatMap((key): [string, unknown][] => {
+      const value: unknown = Object.getOwnPropertyDescriptor(globalThis, key)?.value
+      return value === undefined || typeof value === 'function' ? [] : [[key, value]]
+    }),
+  )
+}
+
+function savedGlobal(key: string, value: unknown): Saved {
+  const set = (next: unknown): unknown =>
+    next === undefined ? Reflect.deleteProperty(globalThis, key) : Reflect.set(globalThis, key, next)
+  return savedValue([(): unknown => Reflect.get(globalThis, key), set], value)
+}

@@ -22,7 +22,7 @@ import { OwnBuiltIns } from './own-built-ins.js'
 import { modulesOfNode, OwnGlobals, OwnSettings } from './own-globals.js'
 import { consoleOf, processOf } from './process.js'
 import { standIn } from './stand-ins/index.js'
-import { hideStackFormatting, variablesOfTest } from './stand-ins/test-realm.js'
+import { adaptToRunner, variablesOfTest } from './stand-ins/test-realm.js'
 import { explainByConnection } from './tcp/origin.js'
 import { Workers } from './workers/workers.js'
 import { absolute, onHost } from '../../../tools/system/paths.js'
@@ -109,7 +109,7 @@ class NodeRuntime implements Runtime, Incarnation {
     const line = machine.line.bind(machine)
     this.workers = new Workers({ main: this, fileSystem, line, replace }, this.settings)
     // Most functions of a test use neither `process` nor `fetch`, and creating them takes longer than a hundred events.
-    if (sharesModules) hideStackFormatting()
+    if (sharesModules) adaptToRunner()
     else this.parts = this.createParts()
     // Clients wait for their next operation, members for messages, and programs with standard input for more of it.
     const waits = options.operation !== undefined || input === true || options.keepsRunning === true

@@ -1,3 +1,4 @@
+import { Session } from 'node:inspector'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -212,4 +213,39 @@ it('lets drizzle-kit load a schema in TypeScript through its hook for esbuild', 
       module._compile(require('esbuild').transformSync("export const table: string = 'users'").code, file)`,
   })
   expect(exported).toEqual({ table: 'users' })
+})
+
+it('runs the imports of TypeScript where they stand, if tsc compiles it to CommonJS', async () => {
+  const subclass = (name: string) => `import { Base } from './index'\nexport class ${name} extends Base {}`
+  const exported = await exportsOf({
+    'main.ts': `import { A, B, made, order } from './index'
+      export const found = [A.name, B.name, made, order]`,
+    'index.ts': `export class Base {}
+      export const order = ['index']
+      export * from './a'
+      export { B } from './b'
+      import './effect'
+      import { C } from './c'
+      import { OnlyType } from './missing'
+      order.push('end' as OnlyType)
+      export const made = C.name`,
+    'tsconfig.json': '{ "compilerOptions": { "module": "commonjs", "target": "es2022" } }',
+    'a.ts': subclass('A'),
+    'b.ts': subclass('B'),
+    'c.ts': subclass('C'),
+    'effect.ts': `import { order } from './index'\norder.push('effect')`,
+  })
+  expect(exported).toEqual({ found: ['A', 'B', 'C', ['index', 'effect', 'end']] })
+})
+
+it('hides the compiled code of a program from tools for coverage, which read scripts with a file URL', async () => {
+  const main = join(project({ 'main.ts': 'export const port: number = 80' }), 'main.ts')
+  const session = new Session()
+  const urls: string[] = []
+  session.connect()
+  session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url))
+  await run(scenario({ name: 'covered', servers: programs({ main }), duration: 10, checks: [] }), { seed: 1 })
+  session.post('Debugger.enable')
+  session.disconnect()
+  expect(urls.filter((url) => url.endsWith(main))).toEqual([main])
 })

@@ -20,13 +20,14 @@ import {
   scenario,
   type ScenarioOptions,
   story,
+  typed,
 } from 'seedbed'
 import { cluster, type ClusterMember, memberClient } from 'seedbed/node'
 import { commitInvariants } from 'seedbed/protocols/atomic-commit'
 import { paxosInvariants } from 'seedbed/protocols/paxos'
 import { electionSafety } from 'seedbed/protocols/raft'
 import { decisiveLines } from 'seedbed/report'
-import { campaign, failureOf, shrink, verifyRun } from 'seedbed/search'
+import { campaign, recordFailure, shrink, verifyRun } from 'seedbed/search'
 
 type Parts = Partial<ScenarioOptions>
 type Start = (member: ClusterMember) => unknown
@@ -127,6 +128,19 @@ describe('a member that a function starts', () => {
   it('has the same digest whether or not it prints', async () => {
     const printing = (text: string) => ran(alone(() => console.log(text)))
     expect((await printing('a')).digest).toBe((await printing('b')).digest)
+  })
+
+  it('may write to the standard output that a logger has saved', async () => {
+    const { stdout } = process
+    const { verdict, trace } = await ran(alone(() => stdout.write('ready\n')))
+    expect(verdict).toBe('pass')
+    expect([...trace!.processes.printed.values()].flat()).toEqual([{ node: 'n1', text: 'ready' }])
+  })
+
+  it('does not pass with import(), which its runner answers', async () => {
+    const file = join(folder, 'late.mjs')
+    writeFileSync(file, '')
+    expect((await ran(alone(() => import(file)))).verdict).not.toBe('pass')
   })
 
   it('leaves the process as it was', async () => {
@@ -408,8 +422,10 @@ describe('the tools of protocols', () => {
   it('find a vote that was not flushed, shrink it and show the messages', async () => {
     const { failures, strategies } = await campaign(election(false), { seeds: 200, bail: true })
     expect(Object.keys(strategies)).not.toContain('incidents')
-    const failed = await run(election(false), { seed: failures[0].seed, trace: true })
-    const { failure } = await shrink(election(false), failureOf(failed))
+    const { failure } = (await shrink(
+      await recordFailure(election(false), { seed: failures[0].seed }),
+      election(false),
+    ))!
     const small = await run(election(false), { seed: failure.seed, plan: failure.plan, trace: true })
     expect(small.violations[0].message).toMatch(/were both elected leader/)
     const text = decisiveLines(small).join('\n')
@@ -473,4 +489,42 @@ it('tells a process that sets its own timer how to run unchanged', async () => {
     process: () => ({ start: () => void setTimeout(() => {}, 5) }),
   })
   expect(violations[0].message).toContain("start it with cluster of 'seedbed/node'")
+})
+
+it('gives the types of an instance to views, checks and stories', async () => {
+  class Counter {
+    count = 0
+    add({ by }: { by: number }) {
+      return (this.count += by)
+    }
+    name() {
+      return 'counter'
+    }
+  }
+  const beside = cluster(() => ({ isOn: true }), { names: ['lamp'] })
+  const servers = cluster(async () => new Counter(), {
+    count: 1,
+    view: ({ count }) => ({ twice: 2 * count }),
+    beside,
+  })
+  const { ensure } = typed(servers)
+  // @ts-expect-error -- the view has no such field
+  ensure('wrong', ({ n1 }) => n1.view.count === 0)
+  // @ts-expect-error -- nor has the instance
+  cluster(() => new Counter(), { view: ({ total }) => ({ total }) })
+  const counting = scenario({
+    name: 'counting',
+    servers,
+    clients: callers(memberClient(), { request: () => ({ f: 'add', by: 1 }) }),
+    duration: 100,
+    checks: [ensure('twice', ({ n1, lamp }) => lamp.view.isOn && n1.view.twice === 2 * n1.exports.count)],
+  })
+  const told = story(counting, async (sim) => {
+    const count: number = await sim.ask('c1', { f: 'add', by: 2 })
+    const name: string = await sim.ask('c1', { f: 'name' })
+    // @ts-expect-error -- `add` takes a number
+    await sim.ask('c1', { f: 'add', by: null })
+    expect([count, name, sim.node('n1').process?.view.twice]).toEqual([2, 'counter', 4])
+  })
+  expect(await run(told, { seed: 0 })).toMatchObject({ verdict: 'pass' })
 })

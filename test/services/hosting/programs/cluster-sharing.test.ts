@@ -78,6 +78,15 @@ describe('a variable of a module', () => {
     expect(await judged(of(listen))).toMatchObject(shares('^bus'))
   })
 
+  it('is reported if it is global', async () => {
+    const start: Start = ({ id, note }) => {
+      if (id === 'n1') Object.assign(globalThis, { leaderOfTest: id })
+      setTimeout(() => note('leader', Reflect.get(globalThis, 'leaderOfTest')), 100)
+    }
+    expect(await judged(of(start))).toMatchObject(shares('^globalThis.leaderOfTest'))
+    Reflect.deleteProperty(globalThis, 'leaderOfTest')
+  })
+
   it('is reported if each run has a new one', async () => {
     const build = () => {
       const seen = new Set<string>()

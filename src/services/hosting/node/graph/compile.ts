@@ -60,6 +60,8 @@ const HEAD = `function (exports, require, module, __filename, __dirname, ${IMPOR
 const compiled = new Map<string, Compiled>()
 const movedByFile = new Map<string, Moved>()
 const shiftsByFile = new Map<string, Shifts>()
+/** The columns before the first line of a file, where stack frames count them. V8 ignores `columnOffset` for a script with a `sourceURL`. */
+const headsByFile = new Map<string, number>()
 const filesByNumber = new Map<number, string>()
 
 /** @throws SyntaxError with the position in the file */
@@ -81,10 +83,11 @@ export function compileText(file: string, text: string): Compiled {
 
 /** Returns the position in the source for the position of a stack frame. They differ only for code that the compiler has moved, and after a count of steps. */
 export function positionInSource(file: string, line: number, column: number): [line: number, column: number] {
+  const head = line === 1 ? (headsByFile.get(onHost(file)) ?? 0) : 0
   return inSource(
     movedByFile.get(onHost(file)) ?? {},
     line,
-    originalColumn(shiftsByFile.get(onHost(file)), line, column),
+    originalColumn(shiftsByFile.get(onHost(file)), line, column - head),
   )
 }
 
@@ -148,11 +151,8 @@ function transformed(
 
 function script(filename: string, source: string, head: string, code: string): Body {
   const key = `${head.length} ${filename}`
-  // With this comment, the inspector names the script by its path and not by a URL. Tools for coverage then skip it: its offsets are not those of the file.
-  const name = isOfPackage(filename)
-    ? ''
-    : `\n//# sourceURL=${onMachine(filename).replace(/[\n\r\u2028\u2029]/g, ' ')}`
-  const text = counted(filename, key, `(${head}${code}\n})`, head.length + 1) + name
+  const text =
+    counted(filename, key, `(${head}${code}\n})`, head.length + 1) + hiddenFromCoverage(filename, head)
   const create = (cachedData: Uint8Array | undefined): vm.Script =>
     new vm.Script(text, {
       filename: onMachine(filename),
@@ -164,6 +164,17 @@ function script(filename: string, source: string, head: string, code: string): B
   } catch (error) {
     throw fromEngine(error, onMachine(filename), source)
   }
+}
+
+/**
+ * Returns the comment with which the inspector names a script by its path, and not by a URL. Tools for coverage then skip it. They would show wrong lines,
+ * because its offsets are not those of the file. Such a comment cannot contain spaces or quotes.
+ */
+function hiddenFromCoverage(file: string, head: string): string {
+  const name = onMachine(file)
+  if (isOfPackage(file) || /[\s'"]/.test(name)) return ''
+  headsByFile.set(file, head.length + 1)
+  return `\n//# sourceURL=${name}`
 }
 
 /**

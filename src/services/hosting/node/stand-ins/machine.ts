@@ -37,8 +37,9 @@ export function routeMachine(): void {
   route(tty, { isatty: () => false })
   // The simulation itself may run in a thread, or in a child process that has a channel to its parent.
   routeProperties(workerThreads, constants({ resourceLimits: {} }))
-  const channel = { send: undefined, disconnect: undefined, connected: undefined, channel: undefined }
-  routeProperties(process, constants(channel))
+  const channel = constants({ send: undefined, disconnect: undefined, channel: undefined })
+  // A function of the test may call its runner, as by `import()`. vitest would exit if its channel seemed closed.
+  routeProperties(process, { ...channel, connected: ({ sharesModules }) => sharesModules || undefined })
   const { Navigator } = globalThis as unknown as { readonly Navigator?: { readonly prototype: object } }
   const navigator = {
     hardwareConcurrency: () => CORES,

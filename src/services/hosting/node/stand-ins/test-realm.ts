@@ -1,11 +1,11 @@
 /** Lets functions of a test run as programs. Its runner has loaded their modules, which may hold the real `process`, and may have other globals. */
 import realProcess from 'node:process'
-import { outsideHandlers } from '../../../../engine/kernel/guard/index.js'
+import { outsideHandlers, uncounted } from '../../../../engine/kernel/guard/context.js'
 import { simulateClocks } from '../../../../engine/kernel/guard/simulated-clocks.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { routeOwnGlobals } from './globals.js'
 import { routeLanguageOf } from './language.js'
-import { type AnyFunction, type Realm, route } from './route.js'
+import { type AnyFunction, isObject, type Realm, route } from './route.js'
 
 const TIMERS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kind}`, `clear${kind}`])
 
@@ -51,20 +51,53 @@ export function variablesOfTest(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !/^(TZ|LANG|LC_\w+)$/.test(name)))
 }
 
-const hidden = new WeakSet<object>()
+/** The functions and streams that `adaptToRunner` has wrapped. */
+const adapted = new WeakSet<object>()
 
-/** Lets test runners format stacks outside the simulation. They read source maps and call `Math.random`, but only for the first stack of a file. */
-export function hideStackFormatting(): void {
-  for (const realm of [globalThis, sandbox?.deref()]) {
-    const format = realm && (Reflect.get(realm.Error, 'prepareStackTrace') as AnyFunction | undefined)
-    if (typeof format !== 'function' || hidden.has(format)) continue
-    const outside = new Proxy(format, {
-      apply(target, self, given: unknown[]) {
-        const call = (): unknown => Reflect.apply(target, self, given)
-        return current()?.sharesModules ? outsideHandlers(call) : call()
-      },
-    })
-    hidden.add(outside)
-    Reflect.set(realm!.Error, 'prepareStackTrace', outside)
-  }
+/** Wraps the parts of the process that a runner may have replaced since the last call. Call it at each start of a function of the test. */
+export function adaptToRunner(): void {
+  const realm = sandbox?.deref() ?? globalThis
+  uncounted(() =>
+    outsideHandlers(() => {
+      for (const { Error } of new Set([globalThis, realm])) hideStackFormatting(Error)
+      const { _stdout, _stderr } = realm.console as { readonly _stdout?: unknown; readonly _stderr?: unknown }
+      for (const stream of [realProcess.stdout, realProcess.stderr, _stdout, _stderr]) printInstead(stream)
+    }),
+  )
+}
+
+/** Lets runners format stacks outside the simulation. They read source maps and call `Math.random`, but only for the first stack of a file. */
+function hideStackFormatting(errors: ErrorConstructor): void {
+  const format = Reflect.get(errors, 'prepareStackTrace') as AnyFunction | undefined
+  if (typeof format !== 'function' || adapted.has(format)) return
+  const outside = new Proxy(format, {
+    apply(target, self, given: unknown[]) {
+      const call = (): unknown => Reflect.apply(target, self, given)
+      return current()?.sharesModules ? outsideHandlers(call) : call()
+    },
+  })
+  adapted.add(outside)
+  Reflect.set(errors, 'prepareStackTrace', outside)
+}
+
+/** Loggers save the real standard output when they are loaded. In a run, their lines count as those of `console.log`. */
+function printInstead(stream: unknown): void {
+  if (!isObject(stream) || adapted.has(stream)) return
+  adapted.add(stream)
+  let isPrinting = false
+  const originals: Record<'write', AnyFunction> = route(stream, {
+    write(incarnation, text: unknown, ...given: unknown[]) {
+      // In a run without the guard, `console.log` writes here.
+      if (isPrinting || !incarnation.sharesModules) return originals.write.call(stream, text, ...given)
+      isPrinting = true
+      try {
+        ;(sandbox?.deref() ?? globalThis).console.log(String(text).trimEnd())
+      } finally {
+        isPrinting = false
+      }
+      const done = given.at(-1)
+      if (typeof done === 'function') queueMicrotask(done as () => void)
+      return true
+    },
+  })
 }

@@ -149,7 +149,11 @@ export class Member extends Program implements MemberSite {
     if (!this.#hasStarted && !this.isStarting) {
       this.#hasStarted = true
       this.#run.has(`view of ${names[0]}`)
-    } else if (!this.#hasStarted && this.exports === undefined && this.effects.uptime() > 0)
+    } else if (
+      !this.#hasStarted &&
+      this.exports === undefined &&
+      (start !== undefined || this.effects.uptime() > 0)
+    )
       this.#run.lacks(
         `view of ${names[0]}`,
         start === undefined
@@ -194,7 +198,7 @@ export class Member extends Program implements MemberSite {
       note: (kind, data) => this.attempt('note', () => env.note(kind, this.packed(data))),
     }
     const instance = start!(member, exports)
-    return isNativePromise(instance) ? instance.then((found) => found ?? {}) : (instance ?? {})
+    return isNativePromise(instance) ? instance.then(asObject) : asObject(instance)
   }
 
   #needs(name: 'onMessage' | 'onCall', from: NodeId | undefined): void {
@@ -260,6 +264,9 @@ export class Member extends Program implements MemberSite {
     return { refused }
   }
 }
+
+/** A function that only sets listeners and timers may return anything. */
+const asObject = (instance: unknown): unknown => (Object(instance) === instance ? instance : {})
 
 const isOfSocket = (message: unknown): boolean => isSegment(message) || isUdp(message)
 
