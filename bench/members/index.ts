@@ -71,8 +71,8 @@ class Server {
 
 function start(member: ClusterMember, loaded = { Raft }): Raft {
   const raft = new loaded.Raft(member)
-  member.onMessage((message, from) => raft.receive(message, from))
-  member.onCall((command) => execute(raft, command))
+  member.onMessage((message: Message, from) => raft.receive(message, from))
+  member.onCall((command: Command) => execute(raft, command))
   return raft
 }
 

@@ -6,6 +6,12 @@ interface Entry {
   readonly command: Command
 }
 
+interface Saved {
+  readonly term?: number
+  readonly votedFor?: string | null
+  readonly length?: number
+}
+
 export type Message = { readonly term: number } & (
   | { readonly type: 'vote'; readonly last: number; readonly lastTerm: number }
   | { readonly type: 'voted' }
@@ -23,7 +29,7 @@ export interface Surroundings {
   readonly id: string
   readonly peers: readonly string[]
   readonly send: (to: string, message: Message) => void
-  readonly store: { get(key: string): any; set(key: string, value: unknown): void }
+  readonly store: { get(key: string): unknown; set(key: string, value: unknown): void }
 }
 
 export interface Clock {
@@ -61,10 +67,10 @@ export class Raft {
     private readonly around: Surroundings,
     private readonly clock: Clock = new NodeClock(),
   ) {
-    const { term = 0, votedFor = null, length = 0 } = around.store.get('state') ?? {}
+    const { term = 0, votedFor = null, length = 0 } = (around.store.get('state') ?? {}) as Saved
     this.term = term
     this.votedFor = votedFor
-    for (let i = 0; i < length; i++) this.log.push(around.store.get(`entry ${i}`))
+    for (let i = 0; i < length; i++) this.log.push(around.store.get(`entry ${i}`) as Entry)
     this.wait()
   }
 

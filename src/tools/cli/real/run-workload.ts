@@ -17,7 +17,7 @@ import { exclude } from '../options.js'
 import { print, printNote } from '../output/print.js'
 import { loadParts, type Source } from './parts.js'
 import { freePorts, ServerProcess } from './server-process.js'
-import { hostingOf } from '../../../runs/run/hosting.js'
+import { isHosting } from '../../../engine/kernel/index.js'
 
 export interface RealArguments extends Source {
   readonly seed: number
@@ -38,7 +38,7 @@ export async function runWorkload(name: string, options: RealArguments): Promise
   if (options.only !== undefined && options.lab === undefined) throw new InputError('--only', 'needs --lab')
   assertWritableFile(options.history, '--history')
   const parts = await loadParts(name, options)
-  if (hostingOf(parts).isIsolated || parts.clients === undefined)
+  if ([parts.servers.process, parts.clients?.process].some(isHosting) || parts.clients === undefined)
     throw new InputError(
       'scenario',
       `${name} has ${parts.clients ? 'programs' : 'no clients'}; expected servers and clients that use Env`,

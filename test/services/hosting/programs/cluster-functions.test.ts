@@ -96,7 +96,7 @@ describe('a member that a function starts', () => {
       const [response] = await once(http.get(`http://${peers[0]}/`), 'response')
       note(
         'got',
-        `${id} ${await once(response, 'data')} ${await (await fetch(`http://${peers[1]}/`)).text()}`,
+        `${id} ${String(await once(response, 'data'))} ${await (await fetch(`http://${peers[1]}/`)).text()}`,
       )
     })
     expect((await notesOf(servers)).sort()).toEqual(['n1 n2 n3', 'n2 n1 n3', 'n3 n1 n2'])

@@ -1,30 +1,53 @@
 /** Copies the messages and records of members. The kernel carries only plain data, and existing code also sends maps, dates and instances of its classes. */
 import { types } from 'node:util'
-import { isObjectPrototype } from '../../../../engine/input/any-realm.js'
+import { isObjectPrototype, isUint8Array } from '../../../../engine/input/any-realm.js'
 
 /** The key under which a packed object has the means to restore its kind. Hashes and reports ignore symbols. */
 const RESTORE = Symbol('seedbed.restore')
 
-type Fields = Record<string | symbol, any>
+type Fields = Record<string | symbol, unknown>
 type Restore = (fields: Fields) => object
 
 /** The depth at which the kernel refuses a value, which probably has a cycle. */
 const DEEPEST = 64
 
-/** Built-in objects whose contents are no fields: their test, the contents as plain data, and the way back. */
-const BUILT_IN: readonly (readonly [(value: object) => boolean, (value: any) => Fields, Restore])[] = [
-  [types.isMap, (map: Map<unknown, unknown>) => ({ map: [...map] }), ({ map }) => new Map(map)],
-  [types.isSet, (set: Set<unknown>) => ({ set: [...set] }), ({ set }) => new Set(set)],
-  [types.isDate, (date: Date) => ({ date: date.getTime() }), ({ date }) => new Date(date)],
-  [Buffer.isBuffer, (bytes: Buffer) => ({ bytes: new Uint8Array(bytes) }), ({ bytes }) => Buffer.from(bytes)],
-  [
-    types.isNativeError,
-    (error: Error) => ({ ...error, name: error.name, message: error.message }),
-    (fields) => Object.assign(new Error(), fields),
-  ],
+/** A built-in kind of object whose contents are no fields. */
+interface Kind {
+  readonly is: (value: object) => boolean
+  /** Returns the contents as fields. */
+  readonly open: (value: never) => Fields
+  readonly restore: Restore
+}
+
+const KINDS: readonly Kind[] = [
+  {
+    is: types.isMap,
+    open: (map: Map<unknown, unknown>) => ({ map: [...map] }),
+    restore: ({ map }) => new Map(map as []),
+  },
+  {
+    is: types.isSet,
+    open: (set: Set<unknown>) => ({ set: [...set] }),
+    restore: ({ set }) => new Set(set as []),
+  },
+  {
+    is: types.isDate,
+    open: (date: Date) => ({ date: date.getTime() }),
+    restore: ({ date }) => new Date(date as number),
+  },
+  {
+    is: (value) => Buffer.isBuffer(value),
+    open: (bytes: Buffer) => ({ bytes: new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length) }),
+    restore: ({ bytes }) => Buffer.from(bytes as Uint8Array),
+  },
+  {
+    is: types.isNativeError,
+    open: (error: Error) => ({ ...error, name: error.name, message: error.message }),
+    restore: (fields) => Object.assign(new Error(), fields),
+  },
 ]
 
-/** Other built-in objects would lose their contents. They stay as they are, so the kernel copies bytes, and refuses the rest. */
+/** Other built-in objects would lose their contents. They stay as they are, and the kernel refuses them. */
 const isOpaque = (value: object): boolean =>
   ArrayBuffer.isView(value) ||
   [types.isAnyArrayBuffer, types.isPromise, types.isRegExp, types.isWeakMap, types.isWeakSet].some((is) =>
@@ -40,34 +63,52 @@ export function packed(value: unknown, keepsClasses: boolean, depth = 0): unknow
   if (typeof value !== 'object' || value === null || depth > DEEPEST) return value
   if (Array.isArray(value)) return value.map((item) => packed(item, keepsClasses, depth + 1))
   const prototype = Object.getPrototypeOf(value) as object | null
-  if (prototype === Object.prototype) return packedFields(value, keepsClasses, depth)
-  const [, contentsOf, restore] = (!isObjectPrototype(prototype) && BUILT_IN.find(([is]) => is(value))) || []
-  if (restore === undefined && !isObjectPrototype(prototype) && isOpaque(value)) return value
-  const copy = packedFields(contentsOf?.(value) ?? value, keepsClasses, depth)
-  const withClass: Restore = (fields) =>
-    Object.setPrototypeOf(restore?.(fields) ?? fields, prototype) as object
-  if (keepsClasses || restore !== undefined) copy[RESTORE] = keepsClasses ? withClass : restore
-  return copy
+  if (prototype === Object.prototype) return packedFields(value as Fields, keepsClasses, depth)
+  return packedInstance(value, prototype, keepsClasses, depth)
 }
+
+function packedInstance(
+  value: object,
+  prototype: object | null,
+  keepsClasses: boolean,
+  depth: number,
+): object {
+  // The plain objects of jest's sandbox have another prototype.
+  const isPlain = isObjectPrototype(prototype)
+  const kind = isPlain ? undefined : KINDS.find(({ is }) => is(value))
+  if (kind === undefined && isUint8Array(value)) return copyOfBytes(value)
+  if (kind === undefined && !isPlain && isOpaque(value)) return value
+  const copy = packedFields(kind?.open(value as never) ?? (value as Fields), keepsClasses, depth)
+  const restore = keepsClasses ? withClass(prototype, kind?.restore) : kind?.restore
+  return restore === undefined ? copy : Object.assign(copy, { [RESTORE]: restore })
+}
+
+const withClass =
+  (prototype: object | null, restore: Restore | undefined): Restore =>
+  (fields) =>
+    Object.setPrototypeOf(restore?.(fields) ?? fields, prototype) as object
+
+/** The method `slice` of a Buffer would share the memory. */
+const copyOfBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
 
 function packedFields(value: Fields, keepsClasses: boolean, depth: number): Fields {
   // The spread also keeps a field with the name `__proto__`.
   const copy = { ...value }
   for (const key in copy) {
-    const field: unknown = copy[key]
+    const field = copy[key]
     if (typeof field === 'object') copy[key] = packed(field, keepsClasses, depth + 1)
   }
   return copy
 }
 
 /** Returns a copy of a packed value, or of the plain data of a process. The receiver may change it. */
-export function unpacked(value: unknown): any {
+export function unpacked(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(unpacked)
-  if (ArrayBuffer.isView(value)) return Uint8Array.prototype.slice.call(value)
+  if (isUint8Array(value)) return copyOfBytes(value)
   const copy: Fields = { ...value }
   for (const key in copy) {
-    const field: unknown = copy[key]
+    const field = copy[key]
     if (typeof field === 'object') copy[key] = unpacked(field)
   }
   const restore = copy[RESTORE] as Restore | undefined

@@ -43,13 +43,13 @@ export interface ClusterOptions<V extends object = object> extends Omit<
   readonly port?: number
   /**
    * Returns the state of a member from its exports or its instance, after each event. A leader has `role: 'leader'`. Until the member has a state, the function may throw or
-   * return undefined. Default: checks read the exports or the instance. The search and the reports read only an instance.
+   * return undefined. Default: the instance. Checks can read the exports of a whole program without a view, but the search and the reports cannot.
    */
   readonly view?: (exports: any) => V | undefined
   /** The number of members that must be enough for recovery. The others may stay cut off after the faults. Default: all. */
   readonly quorum?: number
-  /** Further servers, as for `programs`: `{ cache: redis(), bank: Bank }`. Or another `cluster`, whose members have another role. Default: none. */
-  readonly beside?: Files | Servers
+  /** Further servers, as for `programs`: `{ cache: redis(), bank: Bank }`. If a function starts the members, it may be another `cluster`, for another role. Default: none. */
+  readonly beside?: Readonly<Record<string, ProgramFile>>
   readonly args?: PerMember<ProgramOptions['args']>
   /** Variables in addition to `NAME`, `HOST`, `PORT`, `ADDRESS`, `PEERS` and `PEER_NAMES`. */
   readonly env?: PerMember<ProgramOptions['env']>
@@ -66,7 +66,7 @@ interface StartOptions<I, V, Name, B> extends Omit<ClusterOptions, 'view' | 'nam
   readonly beside?: B
 }
 
-type Beside = NonNullable<ClusterOptions['beside']>
+type Beside = Files | Servers
 
 type NodesBeside<B> = B extends { readonly count: number; readonly process: ProcessFactory }
   ? B extends { readonly '~members'?: infer N }
@@ -119,7 +119,12 @@ const OF_FUNCTIONS = Object.fromEntries(
  * ```
  * @public
  */
-export function cluster<I, V = Awaited<I>, const Name extends string = `n${number}`, B extends Beside = {}>(
+export function cluster<
+  I,
+  V = Awaited<I>,
+  const Name extends string = `n${number}`,
+  B extends Beside = Record<never, never>,
+>(
   start: (member: ClusterMember) => I,
   options?: Omit<StartOptions<Awaited<I>, V, Name, B>, (typeof OF_LOADER)[number]>,
 ): Started<Awaited<I>, V, Name, B>
@@ -130,7 +135,12 @@ export function cluster<I, V = Awaited<I>, const Name extends string = `n${numbe
  * @throws InputError when the file does not exist, or an option is unknown or invalid
  * @public
  */
-export function cluster<I, V = Awaited<I>, const Name extends string = `n${number}`, B extends Beside = {}>(
+export function cluster<
+  I,
+  V = Awaited<I>,
+  const Name extends string = `n${number}`,
+  B extends Beside = Record<never, never>,
+>(
   file: string | URL,
   options: { readonly start: (member: ClusterMember, exports: any) => I } & StartOptions<
     Awaited<I>,

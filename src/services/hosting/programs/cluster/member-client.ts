@@ -35,7 +35,7 @@ const known: Record<keyof MemberClientOptions, true> = {
 }
 
 /**
- * Returns the process for `callers` that passes each request to a function that the members of a `cluster` export. After a rejection it tries the next member.
+ * Returns the process for `callers` that passes each request to a function of the members of a `cluster`. After a rejection it tries the next member.
  * An operation is `ok` with the function's result, `fail` if it was only rejected, and `info` after any other error or without an answer.
  *
  * @throws InputError for an unknown or invalid option
@@ -51,6 +51,7 @@ const known: Record<keyof MemberClientOptions, true> = {
 export function memberClient(
   options?: MemberClientOptions & { readonly call?: undefined },
 ): ProcessFactory & Makes<{ '~members': true }>
+/** Does the same with the option `call`. The compiler then accepts any request. @public */
 export function memberClient(options?: MemberClientOptions): ProcessFactory
 export function memberClient(options: MemberClientOptions = {}): ProcessFactory {
   refuseUnknownFields('memberClient', options, known)

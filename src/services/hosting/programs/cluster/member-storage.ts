@@ -38,7 +38,7 @@ export class MemberStorage {
   functions(): Pick<ClusterMember, 'store' | 'persist'> {
     return {
       store: {
-        get: (key) => unpacked(this.read().get(key)),
+        get: <T>(key: string) => unpacked(this.read().get(key)) as T | undefined,
         keys: () => [...this.read().keys()],
         set: (key, value, options) => this.write({ key, value: this.site.packed(value) }, options),
         delete: (key, options) => this.write({ key }, options),

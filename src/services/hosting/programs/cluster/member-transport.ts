@@ -47,7 +47,7 @@ export class MemberTransport {
 
   receive(message: unknown, from: NodeId): void {
     this.deliver('onMessage', this.listeners.length > 0, from, () => {
-      const copy: unknown = unpacked(message)
+      const copy = unpacked(message)
       for (const listener of this.listeners.slice()) listener(copy, from)
     })
   }

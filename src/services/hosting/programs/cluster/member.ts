@@ -135,14 +135,13 @@ export class Member extends Program implements MemberSite {
   }
 
   override act(work: () => unknown): Promise<void> {
-    // Otherwise the runtime would be entered twice, as by the answers to two calls.
-    if (this.#isActing) return Promise.resolve(void work())
     this.#isActing = true
     return super.act(work)
   }
 
   /** Reads the view in each event of the program, so that it sees the simulated clock, and a trace changes nothing. */
   override atRest(): void {
+    // Its code has not run in this event, as for a late answer to a call.
     if (!this.#isActing) return
     const { view, names, start } = this.#role
     if (view !== undefined && this.exports !== undefined) this.#look(view)
