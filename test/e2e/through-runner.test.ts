@@ -102,6 +102,28 @@ it('does not call a pass a fix if the runner had options that the file cannot st
   expect(lines()[0].fixed).toBeUndefined()
 })
 
+it.each([
+  ['a program has called the runner', 'node run.js'],
+  ['the npm script sets a variable', 'npm test'],
+])('does not call a pass a fix if %s', async (_, command) => {
+  project.write('package.json', '{ "type": "module", "scripts": { "test": "SOURCE=1 vitest run" } }')
+  project.write(
+    'run.js',
+    "import { startVitest } from 'vitest/node'\nawait startVitest('test', [], { run: true, env: { SOURCE: '1' } })",
+  )
+  project.write('a.test.js', `${VITEST}simTest(prices(process.env.SOURCE ? wrong : right))`)
+  expect(await sh(command)).toEqual(ends(1, /replay +run this test again with SEEDBED_REPLAY=/))
+  expect(await sh(`seedbed replay ${STORED} --nearby`)).toEqual(ends(3, 'SEEDBED_NEARBY=1'))
+  expect(lines()[0].fixed).toBeUndefined()
+})
+
+it('replays the test of an npm script whose variables select no code', async () => {
+  const test = 'NODE_ENV=test TZ=UTC NODE_OPTIONS=--no-warnings node a.test.js'
+  project.write('package.json', JSON.stringify({ type: 'module', scripts: { test } }))
+  inNode('prices(wrong)')
+  expect(await sh('npm test')).toEqual(ends(1, 'npx seedbed replay'))
+})
+
 it('finds the failing one among tests of one name', async () => {
   inNode('prices(wrong)')
   await sh('node a.test.js')

@@ -6,11 +6,26 @@ import { plainPath } from '../campaign/home.js'
 import { isInProject, packageOf } from '../files/project.js'
 import { writeReference } from '../files/reference.js'
 import type { CurrentTest } from './current-test.js'
-import { commandsIn, runnerArguments, valuesOf } from './runner-arguments.js'
+import {
+  commandsIn,
+  hasHiddenArguments,
+  runnerArguments,
+  scriptCommands,
+  valuesOf,
+} from './runner-arguments.js'
 
 /** The options of the three runners that change the loaded code, and that no file stores. */
 const UNSTORED =
   /^--(automock|dom|env|environment|env-file.*|exec-?argv|globals|module.*|preset|projects|resolver|roots|setup-?files.*|test-?environment.*|transform.*|workspace)(=|$)/i
+
+/** An assignment in a shell, except those that select no code, or that a replay repeats. */
+const ASSIGNMENT =
+  /^(?!(CI|DEBUG|TZ|LANG|LC_ALL|\w+_COLORS?|NODE_OPTIONS|NODE_NO_WARNINGS|SEEDBED_\w+)=|NODE_ENV=test$)[A-Z][A-Z\d_]*=/
+
+/** Returns whether the test has a variable that may select its code, and that the shell of a replay lacks. `tsx --tsconfig` sets one. */
+const hasOwnVariables = (): boolean =>
+  process.env.TSX_TSCONFIG_PATH !== undefined ||
+  scriptCommands().some((words) => words.some((word) => ASSIGNMENT.test(word)))
 
 /** A test may change the working directory later. */
 const STARTED_IN = process.cwd()
@@ -43,7 +58,7 @@ const unlessEmpty = <T>(list: readonly T[]): T[] | undefined =>
 
 class Description {
   /** Whether something had to be left out. */
-  isPartial = false
+  isPartial = hasOwnVariables()
 
   constructor(private readonly testFile: string) {}
 
@@ -59,6 +74,8 @@ class Description {
   ofRunner(name: string): Partial<TestRunner> {
     const words = runnerArguments(name)
     if (words === undefined) {
+      // Another program has called the runner, as react-scripts does, and may have given it any configuration.
+      this.isPartial ||= !hasHiddenArguments()
       // Each of several files may have been the configuration.
       const isConfig = new RegExp(String.raw`^${name}(.*\.config|\.config\..*)\.\w+$`)
       this.isPartial ||= readdirSync(STARTED_IN).some(

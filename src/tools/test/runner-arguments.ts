@@ -39,15 +39,29 @@ function processOf(pid: number): { readonly commands: string[][]; readonly paren
 /** This process, the runner, and the shell that has started it. vitest 2 and 3 overwrite their own arguments. */
 const GENERATIONS = 3
 
-function* commandsAbove(): Generator<string[][]> {
-  yield [process.argv]
+function* processesAbove(): Generator<string[][]> {
   for (let i = 0, { pid } = process; i < GENERATIONS && pid > 0; i++) {
     const { commands, parent } = processOf(pid)
-    // The title of vitest is `node (vitest)`.
-    if (commands[0]?.at(-1) !== 'node') yield commands
+    yield commands
     pid = parent
   }
-  if (process.env.npm_command !== 'exec') yield commandsIn(process.env.npm_lifecycle_script ?? '')
+}
+
+/** Returns the commands of the npm script that has started this process. */
+export const scriptCommands = (): string[][] =>
+  commandsIn(process.env.npm_command === 'exec' ? '' : (process.env.npm_lifecycle_script ?? ''))
+
+function* commandsAbove(): Generator<string[][]> {
+  yield [process.argv]
+  // The title of vitest is `node (vitest)`, and that of its child process `node (vitest 1)`.
+  for (const commands of processesAbove()) if (commands[0]?.at(-1) !== 'node') yield commands
+  yield scriptCommands()
+}
+
+/** Returns whether the system hides the arguments of processes, or vitest has overwritten its own. */
+export function hasHiddenArguments(): boolean {
+  const processes = [...processesAbove()]
+  return processes[0].length === 0 || processes.some((one) => one.slice(0, 2).join() === 'node,vitest')
 }
 
 const known = new Map<string, string[] | undefined>()

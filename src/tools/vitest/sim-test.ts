@@ -5,7 +5,8 @@ import { test, type TestContext } from 'vitest'
 import { InputError, shown } from '../../engine/input/index.js'
 import { anything, checkedOptions, record, type Rule } from '../../runs/run/check-options.js'
 import { quotedPath, quotedPattern } from '../files/quoted.js'
-import { namesOf, type VitestTask } from '../test/current-test.js'
+import { currentTest, namesOf, type VitestTask } from '../test/current-test.js'
+import { describeRunner } from '../test/describe-runner.js'
 import { OPTIONS_OF_RUNNERS } from '../test/options.js'
 import { orphanWarnings } from '../test/orphans.js'
 import { readSimTest } from '../load/sim-test-call.js'
@@ -80,6 +81,7 @@ simTest.each =
     options?: SimTestOptions | ((sim: Sim<Scenario<P, N, C>>, row: Row) => unknown),
     script?: (sim: Sim<Scenario<P, N, C>>, row: Row) => unknown,
   ): void => {
+    checkVersion()
     if (!Array.isArray(rows) || rows.length === 0)
       throw new InputError('simTest.each', `found ${shown(rows)}; expected a list with at least one row`)
     const definition = new Error()
@@ -115,10 +117,14 @@ interface Define {
 
 const timeoutOf = ({ timeout, budget }: SimTestOptions): number => timeout ?? 600_000 + (Number(budget) || 0)
 
-function define(as: typeof test.skip, given: readonly unknown[], definition: Error): void {
+function checkVersion(): void {
   // The manifest accepts every version. `test.for` came with vitest 2.
   if (typeof test.for !== 'function')
     throw new InputError('simTest', 'requires vitest 2 or later; use assertPasses of seedbed/test')
+}
+
+function define(as: typeof test.skip, given: readonly unknown[], definition: Error): void {
+  checkVersion()
   const { name, scenario, options } = readSimTest<SimTestOptions>(given)
   as(name, { timeout: timeoutOf(options) }, ({ task, skip }) =>
     runTest(scenario, options, { task, skip }, definition),
@@ -137,7 +143,11 @@ async function runTest(
   const position = { id: task.id, tests: testsIn(task.file), task }
   warnOfOrphans(task.file)
   try {
-    const rerun = (failure: string | undefined): string => vitestCommand(file, names, failure)
+    // A plain `npx vitest` would lack the options that the file cannot store.
+    const rerun = (failure: string | undefined): string =>
+      describeRunner(currentTest(task), file, names.join(' '))?.partial
+        ? `run this test again${failure === undefined ? '' : ` with SEEDBED_REPLAY=${quotedPath(failure)}`}`
+        : vitestCommand(file, names, failure)
     await assertPasses(scenario, {
       ...options,
       timeout: timeoutOf(options),
