@@ -137,7 +137,10 @@ async function judgeSimilar(
       ]
       return { verdict: 'undecided', message: text.join('\n  ') }
     }
-    const answer = outdated ? `is outdated: ${outdated.reason}` : answerOf(nearby, failure)
+    // Each sentence gets a line, because together they have over 300 characters.
+    const answer = outdated
+      ? `is outdated: ${outdated.reason}`
+      : answerOf(nearby, failure).replaceAll(/\. (?=[A-Z])/g, '.\n  ')
     if (fix === undefined)
       warn(
         line,

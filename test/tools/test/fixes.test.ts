@@ -100,7 +100,7 @@ it.each([
 it('a test names the step that no longer occurs', async () => {
   keepRegression('pay.js', { test: 'paying', failure })
   expect(await tested({ retries: 0 })).toContain(
-    'no longer occurs: the closest run lacks step 5 of 5, "bank gets a request from c1 again"',
+    'no longer occurs: the closest run lacks step 5 of 5, "bank gets a request from c1 again".\n  It passes',
   )
 })
 
