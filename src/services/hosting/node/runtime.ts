@@ -21,7 +21,7 @@ import { isRefusal, OtherRuntimes } from './other-runtimes.js'
 import { OwnBuiltIns } from './own-built-ins.js'
 import { modulesOfNode, OwnGlobals, OwnSettings } from './own-globals.js'
 import { consoleOf, processOf } from './process.js'
-import { standIn } from './stand-ins/index.js'
+import { releaseShapes, standIn } from './stand-ins/index.js'
 import { adaptToRunner, variablesOfTest } from './stand-ins/test-realm.js'
 import { explainByConnection } from './tcp/origin.js'
 import { Workers } from './workers/workers.js'
@@ -42,6 +42,7 @@ interface Code {
 /** Returns the options of a program that runs in Node: a file, a function or the operations of a client. It sees the package that contains its file. */
 export function inNode<T extends Omit<Running, 'runtime'> & Code>(program: T): T & Running {
   const { file } = program
+  if (program.sharesModules !== true) releaseShapes()
   return {
     ...program,
     ...(file !== undefined && { project: projectOf(file) }),

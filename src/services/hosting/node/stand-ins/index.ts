@@ -61,7 +61,6 @@ export function standIn(): void {
   simulateClocks(routeAll)
   // `scripts/needs-node.mjs` writes the file that calls it.
   Object.defineProperty(all, Symbol.for('seedbed.route-sandbox'), { value: routeSandbox })
-  releaseShapes()
 }
 
 function routeAll(): void {
@@ -94,10 +93,13 @@ function routeAll(): void {
   Module.syncBuiltinESMExports()
 }
 
+let releasesShapes = false
+
 /**
  * Stops V8 from keeping the hidden classes that optimised code has seen. It keeps that of an object without a prototype for ever, with its
  * getters. One such getter keeps a whole ended program in memory.
  */
-function releaseShapes(): void {
-  v8.setFlagsFromString('--retain-maps-for-n-gc=0')
+export function releaseShapes(): void {
+  if (!releasesShapes) v8.setFlagsFromString('--retain-maps-for-n-gc=0')
+  releasesShapes = true
 }

@@ -4,8 +4,8 @@ const KEY = 'cluster'
 
 /** The facts that the members of a cluster and their clients share during a run. */
 export class ClusterRun {
-  /** The members that have started. */
-  readonly members = new Set<NodeId>()
+  /** The members that have started, each with the names of its role and its last instance. */
+  readonly members = new Map<NodeId, { readonly names: readonly NodeId[]; instance?: unknown }>()
   /** The calls of clients that have arrived. The network may duplicate one, also across a restart. */
   readonly calls = new Set<string>()
   hasFailed = false
@@ -29,7 +29,16 @@ export class ClusterRun {
     this.lacking.set(what, null)
   }
 
-  release(): void {}
+  /** Returns the members of the roles that have a function, as far as that is known yet. */
+  membersWith(method: string): NodeId[] {
+    return [...this.members.values()].flatMap(({ names, instance }) =>
+      method in Object(instance) ? names : [],
+    )
+  }
+
+  release(): void {
+    this.members.clear()
+  }
 
   /** Checks skip a member without a view, so a broken view must not pass. Neither must messages that reach no code. */
   doubt(): string | undefined {

@@ -76,9 +76,12 @@ export function memberClient(options: MemberClientOptions = {}): ProcessFactory 
   }
 }
 
-function membersOf(env: HostEnv): NodeId[] {
-  const { members } = ClusterRun.of(env)
-  return env.nodes('server').filter((id) => members.has(id) || /^n\d+$/.test(id))
+/** Returns the members whose role has a function, or else all. */
+function membersOf(env: HostEnv, method: string): NodeId[] {
+  const run = ClusterRun.of(env)
+  const able = run.membersWith(method)
+  const isMember = (id: NodeId): boolean => run.members.has(id) || /^n\d+$/.test(id)
+  return env.nodes('server').filter((id) => (able.length > 0 ? able.includes(id) : isMember(id)))
 }
 
 /** The operation that a client carries out. */
@@ -103,8 +106,8 @@ class MemberClient implements ClientProcess {
 
   invoke(input: unknown): void {
     const { env, options } = this
-    const members = (this.members = membersOf(env))
     const method = options.call || (Object(input) as { readonly f?: unknown }).f
+    const members = (this.members = membersOf(env, String(method)))
     if (members.length === 0)
       throw new InputError('memberClient', 'the servers of the scenario must be a cluster()')
     if (typeof method !== 'string')

@@ -32,8 +32,6 @@ export type Outcome =
 
 export type MemberReply = { readonly type: 'member/reply'; readonly id: number } & Outcome
 
-const LAUNCH = 'launch'
-
 /** The things that the members of one call of `cluster` have in common. */
 export interface Role {
   readonly names: readonly NodeId[]
@@ -61,7 +59,7 @@ export class Member extends Program implements MemberSite {
     super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
     this.#role = role
     this.#run = ClusterRun.of(env)
-    this.#run.members.add(env.id)
+    if (!this.#run.members.has(env.id)) this.#run.members.set(env.id, { names: role.names })
     this.#transport = role.start && new MemberTransport(this, (name, from) => this.#needs(name, from))
   }
 
@@ -93,14 +91,14 @@ export class Member extends Program implements MemberSite {
 
   /** Members start 1 ms apart. Real machines rarely start in the same ms, and some libraries elect the oldest member. */
   override start(): Promise<void> {
-    this.effects.env.setTimer(LAUNCH, this.addresses.indexOf(this.node))
+    this.effects.env.setTimer(this.#launch, this.addresses.indexOf(this.node))
     return Promise.resolve()
   }
 
   override timeout(name: string): Promise<void> {
-    if (name !== LAUNCH) return super.timeout(name)
+    if (name !== this.#launch) return super.timeout(name)
     const next = this.#isLaunched ? this.#early.shift() : undefined
-    if (this.#early.length > 0) this.effects.env.setTimer(LAUNCH, 0)
+    if (this.#early.length > 0) this.effects.env.setTimer(name, 0)
     if (next !== undefined) return this.receive(...next)
     this.#isLaunched = true
     this.resetUptime()
@@ -147,6 +145,7 @@ export class Member extends Program implements MemberSite {
     if (view !== undefined && this.exports !== undefined) this.#look(view)
     if (!this.#hasStarted && !this.isStarting) {
       this.#hasStarted = true
+      this.#run.members.set(this.node, { names, instance: this.exports })
       this.#run.has(`view of ${names[0]}`)
     } else if (
       !this.#hasStarted &&
@@ -183,6 +182,11 @@ export class Member extends Program implements MemberSite {
       return this.effects.attempt(() => this.terminate(error.message), undefined)
     this.#run.hasFailed = true
     super.dieOf(error)
+  }
+
+  /** The name of the timer that starts its code. The stored runs of whole programs depend on theirs. */
+  get #launch(): string {
+    return this.#role.start === undefined ? 'launch' : 'to start'
   }
 
   #start(exports: unknown): unknown {
