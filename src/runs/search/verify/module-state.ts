@@ -143,12 +143,23 @@ export class ModuleState {
     // The loop adds items to the list that it reads.
     for (const [value, origin] of this.waiting) {
       if (this.unchanged.size >= MOST.objects) break
-      if (!isObject(value) || seen.has(value) || isCoverage(value)) continue
+      if (!isObject(value) || seen.has(value)) continue
       seen.add(value)
-      if (typeof value === 'function') this.readFunction(value, origin, scopes)
-      else if (!isModule(value) || !(Symbol.toStringTag in value)) this.readObject(value, origin, scopes)
+      try {
+        this.read(value, origin, scopes)
+      } catch {
+        // A proxy may refuse to be read. The other objects still count.
+        continue
+      }
     }
     this.waiting.length = 0
+  }
+
+  private read(value: object, origin: Named, scopes: Scopes): void {
+    if (typeof value === 'function') return this.readFunction(value, origin, scopes)
+    // The variables of an ES module belong to the scopes of its functions. Those of CommonJS may be fields of its exports.
+    const isNamespace = isModule(value) && Symbol.toStringTag in value
+    if (!isNamespace && !isCoverage(value)) this.readObject(value, origin, scopes)
   }
 
   private readObject(object: object, origin: Named, scopes: Scopes): void {

@@ -179,7 +179,9 @@ export class OuterState {
     const found = Scopes.use((scopes) =>
       [...this.variables].flatMap(([by, before]) => {
         const now = Object.assign({}, ...scopes.around(by).reverse()) as Variables
-        const names = Object.keys(before).filter((name) => name in now && !Object.is(before[name], now[name]))
+        const names = Object.keys(before).filter(
+          (name) => Object.hasOwn(now, name) && !Object.is(before[name], now[name]),
+        )
         return names.map((name): [string, object] => [name, by])
       }),
     )

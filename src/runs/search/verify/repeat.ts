@@ -43,7 +43,7 @@ type Origin = 'here' | 'this-version' | 'any-version'
 export class Repetition {
   private readonly selected = new Map<number, { readonly first: RunSummary; readonly origin: Origin }>()
   private readonly early = new Set<number>()
-  /** The first runs, whatever their verdict. */
+  /** The first runs of the campaign, also those that have not passed. */
   private readonly $firstRuns: RunSummary[] = []
   private readonly $members: MemberSharing | undefined
   private $shared: Promise<RunSummary | undefined> | undefined

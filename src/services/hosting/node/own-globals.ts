@@ -18,7 +18,7 @@ export class OwnSettings {
   readonly defaults: Required<NodeDefaults>
   /** The values that are not in place: the program's between its events, and the others during them. */
   private readonly values: unknown[]
-  private isInstalled = false
+  isInstalled = false
 
   constructor(
     env: HostEnv,
@@ -111,6 +111,18 @@ function take(keys: readonly GlobalName[]): Properties {
 /** Globals that all copies of undici in a process share, such as the agent whose connections `fetch` uses. */
 const isShared = (key: GlobalName): boolean =>
   typeof key === 'symbol' && /^Symbol\(undici\./.test(String(key))
+
+/** The globals of undici for a program that shares all other globals with the test. Without them, it would use the connections of other nodes. */
+export class OwnConnections {
+  private others: Properties = []
+
+  /** Exchanges those that are in place for the others. Call it before and after the code of each event. */
+  exchange(): void {
+    const taken = take(Object.getOwnPropertySymbols(globalThis).filter(isShared))
+    put(this.others)
+    this.others = taken
+  }
+}
 
 /** The properties of the global object while no program runs. */
 class Outside {

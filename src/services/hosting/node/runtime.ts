@@ -19,7 +19,7 @@ import { graphFor } from './native/add-ons.js'
 import { variablesOfNext } from './next-start.js'
 import { isRefusal, OtherRuntimes } from './other-runtimes.js'
 import { OwnBuiltIns } from './own-built-ins.js'
-import { modulesOfNode, OwnGlobals, OwnSettings } from './own-globals.js'
+import { modulesOfNode, OwnConnections, OwnGlobals, OwnSettings } from './own-globals.js'
 import { consoleOf, processOf } from './process.js'
 import { releaseShapes, standIn } from './stand-ins/index.js'
 import { adaptToRunner, variablesOfTest } from './stand-ins/test-realm.js'
@@ -78,6 +78,7 @@ class NodeRuntime implements Runtime, Incarnation {
   exports: unknown
   activeConnection: Opened | undefined
   private parts: Parts | undefined
+  private connections: OwnConnections | undefined
   private readonly settings: OwnSettings
   private readonly ownBuiltIns: OwnBuiltIns | undefined
   private readonly otherRuntimes: OtherRuntimes
@@ -144,8 +145,12 @@ class NodeRuntime implements Runtime, Incarnation {
     return { process, graph, globals: Object.assign(fetchGlobals(graph), own) }
   }
 
+  /** The parts, which a function of the test gets on first use. */
   private get own(): Parts {
-    return (this.parts ??= uncounted(() => outsideHandlers(() => this.createParts())) as Parts)
+    if (this.parts !== undefined) return this.parts
+    this.connections = new OwnConnections()
+    if (this.settings.isInstalled) this.connections.exchange()
+    return (this.parts = uncounted(() => outsideHandlers(() => this.createParts())) as Parts)
   }
 
   private get process(): Parts['process'] {
@@ -213,6 +218,7 @@ class NodeRuntime implements Runtime, Incarnation {
 
   enter(): void {
     this.settings.install()
+    this.connections?.exchange()
     this.ownBuiltIns?.install()
   }
 
@@ -225,6 +231,7 @@ class NodeRuntime implements Runtime, Incarnation {
       this.activeConnection = undefined
       // Otherwise the caller of the run would keep the program's clock and timers.
       this.ownBuiltIns?.uninstall()
+      this.connections?.exchange()
       this.settings.uninstall()
     }
   }

@@ -22,7 +22,8 @@ import {
   story,
   typed,
 } from 'seedbed'
-import { cluster, type ClusterMember, memberClient } from 'seedbed/node'
+import { cluster, type ClusterMember, memberClient, stub } from 'seedbed/node'
+import { judgeCampaign } from 'seedbed/campaign'
 import { commitInvariants } from 'seedbed/protocols/atomic-commit'
 import { paxosInvariants } from 'seedbed/protocols/paxos'
 import { electionSafety } from 'seedbed/protocols/raft'
@@ -356,6 +357,16 @@ describe('members with several roles', () => {
     expect(await notesOf(cluster(start, { count: 1, beside: { bank } }))).toEqual(['open', 'bank 3'])
   })
 
+  it('stand beside a ready-made server', async () => {
+    const start: Start = () => ({ get: async () => (await fetch('http://prices/')).json() })
+    const servers = cluster(start, {
+      count: 2,
+      beside: { prices: stub({ 'GET /': { body: { price: 3 } } }) },
+    })
+    const clients = callers(memberClient(), { requests: 3, request: () => ({ f: 'get' }) })
+    expect((await judgeCampaign(of(servers, { clients }), { seeds: 3 })).reasons).toEqual([])
+  }, 120_000)
+
   it('do not pass if the view of one role is broken', async () => {
     const beside = cluster(() => ({}), { names: ['b'], view: (one: any) => ({ term: one.raft.term }) })
     const { undecided } = await ran(cluster(() => ({}), { names: ['a'], beside }))
@@ -482,6 +493,22 @@ describe('a member that loads a file', () => {
       [2, { number: 1 }],
     ])
   })
+
+  it('passes a campaign without using a socket', async () => {
+    const servers = cluster(file, {
+      start({ peers, call, onCall }, { Counter }) {
+        onCall(() => new Counter().number)
+        return { count: () => call(peers[0], 'count') }
+      },
+    })
+    const clients = callers(memberClient(), { requests: 3, request: () => ({ f: 'count' }) })
+    for (const parts of [{ clients }, {}]) {
+      const { reasons, result } = await judgeCampaign(of(servers, { ...parts, faults: nemesis() }), {
+        seeds: 12,
+      })
+      expect([reasons, result.smokeTest?.warnings ?? []]).toEqual([[], []])
+    }
+  }, 120_000)
 })
 
 it('tells a process that sets its own timer how to run unchanged', async () => {

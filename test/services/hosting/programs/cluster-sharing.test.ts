@@ -87,6 +87,15 @@ describe('a variable of a module', () => {
     Reflect.deleteProperty(globalThis, 'leaderOfTest')
   })
 
+  it('is reported beside an object that cannot be read', async () => {
+    const { proxy, revoke } = Proxy.revocable({}, {})
+    const ids = new Set<string>()
+    revoke()
+    expect(await judged(of(({ id, note }) => note(typeof proxy, ids.add(id).size)))).toMatchObject(
+      shares('^ids'),
+    )
+  })
+
   it('is reported if each run has a new one', async () => {
     const build = () => {
       const seen = new Set<string>()

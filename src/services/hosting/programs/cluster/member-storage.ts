@@ -27,7 +27,7 @@ const DELAYS = [0, 0, 1, 1, 1, 2, 3, 20]
 const isThenable = (value: unknown): value is PromiseLike<unknown> =>
   typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function'
 
-/** The data that one incarnation of a member keeps on the simulated disk. */
+/** Gives one incarnation of a member access to its simulated disk. */
 export class MemberStorage {
   private values: Map<string, unknown> | undefined
   private persisted = 0

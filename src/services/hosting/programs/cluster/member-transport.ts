@@ -18,7 +18,7 @@ export class MemberTransport {
   /** The deliveries that wait for a listener or a handler. */
   private readonly waiting = { onMessage: [] as (() => void)[], onCall: [] as (() => void)[] }
 
-  /** @param needs - is told that something waits for one of these functions, or that it has been called */
+  /** @param needs - gets the sender of each message or call that has to wait. It gets undefined when the member calls that function */
   constructor(
     private readonly site: MemberSite,
     private readonly needs: (name: 'onMessage' | 'onCall', from: NodeId | undefined) => void,
