@@ -18,6 +18,8 @@ import { type Subject, subjectOf } from './subject.js'
 export interface SimulateOptions extends SimulationOptions {
   /** Whether to check that only the seed decides what happens. Default: true. */
   readonly guard?: boolean
+  /** Whether to begin with a close watch. A light one may repeat the run, which then sees what the first has left. */
+  readonly watchesClosely?: boolean
   /** Whether a failure with real servers counts only if it occurs again. */
   readonly confirms?: boolean
   /** Set for a baseline, which has no baselines itself. */
@@ -105,8 +107,12 @@ export async function simulate(
 }
 
 /** A debugger must not stop in a run that is repeated, so `onStep` gets a close watch at once. Programs start resources that a light watch always suspects. */
-function firstWatchOf({ scenario, parts }: Subject, { guard, onStep }: SimulateOptions): Watch {
+function firstWatchOf(
+  { scenario, parts }: Subject,
+  { guard, onStep, watchesClosely }: SimulateOptions,
+): Watch {
   if (guard === false) return 'none'
+  if (watchesClosely === true) return 'close'
   const isClose = onStep !== undefined || hostingOf(parts).isCostly || needsCloseWatch.has(scenario)
   return isClose || !lightWatchWorks() ? 'close' : 'light'
 }

@@ -12,6 +12,7 @@ import { InputError } from '../../engine/input/index.js'
 import { keptRuns } from '../../runs/search/campaign-result.js'
 import { type Reason, reasonsOf, verdictOf } from '../../runs/search/verdict.js'
 import { withFailure } from '../../runs/search/verify/repeat.js'
+import { SHARED_STATE } from '../../runs/search/verify/sharing.js'
 import { furtherSeeds } from '../../runs/search/work.js'
 import { FoundFailures } from './found-failures.js'
 import type { CampaignJob } from './job.js'
@@ -49,6 +50,8 @@ export interface Judgement {
 
 /** More seeds than any budget allows. */
 const ENDLESS = 1e9
+
+const isUnrepeatable = ({ violations }: RunSummary): boolean => violations[0]?.check === 'determinism'
 
 /** Runs all steps of a campaign, and gives its verdict. It prints nothing. */
 export class Judge {
@@ -144,8 +147,6 @@ export class Judge {
     this.unrepeated = await this.repetition.failure()
     if (this.unrepeated !== undefined) return
     const found = await findUnknownFields(this.job.code.scenario, this.job.code, this.job.source.outer)
-    const { $warning: message } = this.repetition
-    if (message !== undefined) found.push({ message, isBlind: false })
     if (found.length > 0) whole.unknownFields = found
   }
 
@@ -214,7 +215,8 @@ export class Judge {
   private async withSharing(whole: CampaignResult): Promise<CampaignResult> {
     if (this.job.signal.aborted) return whole
     const failed = whole.failures.find(({ verdict }) => verdict === 'fail')
-    const ofMembers = await this.repetition.$sharing(failed && this.found.kept.get(failed.seed)?.failure)
+    const kept = failed && !isUnrepeatable(failed) ? this.found.kept.get(failed.seed) : undefined
+    const ofMembers = await this.repetition.$sharing(kept?.failure)
     if (ofMembers === undefined && whole.failed > 0) return whole
     const runs = this.firstRuns
       .filter(({ seed }) => seed < this.from + whole.runs)
@@ -271,9 +273,22 @@ export class Judge {
     return ended === 'bail' && runs > 0 && failures.length === 0 ? `the campaign ended ${after}` : undefined
   }
 
+  /** Adds the warning about the modules that the members of a cluster share. */
+  private withWarning(result: CampaignResult): CampaignResult {
+    const { failures, unknownFields = [] } = result
+    if (failures.some(({ violations }) => violations[0]?.check === SHARED_STATE)) return result
+    const isStable = this.unrepeated === undefined && !failures.some(isUnrepeatable)
+    const message = this.repetition.$warning(isStable && !this.found.areDependent)
+    return message === undefined
+      ? result
+      : { ...result, unknownFields: [...unknownFields, { message, isBlind: false }] }
+  }
+
   private judgement(whole: CampaignResult, ended: Judgement['ended'], coverage?: CampaignResult): Judgement {
     const { result: unaccepted, findings } = this.withCauses(whole)
-    const result = this.unrepeated === undefined ? unaccepted : withFailure(unaccepted, this.unrepeated)
+    const result = this.withWarning(
+      this.unrepeated === undefined ? unaccepted : withFailure(unaccepted, this.unrepeated),
+    )
     const { found, known, outages, requested: seeds } = this
     const fresh = newFindings(findings)
     const reasons = reasonsOf(result, {

@@ -60,6 +60,8 @@ export const connected = ({ fairPhase }: RunView, members: readonly NodeView[]):
 export function obstacleIn(run: RunView, members: readonly NodeView[]): string | undefined {
   if (run.fairPhase === undefined) return 'the run had no time without faults'
   const left = connected(run, members)
+  if (run.fairPhase.core.length === 0)
+    return 'fewer servers than the quorum were left. If members may be lost for good, set a smaller quorum'
   if (left.length < 2) return 'fewer than two members were left'
   const starting = left.find((member) => stateOf(member) === undefined)
   return starting && `${starting.id} had no state at the end`

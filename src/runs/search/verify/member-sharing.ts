@@ -71,6 +71,14 @@ export class MemberSharing implements Batch {
       : `members change ${listOf(untested)}. Whether that carries data between them could not be tested. To be sure, ${REMEDY}`
   }
 
+  /** The advice for runs that do not repeat. Call `find` first. */
+  get advice(): string {
+    const changed = [...this.slots, ...this.unassignable, ...this.state.tooLarge]
+    const what =
+      changed.length === 0 ? 'a module or a package may keep' : subjectWith(changed, 'keeps', 'keep')
+    return `${what} state from one run to the next. If that changes the runs of members, ${REMEDY}`
+  }
+
   /** Returns the first seed whose run depends on a shared variable. */
   async find(seeds: readonly number[]): Promise<{ seed: number; violation: Violation } | undefined> {
     const { story, ...own } = this.subject.parts
@@ -154,7 +162,7 @@ export class MemberSharing implements Batch {
     const isBetween = (await this.run(trial, 'member')).digest !== digest
     const { at, node } = (divergence.one ?? divergence.other)!
     const message = [
-      `${listOf(guilty.length > 0 ? guilty : this.slots)} carries data ${isBetween ? 'between members' : 'across a crash'}: the run is different when each start of a member has its own`,
+      `${subjectWith(guilty.length > 0 ? guilty : this.slots, 'carries', 'carry')} data ${isBetween ? 'between members' : 'across a crash'}: the run is different when each start of a member has its own`,
       divergence.sentence,
       `members share the modules of the test. Create the variable in the function that starts a member, or ${REMEDY}`,
     ].join('\n')
@@ -177,7 +185,8 @@ export class MemberSharing implements Batch {
     }
     const servers = { ...parts.servers, process: Object.assign(made, parts.servers.process) }
     const subject = { ...this.subject, parts: { ...parts, servers } }
-    return inOwnTurns(() => simulate(subject, plan, seed, { quiet: true, outsideModel: true, trace }), this)
+    const options = { quiet: true, outsideModel: true, watchesClosely: true, placesOfCalls: true, trace }
+    return inOwnTurns(() => simulate(subject, plan, seed, options), this)
   }
 
   /** Puts the values of a member in place before each of its events. All its code runs in `act`. */
@@ -212,4 +221,7 @@ function nameOf({ name, file }: Named): string {
   return place ? `${name} of ${place}` : name
 }
 
-const listOf = (all: readonly Named[]): string => [...new Set(all.map(nameOf))].slice(0, 3).join(' and ')
+const listOf = (all: readonly Named[]): string => [...new Set(all.map(nameOf))].slice(0, 3).join(', ')
+
+const subjectWith = (all: readonly Named[], singular: string, plural: string): string =>
+  `${listOf(all)} ${new Set(all.map(nameOf)).size === 1 ? singular : plural}`

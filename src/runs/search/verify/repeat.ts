@@ -97,9 +97,9 @@ export class Repetition {
     return (await this.$members!.failsApart(failure.seed, failure.plan)) ? undefined : shared
   }
 
-  /** The sentence about variables that `$sharing` could not test. */
-  get $warning(): string | undefined {
-    return this.$members?.warning
+  /** Returns the warning about the modules that members share, if there is one. @param repeats - whether the runs of the campaign repeat */
+  $warning(repeats: boolean): string | undefined {
+    return repeats ? this.$members?.warning : this.$members?.advice
   }
 
   private async $findSharing(): Promise<RunSummary | undefined> {

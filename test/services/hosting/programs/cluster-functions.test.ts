@@ -131,6 +131,11 @@ describe('a member that a function starts', () => {
     expect((await printing('a')).digest).toBe((await printing('b')).digest)
   })
 
+  it('may print through the console of the runner', async () => {
+    const servers = alone(() => console.log('a member of cluster-functions.test.ts prints this line'))
+    expect(await run(of(servers), { seed: 0 })).toMatchObject({ verdict: 'pass' })
+  })
+
   it('may write to the standard output that a logger has saved', async () => {
     const { stdout } = process
     const { verdict, trace } = await ran(alone(() => stdout.write('ready\n')))

@@ -96,6 +96,21 @@ describe('a variable of a module', () => {
     )
   })
 
+  it('is reported if the members also use ticks', async () => {
+    let lastId = 0
+    const start: Start = ({ note }) => process.nextTick(() => note('id', ++lastId))
+    expect(await judged(of(start))).toMatchObject(shares('^lastId'))
+  })
+
+  it('is named with the remedy if only a repeated run shows its effect', async () => {
+    const seen = new WeakMap<object, number>()
+    const start: Start = ({ note }) => note('n', seen.set(seen, (seen.get(seen) ?? 0) + 1).get(seen))
+    expect(await judged(of(start))).toMatchObject({
+      check: 'determinism',
+      warnings: [{ message: expect.stringMatching(/^a module or a package may keep state.*start:/) }],
+    })
+  })
+
   it('is reported if each run has a new one', async () => {
     const build = () => {
       const seen = new Set<string>()
