@@ -5,6 +5,7 @@ import { excerptOf } from './excerpt.js'
 /** The options of a program that its record keeps. */
 interface Recorded {
   readonly file?: string | undefined
+  readonly sharesModules?: boolean | undefined
   readonly mayFail?: boolean | undefined
 }
 
@@ -41,8 +42,9 @@ export class RecordOfProgram implements ProgramRecord {
   /** Returns the text that the latest incarnation has written without a line break after it. */
   private unfinished: () => readonly string[] = () => []
 
-  private constructor({ file, mayFail = false }: Recorded) {
-    this.isFile = file !== undefined
+  private constructor({ file, sharesModules = false, mayFail = false }: Recorded) {
+    // A function of the test is a program of the user too, unlike a stub.
+    this.isFile = file !== undefined || sharesModules
     this.mayFail = mayFail
   }
 

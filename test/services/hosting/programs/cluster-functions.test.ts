@@ -363,13 +363,17 @@ describe('members with several roles', () => {
   })
 
   it('stand beside a ready-made server', async () => {
-    const start: Start = () => ({ get: async () => (await fetch('http://prices/')).json() })
+    const start: Start = () => {
+      http.createServer().listen(80)
+      return { get: async () => (await fetch('http://prices/')).json() }
+    }
     const servers = cluster(start, {
       count: 2,
       beside: { prices: stub({ 'GET /': { body: { price: 3 } } }) },
     })
     const clients = callers(memberClient(), { requests: 3, request: () => ({ f: 'get' }) })
-    expect((await judgeCampaign(of(servers, { clients }), { seeds: 3 })).reasons).toEqual([])
+    const { reasons, result } = await judgeCampaign(of(servers, { clients }), { seeds: 3 })
+    expect([reasons, result.traffic?.unreached]).toEqual([[], []])
   }, 120_000)
 
   it('do not pass if the view of one role is broken', async () => {
