@@ -120,14 +120,14 @@ describe('run --seeds', () => {
     skip(lacksUnix('signals'))
     const args = ['--workers', '1', '--seeds', '100000', '--json']
     const env = { NODE_OPTIONS: `--require "${join(import.meta.dirname, 'fixtures/long-grace.cjs')}"` }
-    const quiet = await seedbed(['run', 'pings.ts', '--set', 'interruptAt=9', ...args], cwd, env)
+    const quiet = await seedbed(['run', 'pings.ts', '--set', 'interruptAt=13', ...args], cwd, env)
     expect(quiet.code).toBe(130)
     const [result] = objects(quiet)
     expect(result.interrupted).toBe(true)
     expect(result.runs).toBeLessThan(20)
     expect(result.passed).toBe(result.runs)
 
-    const found = await seedbed(failing('stopped', '--set', 'interruptAt=9', ...args), cwd, env)
+    const found = await seedbed(failing('stopped', '--set', 'interruptAt=13', ...args), cwd, env)
     expect(found.code).toBe(1)
     const [{ failures, runs }] = objects(found)
     expect(runs).toBeLessThan(20)

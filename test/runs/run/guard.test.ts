@@ -29,7 +29,7 @@ describe('a run whose handlers do what the seed does not decide', () => {
       {
         check: 'determinism',
         message: expect.stringMatching(
-          /^n1 called Math\.random\(\) \(guard\.test\.ts:13\) while handling a timer at 10 ms: draw from env\.random\('…'\), which the seed decides$/,
+          /^n1 called Math\.random\(\) \(guard\.test\.ts:13\) while handling a timer at 10 ms: draw from env\.random\('…'\), which the seed decides\nto run such code unchanged, start it with cluster/,
         ) as string,
         at: 10,
         node: 'n1',

@@ -80,7 +80,9 @@ describe('what the seed does not decide, called from a handler,', () => {
     expect(String(thrown)).toContain(instead)
     expect((thrown as Error).stack).toContain('guard.test.ts')
     // Told as well, for the handler may have swallowed it.
-    expect(told).toEqual([(thrown as Error).message])
+    expect(told.map((text) => text.split('\n'))).toEqual([
+      [(thrown as Error).message, expect.stringContaining('to run such code unchanged')],
+    ])
   })
 
   it.each(offered)('is refused after an await, too: %s', async (call, _instead, act) => {
