@@ -27,6 +27,12 @@ const benchmarks = {
     built: true,
     external: true,
   },
+  'member-flaws': {
+    file: 'bench/members/flaws/index.ts',
+    does: 'runs the default campaign on six flaws as ordinary classes, and on their repairs',
+    built: true,
+    external: true,
+  },
   real: { file: 'bench/real.mjs', does: 'compares Raft on real sockets and files with etcd' },
   campaigns: {
     file: 'bench/campaigns.mjs',
