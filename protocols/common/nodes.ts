@@ -9,3 +9,7 @@ export const nodeOf = <P = any>(nodes: readonly NodeView[], id: NodeId): NodeVie
 
 /** Returns whether a node takes part in a protocol. Clients do not, nor do the servers beside a cluster of programs. */
 export const isMember = ({ role, isBeside }: NodeView): boolean => role === 'server' && isBeside !== true
+
+/** Returns whether a node runs a member of a `cluster`, whose state is its view. */
+export const hasView = ({ process }: NodeView): boolean =>
+  process !== null && 'loadedModules' in (process as object) && 'view' in (process as object)

@@ -1,4 +1,4 @@
-import { isMember } from '../common/nodes.js'
+import { hasView, isMember } from '../common/nodes.js'
 import { readingInvariant, readingMonitor } from 'seedbed/protocols/view'
 import {
   type Accepted,
@@ -177,17 +177,21 @@ export const validity = guarantee(
      * that request.
      */
     let hidden = 0
+    let seesRequests = false
     const wish = (client: string, id: number, value: unknown): string =>
       `${client}/${id}/${JSON.stringify(value)}`
     return (node): string | void => {
       if (node.role === 'client') {
         if (node.process === null) hidden++
         const request = (node.process as { request?: RegisterRequest | null } | null)?.request
+        seesRequests ||= request !== undefined
         if (request?.type === 'put') {
           wished.add(wish(node.id, request.id, request.value))
           wished.add(wish('', 0, request.value))
         }
       }
+      // The members of a cluster may propose their own values, or get them in requests of any form.
+      if (!seesRequests && hasView(node)) return
       for (const [register, { chosen }] of registersOn(node)) {
         if (chosen === null || judged.has(chosen)) continue
         judged.add(chosen)

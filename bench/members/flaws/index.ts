@@ -1,12 +1,10 @@
 // Runs the default campaign on six flaws as ordinary classes, and on their repairs. If it misses a flaw, it runs the original with `Env` too.
-//   npm run bench -- member-flaws [FLAW…]    SEEDS=N in the environment replaces the default campaign with N seeds
+//   npm run bench -- member-flaws [FLAW…]
 import 'seedbed/node'
 import type { Parameters, Scenario } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { cpuSeconds } from '../../cpu-seconds.js'
 import { ports } from './scenarios.js'
-
-const seeds = process.env.SEEDS === undefined ? 'auto' : Number(process.env.SEEDS)
 
 /** Returns the verdict of a campaign and its cells: the result, the number of runs and the CPU seconds. */
 async function judge(
@@ -16,7 +14,7 @@ async function judge(
   const begun = cpuSeconds()
   const { verdict, findings, reasons, result } = await judgeCampaign(scenario, {
     parameters,
-    seeds,
+    seeds: 'auto',
     workers: 1,
     shrink: 0,
   })

@@ -1,5 +1,6 @@
 import type { MessageView, NodeView } from 'seedbed'
 import { describe, fieldsOf, nameOf, ProcessReader, Unreadable } from 'seedbed/protocols/view'
+import { hasView } from '../../common/nodes.js'
 import type { BranchWork, Outcome, Vote } from '../messages.js'
 import type { Branch } from '../resource-manager.js'
 
@@ -97,13 +98,11 @@ const NONE: readonly Fact[] = []
 const NOTED = new Set(['begun', 'voted', 'decided', 'learned'])
 
 /** Returns whether the checks read the fields of this server instead of its notes. */
-export function isShown({ role, process }: NodeView): boolean {
+export function isShown(node: NodeView): boolean {
+  const { role, process } = node
   if (role !== 'server' || process === null) return false
-  return fieldsOf(process as object) !== undefined || isOfCluster(process as object)
+  return fieldsOf(process as object) !== undefined || hasView(node)
 }
-
-/** Returns whether a process is a member of a `cluster`. The checks read its view. */
-const isOfCluster = (process: object): boolean => 'loadedModules' in process && 'view' in process
 
 /**
  * Returns whether a process has the fields of a participant of this package, from which checks read the state of its

@@ -470,13 +470,25 @@ describe('the tools of protocols', () => {
     expect(await run(told, { seed: 0 })).toMatchObject({ verdict: 'pass' })
   })
 
+  it('accept a Paxos whose members propose their own values', async () => {
+    const servers = cluster(() => {
+      const state = { promised: null as unknown, accepted: null as unknown, chosen: null as unknown }
+      setTimeout(() => (state.promised = 1), 10)
+      setTimeout(() => (state.accepted = { ballot: 1, value: 'a' }), 20)
+      setTimeout(() => {}, 30)
+      setTimeout(() => (state.chosen = 'a'), 40)
+      return state
+    })
+    expect((await ran(servers, { checks: paxosInvariants })).violations).toEqual([])
+  })
+
   it('read the instance if there is no view', async () => {
     const servers = cluster(({ id }) => {
       const acceptor = { promised: null, accepted: null, chosen: null as string | null }
       setTimeout(() => (acceptor.chosen = id), 10)
       return acceptor
     })
-    expect((await ran(servers, { checks: paxosInvariants })).verdict).toBe('fail')
+    expect((await ran(servers, { checks: paxosInvariants })).violations[0].check).toBe('agreement')
     const checks = [ensure('nothing-chosen', ({ n2 }) => n2.view.chosen === null)]
     expect(decisiveLines(await ran(servers, { checks })).join('\n')).toContain('chosen null → n2')
   })
