@@ -110,10 +110,10 @@ simTest(scenario({ name: 'app', servers: programs({ app: { file: './app.cjs' } }
   expect(code, text).toBe(0)
 })
 
-it('the test at the top of the README finds its fault', async () => {
+it('the test of a new protocol in the README finds its fault', async () => {
   project.write(
     'readme.test.ts',
-    /```typescript\n(.*?)```/s.exec(readFileSync(`${root}README.md`, 'utf8'))![1],
+    /## I write a new protocol.*?```typescript\n(.*?)```/s.exec(readFileSync(`${root}README.md`, 'utf8'))![1],
   )
   const { text } = await project.shell('node_modules/.bin/vitest run readme')
   const shown = /```text\n(.*?)```/s.exec(readFileSync(`${root}README.md`, 'utf8'))![1]
