@@ -40,7 +40,7 @@ interface Ended {
 }
 
 /** Gives the reader one core. Each further thread of a campaign would load and compile all code again, for the same output. */
-const ONE_CORE = JSON.stringify(join(import.meta.dirname, 'fixtures/one-core.cjs'))
+const ONE_CORE = join(import.meta.dirname, 'fixtures/one-core.cjs')
 
 const spaced = (text: string): string => text.replace(/\s+/g, ' ').trim()
 
@@ -94,6 +94,9 @@ class Reader {
 
   private shell(command: string): Promise<Ended> {
     const inherited = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_|npm_)/.test(name))
+    // The file of a failure stores only preloads of its own project.
+    const oneCore = join(this.project, '.one-core.cjs')
+    cpSync(ONE_CORE, oneCore)
     // The reader has no database server, and npx must download nothing.
     const env = {
       ...Object.fromEntries(inherited),
@@ -101,7 +104,7 @@ class Reader {
       SEEDBED_MONGODB: 'none',
       npm_config_offline: 'true',
       npm_config_yes: 'false',
-      NODE_OPTIONS: `--inspect-port=0 --require ${ONE_CORE}`,
+      NODE_OPTIONS: `--inspect-port=0 --require ${JSON.stringify(oneCore)}`,
       ...(this.hasUsedNpx && {
         PATH: join(this.project, 'node_modules/.bin') + delimiter + process.env.PATH,
       }),
