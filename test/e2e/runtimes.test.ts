@@ -46,7 +46,7 @@ it('the cases of the comparison have these results in Node', () => {
     clockAfterSleep: 'determinism',
     errorAfterSleep: 'no-uncaught-errors',
     story: digest,
-    clockInStory: 'determinism',
+    randomInStory: 'determinism',
     'holds correct': 'pass',
     'holds forgetful': expect.stringContaining('crash n1') as unknown,
   })

@@ -65,7 +65,7 @@ export class UserProject {
   shell(command: string, env: Readonly<Record<string, string>> = {}): Promise<Shown> {
     // Nothing of the runner that runs this.
     const clean = Object.entries(process.env).filter(
-      ([name]) => !/^(VITEST|NODE_|TEST$|MODE$|DEV$|PROD$|SSR$)/.test(name),
+      ([name]) => !/^(VITEST|NODE_|npm_lifecycle_|TEST$|MODE$|DEV$|PROD$|SSR$)/.test(name),
     )
     const own = { ...Object.fromEntries(clean), NO_COLOR: '1', CI: '1', ...env }
     return new Promise((resolve) => {
