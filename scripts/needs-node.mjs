@@ -1,6 +1,6 @@
 // Lets the entries that need Node load src/tools/system/needs-node.ts before anything else. An import in their sources would not do: the
 // bundler puts it behind those of shared chunks. Also writes the files by which `require` loads these entries.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { buildSync } from 'esbuild'
 import { entries } from './entries.mjs'
 
@@ -28,6 +28,12 @@ export function refuseOtherHosts(out) {
     buildSync({ entryPoints, format, bundle: true, outfile: `${out}/needs-node.${extension}` })
     for (const file of refusing.map(({ name }) => `${out}/${name}.${extension}`))
       if (existsSync(file)) writeFileSync(file, line + readFileSync(file, 'utf8'))
+  }
+  // Vite divides the package into chunks of its own, and may run one of them before the first line of the entry.
+  for (const name of readdirSync(out).filter((one) => /^chunk-.*\.js$/.test(one))) {
+    const text = readFileSync(`${out}/${name}`, 'utf8')
+    if (/^var \w+ = createRequire/m.test(text))
+      writeFileSync(`${out}/${name}`, `import "./needs-node.js";${text}`)
   }
   for (const { name, needsNode, specifier } of refusing)
     if (needsNode && specifier !== 'seedbed/vitest')
