@@ -103,9 +103,10 @@ describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () =>
     const { code, text } = await project.shell(quickReplayOf(found))
     expect(text).toContain('"linearizable" failed before; now all checks pass')
     expect(code).toBe(0)
+    // The file of a release has no steps that show whether its situation still occurs, so similar plans decide.
     expect(await project.shell('node_modules/.bin/seedbed replay released.test.ts.seedbed.json')).toEqual({
       code: 0,
-      text: expect.stringContaining('now all checks pass'),
+      text: expect.stringMatching(/has left its stored path.*\n +nearby +passes "linearizable"/),
     })
   })
 })
