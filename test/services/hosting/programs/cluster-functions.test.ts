@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import importedProcess from 'node:process'
 import timers from 'node:timers/promises'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, vi } from 'vitest'
 import {
   at,
   callers,
@@ -116,6 +116,15 @@ describe('a member that a function starts', () => {
       ['yes', '1'],
       ['yes', '1'],
     ])
+  })
+
+  it('ends only itself after the runner has replaced process.exit', async () => {
+    const before = Object.getOwnPropertyDescriptor(process, 'exit')!
+    const exit = vi.fn<() => never>()
+    process.exit = exit
+    await ran(alone(() => void setTimeout(() => importedProcess.exit(1), 100)))
+    Object.defineProperty(process, 'exit', before)
+    expect(exit).not.toHaveBeenCalled()
   })
 
   it('violates no-uncaught-errors with the line of an error or a rejection', async () => {

@@ -88,7 +88,7 @@ function routeAll(): void {
   routeChannels()
   routeListeners()
   routeRefusals()
-  routeSavedProcess(process)
+  routeSavedProcess()
   // Also updates named imports, such as `import { randomUUID } from 'node:crypto'`.
   Module.syncBuiltinESMExports()
 }

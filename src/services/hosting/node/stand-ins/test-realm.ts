@@ -40,9 +40,14 @@ function forward(holder: object, to: object, names: readonly string[]): void {
 
 const ownProcess = ({ globals }: Incarnation): NodeJS.Process => globals.process as NodeJS.Process
 
-/** Keeps a module that has imported `node:process` from ending the test. */
-export function routeSavedProcess(process: NodeJS.Process): void {
-  route(process, { exit: (incarnation, code?: number) => ownProcess(incarnation).exit(code) })
+/** The functions and streams that this file has wrapped. */
+const adapted = new WeakSet<object>()
+
+/** Keeps a module that has imported `node:process` from ending the test. vitest puts the real `exit` back after each test file. */
+export function routeSavedProcess(): void {
+  if (adapted.has(Reflect.get(realProcess, 'exit'))) return
+  route(realProcess, { exit: (incarnation, code?: number) => ownProcess(incarnation).exit(code) })
+  adapted.add(Reflect.get(realProcess, 'exit'))
 }
 
 /** Returns the environment of the test, without the time zone and the language of its machine. */
@@ -51,14 +56,12 @@ export function variablesOfTest(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !/^(TZ|LANG|LC_\w+)$/.test(name)))
 }
 
-/** The functions and streams that `adaptToRunner` has wrapped. */
-const adapted = new WeakSet<object>()
-
 /** Wraps the parts of the process that a runner may have replaced since the last call. Call it at each start of a function of the test. */
 export function adaptToRunner(): void {
   const realm = sandbox?.deref() ?? globalThis
   uncounted(() =>
     outsideHandlers(() => {
+      routeSavedProcess()
       for (const { Error } of new Set([globalThis, realm])) hideStackFormatting(Error)
       const { _stdout, _stderr } = realm.console as { readonly _stdout?: unknown; readonly _stderr?: unknown }
       for (const stream of [realProcess.stdout, realProcess.stderr, _stdout, _stderr]) printInstead(stream)
