@@ -99,9 +99,8 @@ const NOTED = new Set(['begun', 'voted', 'decided', 'learned'])
 
 /** Returns whether the checks read the fields of this server instead of its notes. */
 export function isShown(node: NodeView): boolean {
-  const { role, process } = node
-  if (role !== 'server' || process === null) return false
-  return fieldsOf(process as object) !== undefined || hasView(node)
+  if (node.role !== 'server' || node.process === null) return false
+  return fieldsOf(node.process as object) !== undefined || hasView(node)
 }
 
 /**

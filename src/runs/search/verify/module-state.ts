@@ -10,6 +10,9 @@ const MOST = { functions: 1_000, objects: 10_000 }
 /** Test runners keep their own state, such as the calls of a mock. */
 const OF_RUNNER = /node_modules\/(@?vitest|@?jest|expect|tinyspy|chai)\b/
 
+/** Each run exchanges these global variables if the test has fake timers. Members do not change them. */
+const CLOCKS = new Set(['performance', 'Intl', 'Temporal'])
+
 /** The name of a variable, and its file. */
 export interface Named {
   readonly name: string
@@ -159,7 +162,7 @@ export class ModuleState {
     if (typeof value === 'function') return this.readFunction(value, origin, scopes)
     // The variables of an ES module belong to the scopes of its functions. Those of CommonJS may be fields of its exports.
     const isNamespace = isModule(value) && Symbol.toStringTag in value
-    if (!isNamespace && !isCoverage(value)) this.readObject(value, origin, scopes)
+    if (!isNamespace && !isCoverage(value) && !isWindow(value)) this.readObject(value, origin, scopes)
   }
 
   private readObject(object: object, origin: Named, scopes: Scopes): void {
@@ -237,6 +240,10 @@ const isNative = (code: object): boolean => sourceOf(code).endsWith('[native cod
 const isCoverage = (value: object): boolean =>
   Object.hasOwn(value, 'statementMap') && Object.hasOwn(value, 's')
 
+/** Recognises the object in which jsdom keeps the global variables. `globalVariables` reads those. */
+const isWindow = (value: object): boolean =>
+  Object.hasOwn(value, 'window') && Reflect.get(value, 'window') === globalThis
+
 /** Returns the methods and accessors of a class, and its static ones. */
 function methodsOf(code: object): object[] {
   return [code, Reflect.get(code, 'prototype') as unknown]
@@ -281,7 +288,7 @@ function globalVariables(): Map<string, unknown> {
   return new Map(
     Object.keys(globalThis).flatMap((key): [string, unknown][] => {
       const value: unknown = Object.getOwnPropertyDescriptor(globalThis, key)?.value
-      return value === undefined || typeof value === 'function' ? [] : [[key, value]]
+      return value === undefined || typeof value === 'function' || CLOCKS.has(key) ? [] : [[key, value]]
     }),
   )
 }
