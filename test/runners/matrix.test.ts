@@ -43,7 +43,7 @@ const TICKER = `export class Ticker {
     process.nextTick(() => console.log(new Error('only printed').stack))
   }
 }`
-/** The tests of members that a function starts. Each runner has two such files, because jest loads `seedbed/node` only once. */
+/** The tests of members that a function starts. */
 const members = (runner: string) => `import { cluster } from 'seedbed/node'
 import { it } from '${runner}'
 import { strict as assert } from 'node:assert'
@@ -357,9 +357,11 @@ async function findAndFix(row: Row): Promise<void> {
 
   const [name, text] = Object.entries(row.files).find(([name]) => name.includes('.test.')) as [string, string]
   const runner = /'(@jest\/globals|node:test)'/.exec(text)?.[1] ?? 'vitest'
-  project.write({ [name]: members(runner), [name.replace('billing', 'members')]: members(runner) })
-  const inOneProcess = runner === '@jest/globals' ? ' -- --runInBand' : ''
-  expect(await project.run(0, test + inOneProcess)).not.toMatch(/warning/i)
+  project.write({ [name]: members(runner) })
+  // jest loads `seedbed/node` once for all files of a process, so a second file must work too.
+  const isJest = runner === '@jest/globals'
+  if (isJest) project.write({ [name.replace('billing', 'members')]: members(runner) })
+  expect(await project.run(0, isJest ? `${test} -- --runInBand` : test)).not.toMatch(/warning/i)
 }
 
 // On a busy machine, an installation alone can take five minutes.
