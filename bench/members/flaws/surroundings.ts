@@ -1,4 +1,4 @@
-// What the classes of this folder get from outside. None of them imports seedbed.
+// The transport and the store that the classes of this folder are given. None of these classes imports seedbed.
 export interface Surroundings {
   readonly id: string
   readonly peers: readonly string[]

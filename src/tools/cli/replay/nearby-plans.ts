@@ -113,7 +113,7 @@ export async function tryNearby(
 
 const foundJson = (kept: Kept): object => ({ ...kept.failure.violation, ...keptJson(kept) })
 
-/** Returns what `--json` prints if the command is ended during the search, or while it shrinks what it has found. */
+/** Returns what `--json` prints if the command is ended during the search, or while a new failure is shrunk. */
 function interruptedJson(
   { file, failure: { scenario, seed, violation } }: StoredFailure,
   kept?: Kept,
