@@ -37,7 +37,7 @@ export const differingPart = (here: Fingerprint, there: Fingerprint): string | u
 
 const MOST = { parts: 30_000, values: 500_000 }
 
-/** Fields that depend on who has loaded or called the code. */
+/** The fields whose values depend on the call stack. */
 const OF_STACKS = new Set<unknown>(['stack', 'stackTraceLimit', 'prepareStackTrace', 'caller', 'arguments'])
 /** The classes of the engine whose instances have no contents besides those that are read here. */
 const READABLE = /^(Object|Map|Set|Date|RegExp|ArrayBuffer|DataView|\w*Array|\w*Error)$/

@@ -1,7 +1,7 @@
 import { type Batch, inOwnTurns } from '../../../engine/kernel/macrotask.js'
 import { allOf, type Contents } from './contents.js'
 
-/** The number of entries that one view compares. After that, it watches only the objects that its runs have changed. */
+/** The number of entries that one view compares. Beyond this number, the view watches only the objects that runs have changed. */
 const MOST_COMPARED = 2_000_000
 
 /**
