@@ -143,6 +143,7 @@ describe('what was released', () => {
     'exports-924e5bdf.json',
     'exports-22554bad.json',
     'exports-2834dd13.json',
+    'exports-9d0333df.json',
   ])('each name in %s is still exported', (file) => {
     const released = JSON.parse(read(`test/released/${file}`)) as Names
     const missing = Object.entries(released).flatMap(([specifier, { values, types }]) => {

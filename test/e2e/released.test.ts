@@ -21,11 +21,14 @@ describe('released: stored files (`sim-test.test.ts` runs a regression file)', (
   })
 
   // 22554bad wrote the same bytes as 924e5bdf.
-  it.concurrent.each(['journal-924e5bdf', 'journal-2834dd13'])('%s continues', async (journal) => {
-    copyFileSync(join(released, journal), join(cwd, journal))
-    const printed = await warm(['run', 'raft-kv', '--seeds', '42', '--resume', journal, '--json'], cwd)
-    expect(objects(printed)[0]).toMatchObject({ runs: 42, known: 40, passed: 42 })
-  })
+  it.concurrent.each(['journal-924e5bdf', 'journal-2834dd13', 'journal-9d0333df'])(
+    '%s continues',
+    async (journal) => {
+      copyFileSync(join(released, journal), join(cwd, journal))
+      const printed = await warm(['run', 'raft-kv', '--seeds', '42', '--resume', journal, '--json'], cwd)
+      expect(objects(printed)[0]).toMatchObject({ runs: 42, known: 40, passed: 42 })
+    },
+  )
 
   it.concurrent('a journal of the second portfolio continues with it', async () => {
     const [header] = readFileSync(join(released, 'journal'), 'utf8').split('\n')

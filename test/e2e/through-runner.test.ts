@@ -212,3 +212,23 @@ it('lists the unreached lines of each scenario that only its test file has', asy
     ),
   )
 })
+
+it('does not run the code after a failing assertPasses', async () => {
+  project.write(
+    'a.test.js',
+    `${IMPORTS}await assertPasses(prices(wrong))\nprocess.getBuiltinModule('fs').writeFileSync('approved', '')`,
+  )
+  expect(await sh('node a.test.js')).toEqual(ends(1, 'charged 100'))
+  expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(1, 'charged 100'))
+  expect(await sh(`seedbed shrink ${STORED} --out small.json`)).toEqual(ends(0, 'shrunk'))
+  expect(readdirSync(project.folder)).not.toContain('approved')
+})
+
+it('knows the failures of assertPasses in a file that also has simTest', async () => {
+  project.write(
+    'a.test.js',
+    `${VITEST}test('a', () => assertPasses(prices(wrong)), 0)\nsimTest('b', prices(right), { seeds: 1 })`,
+  )
+  const { code, text } = await sh('vitest run')
+  expect([code, lines().length, text.includes('not a test of this file')]).toEqual([1, 1, false])
+})

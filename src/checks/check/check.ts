@@ -154,7 +154,12 @@ export interface ServerState {
 export type CheckResult =
   | { readonly verdict: 'pass' }
   | { readonly verdict: 'fail'; readonly message: string; readonly details?: unknown }
-  | { readonly verdict: 'undecided'; readonly reason: string }
+  | {
+      readonly verdict: 'undecided'
+      readonly reason: string
+      /** Whether the run gave the check nothing to check. Another run of the campaign may do so. @internal */
+      readonly isVacuous?: boolean
+    }
 
 /**
  * The result of a check after an event: a sentence that describes the violation. Nothing, `false`, `null` and an empty text mean that the
@@ -254,6 +259,8 @@ export interface Check {
   readonly alteredData?: boolean
   /** The time limit of `recovers`, by which this check is recognised. @internal */
   readonly recoversWithin?: number
+  /** Whether `recovers` has the option `load: false`. @internal */
+  readonly forbidsLoad?: boolean
   /** Whether the event that it waits for may need further requests. @internal */
   readonly mayNeedLoad?: boolean
   /** Whether a scenario keeps the default check `recovers` although this one has a fair phase. @internal */

@@ -65,6 +65,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>, M = any
             : {
                 verdict: 'undecided',
                 reason: `${name} judged nothing: the servers that it reads never ran at the same time`,
+                isVacuous: true,
               },
       }
     },

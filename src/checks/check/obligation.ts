@@ -10,8 +10,8 @@ export interface LivenessOptions {
   readonly within?: number
   /**
    * Whether the event needs further requests, as a circuit breaker does to close. If it is missing while the clients are silent, the run is
-   * repeated with clients that go on. If it happens then, the run passes: with `true` silently, and by default with a warning. With `false`
-   * there is no second run.
+   * repeated with clients that go on. With `true`, the run passes if the event happens then. By default, the check must also hold after
+   * those requests have stopped, and the pass has a warning. With `false` there is no second run.
    */
   readonly load?: boolean
 }

@@ -43,7 +43,7 @@ export class AskedPredicate<T> {
     }
     if (typeof answer !== 'string' || answer === '') return truthOf(answer)
     this.texts ??= new Texts(this.predicate)
-    if (this.texts.isOwn(answer, given)) {
+    if (this.texts.isOwn(answer, given) || this.texts.isList(answer, given)) {
       if (this.wasTrue || this.texts.otherAnswers(given).has(true)) return answer
       this.unclear ??= answer
     }

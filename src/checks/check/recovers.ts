@@ -15,6 +15,8 @@ import { showValue } from './values.js'
 export interface RecoversOptions {
   /** The longest time for recovery, ms of virtual time, from the end of the faults. */
   readonly within: number
+  /** Whether some seeds add a steady load of requests after the faults. Default: true. */
+  readonly load?: boolean
 }
 
 /**
@@ -29,10 +31,12 @@ export interface RecoversOptions {
  * ```
  * @public
  */
-export function recovers({ within }: RecoversOptions): Check {
+export function recovers({ within, load = true }: RecoversOptions): Check {
   if (!(typeof within === 'number' && within > 0 && within < Infinity))
     throw new InputError('recovers.within', `${shown(within)} is not a number of ms above 0`)
-  return recoversWithin(within, '')
+  if (typeof load !== 'boolean')
+    throw new InputError('recovers.load', `found ${shown(load)}; expected true or false`)
+  return { ...recoversWithin(within, ''), ...(!load && { forbidsLoad: true }) }
 }
 
 /**

@@ -16,6 +16,7 @@ const wordsOf = (text: string): string[] => text.match(/\p{L}+/gu) ?? []
 export class Texts<T> {
   /** Whether each text has a word that the predicate has not read in its data. */
   private readonly own = new Map<string, boolean>()
+  private readonly lists = new Map<string, boolean>()
   /** The answers that it has given to altered data. */
   private others: Set<unknown> | undefined
 
@@ -36,6 +37,27 @@ export class Texts<T> {
       this.own.set(key, !words.every((word) => read.has(word)))
     }
     return this.own.get(key)!
+  }
+
+  /** Returns whether a text lists several values, as "n1, n2" and "n1: -1" do. A first and a last name are one value. */
+  isList(text: string, given: T): boolean {
+    if (!/[\s,]/.test(text)) return false
+    if (!this.lists.has(text)) {
+      const pathOf = new Map<unknown, Path>()
+      this.ask(given, new Path('data'), new Path('node', undefined, NODE), ({ path, value }) => {
+        pathOf.set(
+          typeof value === 'object' && value !== null && Object.hasOwn(value, text) ? text : value,
+          path,
+        )
+        return value
+      })
+      const paths = text.split(' ').map((part) => pathOf.get(part))
+      this.lists.set(
+        text,
+        !pathOf.has(text) && (paths.includes(undefined) || new Set(paths).size < paths.length),
+      )
+    }
+    return this.lists.get(text)!
   }
 
   /** Returns the answers of the predicate if one of the values that it reads is altered. Only the first call asks it. */

@@ -50,7 +50,7 @@ export function checkedProperties<State>(
 
 /** Returns whether a text stands for false. One with a word of the property's own does, unless it is a single word and the property can also return false. */
 function isSentence<State>(text: string, texts: Texts<State>, state: State): boolean {
-  if (!texts.isOwn(text, state)) return false
+  if (!texts.isOwn(text, state)) return texts.isList(text, state) && texts.otherAnswers(state).has(true)
   const others = texts.otherAnswers(state)
   return /\s/.test(text) || others.has(true) || [...others].every(Boolean)
 }

@@ -80,6 +80,12 @@ export class ClientDriver {
     this.next()
   }
 
+  /** Ends the probes or the load. An operation in progress continues. */
+  stopProbing(): void {
+    this.nextProbe = null
+    this.due = null
+  }
+
   /** Gives the client further operations, unless some of its earlier ones have not begun. */
   continueWith(operations: Iterator<PlannedOperation, void>): void {
     if (this.upcoming !== undefined) return

@@ -3,7 +3,7 @@ import type { FairPhase, Recovery, RecoveryRequest, ServerState } from '../../ch
 import type { Injector } from '../../engine/faults/index.js'
 import type { HistoryRecorder } from '../../checks/history/index.js'
 import { InputError, thrownAt } from '../../engine/input/index.js'
-import { type RandomStreams, toMillis, type World } from '../../engine/kernel/index.js'
+import { RandomStreams, toMillis, type World } from '../../engine/kernel/index.js'
 import type { Network } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import { quorumOf } from '../scenario/node-ids.js'
@@ -15,6 +15,9 @@ import type { Plan } from './plan.js'
 
 /** The numbers of polls are higher than those of planned operations and probes. */
 const FIRST_POLL = 2_000_000_000
+
+/** The number of single requests at the end of a load. A workload may mix reads with the writes that matter. */
+const SINGLE_REQUESTS = 12
 
 /** The parts of a simulation that its story and its fair phase use. */
 export interface RunSite {
@@ -40,6 +43,7 @@ export class FairPhaseRun {
   /** The number of requests that each client has made after the faults. */
   private readonly asked = new Map<string, number>()
   private isHealed = false
+  hasAddedRequests = false
   /** Set if the system has not recovered under load. */
   unrecovered: Unrecovered | undefined
 
@@ -83,6 +87,7 @@ export class FairPhaseRun {
       this.poll(step, from + (length * (step - 0.1)) / 20)
       await world.run(from + (length * step) / 20)
     }
+    await this.taperOff(length)
     const asking = this.site.plan.probes === false ? [] : drivers
     const requests = asking.map(([client, { answered }]) => ({
       client,
@@ -95,6 +100,23 @@ export class FairPhaseRun {
       requests,
       ...(this.site.plan.probes === false && { isExcluded: true as const }),
       ...(unanswered() && { servers: this.serverStates(core) }),
+    }
+  }
+
+  /** Replaces the load by single requests, if its order says so. Before each request, the checks get their whole time limit. */
+  private async taperOff(length: number): Promise<void> {
+    if (this.order?.tapersOff !== true) return
+    const { world, monitors } = this.site
+    const { drivers } = this
+    for (let sent = 0; sent <= SINGLE_REQUESTS; sent++) {
+      for (const [, driver] of drivers) driver.stopProbing()
+      const [client, driver] = drivers[sent % drivers.length]
+      if (sent > 0) driver.probe(this.requestsOf(client, true))
+      for (let step = 0; step < 40; step++) {
+        if (monitors.violations.length > 0) return
+        await world.run(toMillis(world.now) + length / 20)
+        if (!monitors.wait() && drivers.every(([, { isIdle }]) => isIdle)) break
+      }
     }
   }
 
@@ -111,6 +133,7 @@ export class FairPhaseRun {
       this.site.network.settle(toMillis(world.now) + order.within / 2)
       this.send(load)
     })
+    this.hasAddedRequests = true
     this.unrecovered = await load.untilRecovered()
   }
 
@@ -132,23 +155,34 @@ export class FairPhaseRun {
 
   /** Lets each client send probes, or the requests of a load. */
   private send(load: Load | undefined): void {
+    for (const [client, driver] of this.drivers)
+      driver.probe(this.requestsOf(client, load !== undefined), load?.of(client))
+  }
+
+  /** Returns a function that creates the next request of a client. Under load, it throws if the workload has run out of data. */
+  private requestsOf(client: string, isLoad: boolean): () => unknown {
     const { parts, streams } = this.site
-    for (const [client, driver] of this.drivers) {
-      const { workload } = parts.clients!
-      if (typeof workload.probe !== 'function')
-        throw new InputError(
-          'clients.workload.probe',
-          'it is missing; expected a function that returns the request after the faults',
-        )
-      const request: Workload['probe'] = load
-        ? furtherRequestsOf(workload)!.request
-        : (site) => workload.probe(site)
-      const site = { client, random: streams.get(`plan/probes/${client}`), duration: parts.duration }
-      driver.probe(() => {
-        const asked = this.asked.get(client) ?? 0
-        this.asked.set(client, asked + 1)
-        return request({ ...site, asked })
-      }, load?.of(client))
+    const { workload } = parts.clients!
+    if (typeof workload.probe !== 'function')
+      throw new InputError(
+        'clients.workload.probe',
+        'it is missing; expected a function that returns the request after the faults',
+      )
+    const request: Workload['probe'] = isLoad
+      ? furtherRequestsOf(workload)!.request
+      : (site) => workload.probe(site)
+    const site = { client, random: streams.get(`plan/probes/${client}`), duration: parts.duration }
+    let allowsUndefined = this.order === undefined
+    return () => {
+      const asked = this.asked.get(client) ?? 0
+      this.asked.set(client, asked + 1)
+      const input = request({ ...site, asked })
+      if (allowsUndefined || !hasUndefined(input)) return input
+      // `fixtures[n]` is undefined beyond the end of the array. An optional field is also undefined in planned requests.
+      const planned = workload.draw({ ...site, random: new RandomStreams(0).get('requests') })
+      allowsUndefined = planned.some((operation) => hasUndefined(operation.input))
+      if (allowsUndefined) return input
+      throw new RangeError(`the workload has no more requests for ${client}`)
     }
   }
 
@@ -205,6 +239,9 @@ export class FairPhaseRun {
     return random.shuffle(candidates).slice(0, random.int(quorum, candidates.length)).sort()
   }
 }
+
+const hasUndefined = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null ? Object.values(value).some(hasUndefined) : value === undefined
 
 /** Returns whether a process reports that it is the leader. The field may be a getter that throws. */
 function leads(state: object | null): boolean {

@@ -15,7 +15,13 @@ export interface LoadOrder {
   readonly goal?: Successes
   /** The number of requests after that time whose successes are counted. */
   readonly judged: number
+  /** Whether the load ends with single requests, after each of which the checks must hold without traffic. */
+  readonly tapersOff?: boolean
 }
+
+/** The last line of a violation that does not occur without the load. */
+export const NEEDS_ADDED_REQUESTS =
+  '\nThis occurs only with the requests that seedbed adds after the faults. To switch them off, add recovers({ within, load: false }) to the checks'
 
 /** The end of a load in which the system has not recovered. */
 export interface Unrecovered {

@@ -62,6 +62,7 @@ export class Monitors {
   /** The error of the first check that returned a value of the wrong type. The run cannot be judged. */
   unusable: InputError | undefined
   overdue: Outcome['overdue']
+  private readonly vacuousChecks: string[] = []
   private readonly views: CurrentNodeView[]
   /** The version of each node at its last check. */
   private readonly versions: number[]
@@ -281,12 +282,21 @@ export class Monitors {
       if (hook.isOfState || answer === false) return this.read(hook, answer)
       const result = resultOf(answer as Parameters<typeof resultOf>[0])
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
+      if (result.verdict === 'undecided' && result.isVacuous) this.vacuousChecks.push(watcher.name)
       if (result.verdict === 'fail') this.violations.push(violationOfRun(watcher.name, result))
     } catch (error) {
       this.threw(watcher, error)
     } finally {
       currentCheck.isRunning = false
     }
+  }
+
+  /** Returns the checks that had nothing to check, if the run would otherwise have passed. */
+  vacuous(): Pick<RunResult, 'vacuousChecks'> {
+    const { vacuousChecks, undecided, violations } = this
+    return violations.length === 0 && undecided.length > 0 && undecided.length === vacuousChecks.length
+      ? { vacuousChecks }
+      : {}
   }
 
   /** Returns what may be a mistake in the checks, as sentences. A violation shows that they can fail. */

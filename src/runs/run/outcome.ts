@@ -13,16 +13,35 @@ export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'paramete
   readonly sent?: Plan['operations'] | undefined
   readonly storyEnd?: StoryEnd | undefined
   readonly hasRealServers?: boolean
+  /** Whether clients have sent a steady load after the faults. */
+  readonly hasAddedRequests?: boolean | undefined
   readonly unrecovered?: Unrecovered | undefined
   /** The first check that has failed because an event was overdue, with its option `load`. */
   readonly overdue?: { readonly check: string; readonly load: boolean | undefined } | undefined
+}
+
+export const withDoubt = (outcome: Outcome, doubt: string): Outcome => ({
+  ...outcome,
+  doubts: [...(outcome.doubts ?? []), doubt],
+})
+
+/** Appends text to the message of the first violation. A message that is computed on demand stays so. */
+export function withRemark(outcome: Outcome, remark: string): Outcome {
+  const [first, ...others] = outcome.violations
+  const fields = Object.getOwnPropertyDescriptors(first)
+  const get = (): string => first.message + remark
+  const message = { ...fields.message, ...('get' in fields.message ? { get } : { value: get() }) }
+  return {
+    ...outcome,
+    violations: [Object.defineProperties({}, { ...fields, message }) as typeof first, ...others],
+  }
 }
 
 /** Returns the result of a run. Its plan has everything that was decided during the run. */
 export function resultOf(subject: Subject, plan: Plan, seed: number, outcome: Outcome): RunResult {
   const { scenario, parameters, mutant } = subject
   const { software, nodeDefaults, added = [], sent, storyEnd, ...more } = outcome
-  const { hasRealServers: _, unrecovered: _load, overdue: _check, ...rest } = more
+  const { hasRealServers: _, hasAddedRequests: _added, unrecovered: _load, overdue: _check, ...rest } = more
   const whole = completed(plan, added, {
     ...(software && { software }),
     ...(nodeDefaults && { nodeDefaults }),

@@ -46,6 +46,8 @@ export interface RunResult {
   readonly observed?: unknown
   /** Whether the run is undecided because a premise of `sim.assume` does not hold. A campaign does not count it. */
   readonly discarded?: true
+  /** The checks that had nothing to check, if the run is undecided only for that reason. @internal */
+  readonly vacuousChecks?: readonly string[]
   /** Sentences about the calls of a story that have matched no message or timer. @internal */
   readonly idleRules?: readonly string[]
   /** Sentences about possible mistakes in checks, such as a text that may be a name or a sentence. @internal */
@@ -148,6 +150,8 @@ export interface RunSummary {
   /** See `RunResult`. @internal */
   readonly situations?: readonly number[]
   /** See `RunResult`. @internal */
+  readonly vacuousChecks?: readonly string[]
+  /** See `RunResult`. @internal */
   readonly idleRules?: readonly string[]
   /** See `RunResult`. @internal */
   readonly doubts?: readonly string[]
@@ -167,8 +171,12 @@ export interface RunSummary {
 }
 
 /** Returns whether a run keeps its campaign from passing. */
-export const spoilsPass = ({ verdict, discarded }: Pick<RunSummary, 'verdict' | 'discarded'>): boolean =>
-  verdict !== 'pass' && !discarded
+export const spoilsPass = ({
+  verdict,
+  discarded,
+  vacuousChecks,
+}: Pick<RunSummary, 'verdict' | 'discarded' | 'vacuousChecks'>): boolean =>
+  verdict === 'fail' || (verdict === 'undecided' && !discarded && !vacuousChecks)
 
 /** @public */
 export function summarize(result: RunResult): RunSummary {
@@ -215,6 +223,7 @@ export function summarize(result: RunResult): RunSummary {
     ...(longTimers && { longTimers }),
     ...(traffic && { traffic }),
     ...(result.discarded && { discarded: true }),
+    ...(result.vacuousChecks && { vacuousChecks: result.vacuousChecks }),
     ...(result.idleRules && { idleRules: result.idleRules }),
     ...(result.doubts && { doubts: result.doubts }),
     ...(result.idleChecks && { idleChecks: result.idleChecks }),

@@ -38,6 +38,8 @@ export interface SimulationOptions {
   readonly steering?: Steering
   /** The requests with which clients go on after the faults. */
   readonly load?: LoadOrder | undefined
+  /** The names of checks to leave out. The fair phase keeps its length. */
+  readonly ignoredChecks?: readonly string[]
   /** Called before the run, and before each repetition. */
   readonly observe?: (site: RunSite, trace: Trace | null) => void
   /** The result of the scenario's set-up steps. */

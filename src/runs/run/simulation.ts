@@ -147,7 +147,8 @@ export class Simulation implements WorldListener {
     if (parts.hasOtherServers) for (const disk of disks.values()) disk.onPeek = this.layout.peeked
     const { checks, sometimes = [] }: Pick<ScenarioOptions, 'checks' | 'sometimes'> = this.programs
       ?.judge ?? { checks: this.layout.checks, sometimes: parts.sometimes }
-    this.monitors = new Monitors(this.world, checks, sometimes, parts.origin)
+    const active = checks.filter(({ name }) => !options.ignoredChecks?.includes(name))
+    this.monitors = new Monitors(this.world, active, sometimes, parts.origin)
     this.listenToMessages()
     this.world.start()
     for (const id of clientIds(parts))
@@ -220,9 +221,10 @@ export class Simulation implements WorldListener {
       added: this.live.added,
       sent: this.clients?.operations,
       storyEnd: this.story?.end,
+      hasAddedRequests: this.fairPhase?.hasAddedRequests,
       unrecovered: this.fairPhase?.unrecovered,
       overdue: this.monitors.overdue,
-      ...{ ...ofStory, ...this.monitors.doubts() },
+      ...{ ...ofStory, ...this.monitors.doubts(), ...(!doubted && this.monitors.vacuous()) },
       hasRealServers,
       ...(Object.keys(used).length > 0 && { software: used }),
       ...factsOfPrograms(this.world.nodes, startDateOf(this.parts, this.plan)),

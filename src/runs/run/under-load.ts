@@ -5,8 +5,9 @@ import type { Operation } from '../../checks/history/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { furtherRequestsOf } from '../scenario/workload.js'
 import { hostingOf } from './hosting.js'
-import { ALL, type LoadOrder, type Successes, type Unrecovered } from './load.js'
-import type { Outcome } from './outcome.js'
+import { ALL, type LoadOrder, NEEDS_ADDED_REQUESTS, type Successes, type Unrecovered } from './load.js'
+import { type Outcome, withDoubt, withRemark } from './outcome.js'
+import { type Attempt, retryOverdueChecks, type Variation } from './overdue-checks.js'
 import { onceForSubject } from './once-for-subject.js'
 import { drawPlan, fieldsOf, type Plan, planOf } from './plan.js'
 import type { SimulationOptions } from './simulation-options.js'
@@ -25,13 +26,11 @@ const FIRST_SEED = 20
 /** The part of the share without faults below which the system has not recovered. */
 const FAR = 0.75
 
-const UNDECIDED =
-  'recovers has not judged some runs under load, because the further requests left them undecided. They may exceed a limit of the run, or the steps of a check'
+const NOT_CHECKED_UNDER_LOAD =
+  'recovers was not checked under load in some runs: the workload has no more requests, or the added requests exceeded a limit'
 
-const withDoubt = (outcome: Outcome, doubt: string): Outcome => ({
-  ...outcome,
-  doubts: [...(outcome.doubts ?? []), doubt],
-})
+const EXHAUSTED_BY_LOAD =
+  'recovers was not checked under load in some runs: the added requests also fail without faults, as they do when a stock is used up'
 
 /** Returns whether the clients of a scenario can make further requests. Those of programs, of stories and of other workloads cannot. */
 const canGoOn = (parts: ScenarioOptions): boolean =>
@@ -41,7 +40,8 @@ const canGoOn = (parts: ScenarioOptions): boolean =>
   !hostingOf(parts).isCostly
 
 const limitOf = ({ checks }: ScenarioOptions): number | undefined =>
-  checks.find(({ recoversWithin }) => recoversWithin !== undefined)?.recoversWithin
+  checks.find(({ recoversWithin, forbidsLoad }) => recoversWithin !== undefined && !forbidsLoad)
+    ?.recoversWithin
 
 /** Returns the field `load` for a plan that needs no steady load. */
 export const leastLoad = (parts: ScenarioOptions): Plan['load'] =>
@@ -55,7 +55,7 @@ export function loadOfSeed(parts: ScenarioOptions, seed: number): Plan['load'] {
   return turn % 2 === 0 ? 'steady' : 'together'
 }
 
-/** Runs a plan with the load that it asks for, and judges that load. */
+/** Runs a plan with the load that it asks for. The plan also runs without load, so that added requests cannot hide a violation. */
 export async function withLoad(
   subject: Subject,
   plan: Plan,
@@ -64,59 +64,88 @@ export async function withLoad(
   run: Run,
 ): Promise<Outcome> {
   const { scenario, parts } = subject
-  const again = (load?: LoadOrder): Promise<Outcome> =>
-    run(subjectOf(scenario, subject), plan, seed, { ...options, quiet: true, onStep: undefined, load })
-  const order = orderOf(parts, plan, 'before')
-  const goal = order && (await GOALS[order.together ? 'together' : 'steady']({ ...subject, order, run }))
-  let outcome = await run(
-    subject,
-    plan,
-    seed,
-    goal ? Object.assign({}, options, { load: { ...order, goal } }) : options,
-  )
-  if (goal && outcome.unrecovered && outcome.violations.length === 0) {
-    const calm = await calmRun(run, subject, withoutFaults(plan, outcome), seed, order)
-    outcome = comparedWith(outcome, calm, order.within)
-  }
-  // The further requests may exceed a limit of the run, or the steps of a checker.
-  if (goal && outcome.verdict === 'undecided') {
-    outcome = await again()
-    if (outcome.verdict === 'pass') outcome = withDoubt(outcome, UNDECIDED)
-  }
-  const { overdue, violations } = outcome
-  if (
-    overdue === undefined ||
-    overdue.check !== violations[0]?.check ||
-    overdue.load === false ||
-    !parts.clients
-  )
+  const attempts: { readonly digest?: string; readonly variation: Variation }[] = []
+  const attempt: Attempt = async (variation) => {
+    const index = attempts.push({ variation }) - 1
+    const outcome = await (index === 0
+      ? run(subject, plan, seed, Object.assign({}, options, variation))
+      : run(subjectOf(scenario, subject), plan, seed, {
+          ...options,
+          quiet: true,
+          onStep: undefined,
+          ...variation,
+        }))
+    attempts[index] = { variation, digest: outcome.digest }
     return outcome
-  const second = orderOf(parts, plan, 'during')
-  const loaded = second && (await again(second))
-  // Those who observe or steer a simulation keep the last one, which must be the one that is returned.
-  const isWatched = loaded !== undefined && loaded.verdict !== 'pass' && (options.observe ?? options.steering)
-  return withSecondTry(isWatched ? await again(goal && { ...order, goal }) : outcome, loaded)
+  }
+  const order = orderOf(parts, plan, 'before')
+  const loaded = order && (await runUnderLoad({ subject, plan, seed, run, order }, attempt))
+  // A violation during the faults precedes all added requests.
+  if (typeof loaded === 'object' && loaded.verdict === 'fail' && !loaded.hasAddedRequests) return loaded
+  const plain = await (parts.clients
+    ? retryOverdueChecks(attempt, parts, orderOf(parts, plan, 'during'))
+    : attempt({}))
+  const outcome = loaded === undefined ? plain : combine(plain, loaded)
+  // Code that observes or steers a simulation keeps the last one, which must be the one that is returned.
+  if ((options.observe ?? options.steering) && attempts.at(-1)!.digest !== outcome.digest)
+    await attempt(attempts.find(({ digest }) => digest === outcome.digest)!.variation)
+  return outcome
 }
 
-/** Runs a plan without checks, and returns the end of its load. */
-async function calmRun(
-  run: Run,
-  subject: Subject,
-  plan: Plan,
-  seed: number,
-  load: LoadOrder,
-): Promise<Unrecovered | undefined> {
+/** Returns the outcome of a plan from its runs without and with added requests. A string is the warning of an inconclusive run. */
+function combine(plain: Outcome, loaded: Outcome | string): Outcome {
+  if (typeof loaded === 'string') return plain.verdict === 'pass' ? withDoubt(plain, loaded) : plain
+  if (loaded.verdict === 'pass') return plain.verdict === 'fail' ? plain : loaded
+  return plain.violations[0]?.check === loaded.violations[0].check
+    ? loaded
+    : withRemark(loaded, NEEDS_ADDED_REQUESTS)
+}
+
+interface LoadedRun {
+  readonly subject: Subject
+  readonly plan: Plan
+  readonly seed: number
+  readonly run: Run
+  readonly order: LoadOrder
+}
+
+/** Runs a plan with a steady load after its faults. Returns a warning if the load makes the run inconclusive. */
+async function runUnderLoad(loadedRun: LoadedRun, attempt: Attempt): Promise<Outcome | string> {
+  const { subject, plan, run, order } = loadedRun
+  const goal = await GOALS[order.together ? 'together' : 'steady']({ ...subject, order, run })
+  // An error that does not depend on the added requests is thrown again by the run without them.
+  const outcome = goal && (await attempt({ load: { ...order, goal } }).catch(() => undefined))
+  if (outcome === undefined) return NOT_CHECKED_UNDER_LOAD
+  const check = outcome.violations.at(0)?.check
+  const needsBaseline =
+    check === undefined ? outcome.unrecovered : check === 'recovers' && outcome.hasAddedRequests
+  if (!needsBaseline) return conclusive(outcome)
+  const baseline = await runWithoutFaults({ ...loadedRun, plan: withoutFaults(plan, outcome) })
+  if (baseline === undefined) return NOT_CHECKED_UNDER_LOAD
+  if (baseline.violations[0]?.check === 'recovers') {
+    const violations = outcome.violations.slice(1)
+    return violations.length > 0 ? { ...outcome, violations } : EXHAUSTED_BY_LOAD
+  }
+  return conclusive(check === undefined ? comparedWith(outcome, baseline.unrecovered, order.within) : outcome)
+}
+
+const conclusive = (outcome: Outcome): Outcome | string =>
+  outcome.verdict === 'undecided' ? NOT_CHECKED_UNDER_LOAD : outcome
+
+/** Runs a plan under load with `recovers` as its only check. Returns undefined if the workload has too few requests. */
+function runWithoutFaults({ run, subject, plan, seed, order }: LoadedRun): Promise<Outcome | undefined> {
   const fresh = subjectOf(subject.scenario, subject)
-  const checks = [{ name: 'load', fairPhase: 1, monitor: () => ({ waits: () => false }) }]
+  const checks = fresh.parts.checks.filter(({ recoversWithin }) => recoversWithin !== undefined)
   const unchecked = { ...fresh, parts: { ...fresh.parts, checks, sometimes: [] } }
-  return (await run(unchecked, plan, seed, { quiet: true, outsideModel: true, load })).unrecovered
+  return run(unchecked, plan, seed, { quiet: true, outsideModel: true, load: order }).catch(() => undefined)
 }
 
 /** Returns a function that gives the usual successes of a subject: those of seed 0 without faults. They tell when a load may end. */
 const goalsOf = () =>
   onceForSubject(async ({ order, run, ...subject }: Subject & { order: LoadOrder; run: Run }) => {
     const plan = withoutFaults(drawPlan(subject.parts, 0), {})
-    return (await calmRun(run, subject, plan, 0, { ...order, within: 0 }))?.late
+    return (await runWithoutFaults({ run, subject, plan, seed: 0, order: { ...order, within: 0 } }))
+      ?.unrecovered?.late
   })
 
 const GOALS = { steady: goalsOf(), together: goalsOf() }
@@ -178,7 +207,7 @@ function comparedWith(outcome: Outcome, calm: Unrecovered | undefined, within: n
 }
 
 /** Returns a kind of request that no longer succeeds, or else `ALL` if the share of all is too low. */
-function missingKind(own: Successes, usual: Successes): string | undefined {
+export function missingKind(own: Successes, usual: Successes): string | undefined {
   const dead = usual.usualKinds(FEWEST).find((kind) => own.of(kind).all >= FEWEST && own.of(kind).ok === 0)
   if (dead !== undefined && own.share() > 0) return dead
   const a = own.of(ALL)
@@ -193,19 +222,4 @@ function missingKind(own: Successes, usual: Successes): string | undefined {
 function describeLast({ process, outcome, output }: Operation): string {
   const reason = output === undefined ? '' : ` with ${showValue(output).slice(0, 80)}`
   return `The last one that failed, of ${String(process).split('.')[0]}, ended as "${outcome}"${reason}`
-}
-
-/** Returns the outcome of a run in which a check was overdue, after a second run in which the clients went on. */
-function withSecondTry(quiet: Outcome, loaded: Outcome | undefined): Outcome {
-  const [violation, ...others] = quiet.violations
-  if (loaded?.verdict !== 'pass') {
-    const remark =
-      loaded === undefined
-        ? 'Clients stop after their first answer, so it got no further requests'
-        : 'It also fails if the clients go on'
-    return { ...quiet, violations: [{ ...violation, message: `${violation.message}. ${remark}` }, ...others] }
-  }
-  if (quiet.overdue?.load === true) return loaded
-  const doubt = `the check ${violation.check} holds only if clients go on with their requests. Give it { load: true } if that is right, or { load: false } to make it a violation`
-  return withDoubt(loaded, doubt)
 }

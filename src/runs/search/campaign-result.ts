@@ -3,6 +3,7 @@ import { digestOf } from '../../engine/trace/index.js'
 import {
   addThrown,
   type RunSummary,
+  spoilsPass,
   summarize,
   type ThrownError,
   type SmokeResult,
@@ -154,7 +155,8 @@ export function emptyResult(scenario: string, from: number, states: readonly str
 
 /** Adds a run. Sums of fractions and the order of names depend on the order of these calls. */
 export function addRun(result: CampaignResult, summary: RunSummary): void {
-  const { verdict, strategy } = summary
+  const { strategy } = summary
+  const verdict = spoilsPass(summary) ? summary.verdict : 'pass'
   result.runs++
   result.events += summary.events
   if (summary.discarded) return void (result.discarded = (result.discarded ?? 0) + 1)

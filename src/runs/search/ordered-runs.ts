@@ -14,6 +14,9 @@ export class OrderedRuns {
   private readonly failures: { readonly summary: RunSummary; readonly position: number }[] = []
   /** The first seed that reached each situation. */
   private readonly firstSeeds = new Map<number, number>()
+  /** The checks that had nothing to check in every run so far, and those runs. */
+  private vacuousChecks: readonly string[] | undefined
+  private vacuousRuns: RunSummary[] = []
   private isOver = false
 
   /**
@@ -57,6 +60,9 @@ export class OrderedRuns {
       addRun(this.sum, final)
       this.digestList[position] = final.digest
     }
+    this.sum.passed -= this.vacuousRuns.length
+    this.sum.undecided += this.vacuousRuns.length
+    this.sum.failures = this.sum.failures.concat(this.vacuousRuns)
     this.sum.digests = this.digests()
     const seeds = [...this.firstSeeds.values()]
     const lastQuarter = this.sum.from + 0.75 * this.digestList.length
@@ -81,5 +87,10 @@ export class OrderedRuns {
     if (!spoilsPass(summary)) addRun(this.sum, summary)
     else this.failures.push({ summary, position: this.digestList.length })
     this.digestList.push(digest)
+    if (summary.discarded) return
+    const { vacuousChecks = [] } = summary
+    this.vacuousChecks = vacuousChecks.filter((name) => this.vacuousChecks?.includes(name) ?? true)
+    if (this.vacuousChecks.length > 0) this.vacuousRuns.push(summary)
+    else this.vacuousRuns = []
   }
 }

@@ -148,7 +148,7 @@ export class FoundFailures {
     const recorded = this.records.get(summary.seed)
     this.records.delete(summary.seed)
     this.ended.delete(summary.seed)
-    if (this.isOver || summary.discarded || this.isTolerated(summary)) return
+    if (this.isOver || summary.discarded || summary.vacuousChecks || this.isTolerated(summary)) return
     this.isOver = this.endsCampaign(summary)
     const alike = this.sample[summary.verdict]
     if (alike.length < MOST_REPEATED[summary.verdict]) alike.push(summary)

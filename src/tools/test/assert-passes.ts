@@ -190,13 +190,19 @@ async function judge(
     const { SEEDBED_REQUEST: request } = process.env
     if (request) {
       const { answerRequest } = await import('../cli/runner/answer-request.js')
-      return void (await answerRequest(request, {
+      const fails = await answerRequest(request, {
         ...job,
         testFile,
         name: files.test,
         marksOf: owner.marksOf,
         watch: startWatchdog,
-      }))
+      })
+      return fails
+        ? {
+            verdict: 'fail',
+            message: 'the stored failure has not passed; see the output of the seedbed command',
+          }
+        : undefined
     }
     startWatchdog()
     if (replay !== undefined) return await replayFile(replay, place, options)

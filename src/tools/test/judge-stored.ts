@@ -43,7 +43,7 @@ export async function judgeStored(place: TestContext, isDeep: boolean): Promise<
       if (!line.retired) passing.push({ ...line, outdated })
       continue
     }
-    const { verdict, discarded, skippedRules = [] } = await runOf(failure, place)
+    const { verdict, discarded, vacuousChecks, skippedRules = [] } = await runOf(failure, place)
     const failed =
       verdict !== 'pass' && (await unlessTolerated({ ...failure, plan: storedPlan(failure) }, place.job))
     if (failed) return reportStored(failed, failure, place, file)
@@ -54,7 +54,7 @@ export async function judgeStored(place: TestContext, isDeep: boolean): Promise<
       )
     else if (skippedRules.includes(failure.violation.check))
       warn(line, `passes, because this conformance rule no longer judges these processes. It is in ${file}`)
-    else if (verdict === 'pass' && failure.verdict === undefined) passing.push(line)
+    else if ((verdict === 'pass' || vacuousChecks) && failure.verdict === undefined) passing.push(line)
   }
   return (await judgeDoubtful(doubtful, place)) ?? judgeSimilar(passing, place, isDeep)
 }

@@ -8,7 +8,11 @@ export function orphanWarnings(
   tests: readonly string[],
   reason = 'is not a test of this file',
 ): string[] {
-  return [...new Set(readRegressions(testFile).map(({ test }) => test))]
+  // `assertPasses` stores failures under the name of the scenario, and the title of its test beside it.
+  const lines = readRegressions(testFile).filter(
+    ({ runner }) => !tests.some((name) => name === runner?.title),
+  )
+  return [...new Set(lines.map(({ test }) => test))]
     .filter((name) => !tests.includes(name))
     .map(
       (name) =>

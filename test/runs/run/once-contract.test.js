@@ -217,12 +217,8 @@ describe('Durable', () => {
       (file) => new Durable(env, file, { count: 0 }),
     )
     add(first, 'a')
-    for (const use of [
-      () => second.value,
-      () => second.set({}),
-      () => second.update({}),
-      () => add(second, 'a'),
-    ])
+    expect(second.value).toEqual({ count: 0 })
+    for (const use of [() => second.set({}), () => second.update({}), () => add(second, 'a')])
       expect(use).toThrow('two Durables use the file "state"')
     expect([first.value, other.value, new Durable(env, 'state', {}).value].map(({ count }) => count)).toEqual(
       [1, 0, 1],

@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { changesOf } from '../../../src/tools/report/causes/changes.js'
 import { explain } from '../../../src/tools/report/causes/explanation.js'
 import { keptFailures } from '../../families/kept-failures.js'
+import { KnownValues } from '../../../src/tools/report/causes/known-values.js'
 
 const options = { seed: 0, trace: true, quiet: true, outsideModel: true }
 const textOf = (result, most) => decisiveLines(result, { width: 1000, ...(most && { most }) }).join('\n')
@@ -167,6 +168,19 @@ it('a long list refers to what it has shown, and still shows what a change overw
   const text = textOf(await run(scenario({ name: 'copies', servers, duration: 500, checks }), options))
   expect(text).toMatch(/n2 ← n1 copy \{log: .*, …\} ⇒ log as at n1/)
   expect(text.split('\n').at(-1)).toMatch(/⇒ log\[0…\] \[\{term: 1.* → \[\{term: 0/)
+})
+
+it('a long list does not refer to a value that has changed since', () => {
+  const [first, second] = ['a'.repeat(40), 'b'.repeat(40)]
+  const steps = [
+    ['n1', first],
+    ['n1', second],
+    ['n2', first],
+  ].map(([node, value], id) => ({ event: { id, node }, fields: { value } }))
+  const known = new KnownValues(steps)
+  const changes = [{ kind: 'set', path: 'value', to: first }]
+  known.shortened(steps[0], changes)
+  expect(known.shortened(steps[2], changes)[0].text).toBeUndefined()
 })
 
 it('a breaker shows how its state changes, and not its notes for checks', async () => {

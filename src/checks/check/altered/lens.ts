@@ -163,8 +163,13 @@ class Traps implements ProxyHandler<object> {
         if (name === 'get') return this.read(path.field(ITEMS), plain[0], method.apply(target, plain))
         if (name !== 'has') return method.apply(this.contents(), given)
       }
-      // A callback gets the data directly from the method.
-      if (given.some((one) => typeof one === 'function')) this.used('opaque', path, name, call)
+      // A callback gets the data directly from the method. With an altered number, a method of the user might not terminate.
+      if (
+        given.some(
+          (one) => typeof one === 'function' || (typeof one === 'number' && !this.isCollection && !path.what),
+        )
+      )
+        this.used('opaque', path, name, call)
       const file = path.what && name === 'readDisk' && String(given[0])
       if (file) this.used('disk', path, file, call)
       const result = path.field(file ? `readDisk("${file}")` : `${name}()`)

@@ -12,7 +12,6 @@ import {
   obstacleIn,
   stateOf,
   timeLimitOf,
-  undecided,
 } from './members.js'
 
 const NAME = 'agree-on-members'
@@ -85,8 +84,8 @@ export function agreeOnMembers<S = any>(
       const members = membersIn(run, options)
       return {
         end() {
-          const obstacle = obstacleIn(run, members)
-          if (obstacle !== undefined) return undecided(NAME, obstacle)
+          const obstacle = obstacleIn(NAME, run, members)
+          if (obstacle !== undefined) return obstacle
           const mistakes = connected(run, members).flatMap((member) => mistakesOf(member, run, members))
           if (mistakes.length === 0) return PASS
           return {

@@ -56,20 +56,33 @@ export function stateOf({ process }: NodeView): any {
 export const connected = ({ fairPhase }: RunView, members: readonly NodeView[]): NodeView[] =>
   members.filter(({ id, role, up }) => up && (role !== 'server' || fairPhase!.core.includes(id)))
 
-/** Returns why members cannot be compared at the end of a run; undefined if they can. */
-export function obstacleIn(run: RunView, members: readonly NodeView[]): string | undefined {
-  if (run.fairPhase === undefined) return 'the run had no time without faults'
+/** Returns the result of a check that cannot compare the members at the end of a run; undefined if it can. */
+export function obstacleIn(
+  check: string,
+  run: RunView,
+  members: readonly NodeView[],
+): CheckResult | undefined {
+  if (run.fairPhase === undefined) return undecided(check, 'the run had no time without faults')
   const left = connected(run, members)
   if (run.fairPhase.core.length === 0)
-    return 'fewer servers than the quorum were left. If members may be lost for good, set a smaller quorum'
-  if (left.length < 2) return 'fewer than two members were left'
+    return undecided(
+      check,
+      'fewer servers than the quorum were left. If members may be lost for good, set a smaller quorum',
+    )
+  if (left.length < 2) return vacuous(check, 'fewer than two members were left')
   const starting = left.find((member) => stateOf(member) === undefined)
-  return starting && `${starting.id} had no state at the end`
+  return starting && undecided(check, `${starting.id} had no state at the end`)
 }
 
-export const undecided = (check: string, reason: string): CheckResult => ({
+export const undecided = (check: string, reason: string): CheckResult & { verdict: 'undecided' } => ({
   verdict: 'undecided',
   reason: `${check} judged nothing: ${reason}`,
+})
+
+/** Returns the result of a run that gave a check nothing to check. A campaign is undecided only if all its runs have it. */
+export const vacuous = (check: string, reason: string): CheckResult => ({
+  ...undecided(check, reason),
+  isVacuous: true,
 })
 
 /** Returns the time since the end of the faults, as the end of a sentence. */

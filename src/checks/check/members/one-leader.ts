@@ -2,7 +2,7 @@ import { giving, WrongAnswer } from '../answers.js'
 import { type Check, type NodeView, PASS, type RunView } from '../check.js'
 import { canJudge } from '../judged.js'
 import { Origin } from '../origin.js'
-import { type MemberOptions, membersIn, stateOf, timeLimitOf, undecided } from './members.js'
+import { type MemberOptions, membersIn, stateOf, timeLimitOf, undecided, vacuous } from './members.js'
 
 const NAME = 'one-leader'
 const EXPECTED = 'true or false, or the name of what the member holds, or a list of such names'
@@ -98,7 +98,7 @@ export function oneLeader<S = any>(holds: Holds<S>, options: MemberOptions = {})
           if (claims.aboutZero() === 'undecided')
             return { verdict: 'undecided', reason: `${NAME} has got 0 from two members at once. 0 ${ZERO}` }
           if (leaders.members.length < 2) return undecided(NAME, 'there are fewer than two members')
-          return leaders.hasJudged ? PASS : undecided(NAME, 'no member has ever led')
+          return leaders.hasJudged ? PASS : vacuous(NAME, 'no member has ever led')
         },
       }
     },

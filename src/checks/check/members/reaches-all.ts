@@ -21,7 +21,7 @@ import {
   obstacleIn,
   stateOf,
   timeLimitOf,
-  undecided,
+  vacuous,
 } from './members.js'
 
 const NAME = 'reaches-all'
@@ -147,18 +147,18 @@ class Writes {
 
   isAwaited(): boolean {
     const { run, members, options } = this
-    if (obstacleIn(run, members) !== undefined || this.writes.length === 0)
+    if (obstacleIn(NAME, run, members) !== undefined || this.writes.length === 0)
       return run.now() < run.fairPhase!.from + options.within
     return this.gaps().some(({ write }) => !this.isDue(write))
   }
 
   result(): CheckResult {
     const { run, members, writes, acknowledged } = this
-    const obstacle = obstacleIn(run, members)
-    if (obstacle !== undefined) return undecided(NAME, obstacle)
-    if (acknowledged.length === 0) return undecided(NAME, 'no request was acknowledged')
+    const obstacle = obstacleIn(NAME, run, members)
+    if (obstacle !== undefined) return obstacle
+    if (acknowledged.length === 0) return vacuous(NAME, 'no request was acknowledged')
     if (writes.length === 0)
-      return undecided(
+      return vacuous(
         NAME,
         'each acknowledged request was no write, or every member had it before it was sent',
       )

@@ -12,3 +12,8 @@ export function wrapping<W>(original: unknown, wrapper: W): W {
 /** Returns the function behind all recorded proxies. */
 export const unwrapped = (value: unknown): unknown =>
   targets.has(value as object) ? unwrapped(targets.get(value as object)) : value
+
+/** Returns whether a function is in a set, or is a recorded proxy around one that is. */
+export const isOrWraps = (value: unknown, functions: WeakSet<object>): boolean =>
+  functions.has(value as object) ||
+  (targets.has(value as object) && isOrWraps(targets.get(value as object), functions))

@@ -59,13 +59,11 @@ export class Durable<T> {
     writesOf.set(this, { all, known: all.count })
   }
 
-  /** @throws TypeError if another `Durable` has written the file, as all methods do */
   get value(): Readonly<T> {
-    refuseOutdated(this, this.file)
     return this.stored
   }
 
-  /** Replaces the value. @throws DiskFullError; the value is then unchanged */
+  /** Replaces the value. @throws DiskFullError; the value is then unchanged. @throws TypeError if another `Durable` has written the file */
   set(value: T): void {
     seal(value)
     this.atomically(() => (this.stored = value))
@@ -74,7 +72,8 @@ export class Durable<T> {
   /** Replaces some fields of an object, with one write. @param options - `delete` names fields to remove, such as a row of a table */
   update(
     fields: T extends readonly unknown[] ? never : Partial<T & object>,
-    options: { readonly delete?: readonly (keyof T | number)[] } = {},
+    // `rows.forEach(table.update, table)` passes an index.
+    options: { readonly delete?: readonly (keyof T | number)[] } | number = {},
   ): void {
     for (const part of [this.stored, fields])
       if (typeof part !== 'object' || part === null || Array.isArray(part))
@@ -144,8 +143,7 @@ function refuseOutdated(durable: object, file: string): void {
     )
 }
 
-function deletedIn(options: object | null, file: string): readonly unknown[] {
-  // In `rows.forEach(table.update, table)`, the second argument is an index, which has no fields.
+function deletedIn(options: object | number | null, file: string): readonly unknown[] {
   const { delete: keys = [], ...others } = (options ?? {}) as { readonly delete?: unknown }
   if (Array.isArray(keys) && Object.keys(others).length === 0) return keys
   throw new TypeError(

@@ -19,6 +19,10 @@ const TESTS_TYPES =
 const LEAVES_TRACES =
   /\.soft\(|Snapshot\(|(write|append)File|process\.exit|\basync\b|__awaiter|asyncToGenerator|\.then\(/
 
+/** `while`, and each `for (;;)` that does not count to the size of a collection. */
+const UNBOUNDED_LOOP =
+  /\bwhile\s*\(|\bfor\s*\((?![^;=]*\b(of|in)\b)[^;]*;(?![^;|]*<=?[^;|]*\.(length|size)\b)/
+
 const textsIn = (source: string): string[] =>
   [...source.matchAll(/(['"`])([^'"`\s]{1,40})\1/g)].map(([, , text]) => text)
 
@@ -130,6 +134,10 @@ export const mayLeaveTraces = (check: OuterState): boolean =>
   check.mayAssign() ||
   check.functions().some((one) => 'mock' in one) ||
   check.sources().some((source) => LEAVES_TRACES.test(source))
+
+/** Returns whether a check has a loop that altered data could keep from ending. Nothing could interrupt it. */
+export const mayNotTerminate = (check: OuterState): boolean =>
+  check.sources().some((source) => UNBOUNDED_LOOP.test(source))
 
 /** Returns the texts and limits that occur in a check. A text counts only if the system has it too, because it may be misspelt. */
 export function hintsOf(check: OuterState, system: SystemCode): Omit<Hints, 'read'> {

@@ -7,7 +7,7 @@ import { counted } from '../../run/further/tally.js'
 import type { OuterState } from '../verify/outer-state.js'
 import { type Attempt, Attempts } from './attempts.js'
 import { Changes, describeReads } from './changes.js'
-import { hintsOf, mayLeaveTraces, type SystemCode } from './code.js'
+import { hintsOf, mayLeaveTraces, mayNotTerminate, type SystemCode } from './code.js'
 import { CheckCopy, type Hook, Roots } from './copy.js'
 import { Misuses } from './misuses.js'
 
@@ -62,7 +62,8 @@ export class Examination {
     private readonly mostRuns: number,
   ) {
     this.misuses = new Misuses(check.name, system)
-    this.isExempt = check.alteredData === false || code === undefined || mayLeaveTraces(code)
+    this.isExempt =
+      check.alteredData === false || code === undefined || mayLeaveTraces(code) || mayNotTerminate(code)
   }
 
   /** Whether further attempts could change its warnings. */
@@ -187,7 +188,7 @@ export class Examination {
     give(plain, false)
     this.steps.unaltered += plain.lens.steps - before
     // The check does not work through proxies, or it has found a violation in a run that the campaign did not have.
-    this.isExempt ||= plain.state !== 'watching' || plain.shares
+    this.isExempt ||= plain.state !== 'watching' || plain.shares || this.misuses.isOpaque
     if (!this.isOpen) return
     this.watching = this.watching.filter((one) => this.goesOn(one, give, false))
     while (this.isOpen && this.watching.length < MOST_COPIES) {

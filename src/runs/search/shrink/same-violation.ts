@@ -1,6 +1,7 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { Plan } from '../../run/index.js'
 import { messageOf, originOf } from './origin-of.js'
+import { NEEDS_ADDED_REQUESTS } from '../../run/load.js'
 
 /** Words that may differ between a message about one item and a message about several. */
 const LINKING = ['and', 'are', 'been', 'had', 'has', 'have', 'the', 'was', 'were']
@@ -61,7 +62,7 @@ const thrownBy = (violation: Violation): string | undefined => originOf(violatio
 function wordingOf(violation: Violation): string {
   if (thrownBy(violation) !== undefined) return ''
   const { place } = violation
-  const message = messageOf(violation)
+  const message = messageOf(violation).replace(NEEDS_ADDED_REQUESTS, '')
   return place === undefined ? message : message.replace(` at ${place}`, '')
 }
 

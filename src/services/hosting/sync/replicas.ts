@@ -127,7 +127,12 @@ function replicaCheck(
         waits: () => !replicas.agree && Math.round(run.now() - run.fairPhase!.from) < within,
         end(end): CheckResult {
           const obstacle = replicas.obstacle(end)
-          if (obstacle !== undefined) return { verdict: 'undecided', reason: `${name}: ${obstacle}` }
+          if (obstacle !== undefined)
+            return {
+              verdict: 'undecided',
+              reason: `${name}: ${obstacle}`,
+              isVacuous: replicas.acknowledged.size === 0,
+            }
           const after = `${Math.round(run.now() - run.fairPhase!.from) / 1000} s after the faults had ended`
           const message = judge(replicas, after, end)
           return message === undefined ? PASS : { verdict: 'fail', message }

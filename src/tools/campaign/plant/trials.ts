@@ -113,6 +113,7 @@ export async function judge({ number }: { readonly number: number }): Promise<Ju
   const { board, runs } = planted!
   const states = new Set<string>()
   let changedRuns = 0
+  let isVacuous = true
   board.on = number
   for (const correct of runs) {
     const { seed, digest, switches, again } = correct
@@ -122,8 +123,10 @@ export async function judge({ number }: { readonly number: number }): Promise<Ju
     if (result.digest !== digest) changedRuns++
     if ('verdict' in result && spoilsPass(result))
       return { caughtBy: result.violations[0]?.check ?? 'an undecided run', seed, changedRuns }
+    isVacuous &&= 'vacuousChecks' in result
     for (const state of result.reached) states.add(state)
   }
+  if (isVacuous) return { caughtBy: 'an undecided run', seed: runs[0].seed, changedRuns }
   const lost = runs.flatMap(({ reached }) => reached).filter((state) => !states.has(state))
   const isMissed = lost.some((state) => lost.filter((other) => other === state).length >= USUAL_STATE)
   return isMissed ? { caughtBy: 'a state that is never reached', changedRuns } : { changedRuns }

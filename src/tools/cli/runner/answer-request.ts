@@ -11,7 +11,7 @@ import { runAsFirst } from '../../campaign/runs.js'
 import { isInputError } from '../../files/bad-input.js'
 import { errorText } from '../../files/error-text.js'
 import { readStored, type StoredFailure } from '../../files/stored-failures.js'
-import type { Exit } from '../exit-code.js'
+import { Exit } from '../exit-code.js'
 import type { Loaded } from '../files/loaded.js'
 import { type Answer, ANSWERS, type ListedTest, REQUEST, type Request, type Work } from './request.js'
 
@@ -25,11 +25,15 @@ export interface AskedTest extends Pick<Examination, 'code' | 'accepted'> {
 
 const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path)
 
-/** @param folder - the value of `SEEDBED_REQUEST` */
-export async function answerRequest(folder: string, test: AskedTest): Promise<void> {
+/**
+ * Returns whether the test must fail, so that the code after it does not run.
+ *
+ * @param folder - the value of `SEEDBED_REQUEST`
+ */
+export async function answerRequest(folder: string, test: AskedTest): Promise<boolean> {
   const request = JSON.parse(readFileSync(join(folder, REQUEST), 'utf8')) as Request
   const send = (answer: Answer): void => appendFileSync(join(folder, ANSWERS), `${JSON.stringify(answer)}\n`)
-  if (relative(real(request.testFile), real(test.testFile)) !== '') return
+  if (relative(real(request.testFile), real(test.testFile)) !== '') return false
   const { work } = request
   // A debugger may pause a handler for any time.
   if (work === undefined || !('break' in work.options)) test.watch()
@@ -44,10 +48,14 @@ export async function answerRequest(folder: string, test: AskedTest): Promise<vo
       (isWanted || request.test === undefined) &&
       (await factsOf(stored, test, isWanted))
     send({ test: { name: test.name, scenario: test.code.scenario.name, number, ...facts } })
-    if (work !== undefined && work.by === number)
-      send({ exit: await doWork(work, stored, test, request, send) })
+    if (work === undefined || work.by !== number)
+      return facts !== false && facts.run?.digest === stored.failure.digest && facts.run.verdict !== 'pass'
+    const exit = await doWork(work, stored, test, request, send)
+    send({ exit })
+    return work.command !== 'replay' || exit !== Exit.passed
   } catch (error) {
     send({ error: isInputError(error) ? error.message : errorText(error) })
+    return true
   } finally {
     send({ pid: 0 })
   }

@@ -37,6 +37,19 @@ describe('a member that a function starts', () => {
     expect((await verifyRun(of(servers), { seed: 1 })).reasons).toEqual([])
   })
 
+  it('leaves no wrapper behind', async () => {
+    const functions = () => [
+      Reflect.get(process, 'exit'),
+      Reflect.get(process.stdout, 'write'),
+      Reflect.get(Error, 'prepareStackTrace'),
+    ]
+    await notesOf(alone(() => ({})))
+    await notesOf(alone(() => ({})))
+    const before = functions()
+    await notesOf(alone(() => ({})))
+    expect(functions()).toEqual(before)
+  })
+
   it('has the clock of its node', async () => {
     const servers = alone(
       ({ note }) => void setTimeout(() => note('at', [Date.now(), performance.now()]), 70),

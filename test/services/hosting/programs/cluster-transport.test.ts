@@ -2,7 +2,7 @@ import timers from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
 import { at, callers, CallTimeoutError, Refusal } from 'seedbed'
 import { cluster } from 'seedbed/node'
-import { notesOf, ran, type Start } from './members.js'
+import { alone, notesOf, ran, type Start } from './members.js'
 
 describe('the transport of a member', () => {
   /** n1 sends the numbers from 0 to 39, and each receiver notes them. */
@@ -99,3 +99,18 @@ describe('the transport of a member', () => {
     expect((await ran(cluster(start))).undecided).toEqual([expect.stringMatching(reason)])
   })
 })
+
+it.each([Uint8Array.of(1), Buffer.of(1)])(
+  'copies bytes for each receiver and each read: %o',
+  async (original) => {
+    const servers = alone(({ id, send, onMessage, store, note }) => {
+      const bytes = Uint8Array.prototype.slice.call(original)
+      onMessage((message) => note('got', [message[0], store.get('bytes')[0]]))
+      send(id, bytes)
+      store.set('bytes', bytes)
+      bytes[0] = 2
+      store.get('bytes')[0] = 3
+    })
+    expect(await notesOf(servers)).toEqual([[1, 1]])
+  },
+)

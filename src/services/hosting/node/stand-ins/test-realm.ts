@@ -6,6 +6,7 @@ import { current, type Incarnation } from '../incarnation.js'
 import { routeOwnGlobals } from './globals.js'
 import { routeLanguageOf } from './language.js'
 import { type AnyFunction, isObject, type Realm, route } from './route.js'
+import { isOrWraps } from '../../../../engine/kernel/guard/wrappers.js'
 
 const TIMERS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kind}`, `clear${kind}`])
 
@@ -45,7 +46,7 @@ const adapted = new WeakSet<object>()
 
 /** Keeps a module that has imported `node:process` from ending the test. vitest puts the real `exit` back after each test file. */
 export function routeSavedProcess(): void {
-  if (adapted.has(Reflect.get(realProcess, 'exit'))) return
+  if (isOrWraps(Reflect.get(realProcess, 'exit'), adapted)) return
   route(realProcess, { exit: (incarnation, code?: number) => ownProcess(incarnation).exit(code) })
   adapted.add(Reflect.get(realProcess, 'exit'))
 }

@@ -1,0 +1,50 @@
+/** Decides whether an overdue liveness check only lacked requests, as a circuit breaker does that needs traffic to close. */
+import type { ScenarioOptions } from '../scenario/index.js'
+import type { LoadOrder } from './load.js'
+import { type Outcome, withDoubt, withRemark } from './outcome.js'
+import type { SimulationOptions } from './simulation-options.js'
+
+/** The options in which the runs of one plan differ. */
+export type Variation = Pick<SimulationOptions, 'load' | 'ignoredChecks'>
+export type Attempt = (variation: Variation) => Promise<Outcome>
+
+/**
+ * Runs a plan without added requests. If a liveness check is overdue, runs it again with them. A pass excuses only that check.
+ *
+ * @param load - undefined if the clients cannot send more requests
+ * @param excused - the checks that have already passed with added requests
+ */
+export async function retryOverdueChecks(
+  attempt: Attempt,
+  parts: ScenarioOptions,
+  load: LoadOrder | undefined,
+  excused: readonly string[] = [],
+): Promise<Outcome> {
+  const quiet = await attempt({ ignoredChecks: excused })
+  const { overdue, violations } = quiet
+  if (overdue === undefined || overdue.check !== violations[0]?.check || overdue.load === false) return quiet
+  const { check } = overdue
+  const loaded = load && (await attempt({ load }).catch(() => undefined))
+  if (load === undefined || loaded === undefined)
+    return withRemark(quiet, '. Clients stop after their first answer, so it got no further requests')
+  if (loaded.verdict !== 'pass') return withRemark(quiet, '. It also fails if the clients go on')
+  if (overdue.load !== true) {
+    // A closed breaker stays closed without traffic. A batch without a flush timer is stuck again after the next request.
+    const ignoredChecks = parts.checks.map(({ name }) => name).filter((name) => name !== check)
+    const tapered = await attempt({ load: { ...load, tapersOff: true }, ignoredChecks }).catch(
+      () => undefined,
+    )
+    if (tapered?.overdue?.check === check)
+      return withRemark(
+        quiet,
+        '. More requests help only until they stop. If that is intended, give the check { load: true }',
+      )
+  }
+  const ofOtherChecks = await retryOverdueChecks(attempt, parts, load, [...excused, check])
+  if (ofOtherChecks.verdict === 'fail') return ofOtherChecks
+  const passed = (ofOtherChecks.doubts ?? [])
+    .filter((text) => !loaded.doubts?.includes(text))
+    .reduce(withDoubt, loaded)
+  const warning = `the check ${check} holds only if clients go on with their requests. Give it { load: true } if that is right, or { load: false } to make it a violation`
+  return overdue.load === true ? passed : withDoubt(passed, warning)
+}

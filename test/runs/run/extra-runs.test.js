@@ -1,0 +1,209 @@
+/** A run that the user did not ask for may reveal a bug or add a warning. It never hides a violation, and never fails correct code. */
+import { describe, expect, it } from 'vitest'
+import { always, at, callers, Durable, ensure, leadsTo, Refusal, run, scenario, services } from 'seedbed'
+import { judgeCampaign } from 'seedbed/campaign'
+import { oneLeader, recovers } from 'seedbed/check'
+import { campaign } from 'seedbed/search'
+import { Lens } from '../../../src/checks/check/altered/lens.js'
+import { Path } from '../../../src/checks/check/altered/path.js'
+import { ALL, Successes } from '../../../src/runs/run/load.js'
+import { missingKind } from '../../../src/runs/run/under-load.js'
+
+const shopWith = (shop, checks, request = ({ n }) => n, more = {}) =>
+  scenario({
+    name: 'shop',
+    servers: services({ shop }),
+    clients: callers('shop', { count: 1, requests: 9, pauseAfterError: 100, request }),
+    duration: 1000,
+    checks,
+    ...more,
+  })
+const counter = () => ({
+  count: 0,
+  serve() {
+    return ++this.count
+  },
+})
+const countOf = ({ nodes }) => nodes[0].process.count
+
+async function underLoad(tested) {
+  const { plan } = await run(tested, { seed: 1 })
+  return run(tested, { seed: 1, plan: { ...plan, load: 'steady' } })
+}
+
+describe('the load after the faults', () => {
+  it('only warns if it uses up a stock', async () => {
+    const shop = (env) => {
+      const stock = new Durable(env, 'stock', 15)
+      return {
+        serve: () => (stock.value > 0 ? stock.set(stock.value - 1) : Promise.reject(new Refusal('sold out'))),
+      }
+    }
+    expect(await underLoad(shopWith(shop, [recovers({ within: 1000 })]))).toMatchObject({
+      verdict: 'pass',
+      doubts: [expect.stringContaining('also fail without faults')],
+    })
+  })
+
+  const fixtures = Array.from({ length: 12 }, (_, i) => ({ name: `item ${i}` }))
+  it.each([
+    ['throws', ({ n }) => ({ item: { name: fixtures[n].name } })],
+    ['returns undefined', ({ n }) => fixtures[n] && { item: fixtures[n] }],
+    ['returns an undefined field', ({ n }) => ({ item: fixtures[n] })],
+  ])('only warns if the workload %s beyond its fixtures', async (_, request) => {
+    const shop = () => ({ serve: ({ item }) => item.name })
+    expect(await underLoad(shopWith(shop, [], request))).toMatchObject({
+      verdict: 'pass',
+      doubts: [expect.stringContaining('no more requests')],
+    })
+  })
+
+  it('accepts an optional field', async () => {
+    const { history } = await underLoad(
+      shopWith(counter, [], ({ n }) => ({ note: n % 2 ? undefined : 'gift' })),
+    )
+    expect(history.length).toBeGreaterThan(20)
+  })
+
+  it('is named in a violation that needs it, and can be switched off', async () => {
+    const bounded = ensure('bounded', ({ shop }) => shop.count <= 10)
+    const { violations } = await underLoad(shopWith(counter, [bounded]))
+    expect(violations[0].message).toMatch(/only with the requests that seedbed adds.*load: false/)
+    expect(
+      (await underLoad(shopWith(counter, [bounded, recovers({ within: 1000, load: false })]))).verdict,
+    ).toBe('pass')
+  })
+
+  it('does not hide a violation at the end of the run', async () => {
+    const many = { name: 'many', monitor: () => ({ end: ({ history }) => history.length < 15 && 'too few' }) }
+    expect((await underLoad(shopWith(counter, [many]))).violations).toMatchObject([{ message: 'too few' }])
+  })
+
+  const successes = (ok, all) => {
+    const counted = new Successes()
+    for (let i = 0; i < all; i++) counted.add(null, i < ok)
+    return counted
+  }
+  it.each([
+    [75, 100, 100, undefined],
+    [74, 100, 100, ALL],
+    // Both are below three quarters, but only the second is significant.
+    [11, 32, 64, undefined],
+    [10, 32, 64, ALL],
+  ])('compares %i successes with the usual %i of %i', (ok, usual, all, kind) => {
+    expect(missingKind(successes(ok, all), successes(usual, all))).toBe(kind)
+  })
+})
+
+describe('the second attempt at a liveness check', () => {
+  const ships = (size, options) =>
+    leadsTo(
+      'ships',
+      (now) => countOf(now) % size > 0,
+      (now) => countOf(now) % size === 0,
+      { within: 2000, ...options },
+    )
+
+  it.each([3, 4, 7])('does not excuse a batch of %i without a flush timer', async (size) => {
+    const { violations } = await run(shopWith(counter, [ships(size)]), { seed: 1 })
+    expect(violations[0].message).toContain('More requests help only until they stop')
+    expect((await run(shopWith(counter, [ships(size, { load: true })]), { seed: 1 })).verdict).toBe('pass')
+  })
+
+  it('excuses only the check that allows it', async () => {
+    const warm = leadsTo(
+      'warm',
+      (now) => countOf(now) < 12,
+      (now) => countOf(now) >= 12,
+      { within: 1500, load: true },
+    )
+    const { violations } = await run(shopWith(counter, [warm, ships(4, { load: false })]), { seed: 1 })
+    expect(violations.map(({ check }) => check)).toEqual(['ships'])
+  })
+})
+
+describe('altered data', () => {
+  function distance(from, to) {
+    let steps = 0
+    for (let slot = from; slot !== to; slot = (slot + 1) % 12) steps++
+    return steps
+  }
+  it.each([
+    ['a helper', ({ shop }) => distance(shop.from, shop.to) < 6],
+    ['a method', ({ shop }) => shop.between(shop.from, shop.to) < 6],
+  ])('do not reach a loop in %s', async (_, condition) => {
+    const ring = () => ({ from: 8, to: 0, between: distance, serve: () => 1 })
+    expect((await judgeCampaign(shopWith(ring, [ensure('near', condition)]), { seeds: 2 })).verdict).toBe(
+      'pass',
+    )
+  })
+
+  it('let no write reach a Map or a Set', () => {
+    const create = () => ({ map: new Map([['a', 1]]), set: new Set([1]) })
+    const data = create()
+    const { map, set } = new Lens({ read: ({ value }) => value }, new Path('node'), 100).show(
+      data,
+      new Path('data'),
+    )
+    map.set('b', 2)
+    map.delete('a')
+    set.add(2)
+    set.clear()
+    expect(data).toEqual(create())
+  })
+
+  it.each([
+    ['fail', ({ ids }) => ids.join(', ')],
+    ['fail', ({ ids }) => ids.join(' ')],
+    ['fail', ({ ids, count }) => `${ids[0]}: ${count}`],
+    ['pass', ({ owner }) => owner],
+    ['pass', ({ first, last }) => `${first} ${last}`],
+  ])('give the verdict %s for the string of %s', async (verdict, describeShop) => {
+    const shop = () => ({
+      ...counter(),
+      ids: ['n1', 'n2'],
+      owner: 'North Depot',
+      first: 'South',
+      last: 'Yard',
+    })
+    const check = always('named', (now) => countOf(now) < 2 || describeShop(now.nodes[0].process))
+    expect((await run(shopWith(shop, [check]), { seed: 1 })).verdict).toBe(verdict)
+  })
+})
+
+it('a repeated run does not turn a failure into a pass', async () => {
+  let runs = 0
+  const shop = () => ({ isBroken: runs++ === 0, serve: () => 1 })
+  const tested = shopWith(shop, [ensure('whole', (servers) => !servers.shop.isBroken)], undefined, {
+    faults: [at(500).pause('shop').lasting(1)],
+  })
+  expect((await campaign(tested, { seeds: 3, strategy: 'random' })).failures).not.toEqual([])
+})
+
+describe('a check that had nothing to check', () => {
+  const election = (chance) =>
+    scenario({
+      name: 'election',
+      servers: {
+        count: 2,
+        process: (env) => ({ leads: env.id === 'n1' && env.random('lead').chance(chance) }),
+      },
+      duration: 10,
+      checks: [oneLeader(({ leads }) => leads, { within: 10 })],
+    })
+
+  it('leaves its run undecided, but not a campaign with other runs', async () => {
+    const verdicts = []
+    await campaign(election(0.5), { seeds: 10, onRun: ({ verdict }) => verdicts.push(verdict) })
+    expect(verdicts).toContain('undecided')
+    expect((await judgeCampaign(election(0.5), { seeds: 10, bail: true })).verdict).toBe('pass')
+  })
+
+  it('leaves a campaign undecided if that is so in all runs', async () => {
+    expect(await judgeCampaign(election(0), { seeds: 10 })).toMatchObject({
+      verdict: 'undecided',
+      result: { passed: 0, undecided: 10 },
+      reasons: [{ message: expect.stringContaining('no member has ever led') }],
+    })
+  })
+})
