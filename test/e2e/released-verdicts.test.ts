@@ -1,0 +1,38 @@
+// @module-tag long
+import { cpSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { root } from '../../scripts/entries.mjs'
+import { UserProject } from './user-project.js'
+
+type Verdicts = Record<string, { correct: string; buggy: string }>
+const RIGHT_VERDICTS = [
+  ['correct', 'pass'],
+  ['buggy', 'fail'],
+] as const
+
+const project = new UserProject()
+afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
+
+it('keeps each verdict that a release got right', async () => {
+  cpSync(`${root}test/released/verdicts`, join(project.folder, 'verdicts'), { recursive: true })
+  const { code, text } = await project.shell('node verdicts/run.mjs > current.json')
+  expect(code, text).toBe(0)
+  const current = JSON.parse(project.read('current.json')) as Verdicts
+  const recorded = JSON.parse(project.read('verdicts/recorded.json')) as Record<string, Verdicts>
+
+  const regressions: string[] = []
+  for (const [release, verdicts] of Object.entries(recorded)) {
+    expect(Object.keys(verdicts).sort(), `programs recorded for ${release}`).toEqual(
+      Object.keys(current).sort(),
+    )
+    for (const [name, before] of Object.entries(verdicts)) {
+      for (const [variant, right] of RIGHT_VERDICTS) {
+        const now = current[name]?.[variant]
+        if (before[variant] === right && now !== right)
+          regressions.push(`${name} (${variant}): ${right} in ${release}, now ${String(now)}`)
+      }
+    }
+  }
+  expect(regressions).toEqual([])
+})
