@@ -1,6 +1,6 @@
 // Measures the cost of a seed for one Raft class: as a process with `Env`, as a function of a cluster, and as a file.
 //   npm run bench -- members [ROUNDS] [FORM…]    compares the forms in turns of 40 seeds
-//   npm run bench -- members memory              shows the heap during 5,000 seeds of the function
+//   npm run bench -- members memory              shows the heap during 5,000 seeds with loadModule
 import { resolve } from 'node:path'
 import { cluster, type ClusterMember } from 'seedbed/node'
 import {
@@ -76,11 +76,13 @@ function start(member: ClusterMember, loaded = { Raft }): Raft {
   return raft
 }
 
+const RAFT = resolve('bench/members/raft.ts')
 const options = { quorum: 2, view: ({ role, term }: Raft) => ({ role, term }) }
 const forms: Record<string, Servers> = {
   Env: { count: 3, process: Server },
   function: cluster((member) => start(member), options),
-  file: cluster(resolve('bench/members/raft.ts'), { ...options, start }),
+  loadModule: cluster(async (member) => start(member, await member.loadModule(RAFT)), options),
+  file: cluster(RAFT, { ...options, start }),
 }
 
 const workload = kvWorkload({ operations: 20, mix: { cas: 0, delete: 0 } })
@@ -129,7 +131,7 @@ async function compare(rounds: number, names: readonly string[]): Promise<void> 
 }
 
 async function watchMemory(): Promise<void> {
-  const next = seedsOf(forms.function)
+  const next = seedsOf(forms.loadModule)
   for (let seeds = 1000; seeds <= 5000; seeds += 1000) {
     await next(1000)
     gc!()

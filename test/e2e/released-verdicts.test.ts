@@ -11,6 +11,20 @@ const RIGHT_VERDICTS = [
   ['buggy', 'fail'],
 ] as const
 
+/** The verdicts of 1.1.0 that no observation separates from a right verdict of 1.2.0. Each must print its remedy, and `upgrading.md` lists it. */
+const EXCEPTIONS = new Map([
+  ...[
+    'bounds/nodeInvariant',
+    'bounds/responseRange',
+    'bounds/rowCount',
+    'bounds/totalAtEnd',
+    'fixture-lists/spreadInWorkload',
+    'stocks/prepaidBalance',
+  ].map((name) => [`${name} correct`, 'recovers({ within, load: false })'] as const),
+  ['results/alwaysStoredMessage buggy', 'return false or use ensure'],
+  ['timers/retryWithReads buggy', '{ load: false } to make it a violation'],
+])
+
 const project = new UserProject()
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
@@ -29,10 +43,14 @@ it('keeps each verdict that a release got right', async () => {
     for (const [name, before] of Object.entries(verdicts)) {
       for (const [variant, right] of RIGHT_VERDICTS) {
         const now = current[name]?.[variant]
-        if (before[variant] === right && now !== right)
+        if (before[variant] === right && now !== right && !EXCEPTIONS.has(`${name} ${variant}`))
           regressions.push(`${name} (${variant}): ${right} in ${release}, now ${String(now)}`)
       }
     }
   }
   expect(regressions).toEqual([])
+  for (const [program, remedy] of EXCEPTIONS)
+    expect((await project.shell(`node verdicts/run.mjs --verbose ${program.split(' ')[0]}`)).text).toContain(
+      remedy,
+    )
 })

@@ -69,6 +69,23 @@ it('runs members', async () => {
   await assert.rejects(ticking('wrong', () => 0, 3), /wrong violates few/)
   await assert.rejects(ticking('shared', () => ++lastId, Infinity), /lastId of .* carries data between members/)
 }${runner === 'node:test' ? '' : ', 600_000'})`
+const IDS = 'let last = 0\nexport const nextId = (): number => ++last'
+/** The tests of `loadModule`. `ending` is that of the project's files. */
+const loading = (runner: string, ending: string) => {
+  const mocker = { vitest: 'vi', '@jest/globals': 'jest' }[runner]
+  return `${mocker ? `import { ${mocker} } from '${runner}'\n${mocker}.mock('./mocked', () => ({ nextId: () => 1 }))` : ''}
+const counting = (load: () => Promise<{ nextId(): number }>) => assertPasses(scenario({
+  name: 'ids',
+  servers: cluster(async ({ loadModule }) => ({ id: (await loadModule(load)).nextId() })),
+  faults: nemesis(),
+  duration: 1000,
+  checks: [{ ...ensure('own', ({ n2 }) => n2.view.id === 1), alteredData: false }],
+}), { seeds: 5, store: false })
+it('loads modules', async () => {
+  await counting(() => import('./ids${ending}'))
+  ${mocker ? "await assert.rejects(counting(() => import('./mocked')), /has a mock that members do not get/)" : ''}
+}${mocker ? ', 600_000' : ''})`
+}
 const SIM_TEST = `import { simTest } from 'seedbed/vitest'\n${SCENARIO}\nsimTest(billing)`
 const assertion = (runner: string) => `import { describe, it } from '${runner}'
 import { assertPasses } from 'seedbed/test'
@@ -359,7 +376,11 @@ async function findAndFix(row: Row): Promise<void> {
 
   const [name, text] = Object.entries(row.files).find(([name]) => name.includes('.test.')) as [string, string]
   const runner = /'(@jest\/globals|node:test)'/.exec(text)?.[1] ?? 'vitest'
-  project.write({ [name]: members(runner) })
+  project.write({
+    [name]: `${members(runner)}\n${loading(runner, name.endsWith('.cjs') ? '.cjs' : '')}`,
+    [name.replace('billing.test', 'ids')]: IDS,
+    [name.replace('billing.test', 'mocked')]: IDS,
+  })
   // jest loads `seedbed/node` once for all files of a process, so a second file must work too.
   const isJest = runner === '@jest/globals'
   if (isJest) project.write({ [name.replace('billing', 'members')]: members(runner) })

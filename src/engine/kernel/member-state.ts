@@ -22,7 +22,37 @@ export interface ClusterMark {
   readonly hasView: boolean
   /** The functions of the user that start members. All members share the variables that they can reach. */
   readonly starts: readonly object[]
+  readonly views: readonly object[]
+  /** Starts to record the imports of `loadModule`, and returns the function that ends this. */
+  readonly logImports: () => () => MemberImport[]
+  /** Returns the exports of some files in each of two new members, directly after loading. */
+  readonly loadPristine: (files: readonly string[]) => Promise<ReadonlyMap<string, unknown>[]>
+}
+
+/** An import that a member has resolved. */
+export interface MemberImport {
+  readonly from: string
+  readonly id: string
+  /** A path, or a name with the prefix `node:`. */
+  readonly file: string
+  /** Returns the exports in the member that has imported it last. */
+  readonly lastExports: () => unknown
+  /** Returns whether Node's own loader has a mock for it, as `node:test` can install. */
+  readonly isMockedInNode: () => boolean
 }
 
 export const clusterOf = (factory: object): ClusterMark | undefined =>
   (factory as { readonly cluster?: ClusterMark }).cluster
+
+/**
+ * Lets a run skip the isolation of the globals and built-in objects of `loadModule`, which doubles its cost. If they have changed by its end,
+ * the run is repeated with isolation.
+ */
+export interface GlobalsUse {
+  readonly skipsIsolation: boolean
+  /** Undefined unless a member has loaded a module. */
+  hasChanges?: boolean
+}
+
+/** The key of a run's `GlobalsUse` among the belongings of each node. */
+export const GLOBALS_USE = 'globals-use'

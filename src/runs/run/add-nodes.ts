@@ -4,6 +4,8 @@ import { samplerOf } from '../../engine/network/index.js'
 import { SimulatedDisk } from '../../engine/storage/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import { giveSetUpState, type Beginning } from '../scenario/set-up.js'
+import { GLOBALS_USE } from '../../engine/kernel/member-state.js'
+import type { SimulationOptions } from './simulation-options.js'
 
 /**
  * Adds the servers and clients of a scenario to a world. Returns their disks.
@@ -40,4 +42,9 @@ export function addNodes(
   for (const id of serverIds(parts)) add(id, 'server', parts.servers.process)
   if (parts.clients) for (const id of clientIds(parts)) add(id, 'client', parts.clients.process)
   return disks
+}
+
+export function shareGlobalsUse({ nodes }: World, { globalsUse }: SimulationOptions): void {
+  if (globalsUse === undefined) return
+  for (const node of nodes) node.belongings.set(GLOBALS_USE, Object.assign(globalsUse, { release() {} }))
 }

@@ -228,8 +228,8 @@ export class Monitors {
 
   /** Reports an error of the user's code as a violation. The message names the line that threw. */
   uncaught(check: string, who: string, error: unknown, node?: SimNode): void {
-    // A ready-made fault has found that it does not fit its node.
-    if (error instanceof Error && 'isUnusable' in error) this.unusable ??= error as unknown as InputError
+    // The error is a mistake in the test, such as a ready-made fault that does not fit its node.
+    if ('isUnusable' in Object(error)) this.unusable ??= error as InputError
     // If source maps are active, the first access to a stack runs code of the host.
     this.add(
       outsideHandlers(() => violationOfError(check, who, error, node)),

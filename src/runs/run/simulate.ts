@@ -14,6 +14,7 @@ import type { SimulationOptions } from './simulation-options.js'
 import { fromEndOfStory } from './story/plan-times.js'
 import { type Subject, subjectOf } from './subject.js'
 import { withLoad } from './under-load.js'
+import { clusterOf, type GlobalsUse } from '../../engine/kernel/member-state.js'
 
 /** The options of a simulation, and those of the steps around it. */
 export interface SimulateOptions extends SimulationOptions {
@@ -30,6 +31,9 @@ export interface SimulateOptions extends SimulationOptions {
 /** Scenarios that a light watch suspects without reason, for example because their handlers use the host's `process.nextTick`. */
 const needsCloseWatch = new WeakSet<Scenario>()
 
+/** For each scenario whose members have loaded modules, whether these have ever changed a global or a built-in object. */
+const changesGlobals = new WeakMap<Scenario, boolean>()
+
 /**
  * Runs a plan.
  *
@@ -42,7 +46,24 @@ export async function simulate(
   options: SimulateOptions,
 ): Promise<RunResult> {
   const plan = options.adapt ? given : fromEndOfStory(given, subject.parts)
-  return resultOf(subject, plan, seed, await withLoad(subject, plan, seed, options, outcomeOf))
+  return resultOf(subject, plan, seed, await withLoad(subject, plan, seed, options, runIsolatingOnDemand))
+}
+
+/** Skips the isolation of globals while no run has changed them. A run that does is repeated with isolation, so its result is the same. */
+async function runIsolatingOnDemand(
+  subject: Subject,
+  plan: Plan,
+  seed: number,
+  options: SimulateOptions,
+): Promise<Outcome> {
+  const { scenario, parts } = subject
+  if (clusterOf(parts.servers.process) === undefined) return outcomeOf(subject, plan, seed, options)
+  const isRepeatable = options.quiet === true && !options.trace && !options.onStep
+  const globalsUse: GlobalsUse = { skipsIsolation: isRepeatable && changesGlobals.get(scenario) === false }
+  const outcome = await outcomeOf(subject, plan, seed, { ...options, globalsUse })
+  const { skipsIsolation, hasChanges } = globalsUse
+  if (hasChanges !== undefined && !changesGlobals.get(scenario)) changesGlobals.set(scenario, hasChanges)
+  return skipsIsolation && hasChanges ? outcomeOf(subjectOf(scenario, subject), plan, seed, options) : outcome
 }
 
 /** Runs a plan with one kind of load. Most runs consist of step 3 alone. */

@@ -4,6 +4,7 @@ import type { StateWindow, Trace, TraceEvent } from '../../engine/trace/index.js
 import type { Beginning } from '../scenario/set-up.js'
 import type { LoadOrder } from './load.js'
 import type { RunSite } from './fair-phase.js'
+import type { GlobalsUse } from '../../engine/kernel/member-state.js'
 
 /** Takes control of the random numbers of one simulation, for shrinking. `now` returns the virtual time, ms. */
 export type Steering = (now: () => number) => Steer
@@ -38,6 +39,7 @@ export interface SimulationOptions {
   readonly steering?: Steering
   /** The requests with which clients go on after the faults. */
   readonly load?: LoadOrder | undefined
+  readonly globalsUse?: GlobalsUse
   /** The names of checks to leave out. The fair phase keeps its length. */
   readonly ignoredChecks?: readonly string[]
   /** Called before the run, and before each repetition. */

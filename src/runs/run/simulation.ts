@@ -33,7 +33,7 @@ import { Network } from '../../engine/network/index.js'
 import { Coverage, Recorder, StateLog, type Trace } from '../../engine/trace/index.js'
 import { stateOf } from '../../engine/kernel/member-state.js'
 import { Situations } from '../../engine/trace/situations.js'
-import { addNodes } from './add-nodes.js'
+import { addNodes, shareGlobalsUse } from './add-nodes.js'
 import { ClientDriver } from './client-driver.js'
 import { FairPhaseRun, type RunSite } from './fair-phase.js'
 import { LiveClients } from './live-clients.js'
@@ -133,6 +133,7 @@ export class Simulation implements WorldListener {
     })
     this.look = options.trace ? inspect(this.world, this.recorder, parts, options) : undefined
     const disks = addNodes(this.world, this.streams, parts, faults, options.beginning)
+    shareGlobalsUse(this.world, options)
     const site = Object.assign(siteOf(this.world, network, disks), { duration: 0 })
     this.injector = new Injector(site, faultModel)
     this.live = new LiveFaults(plan, parts, faults, this.world, this.injector)

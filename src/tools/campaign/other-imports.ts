@@ -23,7 +23,11 @@ export async function otherImportIn(imports: readonly ProgramImport[]): Promise<
   return undefined
 }
 
-async function fileOfRunner({ from, id }: ProgramImport): Promise<string | undefined> {
+/** Returns the file that the test runner would load for an import. */
+export async function fileOfRunner({
+  from,
+  id,
+}: Pick<ProgramImport, 'from' | 'id'>): Promise<string | undefined> {
   const { rpc } = (Reflect.get(globalThis, '__vitest_worker__') ?? {}) as { readonly rpc?: Requests }
   // jest replaces `createRequire`, and applies its configuration.
   if (rpc === undefined) return createRequire(from).resolve(id)

@@ -1,13 +1,16 @@
 /** Lets a thread change the text of the modules that it loads. Their files stay unchanged. */
+import { sharedByRealms } from '../../engine/kernel/guard/host.js'
+
 type Edit = (file: string, source: string) => string
 
-let edit: Edit | undefined
+/** The command and the library each bundle this file. */
+const shared = sharedByRealms<{ edit?: Edit }>('edited-sources', (realm) => new realm.Object())
 
 /** Sets the function that gives the text of all modules that this thread loads from now on. */
 export function editSources(given: Edit): void {
-  edit = given
+  shared.edit = given
 }
 
-export const editsSources = (): boolean => edit !== undefined
+export const editsSources = (): boolean => shared.edit !== undefined
 
-export const editedSource: Edit = (file, source) => edit?.(file, source) ?? source
+export const editedSource: Edit = (file, source) => shared.edit?.(file, source) ?? source

@@ -40,6 +40,7 @@ import { startWatchdog } from './watchdog.js'
 import { subjectOf } from '../../runs/run/subject.js'
 import { hostingOf } from '../../runs/run/hosting.js'
 import { type JudgeOptions, usualSeedsOf } from '../campaign/declared-options.js'
+import { checkingMemberImports } from './member-imports.js'
 
 /** Options of `assertPasses`. @public */
 export interface AssertPassesOptions<G = Parameters> extends Omit<
@@ -127,11 +128,19 @@ export async function assertPasses(scenario: Scenario, given: AssertPassesOption
   const limit = new TimeLimit(current, options.timeout, position.task !== undefined)
   const outcome = await withoutTimeouts(() =>
     asAssertion(current, () =>
-      judge(
-        scenario,
-        { ...(options.file === undefined ? withPathsFrom(caller ?? testFile, options) : options), position },
-        files,
-        limit,
+      checkingMemberImports(
+        subjectOf(scenario, { parameters: options.parameters }).parts,
+        { ...current, file: testFile },
+        () =>
+          judge(
+            scenario,
+            {
+              ...(options.file === undefined ? withPathsFrom(caller ?? testFile, options) : options),
+              position,
+            },
+            files,
+            limit,
+          ),
       ),
     ),
   )

@@ -113,7 +113,9 @@ class CloseGuard implements WorldGuard, Watched {
       `${started}${atLine(programLine())}, which no simulation decides (${site.during})`,
       ...(call === undefined ? [] : [`the call was ${call}`]),
       ...(isClient ? ['import the packages of clients after seedbed/node'] : []),
-      ...(actingHost()?.sharesModules ? [`${IMPORT_FIRST}. A member cannot use import()`] : []),
+      ...(actingHost()?.sharesModules
+        ? [`${IMPORT_FIRST}. import() works only in code that loadModule has loaded`]
+        : []),
     ]
     this.nondeterministic(site, parts.join('; '))
   }

@@ -164,7 +164,7 @@ export class MemberSharing implements Batch {
     const message = [
       `${subjectWith(guilty.length > 0 ? guilty : this.slots, 'carries', 'carry')} data ${isBetween ? 'between members' : 'across a crash'}: the run is different when each start of a member has its own`,
       divergence.sentence,
-      `members share the modules of the test. Create the variable in the function that starts a member, or ${REMEDY}`,
+      `members share the modules of the test. To give each its own, ${REMEDY}`,
     ].join('\n')
     return { check: SHARED_STATE, message, at, ...(node !== undefined && { node }) }
   }
@@ -213,7 +213,7 @@ function exchange(slot: Slot, from: Values, to: Values): void {
 }
 
 const REMEDY =
-  "let each start load its own modules: cluster('./server.js', { start: (member, { Server }) => new Server(…) })"
+  "replace the static import by a line in the function of cluster: const { Server } = await loadModule(() => import('./server.js'))"
 
 function nameOf({ name, file }: Named): string {
   const [, inPackage] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file ?? '') ?? []

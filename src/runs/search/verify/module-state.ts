@@ -8,7 +8,7 @@ import { isModule, isObject, Scopes, type Variables } from './scopes.js'
 const MOST = { functions: 1_000, objects: 10_000 }
 
 /** Test runners keep their own state, such as the calls of a mock. */
-const OF_RUNNER = /node_modules\/(@?vitest|@?jest|expect|tinyspy|chai)\b/
+const OF_RUNNER = /node_modules\/(@?vitest|vite|jiti|tsx|@?jest|expect|tinyspy|chai)\b/
 
 /** Each run exchanges these global variables if the test has fake timers. Members do not change them. */
 const CLOCKS = new Set(['performance', 'Intl', 'Temporal'])
@@ -166,6 +166,9 @@ export class ModuleState {
   }
 
   private readObject(object: object, origin: Named, scopes: Scopes): void {
+    const maker: unknown = (Object.getPrototypeOf(object) as { constructor?: unknown } | null)?.constructor
+    const isInstance = typeof maker === 'function' && typeof object !== 'function' && !isNative(maker)
+    if (isInstance && OF_RUNNER.test(scopes.fileOf(maker) ?? '')) return
     const first = contentsOf(object, this.allowance)
     this.unchanged.set(object, { ...origin, first })
     for (const [key, value] of first.entries) {
@@ -173,8 +176,7 @@ export class ModuleState {
       // The functions of a module count only if other code names them.
       if (typeof value !== 'function' || !isModule(object)) this.waiting.push([value, origin], [key, origin])
     }
-    const maker: unknown = (Object.getPrototypeOf(object) as { constructor?: unknown } | null)?.constructor
-    if (typeof maker !== 'function' || typeof object === 'function' || isNative(maker)) return
+    if (!isInstance) return
     this.waiting.push([maker, origin])
     if (/#\w/.test(sourceOf(maker)))
       for (const [, value] of scopes.hiddenFieldsOf(object)) this.waiting.push([value, origin])
@@ -215,7 +217,7 @@ export class ModuleState {
     const { file } = scope
     // The engine lists variables in an order that differs between processes.
     for (const name of Object.keys(variables).sort()) {
-      if (!words.has(name) || name === 'module') continue
+      if (!words.has(name) || name === 'module' || name === 'require') continue
       const value = variables[name]
       const mayChange = typeof value !== 'function' && !isModule(value)
       // Two calls of one function have scopes with the same names. Only the variables of the first are watched.

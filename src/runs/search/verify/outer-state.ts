@@ -3,6 +3,7 @@ import { configure, type Parameters, type Scenario } from '../../scenario/index.
 import { Allowance, type Contents, contentsOf } from './contents.js'
 import { PrivateView } from './private-view.js'
 import { isModule, isObject, Scopes, type Variables } from './scopes.js'
+import { unwrapped } from '../../../engine/kernel/guard/wrappers.js'
 
 /** The largest number of functions and objects to check, beginning with those nearest to the scenario. */
 const MOST_FUNCTIONS = 150
@@ -111,6 +112,14 @@ export class OuterState {
     return [...variables, ...fields].filter(([, value]) => !isObject(value) && typeof value !== 'symbol')
   }
 
+  /** Returns whether a function names a variable that has this object or symbol. */
+  reaches(value: unknown): boolean {
+    const isUnique = isObject(value) || typeof value === 'symbol'
+    return (
+      isUnique && [...this.variables.values()].some((variables) => Object.values(variables).includes(value))
+    )
+  }
+
   /** Returns the source texts of the functions. */
   sources(): string[] {
     return [...this.variables.keys()].map((one) => Function.prototype.toString.call(one))
@@ -192,7 +201,7 @@ export class OuterState {
       [...this.variables].flatMap(([by, before]) => {
         const now = Object.assign({}, ...scopes.around(by).reverse()) as Variables
         const names = Object.keys(before).filter(
-          (name) => Object.hasOwn(now, name) && !Object.is(before[name], now[name]),
+          (name) => Object.hasOwn(now, name) && !Object.is(unwrapped(before[name]), unwrapped(now[name])),
         )
         return names.map((name): [string, object] => [name, by])
       }),

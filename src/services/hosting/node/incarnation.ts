@@ -3,6 +3,8 @@ import type { Effects } from '../machine/effects.js'
 import type { Machine } from '../machine/runtime.js'
 import type { Connection } from '../machine/tcp/connection.js'
 import type { FilesApi } from './files/api.js'
+import type { LoadedClasses } from './member-modules/loaded-classes.js'
+import type { ModuleRequest } from './member-modules/module-request.js'
 
 /** A connection that a program has opened. */
 export interface Opened {
@@ -34,6 +36,9 @@ export interface Incarnation extends Pick<
   readonly running: Incarnation
   /** Whether it runs functions of the test. It then has the test's modules, `console` and global variables. */
   readonly sharesModules?: boolean
+  /** Present once such a function has called `loadModule`. */
+  readonly loadedClasses?: LoadedClasses | undefined
+  loadModule?(request: ModuleRequest): Promise<unknown>
   readonly files: FilesApi
   /** The loaded modules of a main thread, by file. */
   readonly modules?: Readonly<Record<string, { readonly exports: unknown } | undefined>>

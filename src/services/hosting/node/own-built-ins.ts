@@ -54,30 +54,60 @@ interface Slot {
   descriptor: PropertyDescriptor | undefined
 }
 
-type Snapshot = ReadonlyMap<object, ReadonlyMap<PropertyKey, PropertyDescriptor>>
+/** The own properties of one object at one moment. */
+class Properties {
+  private static readonly latest = new WeakMap<object, Properties>()
+  readonly keys: readonly PropertyKey[]
+  readonly descriptors: readonly PropertyDescriptor[]
+
+  private constructor(private readonly holder: object) {
+    this.keys = ownKeys(holder)
+    this.descriptors = this.keys.map((key) => getOwnPropertyDescriptor(holder, key)!)
+  }
+
+  /** Returns the same instance as long as the object is unchanged. */
+  static of(holder: object): Properties {
+    const known = this.latest.get(holder)
+    if (known?.areCurrent()) return known
+    const properties = new Properties(holder)
+    this.latest.set(holder, properties)
+    return properties
+  }
+
+  get(key: PropertyKey): PropertyDescriptor | undefined {
+    return this.descriptors[this.keys.indexOf(key)]
+  }
+
+  private areCurrent(): boolean {
+    const { holder, keys, descriptors } = this
+    if (ownKeys(holder).length !== keys.length) return false
+    for (let i = 0; i < keys.length; i++)
+      if (!isSame(descriptors[i], getOwnPropertyDescriptor(holder, keys[i]))) return false
+    return true
+  }
+}
+
+const isSame = (a: PropertyDescriptor | undefined, b: PropertyDescriptor | undefined): boolean =>
+  a !== undefined && b !== undefined && Object.is(a.value, b.value) && a.get === b.get && a.set === b.set
+
+type Snapshot = readonly (readonly [holder: object, properties: Properties])[]
 
 const snapshot = (): Snapshot =>
-  new Map(
-    [...holders, ...GLOBALS.flatMap((name) => (globalThis[name] as object | undefined) ?? [])].map(
-      (holder) => [
-        holder,
-        new Map(ownKeys(holder).map((key) => [key, getOwnPropertyDescriptor(holder, key)!])),
-      ],
-    ),
-  )
+  [...holders, ...GLOBALS.flatMap((name) => (globalThis[name] as object | undefined) ?? [])].map((holder) => [
+    holder,
+    Properties.of(holder),
+  ])
 
 /** Returns the properties that differ from a snapshot now, with their descriptors in it. */
 function changedSince(before: Snapshot): Slot[] {
   const changed: Slot[] = []
-  for (const [holder, known] of before)
-    for (const key of new Set([...ownKeys(holder), ...known.keys()])) {
-      const descriptor = known.get(key)
-      const now = getOwnPropertyDescriptor(holder, key)
-      const isSame = (field: keyof PropertyDescriptor): boolean => Object.is(descriptor![field], now![field])
-      if (descriptor !== undefined && now !== undefined && isSame('value') && isSame('get') && isSame('set'))
-        continue
-      if (!isSetting(holder, key)) changed.push({ holder, key, descriptor })
-    }
+  for (const [holder, known] of before) {
+    const now = Properties.of(holder)
+    if (now === known) continue
+    for (const key of new Set([...now.keys, ...known.keys]))
+      if (!isSame(known.get(key), now.get(key)) && !isSetting(holder, key))
+        changed.push({ holder, key, descriptor: known.get(key) })
+  }
   return changed
 }
 
@@ -95,22 +125,26 @@ function exchange(slots: readonly Slot[]): void {
 const isOfGuard = ({ holder, key }: Slot): boolean =>
   (holder === Math && key === 'random') ||
   (holder === Date.prototype && key === 'constructor') ||
+  (holder === crypto && (key === 'getRandomValues' || key === 'randomUUID')) ||
   key === 'now'
 
 /** The built-in objects before the runs that are under way, and the number of their machines. */
 let original: { readonly snapshot: Snapshot; machines: number } | undefined
 
-/** Undoes all changes when the last run that is under way has ended. */
-function restoreAfterRun(env: HostEnv, now: Snapshot): void {
+/** Undoes all changes when the last run that is under way has ended. @param onChanges - called at the end of this run if there are any */
+export function restoreAfterRun(env: HostEnv, now?: Snapshot, onChanges?: () => void): void {
   const belongings = env.belongingsOf(env.id)
   if (belongings.has('built-ins')) return
-  const before = (original ??= { snapshot: now, machines: 0 })
+  const before = (original ??= { snapshot: now ?? snapshot(), machines: 0 })
   before.machines++
   belongings.set('built-ins', {
     release() {
-      if (--before.machines > 0) return
+      if (--before.machines > 0 && onChanges === undefined) return
+      const changed = changedSince(before.snapshot).filter((slot) => !isOfGuard(slot))
+      if (changed.length > 0) onChanges?.()
+      if (before.machines > 0) return
       original = undefined
-      exchange(changedSince(before.snapshot).filter((slot) => !isOfGuard(slot)))
+      exchange(changed)
     },
   })
 }
@@ -128,7 +162,16 @@ export class OwnBuiltIns {
   private before: Snapshot | undefined = snapshot()
 
   constructor(env: HostEnv) {
-    restoreAfterRun(env, this.before!)
+    restoreAfterRun(env, this.before)
+  }
+
+  get hasChanges(): boolean {
+    return this.slots.length > 0
+  }
+
+  /** Also compares all properties at the end of the current event. */
+  watch(): void {
+    this.before ??= snapshot()
   }
 
   /** Installs the program's changes before its code runs. */
@@ -141,7 +184,11 @@ export class OwnBuiltIns {
   uninstall(): void {
     if (!this.isInstalled) return
     this.isInstalled = false
-    if (this.before !== undefined) this.slots = changedSince(this.before)
+    if (this.before !== undefined) {
+      const isNew = ({ holder, key }: Slot): boolean =>
+        !this.slots.some((slot) => slot.holder === holder && slot.key === key)
+      this.slots = [...this.slots, ...changedSince(this.before).filter(isNew)]
+    }
     this.before = undefined
     exchange(this.slots)
   }

@@ -62,8 +62,13 @@ export class OwnGlobals extends OwnSettings {
   private names: GlobalNames | undefined
   private ownKeys: readonly GlobalName[] = []
 
-  constructor(env: HostEnv) {
-    super(env, settings)
+  constructor(env: HostEnv, own = settings) {
+    super(env, own)
+  }
+
+  get hasVariables(): boolean {
+    // A global of undici that cannot be deleted is present without a value.
+    return this.own.some(([key, { value }]) => value !== undefined || !isShared(key))
   }
 
   override install(): void {
@@ -183,6 +188,11 @@ const settings: readonly Setting[] = [
     .map((name) => [globalThis, name] as const),
 ]
 
+/** The settings that a function of the test adds to its own when it loads a module. They begin with the values of the test. */
+export const settingsOfTest = settings
+  .slice(settingsOfModules.length)
+  .map(([holder, name]): Setting => [holder, name])
+
 /** Returns whether a property is one of these settings. */
 export const isSetting = (holder: object, key: PropertyKey): boolean =>
   settings.some((setting) => setting[0] === holder && setting[1] === key)
@@ -193,16 +203,16 @@ const require = createRequire(import.meta.url)
  * Returns a function that loads Node's modules for one incarnation. Each module is a copy, so changes that a program makes to `fs` or `http` do not affect
  * other programs or later incarnations.
  *
- * @param own - modules that were created for this incarnation
+ * @param own - modules that were created for this incarnation. Each is read on first use
  */
 export function modulesOfNode(own: Readonly<Record<string, unknown>>): (name: string) => unknown {
-  const known = new Map<string, unknown>(
-    Object.entries(own).map(([name, module]) => [`node:${name}`, module]),
-  )
+  const known = new Map<string, unknown>()
   /** The copies by original module, because a module may have two names, such as `path` and `path/posix`. */
   const copies = new Map<unknown, unknown>()
   const load = (name: string): unknown => {
     if (known.has(name)) return known.get(name)
+    const bare = name.slice('node:'.length)
+    if (Object.hasOwn(own, bare)) return own[bare]
     // Some of Node's modules start timers or other work when they are first loaded.
     const module = outsideHandlers(() => require(name === 'node:path' ? 'node:path/posix' : name) as unknown)
     if (!copies.has(module)) copies.set(module, copyOf(name, module, load))

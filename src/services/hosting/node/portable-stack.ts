@@ -4,7 +4,7 @@ import path from 'node:path/posix'
 import { keepLaterFrames } from '../../../engine/input/index.js'
 import { isOwnFile } from '../../../tools/system/callers-folder.js'
 import { PACKAGES, realCwd } from '../machine/portable.js'
-import { positionInSource } from './graph/compile.js'
+import { isLoadedByMember, positionInSource } from './graph/compile.js'
 import { onMachine, pathOfUrl } from '../../../tools/system/paths.js'
 
 /** The number of stack frames that are captured. */
@@ -27,14 +27,24 @@ export function portableStack(error: Error, frames: readonly NodeJS.CallSite[]):
 
 const lineOf = (frame: NodeJS.CallSite): string => `    at ${textOf(frame)}`
 
-function textOf(frame: NodeJS.CallSite): string {
+/** Corrects the frames of a member's own modules in a stack trace. A test runner would apply the source maps of its own copies to them. */
+export function withMemberFrames(stack: unknown, frames: readonly NodeJS.CallSite[]): unknown {
+  if (typeof stack !== 'string' || !frames.some(isLoadedByMember)) return stack
+  const lines = stack.split('\n')
+  const first = lines.length - frames.length
+  for (const [i, frame] of frames.entries())
+    if (first > 0 && isLoadedByMember(frame)) lines[first + i] = `    at ${textOf(frame, false)}`
+  return lines.join('\n')
+}
+
+function textOf(frame: NodeJS.CallSite, isPortable = true): string {
   const name = frame.getFileName()!
   const line = frame.getLineNumber() ?? 0
   const column = frame.getColumnNumber() ?? 0
   return (frame as { toString(): string })
     .toString()
     .replace(`${name}:${line}:${column}`, () => [name, ...positionInSource(name, line, column)].join(':'))
-    .replace(name, () => portableFile(name, realCwd()))
+    .replace(name, () => (isPortable ? portableFile(name, realCwd()) : name))
 }
 
 function isOutside(file: string | null | undefined): boolean {

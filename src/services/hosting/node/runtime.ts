@@ -26,6 +26,10 @@ import { adaptToRunner, variablesOfTest } from './stand-ins/test-realm.js'
 import { explainByConnection } from './tcp/origin.js'
 import { Workers } from './workers/workers.js'
 import { absolute, onHost } from '../../../tools/system/paths.js'
+import * as seedbed from 'seedbed'
+import { MemberModules } from './member-modules/member-modules.js'
+import type { ModuleRequest } from './member-modules/module-request.js'
+import { MemberGlobals } from './member-modules/member-globals.js'
 
 // Replace Node's functions now: packages that a client imports after this module store references to them.
 standIn()
@@ -53,7 +57,6 @@ export function inNode<T extends Omit<Running, 'runtime'> & Code>(program: T): T
 /** The parts of Node of which each incarnation has its own. */
 interface Parts {
   readonly process: NodeJS.Process & EventEmitter
-  readonly graph: Graph
   readonly globals: Record<string, unknown>
 }
 
@@ -78,6 +81,8 @@ class NodeRuntime implements Runtime, Incarnation {
   exports: unknown
   activeConnection: Opened | undefined
   private parts: Parts | undefined
+  private loader: { readonly graph: Graph; readonly builtin: (name: string) => unknown } | undefined
+  private memberModules: MemberModules | undefined
   private connections: OwnConnections | undefined
   private readonly settings: OwnSettings
   private readonly ownBuiltIns: OwnBuiltIns | undefined
@@ -135,21 +140,56 @@ class NodeRuntime implements Runtime, Incarnation {
       output: { ...machine.output, stderr: otherRuntimes.watching(machine.output.stderr) },
     })
     const own = { process, console: consoleOf(process) }
-    const builtin = modulesOfNode(own)
+    const { builtin, graph } = this.loader ?? this.createLoader(own, process.env)
     Object.assign(process, {
       getBuiltinModule: (name: string) => (isBuiltin(name) ? builtin(nodeName(name)) : undefined),
     })
     // Packages such as @fastify/autoload load TypeScript files only if Node says that it can.
     Object.defineProperty(process, 'features', { value: { ...process.features, typescript: 'transform' } })
-    const graph = graphFor(this, builtin, options.replace)
-    return { process, graph, globals: Object.assign(fetchGlobals(graph), own) }
+    return { process, globals: Object.assign(fetchGlobals(graph), own) }
+  }
+
+  /** @param own - the built-in modules that belong to this incarnation */
+  private createLoader(
+    own: Record<string, unknown>,
+    env: NodeJS.ProcessEnv,
+  ): NonNullable<typeof this.loader> {
+    const ofNode = modulesOfNode(own)
+    const builtin = (name: string): unknown => (name === 'node:seedbed' ? seedbed : ofNode(name))
+    return (this.loader = { builtin, graph: graphFor(this, builtin, this.options.replace, env) })
+  }
+
+  /** The modules. A function of the test gets them on first use, and without creating its `process`. */
+  private get graph(): Graph {
+    const lazy = { process: { get: () => this.process }, console: { get: () => this.globals.console } }
+    return (this.loader ?? this.createLoader(Object.defineProperties({}, lazy), this.options.env ?? {})).graph
+  }
+
+  loadModule(request: ModuleRequest): Promise<unknown> {
+    this.memberModules ??= uncounted(() => outsideHandlers(() => this.createMemberModules())) as MemberModules
+    return this.memberModules.load(request)
+  }
+
+  private createMemberModules(): MemberModules {
+    releaseShapes()
+    this.connections?.exchange()
+    const globals = new MemberGlobals(this.effects.env)
+    globals.install()
+    this.connections?.exchange()
+    // Isolated globals include the connections.
+    if (globals.isIsolated) this.connections = undefined
+    return new MemberModules(globals, this.graph)
+  }
+
+  get loadedClasses(): Incarnation['loadedClasses'] {
+    return this.memberModules?.classes
   }
 
   /** The parts, which a function of the test gets on first use. */
   private get own(): Parts {
     if (this.parts !== undefined) return this.parts
-    this.connections = new OwnConnections()
-    if (this.settings.isInstalled) this.connections.exchange()
+    if (!this.memberModules?.globals.isIsolated) this.connections = new OwnConnections()
+    if (this.settings.isInstalled) this.connections?.exchange()
     return (this.parts = uncounted(() => outsideHandlers(() => this.createParts())) as Parts)
   }
 
@@ -166,11 +206,11 @@ class NodeRuntime implements Runtime, Incarnation {
   }
 
   get loadedModules(): number {
-    return this.parts?.graph.size ?? 0
+    return this.loader?.graph.size ?? 0
   }
 
   get modules(): Graph['modules'] {
-    return this.own.graph.modules
+    return this.graph.modules
   }
 
   get hasFinished(): boolean {
@@ -195,8 +235,8 @@ class NodeRuntime implements Runtime, Incarnation {
       Object.assign(this.process.env, variablesOfNext(file, args, onHost(absolute('.'))))
     this.loop.wake('timers')
     if (file !== undefined && this.options.input === true) this.otherRuntimes.starts(file)
-    for (const one of preload) this.own.graph.preload(absolute(one))
-    const loaded = file === undefined ? undefined : this.own.graph.start(absolute(file))
+    for (const one of preload) this.graph.preload(absolute(one))
+    const loaded = file === undefined ? undefined : this.graph.start(absolute(file))
     const exports = main === undefined ? loaded : loaded instanceof Promise ? loaded.then(main) : main(loaded)
     const keep = (all: unknown): unknown => (this.exports = all)
     if (!isNativePromise(exports)) return keep(exports)
@@ -220,6 +260,7 @@ class NodeRuntime implements Runtime, Incarnation {
     this.settings.install()
     this.connections?.exchange()
     this.ownBuiltIns?.install()
+    this.memberModules?.globals.install()
   }
 
   leave(flush: () => void): void {
@@ -230,6 +271,7 @@ class NodeRuntime implements Runtime, Incarnation {
     } finally {
       this.activeConnection = undefined
       // Otherwise the caller of the run would keep the program's clock and timers.
+      this.memberModules?.globals.uninstall()
       this.ownBuiltIns?.uninstall()
       this.connections?.exchange()
       this.settings.uninstall()
@@ -289,6 +331,6 @@ class NodeRuntime implements Runtime, Incarnation {
   release(): void {
     for (const one of this.leftovers) one.disable()
     this.leftovers.clear()
-    if (this.parts !== undefined) saveCaches()
+    if (this.loader !== undefined) saveCaches()
   }
 }

@@ -28,7 +28,7 @@ describe('a variable of a module', () => {
     const nextId = () => ++lastId
     const found = await judged(of(({ note }) => note('id', nextId())))
     expect(found).toMatchObject(shares('^lastId of cluster-sharing.test.ts carries data between members'))
-    expect(found.message).toContain("cluster('./server.js', { start:")
+    expect(found.message).toContain('await loadModule(')
   })
 
   it('is reported if each run begins by resetting it', async () => {
@@ -107,7 +107,7 @@ describe('a variable of a module', () => {
     const start: Start = ({ note }) => note('n', seen.set(seen, (seen.get(seen) ?? 0) + 1).get(seen))
     expect(await judged(of(start))).toMatchObject({
       check: 'determinism',
-      warnings: [expect.stringMatching(/^a module or a package may keep state.*start:/)],
+      warnings: [expect.stringMatching(/^a module or a package may keep state.*loadModule/)],
     })
   })
 

@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import path from 'node:path'
 import vm from 'node:vm'
 import { outsideHandlers } from '../../../../engine/kernel/guard/index.js'
@@ -22,6 +24,7 @@ import { linked, transform, type Transformed } from './transform.js'
 import { type CompilerOptions, tsconfigOf } from '../../../../tools/system/compiler/tsconfig.js'
 import { isWasm, wrapperOf } from './wasm-module.js'
 import { errorOnMachine, onHost, onMachine } from '../../../../tools/system/paths.js'
+import { editedSource } from '../../../../tools/load/edited-sources.js'
 
 /** The name that compiled code calls in place of `import`. The function itself is `import()`. */
 export interface Importer {
@@ -34,6 +37,8 @@ export interface Importer {
   source(id: unknown): Promise<object>
   /** Replaces the statement `import source`. */
   sourceNow(id: string): object
+  /** Returns a top-level class or function of the module, once it has run. */
+  classNamed?: (name: string) => unknown
 }
 
 /** The function that contains the code of a module. It has Node's parameters and one more. */
@@ -58,28 +63,59 @@ export interface Compiled extends Pick<Transformed, 'kind' | 'awaits' | 'imports
 const HEAD = `function (exports, require, module, __filename, __dirname, ${IMPORT}) {`
 
 const compiled = new Map<string, Compiled>()
+const compiledForMembers = new Map<string, Compiled>()
+/** The project files among them: their source text, and the SHA-256 of their scripts. */
+const sourcesOfMembers = new Map<string, string>()
+const scriptHashes = new Set<string>()
 const movedByFile = new Map<string, Moved>()
 const shiftsByFile = new Map<string, Shifts>()
 /** The columns before the first line of a file, where stack frames count them. V8 ignores `columnOffset` for a script with a `sourceURL`. */
 const headsByFile = new Map<string, number>()
 const filesByNumber = new Map<number, string>()
 
-/** @throws SyntaxError with the position in the file */
-export function compile(file: string): Compiled {
-  let known = compiled.get(file)
-  const source = (): string => (isWasm(file) ? wrapperOf(onHost(file)) : sourceOf(file))
-  if (known === undefined) compiled.set(file, (known = compileText(file, outsideHandlers(source))))
+/**
+ * @param listsClasses - whether the module sets `classNamed` of its importer
+ * @throws SyntaxError with the position in the file
+ */
+export function compile(file: string, listsClasses = false): Compiled {
+  const cache = listsClasses ? compiledForMembers : compiled
+  let known = cache.get(file)
+  if (known !== undefined) return known
+  const source = outsideHandlers(() => (isWasm(file) ? wrapperOf(onHost(file)) : sourceOf(file)))
+  const edited = outsideHandlers(() => editedSource(onHost(file), source))
+  cache.set(file, (known = compileText(file, edited, listsClasses)))
+  if (listsClasses && !isOfPackage(file)) sourcesOfMembers.set(file, source)
   return known
 }
 
+/** Discards the compiled code of members whose source has changed. A runner in watch mode may keep its process. */
+export function forgetChangedFiles(): void {
+  for (const [file, source] of sourcesOfMembers)
+    if (!existsSync(onHost(file)) || sourceOf(file) !== source) compiledForMembers.delete(file)
+}
+
 /** Compiles text as the content of a file. The compiler's own calls are not simulated. */
-export function compileText(file: string, text: string): Compiled {
+export function compileText(file: string, text: string, listsClasses = false): Compiled {
   try {
-    return outsideHandlers(() => read(onHost(file), text))
+    return outsideHandlers(() => read(onHost(file), text, listsClasses ? classLookupFor(text) : ''))
   } catch (error) {
     throw errorOnMachine(error)
   }
 }
+
+/** Returns a statement that gives access to the top-level classes of a module, also those that it does not export. */
+function classLookupFor(source: string): string {
+  // A candidate that is not a top-level variable is harmless. Reserved words have no capital letter, and more than one letter.
+  const names = new Set(
+    source.match(/(?<=\b(?:class|function|var|let|const) )(?:_*[A-Z][\w$]*|[a-z](?![\w$]))/g),
+  )
+  const cases = [...names].map((name) => `case"${name}":return typeof ${name}=="function"&&${name};`)
+  return `\n;${IMPORT}.classNamed=$name=>{switch($name){${cases.join('')}}}`
+}
+
+/** Returns whether a stack frame is in a project file that a member has loaded. The test runner may have its own copy under the same name. */
+export const isLoadedByMember = (frame: NodeJS.CallSite): boolean =>
+  sourcesOfMembers.has(frame.getFileName() ?? '') && scriptHashes.has(frame.getScriptHash())
 
 /** Returns the position in the source for the position of a stack frame. They differ only for code that the compiler has moved, and after a count of steps. */
 export function positionInSource(file: string, line: number, column: number): [line: number, column: number] {
@@ -104,14 +140,15 @@ export function reportedAt(
 /** The errors of the engine for syntax that only ES modules have. */
 const OF_MODULES = /import statement|Unexpected token 'export'|import\.meta|await is only valid/
 
-function read(file: string, source: string): Compiled {
+/** @param footer - code that runs after that of the file */
+function read(file: string, source: string, footer: string): Compiled {
   const options = isTypeScript(file) || file.endsWith('.jsx') ? tsconfigOf(file)?.options : undefined
   const kind = kindOf(file, options)
-  if (kind === 'esm' || isTypeScript(file)) return transformed(file, source, kind, options)
+  if (kind === 'esm' || isTypeScript(file)) return transformed(file, source, footer, kind, options)
   try {
     return {
       kind,
-      run: script(file, source, HEAD, withImportVariable(source, false)),
+      run: script(file, source, HEAD, withImportVariable(source, false) + footer, footer !== ''),
       awaits: false,
       imports: [],
     }
@@ -120,7 +157,7 @@ function read(file: string, source: string): Compiled {
     const isCertain = OF_MODULES.test(String(error))
     if (!file.endsWith('.js') || !(isCertain || packageOf(path.dirname(file)).type === undefined)) throw error
     try {
-      return transformed(file, source, 'esm')
+      return transformed(file, source, footer, 'esm')
     } catch (ofModule) {
       throw isCertain ? ofModule : error
     }
@@ -130,6 +167,7 @@ function read(file: string, source: string): Compiled {
 function transformed(
   file: string,
   source: string,
+  footer: string,
   asked: Compiled['kind'],
   options?: CompilerOptions,
 ): Compiled {
@@ -140,19 +178,27 @@ function transformed(
   )
   const { kind, awaits, imports } = result
   movedByFile.set(file, result.moved)
-  if (kind === 'commonjs') return { kind, awaits, imports, run: script(file, source, HEAD, result.code) }
+  if (kind === 'commonjs')
+    return { kind, awaits, imports, run: script(file, source, HEAD, result.code + footer, footer !== '') }
   // In a block, the module can declare names such as `__dirname`.
   const body = (waits: boolean): Body =>
-    script(file, source, `${waits ? 'async ' : ''}${HEAD}'use strict';{`, `${linked(result, waits)}\n}`)
+    script(
+      file,
+      source,
+      `${waits ? 'async ' : ''}${HEAD}'use strict';{`,
+      `${linked(result, waits)}${footer}\n}`,
+      footer !== '',
+    )
   let waiting: Body | undefined
   const toWait = (): Body => (waiting ??= outsideHandlers(() => body(true)))
   return { kind, awaits, imports, run: awaits ? toWait() : body(false), toWait }
 }
 
-function script(filename: string, source: string, head: string, code: string): Body {
-  const key = `${head.length} ${filename}`
+function script(filename: string, source: string, head: string, code: string, isOfMember: boolean): Body {
+  const key = `${head.length}${isOfMember ? '+' : ''} ${filename}`
   const text =
     counted(filename, key, `(${head}${code}\n})`, head.length + 1) + hiddenFromCoverage(filename, head)
+  if (isOfMember && !isOfPackage(filename)) scriptHashes.add(createHash('sha256').update(text).digest('hex'))
   const create = (cachedData: Uint8Array | undefined): vm.Script =>
     new vm.Script(text, {
       filename: onMachine(filename),

@@ -8,6 +8,7 @@ import { isOfNode, resolve } from './resolve.js'
 import { type Module, moduleClassFor, namespaceOf } from './module-class.js'
 import { wasmModuleOf } from './wasm-module.js'
 import { onHost, urlOfPath } from '../../../../tools/system/paths.js'
+import type { By } from './search.js'
 
 /** An ES module may export the result of `require` under this name. */
 const FOR_REQUIRE = 'module.exports'
@@ -28,6 +29,14 @@ interface Host {
   readonly nodePath: () => readonly string[]
 }
 
+/** The additions with which a member of a cluster loads modules. */
+export interface MemberHooks {
+  /** Returns the file for an import. `search` is the usual resolution. */
+  find(from: string, id: string, by: By, search: (by: By) => string): string
+  /** Called before the code of a module runs. */
+  willRun(file: string, importer: Importer): void
+}
+
 /** The loaded modules of one incarnation of a program. The next incarnation loads them again. Paths are those of the machine. */
 export class Graph {
   /** The exports of ES modules, which `import` returns unchanged. `__esModule` cannot identify them, because CommonJS modules may have it too. */
@@ -45,6 +54,8 @@ export class Graph {
   private nodePath: readonly string[]
   /** The JSON files that exist only on the simulated disk. */
   private readonly written = new Set<string>()
+
+  hooks: MemberHooks | undefined
 
   constructor(private readonly host: Host) {
     this.nodePath = host.nodePath()
@@ -73,6 +84,12 @@ export class Graph {
     if (!this.isEsm(file)) return this.load(file)
     // Node runs an ES module in the callback of a promise, so its promises come before its ticks.
     return Promise.resolve().then(() => (this.waits(file) ? this.importLater(file) : this.load(file)))
+  }
+
+  /** Returns the file that code outside the graph imports by a name. That code counts as the main module. */
+  resolveEntry(from: string, id: string, by: By): string {
+    this.main ??= new this.own.Module(from)
+    return this.find(from, id, by)
   }
 
   /** Runs a module before the program's first file, as `node --require` does. */
@@ -107,9 +124,13 @@ export class Graph {
   }
 
   /** Returns the file of a module. A replacement is found from the program's first file. */
-  private find(from: string, id: string, by: 'import' | 'require' = 'import'): string {
+  private find(from: string, id: string, by: By = 'import'): string {
     const { replaced } = this.host
     if (Object.hasOwn(replaced, id)) return resolve(this.main?.filename ?? from, replaced[id], by)
+    return this.hooks?.find(from, id, by, (kind) => this.search(from, id, kind)) ?? this.search(from, id, by)
+  }
+
+  private search(from: string, id: string, by: By): string {
     try {
       return resolve(from, id, by, this.nodePath)
     } catch (error) {
@@ -119,6 +140,10 @@ export class Graph {
       this.written.add(file)
       return file
     }
+  }
+
+  private compile(file: string): Compiled {
+    return compile(file, this.hooks !== undefined)
   }
 
   private get fs(): typeof fs {
@@ -138,7 +163,7 @@ export class Graph {
 
   private run(module: Module, file: string, code?: string): unknown {
     const changed = code !== undefined && code !== textOf(file)
-    const compiled = changed ? compileText(file, code) : compile(file)
+    const compiled = changed ? compileText(file, code) : this.compile(file)
     return this.call(compiled.run, compiled, module)
   }
 
@@ -161,6 +186,7 @@ export class Graph {
         return importer.now(index)
       }
     }
+    this.hooks?.willRun(filename, importer)
     const target = isTypeScript(filename) ? likeTsc(exports) : exports
     return body.call(exports, target, this.own.requireOf(module), module, filename, module.path, importer)
   }
@@ -168,7 +194,7 @@ export class Graph {
   /** Returns whether a file is an ES module. File types for which a program has registered its own loader never are. */
   private isEsm(file: string): boolean {
     const kind = path.extname(file)
-    return (kind === '.js' || !(kind in this.own.Module._extensions)) && compile(file).kind === 'esm'
+    return (kind === '.js' || !(kind in this.own.Module._extensions)) && this.compile(file).kind === 'esm'
   }
 
   /**
@@ -199,7 +225,8 @@ export class Graph {
     return namespace
   }
 
-  private async importLater(file: string, parent = this.main): Promise<object> {
+  /** Returns the result of `import()`. */
+  async importLater(file: string, parent = this.main): Promise<object> {
     if (this.waits(file)) await this.loadWaiting(file)
     return this.namespace(file, parent)
   }
@@ -209,7 +236,7 @@ export class Graph {
     const known = this.waiting.get(file)
     if (known !== undefined) return known
     const module = this.moduleFor(file, this.main)
-    const compiled = compile(file)
+    const compiled = this.compile(file)
     const done = (this.call(compiled.toWait!(), compiled, module) as Promise<void>).then(
       () => (module.loaded = true),
     )
@@ -235,7 +262,7 @@ export class Graph {
     const reachesAwait = (one: string): boolean => {
       if (seen.has(one) || this.isAsync.get(one) === false || isOfNode(one) || !this.isEsm(one)) return false
       seen.add(one)
-      const { awaits, imports } = compile(one)
+      const { awaits, imports } = this.compile(one)
       return awaits || imports.some(([id]) => reachesAwait(this.find(one, id)))
     }
     const waits = reachesAwait(file)

@@ -36,7 +36,10 @@ const MARKED = new RegExp(`require\\("${MARK}(\\d+)/\\w*"\\)`, 'g')
 
 /** Returns the code of an ES module, in which each import calls the loader. With `waits`, the code awaits its imports. */
 export const linked = ({ code }: Transformed, waits: boolean): string =>
-  code.replace(MARKED, waits ? `(await ${IMPORT}.later($1))` : `${IMPORT}.now($1)`)
+  // The padding keeps the columns to which `moved` refers.
+  code.replace(MARKED, (call, n: string) =>
+    (waits ? `(await ${IMPORT}.later(${n}))` : `${IMPORT}.now(${n})`).padEnd(call.length),
+  )
 
 /**
  * Compiles a file. TypeScript that only an ES module can contain, such as a top-level `await`, makes it one.

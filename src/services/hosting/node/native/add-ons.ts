@@ -60,8 +60,8 @@ export function graphFor(
   incarnation: Incarnation,
   builtin: (name: string) => unknown,
   replaced: Readonly<Record<string, string>> = {},
+  env = (builtin('node:process') as NodeJS.Process).env,
 ): Graph {
-  const { env } = builtin('node:process') as NodeJS.Process
   const unusable = new Unusable(incarnation, () => modules._cache)
   const graph = new Graph({
     builtin,

@@ -113,12 +113,26 @@ export function routeContexts(): void {
       // Other nodes may still use one of a shared module.
       if (incarnation.sharesModules) hasSharedContexts = true
       else if (!incarnation.effects.over) incarnation.leftovers.add(this)
+      if (incarnation.loadedClasses !== undefined) disableAfterRun(incarnation, this)
       return originals[name].apply(this, given)
     }
   const originals: Record<'run' | 'enterWith', AnyFunction> = route(AsyncLocalStorage.prototype, {
     run: used('run'),
     enterWith: used('enterWith'),
   })
+}
+
+function disableAfterRun({ effects: { env, over } }: Incarnation, storage: AsyncLocalStorage<unknown>): void {
+  if (over) return
+  const belongings = env.belongingsOf(env.id)
+  if (!belongings.has('contexts')) {
+    const storages = new Set<AsyncLocalStorage<unknown>>()
+    belongings.set(
+      'contexts',
+      Object.assign(storages, { release: () => storages.forEach((one) => one.disable()) }),
+    )
+  }
+  ;(belongings.get('contexts') as unknown as Set<unknown>).add(storage)
 }
 
 /** Replaces the functions for URLs of blobs. The seed determines the random part of a URL. */

@@ -7,6 +7,7 @@ import { routeOwnGlobals } from './globals.js'
 import { routeLanguageOf } from './language.js'
 import { type AnyFunction, isObject, type Realm, route } from './route.js'
 import { isOrWraps } from '../../../../engine/kernel/guard/wrappers.js'
+import { withMemberFrames } from '../portable-stack.js'
 
 const TIMERS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kind}`, `clear${kind}`])
 
@@ -76,7 +77,8 @@ function hideStackFormatting(errors: ErrorConstructor): void {
   if (typeof format !== 'function' || adapted.has(format)) return
   const outside = new Proxy(format, {
     apply(target, self, given: unknown[]) {
-      const call = (): unknown => Reflect.apply(target, self, given)
+      const call = (): unknown =>
+        withMemberFrames(Reflect.apply(target, self, given), given[1] as NodeJS.CallSite[])
       return current()?.sharesModules ? outsideHandlers(call) : call()
     },
   })

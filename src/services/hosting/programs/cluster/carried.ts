@@ -1,6 +1,7 @@
 /** Copies the messages and records of members. The kernel carries only plain data, and existing code also sends maps, dates and instances of its classes. */
 import { types } from 'node:util'
 import { isObjectPrototype, isUint8Array } from '../../../../engine/input/any-realm.js'
+import { current } from '../../node/incarnation.js'
 
 /** The key under which a packed object has the means to restore its kind. Hashes and reports ignore symbols. */
 const RESTORE = Symbol('seedbed.restore')
@@ -57,7 +58,7 @@ const isOpaque = (value: object): boolean =>
 /**
  * Returns a copy of a value as plain data.
  *
- * @param keepsClasses - whether instances get their classes back. A member that loads its own modules must not get the classes of another
+ * @param keepsClasses - whether instances get their classes back. The members of a file get plain objects
  */
 export function packed(value: unknown, keepsClasses: boolean, depth = 0): unknown {
   if (typeof value !== 'object' || value === null || depth > DEEPEST) return value
@@ -83,10 +84,14 @@ function packedInstance(
   return restore === undefined ? copy : Object.assign(copy, { [RESTORE]: restore })
 }
 
-const withClass =
-  (prototype: object | null, restore: Restore | undefined): Restore =>
-  (fields) =>
-    Object.setPrototypeOf(restore?.(fields) ?? fields, prototype) as object
+/** Returns a function that restores an instance. If both members have loaded their own modules, the receiver gets its own copy of the class. */
+function withClass(prototype: object | null, restore: Restore | undefined): Restore {
+  const address = prototype && current()?.loadedClasses?.addressOf(prototype)
+  return (fields) => {
+    const own = address && current()?.loadedClasses?.prototypeAt(address)
+    return Object.setPrototypeOf(restore?.(fields) ?? fields, own ?? prototype) as object
+  }
+}
 
 /** The method `slice` of a Buffer would share the memory. */
 const copyOfBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)

@@ -15,6 +15,12 @@ export interface ClusterMember {
   /** These and the member itself, in the same order for all. */
   readonly members: string[]
 
+  /**
+   * Loads a fresh copy of a file or package, and of all that it imports, for this start of the member: `await loadModule(() => import('./raft.js'))`.
+   * The arrow provides the specifier and the types, and is never called. A string works too, relative to the calling file.
+   */
+  readonly loadModule: <M = any>(module: (() => Promise<M>) | string) => Promise<M>
+
   /** Sends a message to any node. It may be lost, late, duplicated or overtaken. A message to the member itself may only be late. */
   readonly send: (to: string, message: unknown) => void
   /** Adds a listener for messages. Those that arrive before the first listener wait for it. */

@@ -14,6 +14,9 @@ import { type ProgramFile, programs } from '../programs.js'
 import type { ClusterMember } from './cluster-member.js'
 import { Member, type Role } from './member.js'
 import { hosting, hostingFunctions } from '../../../plug-in.js'
+import { run, scenario } from 'seedbed'
+import { logImports } from '../../node/member-modules/import-log.js'
+import { onMachine } from '../../../../tools/system/paths.js'
 
 interface Peer {
   /** Its host name, such as `n1`. */
@@ -57,7 +60,7 @@ export interface ClusterOptions<V extends object = object> extends Omit<
 }
 
 /** The options that only the loader of a file can follow. */
-const OF_LOADER = ['cwd', 'preload', 'envFile', 'valuesFrom', 'replace'] as const
+const OF_LOADER = ['cwd', 'preload', 'envFile', 'valuesFrom'] as const
 
 /** The options of members that a function starts. `I` is its result. */
 interface StartOptions<I, V, Name, B> extends Omit<ClusterOptions, 'view' | 'names' | 'beside'> {
@@ -100,7 +103,8 @@ const OF_FUNCTIONS = Object.fromEntries(
  * Runs your own classes as the servers n1, n2, … The function runs at each start of each member, and returns its instance. In it, and in all that it
  * starts, timers, clocks, random numbers, files and sockets are those of the member. A crash drops the instance.
  *
- * All members share the modules of the test. A campaign fails if a variable of a module carries data between them.
+ * With `loadModule`, each start gets its own copy of a module. All members share the static imports of the test, and a campaign fails if a variable of such a
+ * module carries data between them.
  *
  * @throws InputError when an option is unknown or invalid
  *
@@ -204,6 +208,9 @@ export function cluster(
   const members = [...(mark?.members ?? []), ...names]
   const cluster: ClusterMark = {
     members,
+    views: [...(mark?.views ?? []), ...(view === undefined ? [] : [view])],
+    logImports,
+    loadPristine,
     hasView: view !== undefined,
     starts: [...(mark?.starts ?? []), ...(role.start === undefined ? [] : [role.start])],
   }
@@ -214,6 +221,20 @@ export function cluster(
     groups: { members },
     sameFile: [names, ...(servers.sameFile ?? [])],
   }
+}
+
+async function loadPristine(files: readonly string[]): Promise<Map<string, unknown>[]> {
+  const copies: Map<string, unknown>[] = []
+  const start = async ({ loadModule }: ClusterMember): Promise<void> => {
+    const copy = new Map<string, unknown>()
+    copies.push(copy)
+    for (const file of files) copy.set(file, await loadModule(onMachine(file)).catch(() => undefined))
+  }
+  await run(scenario({ name: 'modules', servers: cluster(start, { count: 2 }), duration: 2, checks: [] }), {
+    seed: 0,
+    quiet: true,
+  })
+  return copies
 }
 
 function namesIn({ count, names }: Pick<ClusterOptions, 'count' | 'names'>): readonly string[] {

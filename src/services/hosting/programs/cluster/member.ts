@@ -12,6 +12,8 @@ import { ClusterRun } from './cluster-run.js'
 import type { MemberSite } from './member-site.js'
 import { MemberStorage } from './member-storage.js'
 import { MemberTransport } from './member-transport.js'
+import { current } from '../../node/incarnation.js'
+import { readModuleRequest } from '../../node/member-modules/module-request.js'
 
 type State = Readonly<Record<string, unknown>>
 
@@ -196,6 +198,7 @@ export class Member extends Program implements MemberSite {
       id: this.node,
       peers: names.filter((name) => name !== this.node),
       members: [...names],
+      loadModule,
       ...this.#transport!.functions(),
       ...new MemberStorage(this).functions(),
       note: (kind, data) => this.attempt('note', () => env.note(kind, this.packed(data))),
@@ -266,6 +269,15 @@ export class Member extends Program implements MemberSite {
       )
     return { refused }
   }
+}
+
+async function loadModule(module: unknown): Promise<any> {
+  const incarnation = current()
+  if (incarnation?.sharesModules !== true)
+    throw new Error(
+      'loadModule() works only in a running member of cluster(function). With cluster(file), import the module in that file',
+    )
+  return incarnation.loadModule!(readModuleRequest(module, loadModule))
 }
 
 /** A function that only sets listeners and timers may return anything. */

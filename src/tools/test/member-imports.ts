@@ -1,0 +1,119 @@
+/** Members load their modules without the test runner. This reports what the test has set up in vain: mocks, aliases, spies and settings. */
+import { existsSync, realpathSync } from 'node:fs'
+import { dirname, relative } from 'node:path'
+import { InputError } from '../../engine/input/index.js'
+import { clusterOf, type MemberImport } from '../../engine/kernel/member-state.js'
+import type { ScenarioOptions } from '../../runs/scenario/index.js'
+import { OuterState } from '../../runs/search/verify/outer-state.js'
+import { Scopes } from '../../runs/search/verify/scopes.js'
+import { fileOfRunner } from '../campaign/other-imports.js'
+import { isOfPackage } from '../system/loops.js'
+import type { CurrentTest } from './current-test.js'
+import { type ExportedState, readExportedState, SPY } from './exported-state.js'
+import { findCopiesOfTest, isMocked } from './runner-modules.js'
+
+/** The number of exports whose copies are compared, in the order in which members import their files. */
+const MAX_EXPORTS = 60
+
+/** Runs a test, and then checks what its members have imported. @throws InputError if the runner would have loaded other code */
+export async function checkingMemberImports<T>(
+  parts: ScenarioOptions,
+  test: CurrentTest & { readonly file: string },
+  work: () => Promise<T>,
+): Promise<T> {
+  const endLog = clusterOf(parts.servers.process)?.logImports()
+  let imports: MemberImport[] = []
+  const outcome = await work().finally(() => (imports = endLog?.() ?? []))
+  for (const imported of imports) await rejectOtherModule(imported, test)
+  const ofProject = new Map(
+    imports.filter(({ file }) => existsSync(file) && !isOfPackage(file)).map((one) => [one.file, one]),
+  )
+  if (ofProject.size > 0)
+    await compareCopies(ofProject, await findCopiesOfTest(test, [...ofProject.keys()]), parts)
+  return outcome
+}
+
+async function rejectOtherModule(
+  imported: MemberImport,
+  test: CurrentTest & { readonly file: string },
+): Promise<void> {
+  const { id, from, file } = imported
+  const hasAliases = test.runner === 'vitest' || test.runner === 'jest'
+  const resolved = hasAliases ? await fileOfRunner(imported).catch(() => undefined) : undefined
+  const subject = `"${id}", which ${relative('', from)} imports,`
+  const remedy = (other: string): string => `cluster(start, { replace: { '${id}': '${other}' } })`
+  if (isMocked(test, imported, resolved))
+    throw new InputError(
+      'loadModule',
+      `${subject} has a mock that members do not get. Move the mock to a file, and name it: ${remedy('./mock.js')}`,
+    )
+  if (resolved === undefined || !existsSync(resolved) || realpathSync(resolved) === file) return
+  // A package has different files for `import` and `require`.
+  if (isOfPackage(resolved) && packageNameOf(resolved) === packageNameOf(file)) return
+  const path = relative(dirname(test.file), resolved)
+    .replaceAll('\\', '/')
+    .replace(/^(?!\.\.\/)/, './')
+  throw new InputError(
+    'loadModule',
+    `${subject} is ${relative('', file)} in members, but has an alias in the test runner. Add the alias to "paths" in tsconfig.json, or name it: ${remedy(path)}`,
+  )
+}
+
+const packageNameOf = (file: string): string | undefined =>
+  /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]
+
+/** Warns if the test has changed its own copy of a module, or uses state or a class of that copy. @throws InputError for a spy */
+async function compareCopies(
+  imports: ReadonlyMap<string, MemberImport>,
+  ofTest: ReadonlyMap<string, unknown>,
+  parts: ScenarioOptions,
+): Promise<void> {
+  if (ofTest.size === 0) return
+  const { loadPristine, starts, views } = clusterOf(parts.servers.process)!
+  const exported = [...ofTest]
+    .flatMap(([file, exports]) => Object.keys(Object(exports) as object).map((name) => ({ file, name })))
+    .slice(0, MAX_EXPORTS)
+  const pristine = await loadPristine([...new Set(exported.map(({ file }) => file))])
+  const used = OuterState.of([parts.checks.map((check) => check.origin?.functions ?? check), starts, views])
+  const warnings = new Set<string>()
+  for (const { file, name } of exported) {
+    const copies = [
+      ofTest.get(file),
+      imports.get(file)!.lastExports(),
+      pristine[0]?.get(file),
+      pristine[1]?.get(file),
+    ]
+    if (copies.includes(undefined)) continue
+    const values = copies.map((exports): unknown => Reflect.get(exports as object, name))
+    const states = Scopes.use((scopes) => values.map((value) => readExportedState(name, value, scopes)))
+    if (states === undefined) continue
+    const [inTest, inMember, first, second] = states
+    const place = relative('', file)
+    const spy = [...inTest.keys()].find((path) => inTest.get(path) === SPY)
+    if (spy !== undefined)
+      throw new InputError(
+        'loadModule',
+        `the spy on ${spy} of ${place} does not reach members, which load their own copies. Set it on the result of loadModule`,
+      )
+    // A value that differs between two new members is drawn at import.
+    const findChange = (state: ExportedState): string | undefined =>
+      [...first].find(
+        ([path, value]) => second.get(path) === value && state.has(path) && state.get(path) !== value,
+      )?.[0]
+    const changed = findChange(inTest)
+    if (changed !== undefined)
+      warnings.add(
+        `the test has changed ${changed} of ${place}, but members load their own copies. Configure them in the function of cluster`,
+      )
+    else if (used?.reaches(values[0]) && (hasIdentity(values[0]) || findChange(inMember) !== undefined))
+      warnings.add(
+        `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return what checks need in the view`,
+      )
+  }
+  for (const warning of warnings) console.warn(`seedbed: ${warning}`)
+}
+
+/** Returns whether a value is a symbol or a class, for which `===` and `instanceof` tell copies apart. */
+const hasIdentity = (value: unknown): boolean =>
+  typeof value === 'symbol' ||
+  (typeof value === 'function' && Object.getOwnPropertyDescriptor(value, 'prototype')?.writable === false)

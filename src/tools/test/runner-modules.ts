@@ -1,0 +1,78 @@
+/** Asks the test runner about its modules, without running any. Runners have no public interface for this, so an answer may be missing. */
+import { createRequire } from 'node:module'
+import { pathToFileURL } from 'node:url'
+import { runInThisContext } from 'node:vm'
+import type { MemberImport } from '../../engine/kernel/member-state.js'
+import { Scopes } from '../../runs/search/verify/scopes.js'
+import type { CurrentTest } from './current-test.js'
+
+interface VitestMocker {
+  getDependencyMock?(id: string): unknown
+  importActual(id: string, importer: string): Promise<unknown>
+}
+
+/** `mockState` has replaced the next two fields during jest 30. */
+interface JestRuntime {
+  readonly mockState?: { shouldMockCjs(from: string, id: string): { readonly shouldMock: boolean } }
+  readonly _explicitShouldMock?: unknown
+  _shouldMockCjs?(from: string, id: string, explicit: unknown): boolean
+  requireModuleOrMock: (this: JestRuntime, from: string, id: string) => unknown
+}
+
+const vitestMocker = (): VitestMocker | undefined =>
+  Reflect.get(globalThis, '__vitest_mocker__') as VitestMocker | undefined
+
+/** @param resolved - the file that the runner has found for the import */
+export function isMocked({ runner }: CurrentTest, imported: MemberImport, resolved = imported.file): boolean {
+  const { from, id, file } = imported
+  try {
+    if (runner === 'jest') return isMockedInJest(from, id)
+    if (runner !== 'vitest') return imported.isMockedInNode()
+    return [resolved, file, file.replace(/^node:/, '')].some(
+      (name) => vitestMocker()?.getDependencyMock?.(name) !== undefined,
+    )
+  } catch {
+    // The runner cannot resolve the import, so it has no mock for it.
+    return false
+  }
+}
+
+/** Replaces the method behind jest's `require` for one call, so that it returns the decision and loads nothing. */
+function isMockedInJest(from: string, id: string): boolean {
+  const { cache } = (runInThisContext('process') as NodeJS.Process)
+    .getBuiltinModule('node:module')
+    .createRequire(from)
+  const file = Object.keys(cache).find((one) => /jest-runtime.build.index\.js$/.test(one))
+  const { prototype } = (cache[file!]!.exports as { default: { prototype: JestRuntime } }).default
+  const original = prototype.requireModuleOrMock
+  prototype.requireModuleOrMock = function () {
+    return (
+      this.mockState?.shouldMockCjs(from, id).shouldMock ??
+      this._shouldMockCjs?.(from, id, this._explicitShouldMock)
+    )
+  }
+  try {
+    return createRequire(from)(id) === true
+  } finally {
+    prototype.requireModuleOrMock = original
+  }
+}
+
+/** Returns the exports of those files that the runner has loaded too. */
+export async function findCopiesOfTest(
+  { runner }: CurrentTest,
+  files: readonly string[],
+): Promise<Map<string, unknown>> {
+  const copies = new Map<string, unknown>()
+  const scripts = runner === 'jest' ? [] : (Scopes.use((scopes) => scopes.loadedFiles()) ?? [])
+  for (const file of files) {
+    const url = pathToFileURL(file).href
+    const required = createRequire(file).cache[file]
+    // The script of a member is named by its path, unless that has a space or a quote.
+    const isImported = scripts.filter((one) => one === url).length > (/[\s'"]/.test(file) ? 1 : 0)
+    if (required !== undefined) copies.set(file, required.exports)
+    else if (isImported)
+      copies.set(file, await (vitestMocker()?.importActual(file, file) ?? import(url)).catch(() => undefined))
+  }
+  return copies
+}

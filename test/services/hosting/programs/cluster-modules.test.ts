@@ -1,0 +1,122 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { ensure, Refusal, run } from 'seedbed'
+import { cluster, type ClusterMember } from 'seedbed/node'
+import { assertPasses } from 'seedbed/test'
+import * as ofTest from './fixtures/modules/counter.js'
+import { alone, notesOf, of, ran, restart } from './members.js'
+
+const withCounter = (start: (counter: typeof ofTest, member: ClusterMember) => unknown) =>
+  cluster(async (member) =>
+    start(await member.loadModule(() => import('./fixtures/modules/counter.js')), member),
+  )
+
+describe('loadModule', () => {
+  it('gives each start of each member its own copy, with values from the seed', async () => {
+    const servers = withCounter(({ next, ID }, { note }) => note('got', [next(), ID]))
+    const notes = await notesOf(servers, restart())
+    expect(notes.map(([count]) => count)).toEqual([1, 1, 1, 1])
+    expect(new Set(notes.map(([, id]) => id)).size).toBe(4)
+    expect(await notesOf(servers, restart())).toEqual(notes)
+  })
+
+  it('returns one copy for an arrow and a string, and shares seedbed itself', async () => {
+    const servers = withCounter(async (counter, { loadModule, note }) =>
+      note(
+        'got',
+        counter === (await loadModule('./fixtures/modules/counter.js')) &&
+          counter.refuse() instanceof Refusal,
+      ),
+    )
+    expect(await notesOf(servers)).toEqual([true, true, true])
+  })
+
+  it('gives instances in messages and stores the classes of their receiver', async () => {
+    const servers = withCounter(({ instances, ID }, { id, send, onMessage, store, note }) => {
+      const report = (got: ofTest.Exported[]) =>
+        note(
+          'got',
+          got.map((one) => one.owner() === ID),
+        )
+      onMessage(report)
+      if (id === 'n2') send('n3', instances())
+      if (store.get('all')) report(store.get('all')!)
+      store.set('all', instances())
+    })
+    expect((await notesOf(servers, restart())).flat()).toEqual(Array(8).fill(true))
+  })
+
+  it.each<[string, (counter: typeof ofTest) => unknown]>([
+    ['a global variable', ({ countGlobally }) => countGlobally()],
+    ['a polyfill behind import()', async ({ lazy }) => (await lazy()).polyfilled()],
+  ])('isolates %s, also if only a later run has it', async (_, count) => {
+    const servers = withCounter((counter, { store }) => {
+      const state = { count: 1 as unknown }
+      if (store.get('began')) setTimeout(async () => (state.count = await count(counter)), 50)
+      store.set('began', true)
+      return state
+    })
+    const faults = [...restart('n1').faults, ...restart('n2').faults]
+    const tested = of(servers, { faults, checks: [ensure('own', ({ n2 }) => n2.view.count === 1)] })
+    for (const plan of [{ faults: [], operations: [] }, undefined, undefined])
+      expect((await run(tested, { seed: 0, quiet: true, plan })).violations).toEqual([])
+    expect(['counted' in globalThis, 'count' in Reflect]).toEqual([false, false])
+  })
+
+  it('names the line of an error', async () => {
+    expect((await ran(withCounter(({ fail }) => fail()))).violations[0].place).toMatch(/counter\.ts:23$/)
+    const { violations } = await ran(alone(({ loadModule }) => loadModule('./fixtures/modules/reexports.js')))
+    expect(violations[0].place).toMatch(/reexports\.ts:1$/)
+  })
+
+  it.each<[any, string]>([
+    [(name: string) => import(name), "Pass the specifier instead: loadModule('./raft.js')"],
+    [7, 'must be a string or an arrow'],
+    ['@app/raft', 'add it to "paths" in tsconfig.json'],
+  ])('rejects %s', async (module, message) => {
+    await expect(ran(alone(({ loadModule }) => loadModule(module)))).rejects.toThrow(message)
+  })
+})
+
+describe('a test with loadModule', () => {
+  afterEach(() => {
+    vi.restoreAllMocks()
+    ofTest.config.quorum = 2
+  })
+  const leading = withCounter(({ leaders }, { id }) => void leaders.add(id))
+  async function warningsOf(condition = () => true, servers = leading) {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+    await assertPasses(of(servers, { checks: [ensure('mine', condition)] }), { seeds: 1, store: false })
+    return warn.mock.calls.flat().filter((text) => text.includes('load their own'))
+  }
+
+  it('may use constants of its own copy', async () => {
+    expect(await warningsOf(() => ofTest.Role.Leader === 'leader')).toEqual([])
+  })
+
+  it('warns if it changes its own copy, or reads state that members change', async () => {
+    ofTest.config.quorum = 1
+    expect(await warningsOf(() => ofTest.leaders.size < 2)).toEqual([
+      expect.stringContaining('has changed config.quorum'),
+      expect.stringContaining("the test's copy of leaders"),
+    ])
+  })
+
+  it('rejects a spy', async () => {
+    vi.spyOn(ofTest.Exported.prototype, 'owner')
+    await expect(warningsOf()).rejects.toThrow('the spy on Exported.prototype.owner')
+  })
+
+  it('loads a file again that has changed since the last test', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'watched-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const file = join(folder, 'server.mjs')
+    const servers = alone(({ loadModule }) => loadModule(file))
+    writeFileSync(file, 'export const a = 1')
+    await warningsOf(undefined, servers)
+    writeFileSync(file, 'throw new Error("edited")')
+    await expect(warningsOf(undefined, servers)).rejects.toThrow('edited')
+  })
+})
