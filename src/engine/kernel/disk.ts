@@ -71,6 +71,10 @@ export interface HostDisk extends Disk {
   append(file: string, record: unknown, needsSpace?: boolean): void
   /** Does the same as `flush`, but only for these files. */
   flushOnly(files: readonly string[]): void
+  /** Flushes a file without blocking the node, because an asynchronous write has already waited. @internal */
+  completeFlush(file: string): void
+  /** @throws DiskFullError if a write would fail now @internal */
+  assertSpace(file: string): void
   /** Makes later writes of this process safe `after` ms, even without a flush. */
   writesBack(after: number): void
 }
@@ -131,8 +135,11 @@ export interface DiskDevice extends Omit<Disk, 'flush' | 'append' | 'truncate' |
    * unflushed if the node crashes before that time.
    *
    * @param files - the files to flush. Default: all
+   * @param isInstant - whether it ends at once, however slow the disk is
    */
-  flush(now: number, files?: readonly string[]): number
+  flush(now: number, files?: readonly string[], isInstant?: boolean): number
+  /** @throws DiskFullError if the disk is full @internal */
+  refuseWhenFull?(file: string): void
   /** All records of a file, without the side effects of a reader. Only checks use this. */
   peek<R>(file: string): readonly R[]
   /** A number that grows with each crash, and whenever the result of `peek` may change. */

@@ -73,7 +73,14 @@ export class Handling {
   fire(node: SimNode, timer: Timer): void {
     const { turn } = this.parts
     timer.armed = false
-    turn.begin(EventKind.timeout, node.index, NONE, timer.cause, timer.hash, timer.name)
+    turn.begin(
+      EventKind.timeout,
+      node.index,
+      NONE,
+      timer.cause,
+      timer.hash,
+      node.env?.host?.labelOfTimer?.(timer.name) ?? timer.name,
+    )
     this.onTimer?.(node, timer.name)
     const process = this.begin(node)
     try {

@@ -32,6 +32,8 @@ export interface Belonging {
   readonly hasRealFiles?: boolean
   /** Is called at the end of the run. Returns the reason if the seed alone has not decided the run, which is then undecided. @internal */
   doubt?(): string | undefined
+  /** A way in which the simulation may have differed from reality. It is a warning if the run passes, and leaves a failed run undecided. @internal */
+  readonly inaccuracy?: string | undefined
 }
 
 /** The defaults that differ between versions of Node, and that programs can notice. @internal */
@@ -44,6 +46,8 @@ export interface NodeDefaults {
   readonly autoSelectFamilyAttemptTimeout?: number
   /** The value of `Buffer.poolSize`, bytes. */
   readonly bufferPoolSize?: number
+  /** The version of the asynchronous storage of members. In version 1, reads take no time. */
+  readonly storageModel?: number
 }
 
 /** Lets faults act on the open connections of a machine. Each method returns the number that it has affected. @internal */
@@ -72,6 +76,8 @@ export interface HostHooks {
   readonly isViewed?: boolean
   /** Returns whether a message of this node to itself takes as long as one to another node. @internal */
   isLateToItself?(message: unknown): boolean
+  /** Returns the text with which traces show a timer, if the host has set it for a storage call. @internal */
+  labelOfTimer?(name: string): string | undefined
   /** The defaults of Node with which the program has started. @internal */
   readonly nodeDefaults?: NodeDefaults | undefined
   /** The time zone of the program, such as `Europe/Berlin`. Default: UTC. */
@@ -165,6 +171,8 @@ export interface HostEnv<M = any> extends Env<M> {
   readonly splits?: Splits
   /** The defaults of Node that the plan has recorded. @internal */
   readonly nodeDefaults: NodeDefaults | undefined
+  /** Returns the time until all faults end, ms. @internal */
+  faultsLeft(): number
   /** Returns how often a node has moved to another address. */
   movesOf(node: NodeId): number
   /** Gives this node another address, without a restart. @internal */

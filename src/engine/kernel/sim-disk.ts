@@ -79,6 +79,14 @@ export class SimDisk implements HostDisk {
     this.flushThese(files)
   }
 
+  completeFlush(file: string): void {
+    this.flushThese([file], true)
+  }
+
+  assertSpace(file: string): void {
+    if (this.env.mayAct()) this.attempt('writes', file, () => this.node.disk.refuseWhenFull?.(file))
+  }
+
   private attempt<T>(verb: string, file: string, operation: () => T): T {
     try {
       return operation()
@@ -96,11 +104,11 @@ export class SimDisk implements HostDisk {
     return this.world.now + this.node.elapsed + this.writeBack
   }
 
-  private flushThese(files?: readonly string[]): void {
+  private flushThese(files?: readonly string[], isInstant = false): void {
     if (!this.env.mayAct()) return
     const { node, world } = this
     const begun = world.now + node.elapsed
-    const done = node.disk.flush(begun, files)
+    const done = node.disk.flush(begun, files, isInstant)
     node.elapsed += done - begun
     world.turn.record(EventKind.flush, node.index, NONE, done - begun, null)
     this.env.effect()

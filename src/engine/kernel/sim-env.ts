@@ -1,5 +1,5 @@
 import { shown } from '../input/index.js'
-import { type Calls, isCallMessage, requestOf, withoutStack } from './calls.js'
+import { isCallMessage, requestOf, withoutStack } from './calls.js'
 import {
   CRASH_SIGNAL,
   type ExitOptions,
@@ -16,57 +16,18 @@ import {
   type QueueingEnv,
   type TurnTaken,
 } from './env.js'
-import { outsideHandlers, type WorldGuard } from './guard/index.js'
+import { outsideHandlers } from './guard/index.js'
 import { hashString, mix } from './hash.js'
-import { OpenCall, type OperatorCommand, type SimNode, type WorldListener } from './sim-node.js'
+import { OpenCall, type SimNode } from './sim-node.js'
 import { EventKind, NONE } from './observer.js'
-import type { RandomStream, RandomStreams } from './random.js'
+import type { RandomStream } from './random.js'
 import { forever, Remains } from './remains.js'
 import { wrongIdIn } from './request-id.js'
-import type { Roster } from './roster.js'
 import { handedOver, handedOverByHost } from './seal.js'
 import type { SettingsOfRun, VaryingEnv } from './settings.js'
 import { SimDisk } from './sim-disk.js'
-import type { Software } from './software.js'
 import { toMicros, toMillis, type Micros } from './time.js'
-import type { Timers } from './timers.js'
-import type { Traffic } from './traffic.js'
-import type { Turn } from './turn.js'
-
-/** The parts of a world that a node uses. */
-export interface Surroundings {
-  readonly streams: RandomStreams
-  readonly turn: Turn
-  readonly roster: Roster
-  readonly traffic: Traffic
-  readonly timers: Timers
-  readonly calls: Calls
-  readonly listener: WorldListener
-  readonly guard: WorldGuard
-  /** Whether to record the line of each call, for the errors of calls that fail. */
-  readonly placesOfCalls: boolean
-  readonly software: Software
-  readonly startDate: string
-  readonly splits: HostEnv['splits']
-  readonly nodeDefaults: HostEnv['nodeDefaults']
-  readonly now: Micros
-  /** Ends the process of a node, with this reason. */
-  exit(node: SimNode, reason: string): void
-  /** Ends the process like `exit`, but the machine keeps running, so everything written to the disk stays. */
-  leave(node: SimNode, reason: string): void
-  /** Calls code of a node's machine. This is not an event of the node's process. */
-  actInBackground(node: SimNode, act: () => void): void
-  /** Stops and starts another node, as a deployment does. */
-  withdraw(node: SimNode, grace: Micros): void
-  launch(node: SimNode, version?: string): void
-  suspend(node: SimNode, time: Micros): void
-  operate(node: SimNode, command: OperatorCommand): void
-  stop(): void
-  /** Restarts a node after a delay. */
-  restartAfter(node: SimNode, delay: Micros): void
-  /** Counts an effect of a node that is to crash between two effects. Returns whether the node has crashed. */
-  burnFuses(node: SimNode): boolean
-}
+import type { Surroundings } from './surroundings.js'
 
 /** The simulated environment of one incarnation of a node. */
 export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
@@ -266,6 +227,10 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
 
   get nodeDefaults(): HostEnv['nodeDefaults'] {
     return this.world.nodeDefaults
+  }
+
+  faultsLeft(): number {
+    return toMillis(Math.max(0, this.world.timers.faultsEnd - this.world.now))
   }
 
   movesOf(node: NodeId): number {

@@ -11,6 +11,8 @@ export class Timers {
   onSet: ((node: SimNode, delay: Micros) => void) | undefined
   /** Gets the names of all timers that are set, if a story needs them. */
   names: Set<string> | undefined
+  /** The time at which all faults end. It is unknown during a story. */
+  faultsEnd: Micros = Infinity
 
   constructor(
     private readonly turn: Turn,
@@ -19,8 +21,10 @@ export class Timers {
 
   set(node: SimNode, name: string, delay: Micros): void {
     const { scheduler } = this
-    this.onSet?.(node, delay)
-    this.turn.onTimer?.(name, delay)
+    if (node.env?.host?.labelOfTimer?.(name) === undefined) {
+      this.onSet?.(node, delay)
+      this.turn.onTimer?.(name, delay)
+    }
     const deadline = scheduler.now + node.elapsed + delay
     const sequence = scheduler.nextSequence()
     const { cause } = this.turn

@@ -114,7 +114,7 @@ export class SimulatedDisk implements DiskDevice {
     this.files.set(file, contents)
   }
 
-  flush(now: Micros, files?: readonly string[]): Micros {
+  flush(now: Micros, files?: readonly string[], isInstant = false): Micros {
     const isFlushed = ({ file }: PendingWrite): boolean => files === undefined || files.includes(file)
     const lying = this.condition('lying-flush')
     if (lying !== undefined) {
@@ -127,7 +127,7 @@ export class SimulatedDisk implements DiskDevice {
       slow.touched++
       took += slow.trouble.by
     }
-    const done = now + toMicros(took)
+    const done = isInstant ? now : now + toMicros(took)
     this.pending = this.pending.filter((write) => isUnsafe(write, now) && !(done === now && isFlushed(write)))
     for (const write of this.pending) if (isFlushed(write)) write.safeFrom = Math.min(write.safeFrom, done)
     return done
@@ -234,7 +234,8 @@ export class SimulatedDisk implements DiskDevice {
     else this.files.set(file, removed!)
   }
 
-  private refuseWhenFull(file: string): void {
+  /** @internal */
+  refuseWhenFull(file: string): void {
     const full = this.condition('full')
     if (full === undefined) return
     full.touched++

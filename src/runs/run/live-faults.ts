@@ -6,7 +6,7 @@ import { Adversary } from '../../engine/faults/live/adversary.js'
 import { generators } from '../../engine/faults/live/generators.js'
 import { Pace } from '../../engine/faults/live/pace.js'
 import { Scope } from '../../engine/faults/live/scope.js'
-import type { OpenNemesis } from '../../engine/faults/nemesis.js'
+import { builtInKindsOf, type NemesisOptions, type OpenNemesis } from '../../engine/faults/nemesis.js'
 import { Settings } from '../../engine/faults/settings.js'
 import { normalized, validateFault } from '../../engine/faults/validate.js'
 import { type Micros, type SimNode, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
@@ -15,6 +15,7 @@ import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js
 import type { Plan } from './plan.js'
 import { postponed } from './story/plan-times.js'
 import { hostingOf } from './hosting.js'
+import { STORAGE_STALLS } from '../../engine/kernel/storage-event.js'
 
 /** Returns whether faults may be added to a run in progress. A baseline runs first, and needs all faults in advance. */
 export function allowsLiveFaults({ checks }: ScenarioOptions): boolean {
@@ -29,6 +30,19 @@ export function openNemeses(parts: ScenarioOptions): readonly OpenNemesis[] {
 /** Returns the median latency of messages, ms. */
 export function usualLatency({ network }: ScenarioOptions): number {
   return toMillis(samplerOf(network?.latency ?? uniform(1, 10))(0.5))
+}
+
+/** Returns whether a nemesis may slow the disk of any server at any time. */
+function drawsSlowDisks({ faults, faultModel = defaultFaultModel }: ScenarioOptions): boolean {
+  const isUnlimited = (options: NemesisOptions): boolean =>
+    (options.nodes ?? options.spare) === undefined &&
+    options.most !== 0 &&
+    builtInKindsOf(options)?.has('disk-slow') !== false
+  return (
+    typeof faults === 'function' &&
+    faultModel.survives.includes('disk-slow') &&
+    (faults.builtIn ?? []).some(isUnlimited)
+  )
 }
 
 /** The faults and settings that are drawn during a run. */
@@ -61,10 +75,13 @@ export class LiveFaults {
     }
     // During a story, only the rare paths that the scenario lists are taken.
     const listed = parts.story ? settingsIn(parts.faults).map(({ name }) => name) : []
+    let mayStall: boolean | undefined
     this.settings = new Settings(planned, {
       streams: live && world.streams,
       faultsLast: (path) =>
-        (world.now >= this.origin || listed.includes(path)) && world.now - this.origin < toMicros(duration),
+        (path !== STORAGE_STALLS || (mayStall ??= live === undefined || drawsSlowDisks(parts))) &&
+        (world.now >= this.origin || listed.includes(path)) &&
+        world.now - this.origin < toMicros(duration),
       used: (fault, isDrawn) => injector.note(isDrawn ? add(fault) : fault),
     })
     if (parts.schedules === false) this.settings.valueOf(GOROUTINE_DELAYS.longest, [0])

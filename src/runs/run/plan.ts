@@ -222,6 +222,7 @@ const nodeDefaults = v.strictObject({
   http2HighWaterMark: bytes,
   autoSelectFamilyAttemptTimeout: amount('ms', 10, 2 ** 31 - 1),
   bufferPoolSize: bytes,
+  storageModel: v.optional(v.picklist([1, 2], '1 or 2')),
 })
 
 /** The parts of a plan that contain single decisions, as plain data. */

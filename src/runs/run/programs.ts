@@ -2,6 +2,7 @@ import type { SimNode } from '../../engine/kernel/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import type { Plan } from './plan.js'
 import type { RunResult } from './run-result.js'
+import type { Monitors } from './monitors.js'
 
 /** Returns the date at which programs see a run begin, if the plan or the scenario contains one. */
 export function startDateOf(parts: ScenarioOptions, plan: Plan): string | undefined {
@@ -34,12 +35,22 @@ export function factsOfPrograms(
 }
 
 /** Returns whether a run has used installed servers. If one has done what the seed has not decided, `doubted` replaces the findings, which would not replay. */
-export function realServersOf(nodes: readonly SimNode[]): {
+export function realServersOf(
+  nodes: readonly SimNode[],
+  { violations, ofStory }: Monitors,
+): {
   readonly hasRealServers: boolean
   readonly doubted?: Pick<RunResult, 'violations' | 'undecided'>
 } {
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
-  const [reason] = all.flatMap((one) => one.doubt?.() ?? [])
+  const inaccuracies = all.flatMap(({ inaccuracy }) => inaccuracy ?? [])
+  for (const warning of inaccuracies) ofStory.doubts.add(warning)
+  const [reason] = [
+    ...all.flatMap((one) => one.doubt?.() ?? []),
+    ...violations.flatMap(({ check }) =>
+      inaccuracies.map((text) => `${check} has failed, perhaps only because ${text}`),
+    ),
+  ]
   const hasRealServers = all.some(({ hasRealFiles }) => hasRealFiles)
   return { hasRealServers, ...(reason !== undefined && { doubted: { violations: [], undecided: [reason] } }) }
 }

@@ -163,6 +163,7 @@ export class Simulation implements WorldListener {
     this.story = parts.story && new StoryRun(this.site(), options.trace ? this.recorder : undefined)
     const beginPlan = (at: number): void => {
       site.duration = at + duration
+      this.world.timers.faultsEnd = toMicros(site.duration)
       network.beginDecisionsAt(toMicros(at))
       this.live.beginAt(toMicros(at))
       this.injector.plan(
@@ -193,7 +194,7 @@ export class Simulation implements WorldListener {
     await this.guard.attend(() => this.drive())
     this.states?.end(this.world.now)
     const observations = this.programs?.end(this.site(), this.recovery)
-    const { hasRealServers, doubted } = realServersOf(this.world.nodes)
+    const { hasRealServers, doubted } = realServersOf(this.world.nodes, this.monitors)
     const ofStory = this.story?.conclude()
     this.world.end()
     const { reached, unusable } = this.monitors

@@ -6,6 +6,7 @@ import { anotherBugLines, keptText, type Story } from '../campaign/story-layout.
 import { storyIn } from '../campaign/story.js'
 import { messageContent, messageName } from '../report/messages.js'
 import { brief } from '../report/values.js'
+import { storageLabelOf } from '../../engine/kernel/storage-event.js'
 
 /** A failure with everything that its message contains. */
 interface FailureDetails {
@@ -115,7 +116,7 @@ function describeEvent({ kind, peer, payload }: TraceEvent): string {
     case 'deliver':
       return `${message(payload)} from ${peer}`
     case 'timeout':
-      return `its timer ${shown(payload)}`
+      return storageLabelOf(payload) ?? `its timer ${shown(payload)}`
     case 'invoke':
       return `asked for ${shown(payload)}`
     case 'wake':

@@ -2,6 +2,7 @@
 import { LONGEST_WORD, NAMING_FIELDS } from '../../../engine/kernel/label.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { patternOf } from '../../../engine/trace/log-level.js'
+import { storageLabelOf, timerNameOf } from '../../../engine/kernel/storage-event.js'
 
 /** One description of an event. The arrival of a late, duplicated or repeated message has several. */
 export interface Happening {
@@ -68,6 +69,7 @@ export class Happenings {
     const waits = new Map([['latency', this.latency]])
     for (const event of this.events) {
       if (event.kind !== 'timeout' && event.kind !== 'wake') continue
+      if (storageLabelOf(event.payload) !== undefined) continue
       const name = event.kind === 'wake' ? 'wait' : patternOf(String(event.payload))
       if (this.hosts.has(event.node) && !name.startsWith('of ')) continue
       const first = `first ${name}`
@@ -98,7 +100,8 @@ export class Happenings {
     else if (kind === 'invoke') this.add(event, `${node} begins ${nameOf(payload) ?? 'an operation'}`, true)
     else if (kind in OF_LIFE && payload !== 1) this.add(event, `${node} ${OF_LIFE[kind]}`, true)
     else if (this.hosts.has(node)) return
-    else if (kind === 'timeout') this.add(event, `${node} handles its timer ${patternOf(String(payload))}`)
+    else if (kind === 'timeout')
+      this.add(event, `${node} handles its timer ${patternOf(timerNameOf(payload))}`)
     else if (kind === 'write')
       this.add(event, `${node} writes ${patternOf((payload as { file: string }).file)}`)
   }

@@ -117,6 +117,12 @@ export function searchNearby(
   ).run()
 }
 
+/** A fix must also hold with the storage timing that new plans have. */
+const withCurrentStorage = (plan: Plan): Plan =>
+  plan.nodeDefaults?.highWaterMark === undefined
+    ? plan
+    : { ...plan, nodeDefaults: { ...plan.nodeDefaults, storageModel: 2 } }
+
 /** A way to search. Each of its steps makes one run, and judges it. */
 type Stage = AsyncGenerator<void, void>
 
@@ -152,7 +158,7 @@ class Search {
 
   async run(): Promise<Nearby> {
     const { fix } = this
-    const first = [await this.attempt(storedPlan(this.failure))]
+    const first = [await this.attempt(withCurrentStorage(storedPlan(this.failure)))]
     if (fix?.plan !== undefined) first.push(...(await this.attemptIfItFits(fix.plan)))
     const isUnchanged = fix !== undefined && (await this.isUnchanged(fix, first))
     if (!isUnchanged) await keepingTraps(() => this.search(first))

@@ -14,6 +14,10 @@ export class Effects {
   private readonly entropy: RandomStream
   /** The date at which the run began, ms since 1970. @internal */
   readonly startDate: number
+  /** Present while a write to a persisted store is recorded or replayed. @internal */
+  $recorder:
+    | { read(source: 'now' | 'random', value: number): number; bind(act: () => void): () => void }
+    | undefined
   private lastTime
   private lastUptime = 0
 
@@ -37,7 +41,8 @@ export class Effects {
 
   /** Returns the wall clock, ms since 1970. */
   now(): number {
-    return (this.lastTime = this.attempt(() => this.startDate + this.env.now(), this.lastTime))
+    this.lastTime = this.attempt(() => this.startDate + this.env.now(), this.lastTime)
+    return this.$recorder?.read('now', this.lastTime) ?? this.lastTime
   }
 
   /** Returns the monotonic clock, ms since this incarnation began. */
@@ -47,7 +52,9 @@ export class Effects {
 
   /** Returns a number from 0 up to 1, determined by the seed. */
   random(): number {
-    return this.attempt(() => this.entropy.next(), 0.5)
+    // The stream also works after a crash. With a constant, a loop that draws until it gets a new value would not end.
+    const value = this.entropy.next()
+    return this.$recorder?.read('random', value) ?? value
   }
 
   /** Calls `act` after `ms` without an event of the program. @internal */

@@ -1,6 +1,7 @@
 import type { Effects } from './effects.js'
 import type { Loop } from './loop.js'
 import type { Timers } from './timers.js'
+import { StepQueue, type StorageTiming } from './storage-timing.js'
 
 /** The default size of Node's thread pool, which handles files, host names, compression and cryptography. */
 const THREADS = 4
@@ -17,6 +18,9 @@ interface Work {
 /** The thread pool of one program. Each piece of work ends in a separate event, in random order among those in progress. */
 export class Threads {
   private readonly waiting: (Work & { readonly act: () => void; readonly turn: number })[] = []
+  /** Present in the members of a cluster. */
+  storage: StorageTiming | undefined
+  private readonly queues = new Map<unknown, StepQueue>()
 
   constructor(
     private readonly effects: Effects,
@@ -32,6 +36,19 @@ export class Threads {
     }
     if (takes > 0) this.timers.after(takes, begin)
     else begin()
+  }
+
+  /**
+   * Delivers the result of a storage call. In a member that takes time, so that other requests can come between a read and a write.
+   *
+   * @param connection - calls with the same value keep their order
+   */
+  complete(call: string, act: () => void, connection?: unknown): void {
+    const { storage, queues } = this
+    if (storage === undefined) return act()
+    const queue = queues.get(connection) ?? new StepQueue(storage)
+    if (connection !== undefined) queues.set(connection, queue)
+    queue.add(storage.draw('result'), `${call} completes`, act)
   }
 
   /** Ends the threads with the program. Some of the work in progress still takes effect. */

@@ -78,7 +78,7 @@ class Properties {
     return this.descriptors[this.keys.indexOf(key)]
   }
 
-  private areCurrent(): boolean {
+  areCurrent(): boolean {
     const { holder, keys, descriptors } = this
     if (ownKeys(holder).length !== keys.length) return false
     for (let i = 0; i < keys.length; i++)

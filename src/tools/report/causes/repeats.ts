@@ -2,6 +2,7 @@ import { patternOf } from '../../../engine/trace/log-level.js'
 import { plain } from '../values.js'
 import { type Change, fieldOf, scalarsOf } from './changes.js'
 import type { Message, Step } from './steps.js'
+import { timerNameOf } from '../../../engine/kernel/storage-event.js'
 
 /** The smallest number of comparisons, and the share of them that must agree, for a statement about a field. */
 const FEWEST = 3
@@ -59,7 +60,7 @@ export const kindOf = ({ name, isOfProgram }: Message): string =>
 /** Returns a text that is equal for steps that begin in the same way. */
 export function triggerOf({ event: { kind, payload }, received }: Step): string {
   if (received !== undefined) return kindOf(received)
-  return kind === 'timeout' ? `timer ${patternOf(String(payload))}` : kind
+  return kind === 'timeout' ? `timer ${patternOf(timerNameOf(payload))}` : kind
 }
 
 /** Returns a text that is equal for the steps that may repeat each other. All programs begin a connection to a server in the same way. */

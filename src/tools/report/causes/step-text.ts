@@ -11,6 +11,7 @@ import type { Explanation } from './explanation.js'
 import { KnownValues } from './known-values.js'
 import { grouped } from './repeats.js'
 import type { Message, Step, Write } from './steps.js'
+import { storageLabelOf } from '../../../engine/kernel/storage-event.js'
 
 /** The usual number of characters of a value, and the number by which fields that differ between the lines may exceed it. */
 const OF_VALUE = 50
@@ -81,7 +82,10 @@ export class StepTexts {
     if (event.kind === 'fault') return faultText(event.payload as Fault, trace.processes.fairPhase?.from)
     if (event.kind === 'wake') return wakeText(step)
     // A program may have several timers of one length.
-    if (event.kind === 'timeout') return `timer ${String(event.payload).replace(/^(of .* ms), \d+$/, '$1')}`
+    if (event.kind === 'timeout')
+      return (
+        storageLabelOf(event.payload) ?? `timer ${String(event.payload).replace(/^(of .* ms), \d+$/, '$1')}`
+      )
     if (event.kind !== 'operate') return eventText(event, trace, wire, { show: this.show }) ?? event.kind
     const { command, given } = event.payload as { readonly command: string; readonly given?: unknown }
     return `gets ${command}${given === undefined ? '' : ` ${this.show(given)}`}`

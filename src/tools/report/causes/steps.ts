@@ -6,6 +6,7 @@ import { type Change, changesOf, ofStored } from './changes.js'
 import { LogEntries, type LogEntry } from './log-entries.js'
 import { PolicyNotes } from './policy-notes.js'
 import type { Wire } from '../trace-reader.js'
+import { storageLabelOf } from '../../../engine/kernel/storage-event.js'
 
 /** A message between two steps. For a program, it is a whole request or answer, and not a segment. */
 export interface Message {
@@ -209,7 +210,8 @@ export class Steps {
     if (kind === 'deliver') return cause
     if (kind !== 'timeout' && kind !== 'wake') return undefined
     // The timers of a server only take the time of its work.
-    if (this.servers.has(node) || /^of 0 ms/.test(String(payload))) return cause
+    if (storageLabelOf(payload) !== undefined || this.servers.has(node) || /^of 0 ms/.test(String(payload)))
+      return cause
     if (this.hosts.has(node)) return /^of /.test(String(payload)) ? undefined : cause
     const isNext = kind === 'wake' && this.last.get(node) === cause
     return isNext && (at === cause?.event.at || this.flushing.has(cause)) ? cause : undefined

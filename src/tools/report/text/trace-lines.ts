@@ -7,6 +7,7 @@ import { isOfConnection, messageContent, messageName, sentIn, withoutMarkup } fr
 import { keepingError, logSummary, logText } from './log-text.js'
 import { timesUpTo } from './times.js'
 import { wireOf, type Wire } from '../trace-reader.js'
+import { storageLabelOf } from '../../../engine/kernel/storage-event.js'
 
 /** The layout of the lines in one list. */
 interface Layout {
@@ -58,7 +59,9 @@ export function eventText(
     }
     case 'timeout':
       // No time has passed: this timer only continues a hosted program.
-      return /^of 0 ms/.test(String(payload)) ? undefined : `timer ${String(payload)}`
+      return /^of 0 ms/.test(String(payload))
+        ? undefined
+        : (storageLabelOf(payload) ?? `timer ${String(payload)}`)
     case 'invoke':
       return `asks: ${describeCall(payload, undefined)}`
     case 'complete': {

@@ -6,6 +6,7 @@ import { wellFormed } from '../values.js'
 import { wholeTrace } from '../../../engine/trace/whole-trace.js'
 import { unixNanos } from '../metrics/metric-family.js'
 import { operationSpans, type Span } from './operation-spans.js'
+import { storageLabelOf } from '../../../engine/kernel/storage-event.js'
 
 /**
  * Returns spans for the messages that were sent for an operation before it ended, from their sending to their arrival. They show how a
@@ -35,7 +36,8 @@ function messageSpans(trace: Trace, owners: readonly (number | undefined)[], spa
 }
 
 /** Returns whether a timer belongs to a hosted program. Such a timer continues earlier work; a timer of a protocol starts new work. */
-const isOfProgram = (timer: unknown): boolean => /^of [\d.]+ ms/.test(String(timer))
+const isOfProgram = (timer: unknown): boolean =>
+  storageLabelOf(timer) !== undefined || /^of [\d.]+ ms/.test(String(timer))
 
 /**
  * Determines from the causes of events to which span each event of a run belongs: an operation, or a request that a node handles.

@@ -54,7 +54,8 @@ describe('loadModule', () => {
   ])('isolates %s, also if only a later run has it', async (_, count) => {
     const servers = withCounter((counter, { store }) => {
       const state = { count: 1 as unknown }
-      if (store.get('began')) setTimeout(async () => (state.count = await count(counter)), 50)
+      if (store.get('began'))
+        setTimeout(() => void Promise.resolve(count(counter)).then((n) => (state.count = n)), 50)
       store.set('began', true)
       return state
     })

@@ -8,6 +8,7 @@ import { copiesOf, withStreams } from './copies.js'
 import type { FileSystem } from '../../machine/files/file-system.js'
 import { globOf } from './glob.js'
 import { operationsOf } from './operations.js'
+import { formatCall } from '../../machine/storage-timing.js'
 
 // The original, before the simulation replaces it.
 const { access } = fs
@@ -34,8 +35,12 @@ export function filesApi(files: FileSystem, host: Host): FilesApi {
   const start = (name: string, given: readonly unknown[], done: Done): void => {
     const all = given.map((one) => (one instanceof FileHandle ? one.fd : one))
     const { signal } = (typeof all.at(-1) === 'object' ? (all.at(-1) ?? {}) : {}) as { signal?: AbortSignal }
+    const [file] = all
+    const call = formatCall(name.split(' ')[0], [typeof file === 'string' ? path.basename(file) : file])
+    const complete: Done = (...results) =>
+      host.threads.complete(call, () => done(...results), typeof file === 'number' ? file : undefined)
     // Errors about invalid arguments are thrown by this call, not passed to the callback.
-    inThreads(host, operations[name](...all), { file: all[0], signal, done })
+    inThreads(host, operations[name](...all), { file, signal, done: complete })
   }
   const promised = (name: string, given: readonly unknown[]): Promise<unknown> =>
     new Promise((resolve, reject) =>

@@ -140,11 +140,18 @@ export function moduleClassFor(loading: Loading): {
       return requireOf(new Module(file.endsWith(path.sep) ? `${file}noop.js` : file))
     },
   }
-  const inherited = propertiesOf('node:module', nodeModule)
-  for (const name of ['length', 'name', 'prototype']) delete inherited[name]
-  Object.defineProperties(Module, { ...inherited, ...Object.getOwnPropertyDescriptors(own) })
+  Object.defineProperties(Module, { ...inheritedProperties(), ...Object.getOwnPropertyDescriptors(own) })
   Object.defineProperty(Module, 'name', { value: 'Module' })
   return { Module, requireOf }
+}
+
+let inherited: PropertyDescriptorMap | undefined
+
+function inheritedProperties(): PropertyDescriptorMap {
+  if (inherited !== undefined) return inherited
+  inherited = propertiesOf('node:module', nodeModule)
+  for (const name of ['length', 'name', 'prototype']) delete inherited[name]
+  return inherited
 }
 
 type Fields = Pick<

@@ -5,6 +5,7 @@ import { InputError, shown } from '../../../../engine/input/index.js'
 import { outsideHandlers } from '../../../../engine/kernel/guard/index.js'
 import { onMachine, pathOfUrl } from '../../../../tools/system/paths.js'
 import type { By } from '../graph/search.js'
+import { findCaller } from '../caller.js'
 
 export interface ModuleRequest {
   /** The file that has called `loadModule`. */
@@ -34,7 +35,7 @@ export function readModuleRequest(module: unknown, callee: (...given: never[]) =
     throw invalid(
       `the argument must be a string or an arrow such as () => import('./raft.js'), but got ${shown(module)}`,
     )
-  const caller = findCallingFile(callee)
+  const caller = findCaller(callee)?.getFileName() ?? 'test.js'
   const key = `${caller}\0${String(module)}`
   if (!requests.has(key))
     requests.set(
@@ -69,22 +70,6 @@ function resolveViteUrl(url: string): string {
   const file = url.replace(/^\/@fs|\?.*/g, '')
   const inRoot = path.resolve(config?.root ?? '', `.${file}`)
   return existsSync(inRoot) ? onMachine(inRoot) : file
-}
-
-/** Reads raw stack frames, because a runner's source maps take longer than loading a small module. */
-function findCallingFile(callee: (...given: never[]) => unknown): string {
-  const settings = {
-    prepareStackTrace: Reflect.get(Error, 'prepareStackTrace') as unknown,
-    stackTraceLimit: Error.stackTraceLimit,
-  }
-  const holder = { stack: '' }
-  Error.prepareStackTrace = (_, frames) =>
-    frames.map((frame) => frame.getFileName()).find(Boolean) ?? 'test.js'
-  Error.stackTraceLimit = 2
-  Error.captureStackTrace(holder, callee)
-  const file = holder.stack
-  Object.assign(Error, settings)
-  return file
 }
 
 /** Returns the error for a module that was not found; undefined for any other error. */

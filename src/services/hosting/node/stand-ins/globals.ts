@@ -101,8 +101,10 @@ export function routeOwnGlobals(realm: Realm): void {
 let hasSharedContexts = false
 
 /** Does the same as `inContext`, but saves its cost for functions of the test as long as they use no `AsyncLocalStorage`. */
-export const inContextOf = ({ sharesModules }: Incarnation, act: () => void): (() => void) =>
-  sharesModules && !hasSharedContexts ? act : inContext(act)
+export function inContextOf({ sharesModules, effects }: Incarnation, act: () => void): () => void {
+  const bound = effects.$recorder?.bind(act) ?? act
+  return sharesModules && !hasSharedContexts ? bound : inContext(bound)
+}
 
 /**
  * Disables each `AsyncLocalStorage` when its program ends. Otherwise Node would keep tracking all promises of the process.

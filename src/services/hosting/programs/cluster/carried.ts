@@ -60,12 +60,44 @@ const isOpaque = (value: object): boolean =>
  *
  * @param keepsClasses - whether instances get their classes back. The members of a file get plain objects
  */
-export function packed(value: unknown, keepsClasses: boolean, depth = 0): unknown {
+function packed(value: unknown, keepsClasses: boolean, depth = 0, previous?: Fields): unknown {
   if (typeof value !== 'object' || value === null || depth > DEEPEST) return value
   if (Array.isArray(value)) return value.map((item) => packed(item, keepsClasses, depth + 1))
   const prototype = Object.getPrototypeOf(value) as object | null
-  if (prototype === Object.prototype) return packedFields(value as Fields, keepsClasses, depth)
-  return packedInstance(value, prototype, keepsClasses, depth)
+  if (prototype === Object.prototype) return packedFields(value as Fields, keepsClasses, depth, previous)
+  return packedInstance(value, prototype, keepsClasses, depth, previous)
+}
+
+/** Does the same as `packed`, but shares the unchanged parts of a previous result. Many members save their whole log after each entry. */
+export function repacked(value: unknown, previous: unknown, keepsClasses: boolean): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (typeof previous !== 'object' || previous === null) return packed(value, keepsClasses)
+  if (Array.isArray(value))
+    return value.map((item, i) => repacked(item, (previous as unknown[])[i], keepsClasses))
+  if (isUnchanged(value, previous)) return previous
+  return packed(value, keepsClasses, 0, previous as Fields)
+}
+
+/** The key under which a restore function has the original prototype, unless the object has contents other than fields. */
+const PROTOTYPE = Symbol('seedbed.prototype')
+
+function isUnchanged(value: unknown, copy: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return Object.is(value, copy)
+  if (typeof copy !== 'object' || copy === null) return false
+  if (Array.isArray(value))
+    return (
+      Array.isArray(copy) &&
+      copy.length === value.length &&
+      value.every((item, i) => isUnchanged(item, copy[i]))
+    )
+  const restore = (copy as Fields)[RESTORE] as Fields | undefined
+  if (Object.getPrototypeOf(value) !== (restore ? restore[PROTOTYPE] : Object.getPrototypeOf(copy)))
+    return false
+  const keys = Object.keys(copy)
+  let i = 0
+  for (const key in value)
+    if (key !== keys[i++] || !isUnchanged((value as Fields)[key], (copy as Fields)[key])) return false
+  return i === keys.length
 }
 
 function packedInstance(
@@ -73,14 +105,16 @@ function packedInstance(
   prototype: object | null,
   keepsClasses: boolean,
   depth: number,
+  previous?: Fields,
 ): object {
   // The plain objects of jest's sandbox have another prototype.
   const isPlain = isObjectPrototype(prototype)
   const kind = isPlain ? undefined : KINDS.find(({ is }) => is(value))
   if (kind === undefined && isUint8Array(value)) return copyOfBytes(value)
   if (kind === undefined && !isPlain && isOpaque(value)) return value
-  const copy = packedFields(kind?.open(value as never) ?? (value as Fields), keepsClasses, depth)
+  const copy = packedFields(kind?.open(value as never) ?? (value as Fields), keepsClasses, depth, previous)
   const restore = keepsClasses ? withClass(prototype, kind?.restore) : kind?.restore
+  if (restore !== undefined && kind === undefined) Object.assign(restore, { [PROTOTYPE]: prototype })
   return restore === undefined ? copy : Object.assign(copy, { [RESTORE]: restore })
 }
 
@@ -96,12 +130,15 @@ function withClass(prototype: object | null, restore: Restore | undefined): Rest
 /** The method `slice` of a Buffer would share the memory. */
 const copyOfBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
 
-function packedFields(value: Fields, keepsClasses: boolean, depth: number): Fields {
-  // The spread also keeps a field with the name `__proto__`.
-  const copy = { ...value }
+function packedFields(value: Fields, keepsClasses: boolean, depth: number, previous?: Fields): Fields {
+  // In Node 20, each frozen spread gets its own hidden class. But only a spread keeps a field with the name `__proto__`.
+  const copy = Object.hasOwn(value, '__proto__') ? { ...value } : Object.assign({}, value)
   for (const key in copy) {
     const field = copy[key]
-    if (typeof field === 'object') copy[key] = packed(field, keepsClasses, depth + 1)
+    if (typeof field === 'object')
+      copy[key] = previous
+        ? repacked(field, previous[key], keepsClasses)
+        : packed(field, keepsClasses, depth + 1)
   }
   return copy
 }

@@ -46,13 +46,20 @@ export interface ClusterMember {
     readonly flush: () => void
   }
   /**
-   * Puts an in-memory store on the member's disk, and resolves to that store. Calls of the methods in `writes` are recorded, and repeated after a restart.
-   * A write is safe when its method has returned, or when its promise has resolved. With `flushedBy`, it is safe only after a call of that method.
+   * Makes an in-memory store behave like a database on the member's disk, and resolves to that store. Its asynchronous calls take time. Calls of the methods in
+   * `writes` are recorded, and replayed after a restart. A write is durable when its method has returned, or when its promise has resolved.
    */
   readonly persist: <S extends object>(
     store: S,
     writes: readonly MethodOf<S>[],
-    options?: { readonly flushedBy?: MethodOf<S> },
+    options?: {
+      /** The method without which no write is durable. Default: none. */
+      readonly flushedBy?: MethodOf<S>
+      /** With false, overlapping calls take effect in any order, as with a connection pool. Default: true. */
+      readonly ordered?: boolean
+      /** Identifies the store after a restart, if one line opens several stores in varying order. */
+      readonly name?: string
+    },
   ) => Promise<S>
 
   /** Reports a fact to the checks, like `env.note`. */

@@ -6,14 +6,15 @@ import { isLeader } from '../../../../engine/kernel/member-state.js'
 import { Program, type Running } from '../../machine/program.js'
 import { isSegment } from '../../machine/tcp/segment.js'
 import { isUdp } from '../../machine/udp/datagram.js'
-import { packed } from './carried.js'
+import { repacked } from './carried.js'
 import type { ClusterMember } from './cluster-member.js'
 import { ClusterRun } from './cluster-run.js'
 import type { MemberSite } from './member-site.js'
-import { MemberStorage } from './member-storage.js'
+import { MemberStorage } from './storage/member-storage.js'
 import { MemberTransport } from './member-transport.js'
 import { current } from '../../node/incarnation.js'
 import { readModuleRequest } from '../../node/member-modules/module-request.js'
+import { StorageTiming } from '../../machine/storage-timing.js'
 
 type State = Readonly<Record<string, unknown>>
 
@@ -60,6 +61,8 @@ export class Member extends Program implements MemberSite {
     const main = (exports: unknown): unknown => this.#start(exports)
     super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
     this.#role = role
+    if (this.nodeDefaults?.storageModel === 2)
+      this.threads.storage = new StorageTiming(this.effects, () => current()?.handles)
     this.#run = ClusterRun.of(env)
     if (!this.#run.members.has(env.id)) this.#run.members.set(env.id, { names: role.names })
     this.#transport = role.start && new MemberTransport(this, (name, from) => this.#needs(name, from))
@@ -87,6 +90,10 @@ export class Member extends Program implements MemberSite {
     return this.#isViewed
   }
 
+  labelOfTimer(name: string): string | undefined {
+    return this.threads.storage?.labelOf(name)
+  }
+
   isLateToItself(message: unknown): boolean {
     return this.#transport !== undefined && !isOfSocket(message)
   }
@@ -98,6 +105,8 @@ export class Member extends Program implements MemberSite {
   }
 
   override timeout(name: string): Promise<void> {
+    if (this.labelOfTimer(name) !== undefined)
+      return this.act(() => this.loop.input(this.threads.storage!.take(name)))
     if (name !== this.#launch) return super.timeout(name)
     const next = this.#isLaunched ? this.#early.shift() : undefined
     if (this.#early.length > 0) this.effects.env.setTimer(name, 0)
@@ -164,8 +173,8 @@ export class Member extends Program implements MemberSite {
     super.atRest()
   }
 
-  packed(value: unknown): unknown {
-    return packed(value, this.sharesModules)
+  packed(value: unknown, previous?: unknown): unknown {
+    return repacked(value, previous, this.sharesModules)
   }
 
   attempt<T>(call: string, act: () => T): T | undefined {

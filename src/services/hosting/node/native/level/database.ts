@@ -93,13 +93,15 @@ export class Database {
     const { thread } = this
     const act = (): void => {
       const results = this.resultsOf(work)
-      thread.timers.after(LATENCY, () => {
+      const deliver = (): void => {
         try {
           done(...results)
         } finally {
           if (--this.pending === 0) this.whenIdle.shift()?.()
         }
-      })
+      }
+      if (thread.threads.storage === undefined) thread.timers.after(LATENCY, deliver)
+      else thread.threads.complete('a LevelDB call', deliver, this)
     }
     this.pending++
     thread.threads.run(act, { effect: work, takes: delayOfDisk(thread) })

@@ -98,12 +98,15 @@ class Queue {
   private run(): void {
     if (this.isRunning || this.sooner.length + this.later.length === 0) return
     this.isRunning = true
-    this.incarnation.threads.run(() => {
-      const act = this.sooner.shift() ?? this.later.shift()!
-      this.isRunning = false
-      this.run()
-      act()
-    })
+    const { threads } = this.incarnation
+    threads.run(() =>
+      threads.complete('an SQLite call', () => {
+        const act = this.sooner.shift() ?? this.later.shift()!
+        this.isRunning = false
+        this.run()
+        act()
+      }),
+    )
   }
 }
 

@@ -1,0 +1,60 @@
+/** `persist` for the stored plans of 1.2.0, which depend on its exact timing and records. */
+import { unpacked } from '../carried.js'
+import type { MemberSite } from '../member-site.js'
+import { isThenable, type Methods, recordCall, type RecordedCall } from './values.js'
+
+const WRITE_LATENCIES = [0, 0, 1, 1, 1, 2, 3, 20]
+
+export function persistAsInModel1(
+  site: MemberSite,
+  store: Methods,
+  writes: readonly string[],
+  file: string,
+  flushedBy: string | undefined,
+): Methods {
+  const { effects, threads } = site
+  let isNested = false
+  let lastWrite: Promise<unknown> = Promise.resolve()
+  for (const method of writes) {
+    const original = store[method].bind(store)
+    const flush = (): void => {
+      if (flushedBy === undefined || method === flushedBy)
+        effects.attempt(() => effects.env.disk.flushOnly([file]), undefined)
+    }
+    store[method] = (...given) => {
+      if (isNested) return original(...given)
+      const call = recordCall(site, method, given)
+      site.attempt(method, () => effects.env.disk.append(file, call))
+      if (call.callbacks !== undefined) flush()
+      let result: unknown
+      isNested = true
+      try {
+        result = original(...given)
+      } finally {
+        isNested = false
+      }
+      if (!isThenable(result)) {
+        flush()
+        return result
+      }
+      const takes = effects.attempt(() => effects.env.random('storage').pick(WRITE_LATENCIES), 0)
+      const delay = new Promise<void>((resolve) => threads.run(resolve, { takes }))
+      lastWrite = Promise.allSettled([lastWrite, result, delay]).then(flush)
+      return lastWrite.then(() => result)
+    }
+  }
+  return store
+}
+
+export async function replayAsInModel1(
+  store: Methods,
+  { method, given, callbacks = [] }: RecordedCall,
+): Promise<void> {
+  const values = unpacked(given) as unknown[]
+  for (const i of callbacks) values[i] = () => undefined
+  try {
+    await store[method](...values)
+  } catch {
+    // It has also failed the first time.
+  }
+}
