@@ -8,7 +8,8 @@ const layersBelow = {
   checks: ['engine'],
   runs: ['engine', 'checks'],
   tools: ['engine', 'checks', 'runs'],
-  services: ['engine', 'checks', 'runs', 'tools'],
+  hosting: ['engine', 'checks', 'runs', 'tools'],
+  services: ['engine', 'checks', 'runs', 'tools', 'hosting'],
 }
 
 /**
@@ -79,19 +80,19 @@ const modulesOf = {
       ...['input', 'kernel', 'faults', 'trace', 'history', 'check', 'scenario', 'run', 'search'],
       ...['system', 'report', 'files', 'load'],
     ],
-    test: ['input', 'kernel', 'scenario', 'run', 'search', 'report', 'files', 'load', 'campaign'],
+    test: ['input', 'kernel', 'scenario', 'run', 'search', 'system', 'report', 'files', 'load', 'campaign'],
     vitest: ['input', 'scenario', 'run', 'files', 'load', 'campaign', 'test'],
     // A process on real sockets and files.
     real: ['input', 'kernel'],
     cli: null,
   },
-  'services/hosting': {
+  hosting: {
     // The bytes of HTTP/2 and gRPC.
     http2: ['trace'],
     // The parts that all programs share: files, sockets, timers, and the interface of a runtime.
-    machine: ['input', 'kernel', 'check', 'system', 'services/runs'],
+    machine: ['input', 'kernel', 'check', 'system', 'hosting/runs'],
     // The two runtimes. Neither knows the other.
-    node: ['input', 'kernel', 'trace', 'check', 'http2', 'machine', 'system', 'services/runs'],
+    node: ['input', 'kernel', 'trace', 'check', 'http2', 'machine', 'system', 'hosting/runs'],
     go: ['input', 'kernel', 'faults', 'check', 'machine', 'system'],
     // Programs as the servers and clients of a scenario.
     programs: [
@@ -105,8 +106,10 @@ const modulesOf = {
       'node',
       'go',
       'system',
-      'services/runs',
+      'hosting/runs',
     ],
+    // Members of clusters, their transport, storage and clients.
+    cluster: ['input', 'kernel', 'check', 'scenario', 'machine', 'node', 'go', 'programs', 'system'],
     // Programs that speak Maelstrom's protocol, and its workloads.
     maelstrom: [
       'input',
@@ -120,7 +123,7 @@ const modulesOf = {
       'programs',
       'go',
       'system',
-      'services/runs',
+      'hosting/runs',
     ],
     // Devices of sync engines, and their checks.
     sync: [
@@ -135,14 +138,12 @@ const modulesOf = {
       'node',
       'programs',
       'system',
-      'services/report',
+      'hosting/report',
     ],
     // The interface on which servers are built.
     server: ['input', 'kernel', 'trace', 'history', 'check', 'scenario', 'machine', 'node', 'system'],
-  },
-  services: {
-    // The parts of runs, reports, campaigns and the command that serve only programs. `plug-in.ts` gives them to the core.
-    'services/runs': [
+    // The parts of runs, reports and campaigns that serve only programs. `plug-in.ts` gives them to the core.
+    'hosting/runs': [
       'input',
       'kernel',
       'network',
@@ -154,16 +155,18 @@ const modulesOf = {
       'scenario',
       'run',
     ],
-    'services/report': ['input', 'trace', 'check', 'run', 'report', 'server'],
-    'services/campaign': [
+    'hosting/report': ['input', 'trace', 'check', 'run', 'report', 'server'],
+    'hosting/campaign': [
       ...['kernel', 'faults', 'trace', 'history', 'check', 'search', 'system', 'report', 'campaign'],
-      ...['services/runs', 'services/report'],
+      ...['hosting/runs', 'hosting/report'],
     ],
+  },
+  services: {
     'services/cli': null,
     // Reads OpenAPI documents, Postman collections and .http files, and makes requests from them.
     requests: ['input', 'server'],
     // Reads a project, and writes a scenario for it.
-    init: ['input', 'check', 'requests', 'services/runs'],
+    init: ['input', 'check', 'requests', 'hosting/runs'],
     // Finds races in services without a check.
     races: [
       'input',
@@ -182,7 +185,7 @@ const modulesOf = {
       'files',
       'requests',
       'system',
-      'services/runs',
+      'hosting/runs',
     ],
   },
 }
@@ -193,9 +196,9 @@ const modules = Object.entries(modulesOf).flatMap(([layer, own]) =>
     folder: `^src/${layer}/${name.split('/').at(-1)}/`,
   })),
 )
-const plugIn = '^src/services/plug-in\\.ts$'
+const plugIn = '^src/hosting/plug-in\\.ts$'
 /** Code that runs in a browser and gives the same result on every machine. */
-const pure = '^(src/(engine|checks|runs|services/runs|tools/(lab|fast-check))|protocols|scenarios)/'
+const pure = '^(src/(engine|checks|runs|hosting/runs|tools/(lab|fast-check))|protocols|scenarios)/'
 
 const project = '^(src|servers|protocols|scenarios|studio|test|bench|scripts)/'
 /** Tests stand beside what they test, and import what they need. */
@@ -216,7 +219,10 @@ const alsoImported = {
   init: [...publicSources, '^servers/by-word\\.ts$'],
   load: [...publicSources, '^scenarios/by-name\\.ts$'],
   campaign: publicSources,
-  'services/campaign': publicSources,
+  cluster: [plugIn, '^src/index\\.ts$'],
+  // Code that a member loads may import seedbed, and gets the test's copy.
+  node: ['^src/index\\.ts$'],
+  'hosting/campaign': publicSources,
   ...Object.fromEntries(['programs', 'maelstrom', 'sync', 'server', 'races'].map((name) => [name, [plugIn]])),
   // A test does the work of `replay` and `shrink` if the command has started its runner.
   test: [...publicSources, '^src/tools/cli/runner/(answer-request|hold-timers)\\.ts$'],
@@ -264,9 +270,9 @@ const forbidden = [
     severity: 'error',
     from: {
       path: '^(src|protocols|scenarios|studio|labs|test/(engine|checks|runs|tools))/',
-      pathNot: '^src/services/',
+      pathNot: '^src/(hosting|services)/',
     },
-    to: { path: '^(src/services|servers|test/services)/' },
+    to: { path: '^(src/hosting|src/services|servers|test/services)/' },
   },
   {
     name: 'trace-kernel-types-only',
@@ -285,7 +291,7 @@ const forbidden = [
     severity: 'error',
     from: {
       path: '^src/[^/]+/',
-      pathNot: ['^src/services/hosting/node-entry\\.ts$', plugIn, ...modules.map(({ folder }) => folder)],
+      pathNot: ['^src/hosting/node-entry\\.ts$', plugIn, ...modules.map(({ folder }) => folder)],
     },
     to: {},
   },

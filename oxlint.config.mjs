@@ -3,17 +3,17 @@ import { defineConfig } from 'oxlint'
 
 /** Rooms whose outcome the seed alone decides, and that also run in a browser. */
 const deterministic = [
-  'src/{engine,checks,runs,services/runs}/**/*.ts',
+  'src/{engine,checks,runs,hosting/runs}/**/*.ts',
   'protocols/**/*.ts',
   'scenarios/**/*.ts',
 ]
 
 /** Folders whose functions have at most 15 branches. Add new and moved code. */
 const withFewBranches = [
-  'src/services/hosting/{machine,programs,maelstrom,go,http2,sync}',
-  'src/services/hosting/node/native/level',
+  'src/hosting/{campaign,cluster,machine,programs,maelstrom,go,http2,sync}',
+  'src/hosting/node/native/level',
   'src/tools/{campaign,files,load,real,system,test}',
-  'src/services/{campaign,cli/init,init,races,requests}',
+  'src/services/{cli/init,init,races,requests}',
   'src/tools/report/causes',
 ]
 
@@ -148,7 +148,7 @@ export default defineConfig({
     },
     {
       // `whole &&= …` reads a member, and a constructor may take what its class will need.
-      files: ['src/tools/cli/run/journal.ts', 'src/services/hosting/machine/tcp/tcp.ts'],
+      files: ['src/tools/cli/run/journal.ts', 'src/hosting/machine/tcp/tcp.ts'],
       rules: { 'no-unused-private-class-members': 'off' },
     },
     {

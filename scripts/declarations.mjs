@@ -94,6 +94,53 @@ const importOfNoInfer = (module, text) =>
     ? `import type { Given as NoInfer } from '${posix.relative(posix.dirname(typesPath(module)), NO_INFER)}';\n`
     : ''
 
+/** Returns the names that a module exports. @param {string} path Of its declarations, without extension. @returns {string[]} */
+function exportedNames(path) {
+  const { statements } = ts.createSourceFile(
+    'module.d.ts',
+    readFileSync(`${path}.d.ts`, 'utf8'),
+    ts.ScriptTarget.Latest,
+    true,
+  )
+  return statements.flatMap((statement) => {
+    if (!ts.isExportDeclaration(statement))
+      return /^export (?:declare )?(?:abstract )?\w+ (\w+)/.exec(statement.getText())?.[1] ?? []
+    const { exportClause: clause, moduleSpecifier } = statement
+    if (clause)
+      return ts.isNamedExports(clause) ? clause.elements.map(({ name }) => name.text) : clause.name.text
+    return exportedNames(`${dirname(path)}/${moduleSpecifier?.getText().slice(1, -".js'".length)}`)
+  })
+}
+
+/** Accepts any call. Unlike `any`, it gives the parameters of callbacks a type, as `noImplicitAny` requires. */
+const LOOSE = `type Callback = (...args: any[]) => Argument | void;
+interface Fields { [name: string]: Argument }
+interface List extends Array<Argument> {}
+type Argument = Callback | Fields | List | {} | null | undefined;
+export interface Loose extends Function {
+  <A = any, B = any, C = any, D = any>(...args: Argument[]): any;
+  new <A = any, B = any, C = any, D = any>(...args: Argument[]): any;
+  [name: string]: any;
+}
+`
+
+/** TypeScript 4 cannot parse the declarations. `typesVersions` gives it these, in which each name is a loose value and a type. @param {string} out @param {string} compiled */
+function writeLooseDeclarations(out, compiled) {
+  write(`${out}/loose/value`, 'js', LOOSE)
+  for (const { name, source } of entries()) {
+    const lines = [...new Set(exportedNames(`${compiled}/${source.replace(/\.ts$/, '')}`))].map(
+      (one) =>
+        `export const ${one}: L;${/^[A-Z]/.test(one) ? ` export type ${one}<A=0,B=0,C=0,D=0> = any;` : ''}\n`,
+    )
+    const path = posix.relative(posix.dirname(name), 'value')
+    write(
+      `${out}/loose/${name}`,
+      'js',
+      `import { Loose } from './${path}';\ntype L = Loose & any[];\n${lines.join('')}`,
+    )
+  }
+}
+
 /** @param {string} out Folder to write into. */
 export function writeDeclarations(out) {
   const compiled = `${out}/compiled`
@@ -131,5 +178,6 @@ export function writeDeclarations(out) {
       write(`${out}/${name}`, format, `export * from '${specifierOf(name, module, format)}';\n`)
     }
   writeNoInfer(`${out}/${NO_INFER}`)
+  writeLooseDeclarations(out, compiled)
   rmSync(compiled, { recursive: true })
 }

@@ -14,13 +14,13 @@ import { fileURLToPath } from 'node:url'
 export const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** The folders of `src/`, from the lowest layer to the highest. */
-export const layers = ['engine', 'checks', 'runs', 'tools', 'services']
+export const layers = ['engine', 'checks', 'runs', 'tools', 'hosting', 'services']
 
 /** The folders whose contents are built into `dist/`. */
-const places = ['src/services/hosting/', ...layers.map((layer) => `src/${layer}/`), 'src/', 'servers/', '']
+const places = [...layers.map((layer) => `src/${layer}/`), 'src/', 'servers/', '']
 
 /** The sources of entries whose folder has another name. @type {Record<string, string | undefined>} */
-const ELSEWHERE = { 'node/index': 'src/services/hosting/node-entry.ts' }
+const ELSEWHERE = { 'node/index': 'src/hosting/node-entry.ts' }
 
 /** Returns the path of a source in `dist/`: `check/index` for `src/checks/check/index`. @param {string} source */
 export const builtPath = (source) => source.slice(places.find((place) => source.startsWith(place))?.length)
@@ -34,7 +34,7 @@ function foldersWithIndex(parent) {
 /**
  * Returns the public entries from `exports` in package.json. The build, the tests and `npm run arrows` all use this list.
  * A pattern such as `./protocols/*` stands for each folder there that has an `index.ts`, unless `exports` sets it to `null`.
- * A copy without `src/services/` and `servers/` has only the entries of the core.
+ * A copy without `src/hosting/`, `src/services/` and `servers/` has only the entries of the core.
  *
  * @returns {Entry[]}
  */

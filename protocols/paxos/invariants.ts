@@ -15,6 +15,7 @@ import { settles } from 'seedbed/protocols/journal'
 import type { RegisterRequest } from 'seedbed/protocols/register'
 import { oneValuePerBallot, promisesKept, votesKept, votesSafe } from './acceptor-invariants.js'
 import { checkList, guarantee } from '../common/kinds.js'
+import { toJson } from '../common/views.js'
 
 /** A value that a server knows to be chosen. @internal */
 export interface Learned {
@@ -178,8 +179,7 @@ export const validity = guarantee(
      */
     let hidden = 0
     let seesRequests = false
-    const wish = (client: string, id: number, value: unknown): string =>
-      `${client}/${id}/${JSON.stringify(value)}`
+    const wish = (client: string, id: number, value: unknown): string => `${client}/${id}/${toJson(value)}`
     return (node): string | void => {
       if (node.role === 'client') {
         if (node.process === null) hidden++

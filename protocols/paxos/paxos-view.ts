@@ -5,6 +5,7 @@ import { type Expected, fieldsOf, ProcessReader } from 'seedbed/protocols/view'
 import { Acceptor, type AcceptorState } from './acceptor.js'
 import type { AnyBallot } from './as-paxos.js'
 import { type Acceptance, type Ballot, LOWEST, type Proposal } from './messages.js'
+import { asNumber, toJson } from '../common/views.js'
 
 /** The registers of a server by name, with the state that every correct acceptor and learner must have. @internal */
 export type RegistersView = ReadonlyMap<string, AcceptorState>
@@ -32,7 +33,8 @@ const isTable = (value: unknown): value is RegistersView =>
   typeof (value as Partial<RegistersView> | null | undefined)?.entries === 'function'
 
 export const isBallot = (value: unknown): boolean =>
-  Number.isFinite(value) || Number.isFinite((value as Partial<Ballot> | null | undefined)?.round)
+  Number.isFinite(asNumber(value)) ||
+  Number.isFinite(asNumber((value as Partial<Ballot> | null | undefined)?.round))
 
 const ballotIn = (vote: { readonly ballot?: unknown } | undefined): unknown => vote?.ballot
 
@@ -76,7 +78,11 @@ function stateOf(node: NodeView, process: object): AcceptorState {
 }
 
 export const ballotOf = (ballot: AnyBallot | null): Ballot =>
-  ballot === null ? LOWEST : typeof ballot === 'number' ? { round: ballot, node: '' } : { ...ballot }
+  ballot === null
+    ? LOWEST
+    : typeof ballot === 'object'
+      ? { ...ballot, round: asNumber(ballot.round) }
+      : { round: asNumber(ballot), node: '' }
 
 /** Makes a proposal of a value, because servers by other authors need not name the client. */
 const proposalOf = (value: unknown): Proposal => ({ client: '', id: 0, value: value as Proposal['value'] })
@@ -90,7 +96,7 @@ export const ballotKey = ({ round, node }: Ballot): string => `${round}/${node}`
 
 /** Describes a proposal for a message. */
 export const show = ({ client, id, value }: Proposal): string =>
-  client === '' ? JSON.stringify(value) : `${JSON.stringify(value)} (request ${id} of ${client})`
+  client === '' ? toJson(value) : `${toJson(value)} (request ${id} of ${client})`
 
 /** A proposal that an acceptor has accepted. @internal */
 export interface Vote {

@@ -18,13 +18,18 @@ const reportedRuns = new WeakSet<RunView>()
 
 /**
  * Returns the same monitor for processes by other authors. If a process cannot be read, the run fails with a message
- * that names the field. A field may have no value for some time, but not until the end of the run.
+ * that names the field. A field may have no value for some time, but not until the end of the run. If a field in the view of a
+ * cluster's member has never been valid, the test is wrong, and the run throws an `InputError`.
  * @public
  */
 export function readingMonitor(run: RunView, watching: Monitor): Monitor {
   /** The missing field of each node at the last read. */
-  const lacking = new Map<NodeView, string>()
-  const tell = (sentence: string): string | undefined => {
+  const lacking = new Map<NodeView, Unreadable>()
+  const tell = ({ message, $isMistake }: Unreadable, prefix = ''): string | undefined => {
+    const sentence = prefix + message
+    // A run turns an error of this name into an InputError.
+    if ($isMistake)
+      throw Object.assign(new Error(`cannot read the view: ${sentence}`), { name: 'WrongAnswer' })
     if (reportedRuns.has(run)) return undefined
     reportedRuns.add(run)
     return sentence
@@ -40,23 +45,23 @@ export function readingMonitor(run: RunView, watching: Monitor): Monitor {
         return sentence
       } catch (error) {
         if (!(error instanceof Unreadable)) throw error
-        if (!error.mayCome) return tell(error.message)
-        lacking.set(node, error.message)
+        if (!error.mayCome) return tell(error)
+        lacking.set(node, error)
         return undefined
       }
     },
     end(end): CheckResult {
       const servers = run.nodes.filter(isMember).length
-      for (const [{ up }, sentence] of lacking) {
+      for (const [{ up }, error] of lacking) {
         if (!up && lacking.size < servers) continue
-        const message = tell(`to the end of the run, ${sentence}`)
+        const message = tell(error, 'to the end of the run, ')
         if (message !== undefined) return { verdict: 'fail', message }
       }
       try {
         return watching.end?.(end) ?? PASS
       } catch (error) {
         if (!(error instanceof Unreadable)) throw error
-        const message = tell(error.message)
+        const message = tell(error)
         return message === undefined ? PASS : { verdict: 'fail', message }
       }
     },

@@ -1,5 +1,6 @@
 import { createProcess } from 'seedbed/kernel'
 import { type Env, InputError, type NodeView, type ProcessFactory } from 'seedbed'
+import { asNumber, type Hosted, isHosted } from '../common/views.js'
 
 /** Functions that return the fields that checks read from a process. @public */
 export type Fields<P = any> = Readonly<Record<string, ((process: P) => unknown) | undefined>>
@@ -28,12 +29,8 @@ export function fieldsOf(process: object): Fields | undefined {
   return (process as { [FIELDS]?: Fields })[FIELDS]
 }
 
-interface Hosted {
-  readonly exports: unknown
-  readonly view?: unknown
-}
-
-const isProgram = (process: object): process is Hosted => 'loadedModules' in process && 'exports' in process
+/** The fields in the view of each member that have had a valid value. */
+const validFields = new WeakMap<NodeView, Set<string>>()
 
 /** Thrown when a check cannot read a process. The message is for the user who wrote the process. @public */
 export class Unreadable extends Error {
@@ -43,6 +40,8 @@ export class Unreadable extends Error {
     message: string,
     /** Whether the process may still set the field, which exists but has no value yet. */
     readonly mayCome = false,
+    /** Whether the view in the test is wrong, and not the code under test. @internal */
+    readonly $isMistake = false,
   ) {
     super(message)
   }
@@ -81,23 +80,31 @@ export class ProcessReader<F extends string> {
   read(node: NodeView, process: object, field: F): unknown {
     const { accepts, optional } = this.expected[field]
     const found = fieldsOf(process)?.[field]
-    if (found === undefined && isProgram(process)) return this.readProgram(node, process, field)
+    if (found === undefined && isHosted(process)) return this.readProgram(node, process, field)
     const value =
       found === undefined
         ? (process as Record<string, unknown>)[field]
         : this.ask(node, process, field, found)
     if (accepts(value)) return value
+    if (accepts(asNumber(value))) return asNumber(value)
     // An optional field of this name may have another meaning.
     if (optional && (found === undefined || value === undefined)) return undefined
     throw this.unreadable(node, process, field, value, found !== undefined)
   }
 
   /** Reads the view of a cluster's member, or the exports of a program. A program may add a field when it has started. */
-  private readProgram({ id }: NodeView, program: Hosted, field: F): unknown {
+  private readProgram(node: NodeView, program: Hosted, field: F): unknown {
+    const { id } = node
     const { accepts, optional, what, inView = field } = this.expected[field]
     const state = Object('view' in program ? program.view : program.exports) as Record<string, unknown>
-    const value = field in state ? state[field] : state[inView]
-    if (accepts(value)) return value
+    const given = field in state ? state[field] : state[inView]
+    const value = typeof given === 'bigint' && !accepts(given) ? asNumber(given) : given
+    if (!validFields.has(node)) validFields.set(node, new Set())
+    const valid = validFields.get(node)!
+    if (accepts(value)) {
+      valid.add(field)
+      return value
+    }
     if (optional) return undefined
     const names = Object.keys(state).slice(0, 10).join(', ') || 'nothing'
     const found =
@@ -107,6 +114,7 @@ export class ProcessReader<F extends string> {
     throw new Unreadable(
       `${found}; it must be ${what}. Say where it is: cluster(…, { view: (instance) => ({ ${inView}: … }) })`,
       value === undefined || value === null,
+      !valid.has(field),
     )
   }
 
@@ -170,6 +178,7 @@ function fieldNames(process: object): string[] {
 /** Describes a value in a few words. @internal */
 export function describe(value: unknown): string {
   if (typeof value === 'function') return 'a function'
+  if (typeof value === 'bigint') return `${value}n`
   if (typeof value !== 'object' || value === null)
     return typeof value === 'string' ? JSON.stringify(value) : String(value)
   if (Array.isArray(value)) return `an array of ${value.length}`

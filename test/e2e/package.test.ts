@@ -90,7 +90,7 @@ describe('the packed library in an empty project', () => {
   it('carries its licences, its types and nothing but what it names', () => {
     expect(published).toEqual(expect.arrayContaining(['LICENSE', 'THIRD-PARTY-NOTICES.md', 'CHANGELOG.md']))
     // The only sources are those that Go compiles.
-    const forGo = 'src/services/hosting/go/internals'
+    const forGo = 'src/hosting/go/internals'
     const others = published.filter((file) => !file.startsWith(forGo) && !forGo.startsWith(file))
     expect(
       others.filter((file) => /^(src|test|bench\/(?!measured)|scripts|build|node_modules)\b/.test(file)),

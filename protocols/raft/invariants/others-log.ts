@@ -3,6 +3,7 @@ import { sameValue, structureKey } from 'seedbed/check'
 import { describe, fieldsOf, nameOf, Unreadable } from 'seedbed/protocols/view'
 import type { LogEntry } from '../core/log.js'
 import { type LogView, sameEntry } from './raft-view.js'
+import { asNumber, isHosted } from '../../common/views.js'
 
 /** The parts that `asRaft` reads from an entry of a log. */
 interface EntryParts {
@@ -87,20 +88,37 @@ export class OthersLog implements LogView {
   private parts(entry: unknown, index: number): EntryParts {
     const parts = typeof entry === 'object' && entry !== null ? this.partsOf(entry) : undefined
     if (Number.isSafeInteger(parts?.term)) return parts!
+    if (isHosted(this.process) && parts !== undefined && !('term' in (entry as object)) && index === 1)
+      throw this.mistakeInView(
+        `entry 1 in the log of ${this.node.id} is ${describe(entry)}, and has no "term"`,
+      )
     throw new Unreadable(
       `entry ${index} in the log of ${nameOf(this.node, this.process)} is ${describe(entry)}, and has no number in "term". ` +
         'Say how to read entries: asRaft(…, { entry: (entry) => ({ term: entry.…, command: entry.… }) })',
     )
   }
 
+  private mistakeInView(problem: string): Unreadable {
+    return new Unreadable(
+      `${problem}. Convert the entries: log.map((entry) => ({ term: entry.…, command: entry.… }))`,
+      false,
+      true,
+    )
+  }
+
   private partsOf(entry: object): EntryParts {
-    return (fieldsOf(this.process)?.entry ?? usualParts)(entry) as EntryParts
+    const parts = (fieldsOf(this.process)?.entry ?? usualParts)(entry) as EntryParts
+    return typeof parts?.term === 'bigint' ? { ...parts, term: asNumber(parts.term) } : parts
   }
 
   private entry({ term, command = null }: EntryParts, index: number): LogEntry {
     try {
       structureKey(command)
     } catch {
+      if (isHosted(this.process))
+        throw this.mistakeInView(
+          `entry ${index} in the log of ${this.node.id} holds a function, which cannot be compared`,
+        )
       throw new Unreadable(
         `the command of entry ${index} in the log of ${nameOf(this.node, this.process)} holds a function, which cannot be compared. ` +
           'Leave it out: asRaft(…, { entry: (entry) => ({ term: entry.term, command: entry.… }) })',
@@ -117,7 +135,7 @@ function snapshotOf({
   lastIncludedIndex = 0,
   lastIncludedTerm = 0,
 }: Exclude<Shape, readonly unknown[]>): [entries: readonly unknown[], index: number, term: number] {
-  return [entries, snapshotIndex ?? lastIncludedIndex, snapshotTerm ?? lastIncludedTerm]
+  return [entries, asNumber(snapshotIndex ?? lastIncludedIndex), asNumber(snapshotTerm ?? lastIncludedTerm)]
 }
 
 /** Returns the field `command`. Without this field, all fields except `term` and `index` are the command. */

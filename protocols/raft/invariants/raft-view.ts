@@ -1,6 +1,7 @@
 import { sameValue } from 'seedbed/check'
 import type { LogEntry } from '../core/log.js'
 import type { Role } from '../core/figure-2.js'
+import { toJson } from '../../common/views.js'
 
 export { PerNode } from 'seedbed/protocols/replicated-log'
 
@@ -65,6 +66,6 @@ function showCommand({ command, configuration }: LogEntry): string {
   if (command === null) return 'no command'
   const { client, serial } = command as Partial<typeof command>
   if (client !== undefined && serial !== undefined) return `request ${serial} of ${client}`
-  const text = JSON.stringify(command) ?? 'a command'
+  const text = toJson(command) ?? 'a command'
   return text.length > 60 ? `${text.slice(0, 57)}...` : text
 }

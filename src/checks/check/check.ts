@@ -12,6 +12,8 @@ export interface NodeView<P = any> {
   readonly twinOf?: string | undefined
   /** Whether it runs beside a cluster, and is no member. @internal */
   readonly isBeside?: boolean
+  /** Whether it is a member of a `cluster` that has not joined yet, or is leaving or has left. */
+  readonly isAbsent?: boolean
   /** Whether it is paused, or so slow that events wait for it. @internal */
   readonly isHeldUp?: boolean
   /** The last pause of its process that has ended, ms. @internal */

@@ -5,6 +5,7 @@ import { type Check, type NodeView, PASS } from './check.js'
 import { conditionOf, dataOf, UnusableCheck } from './answers.js'
 import { NO_REASON } from './no-reason.js'
 import { Origin } from './origin.js'
+import { isHosted } from '../../engine/kernel/member-state.js'
 
 /** Ends a call of a condition that reads a server which is not running. */
 const NOT_RUNNING = new Error('this server is not running; the check is called again after the next event')
@@ -124,9 +125,7 @@ function memoryOf<M>(memory: M): M {
 /** Returns whether a node runs. A hosted program runs when it has loaded, and so has its exports. */
 function isRunning(node: NodeView): boolean {
   const process = node.process as object | null
-  return (
-    process !== null && !('loadedModules' in process && 'exports' in process && process.exports === undefined)
-  )
+  return process !== null && !(isHosted(process) && process.exports === undefined)
 }
 
 /**

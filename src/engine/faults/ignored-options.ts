@@ -5,16 +5,13 @@ import { isDefinition } from './custom/definition.js'
 import { type FaultKind, hasField, recordOf } from './fault.js'
 import { kindsNamed } from './fault-model.js'
 import { nodesNamed } from './named-nodes.js'
-import { builtInKindsOf, nemesis, type NemesisOptions, type NemesisSite } from './nemesis.js'
+import { builtInKindsOf, nemesis, type NemesisOptions, type NemesisSite, WITH_CRASH } from './nemesis.js'
 
 type Site = Omit<NemesisSite, 'random' | 'duration'>
 type Entry = NonNullable<NemesisOptions['only']>[number]
 
 /** The number of plans that must all lack a fault. A fault that can be drawn is in half of the plans or more. */
 const SAMPLES = 40
-
-/** The kinds that a nemesis draws together with a crash. */
-const WITH_CRASH: readonly FaultKind[] = ['torn-write', 'partial-write']
 
 /** Returns a sentence for each option, or entry of an option, that has no effect. */
 export function ignoredByNemesis(options: NemesisOptions, site: Site): string[] {

@@ -54,6 +54,9 @@ export class Injector {
   /** The latest end of the faults that have stopped each server, ms. */
   private readonly downUntil = new Map<string, number>()
 
+  /** Returns whether a planned fault is skipped now. @internal */
+  $skips: ((fault: Fault) => boolean) | undefined
+
   /** @param model - says which servers count as down although they run */
   constructor(
     private readonly site: Site,
@@ -194,7 +197,7 @@ export class Injector {
     if (this.over || state === 'ended') return
     const { fault } = active
     this.begun.push(active)
-    if (state === undefined && !this.mayStrike(fault)) return
+    if (state === undefined && (this.$skips?.(fault) || !this.mayStrike(fault))) return
     const { world } = this.site
     active.hash = hashOf(fault, world.turn)
     world.record(EventKind.fault, NONE, NONE, active.hash, fault)

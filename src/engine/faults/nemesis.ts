@@ -3,7 +3,15 @@ import type { RandomStream } from '../kernel/index.js'
 import { drawCustomFaults, withNodeIds } from './custom/custom-fault.js'
 import { definitionOf, type FaultDefinition, isDefinition } from './custom/definition.js'
 import { choose, drawFault, drawFaultOn, type Targets } from './draw-fault.js'
-import { hasField, recordOf, type Fault, type FaultFamily, type FaultKind } from './fault.js'
+import {
+  familyOf,
+  faultKinds,
+  hasField,
+  recordOf,
+  type Fault,
+  type FaultFamily,
+  type FaultKind,
+} from './fault.js'
 import { kindsNamed, validateMostDown, type FaultModel } from './fault-model.js'
 import { tooManyDown, withSurvivors } from './most-down.js'
 import type { NamedNodes } from './named-nodes.js'
@@ -11,6 +19,7 @@ import { withinDrift } from './kinds/clocks.js'
 import { logUniform } from './kinds/kind.js'
 import { drawProfile, evenProfile } from './profile.js'
 import { cutsUsedLink, drawUsedCut, type Usage } from './usage.js'
+import type { ClusterRole } from '../kernel/member-state.js'
 
 /** Generates the faults of a run from its seed. @public */
 export interface Nemesis {
@@ -43,6 +52,8 @@ export interface OpenNemesis {
 export interface NemesisSite extends NamedNodes {
   /** The number of servers that recovery needs, if a check judges it. @internal */
   readonly quorum?: number | undefined
+  /** The roles of a `cluster`. @internal */
+  readonly clusterRoles?: readonly ClusterRole[] | undefined
   readonly random: RandomStream
   /** The time during which faults may strike, ms. */
   readonly duration: number
@@ -66,6 +77,13 @@ export interface NemesisOptions {
    * if the model has crashes. A custom fault is given by its definition. Default: all faults of the model, and all custom faults.
    */
   readonly only?: readonly (FaultKind | FaultFamily | FaultDefinition)[]
+  /** The kinds and families to leave out, named as in `only`. Default: none. */
+  readonly except?: readonly (FaultKind | FaultFamily | FaultDefinition)[]
+  /**
+   * Skips all drawn faults until this time in ms, or until this function has once returned true. It gets the views of all members, or the processes of all
+   * servers: `(views) => views.some(({ role }) => role === 'leader')`. Default: 0.
+   */
+  readonly after?: number | ((states: any[]) => boolean)
   /**
    * The largest number of faults in one run. With 24 or fewer, all strategies draw separate faults before the run. Default: 24 for such faults,
    * and 500 for those that are drawn during the run.
@@ -89,6 +107,8 @@ export interface NemesisOptions {
 
 const known: Record<keyof NemesisOptions, true> = {
   only: true,
+  except: true,
+  after: true,
   most: true,
   nodes: true,
   spare: true,
@@ -129,7 +149,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
   const open: OpenNemesis = { options }
   // If `only` names `kill`, the nemesis kills even if no server can be spared.
   const keepsQuorum = ![...(only ?? [])].some(
-    (kind) => recordOf(kind).losesNode && options.only!.includes(kind),
+    (kind) => recordOf(kind).losesNode && options.only?.includes(kind),
   )
   const drawBuiltIn = (site: NemesisSite): Fault[] => {
     const { random, duration, model, servers, clients, evenly = false } = site
@@ -202,10 +222,23 @@ function aimed(
   return drawUsedCut(random, usage, { targets: [...servers, ...clients], reach }, span)
 }
 
-/** Returns the built-in kinds that the option `only` names; undefined without this option. @throws InputError for an unknown name */
-export function builtInKindsOf({ only }: NemesisOptions): ReadonlySet<FaultKind> | undefined {
-  const names = Array.isArray(only) ? only.filter((name) => !isDefinition(name)) : only
-  return names && kindsNamed('nemesis.only', names as readonly string[])
+/** The kinds that a nemesis draws together with a crash. */
+export const WITH_CRASH: readonly FaultKind[] = ['torn-write', 'partial-write']
+
+/** Returns the built-in kinds that `only` and `except` allow; undefined without these options. @throws InputError for an unknown name */
+export function builtInKindsOf(options: NemesisOptions): ReadonlySet<FaultKind> | undefined {
+  const [only, except] = (['only', 'except'] as const).map((option) => {
+    const given = options[option]
+    const names = Array.isArray(given) ? given.filter((name) => !isDefinition(name)) : given
+    return names && kindsNamed(`nemesis.${option}`, names as readonly string[])
+  })
+  if (except === undefined) return only
+  const causesCrash = (kind: FaultKind): boolean => kind === 'flap' || WITH_CRASH.includes(kind)
+  const isExcluded = (kind: FaultKind): boolean =>
+    except.has(kind) ||
+    options.except!.includes(familyOf(kind) as FaultFamily) ||
+    (except.has('crash') && causesCrash(kind))
+  return new Set([...(only ?? faultKinds)].filter((kind) => !isExcluded(kind)))
 }
 
 /** If the model bounds the drift, half of the runs have clocks at that bound all the time. A protocol that relies on the bound is weakest there. */
@@ -233,6 +266,7 @@ function drawCustom(options: NemesisOptions, site: NemesisSite): Fault[] {
   return withNodeIds(customFaults, site).flatMap((definition) => {
     const { kind, nodes } = definition
     if (only?.includes(kind) === false) return []
+    if (options.except?.some((one) => isDefinition(one) && one.kind === kind)) return []
     const allowed = nodes === undefined || options.nodes !== undefined ? chosen : reach
     const targets = allowed.filter((id) => nodes?.includes(id) ?? true)
     const random = site.streamOf?.(`custom/${kind}` as FaultKind) ?? site.random
@@ -243,6 +277,12 @@ function drawCustom(options: NemesisOptions, site: NemesisSite): Fault[] {
 function validateOptions(options: NemesisOptions): void {
   refuseUnknownFields('nemesis', options, known)
   const { most = DEFAULT_MOST, nodes = [], spare = [], mostDown, restartAfter } = options
+  const { after = 0 } = options
+  if (typeof after !== 'function' && !(Number.isFinite(after) && after >= 0))
+    throw new InputError(
+      'nemesis.after',
+      `found ${shown(after)}; expected a number of ms, or a function of the members' views`,
+    )
   if (!(most >= 0)) throw new InputError('nemesis.most', `${shown(most)} is not a number of faults`)
   if (mostDown !== undefined) validateMostDown('nemesis.mostDown', mostDown)
   if (restartAfter !== undefined && !(Number.isFinite(restartAfter) && restartAfter >= 0))

@@ -3,7 +3,7 @@ import { DiskError } from './disk.js'
 import type { CallOptions, NodeId } from './env.js'
 import type { WorldGuard } from './guard/index.js'
 import { isBug, reasonOf } from './reason-of.js'
-import { type Failed, refusalIn, remoteError } from './refusal.js'
+import { codeIn, type Failed, refusalIn, remoteError } from './refusal.js'
 import { idOfCall, REQUEST_ID } from './request-id.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 import type { Turn } from './turn.js'
@@ -121,7 +121,13 @@ export class Calls {
       const refusal = refusalIn(error)
       if (refusal === undefined) this.listener.refused?.(node, error)
       try {
-        env.send(from, { type: 'seedbed/reply', id, error: reasonOf(error), ...refusal })
+        env.send(from, {
+          type: 'seedbed/reply',
+          id,
+          error: reasonOf(error),
+          ...refusal,
+          ...(env.host && codeIn(error)),
+        })
       } catch (crash) {
         ended(crash)
       }

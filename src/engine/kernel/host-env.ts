@@ -34,6 +34,8 @@ export interface Belonging {
   doubt?(): string | undefined
   /** A way in which the simulation may have differed from reality. It is a warning if the run passes, and leaves a failed run undecided. @internal */
   readonly inaccuracy?: string | undefined
+  /** A possible mistake in the test. @internal */
+  readonly warning?: string | undefined
 }
 
 /** The defaults that differ between versions of Node, and that programs can notice. @internal */
@@ -72,6 +74,10 @@ export interface HostHooks {
   readonly sharesModules?: boolean
   /** Whether the program sends its own values as messages, as a process does, and not only bytes. @internal */
   readonly sendsValues?: boolean
+  /** The reason why a member has no state. @internal */
+  readonly startProblem?: string | undefined
+  /** Returns a note or message of a member with its maps, sets and classes, for checks. @internal */
+  restore?(data: unknown): unknown
   /** Whether the running code is a view, which only reads the program. @internal */
   readonly isViewed?: boolean
   /** Returns whether a message of this node to itself takes as long as one to another node. @internal */

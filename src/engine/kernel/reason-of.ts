@@ -22,6 +22,8 @@ const rangeOfEngine =
 export function isBug(error: unknown): boolean {
   if (Object.prototype.toString.call(error) !== '[object Error]') return false
   const { name, message } = error as Error
+  // `fetch` reports network errors as TypeErrors.
+  if (/^(fetch failed|terminated)$/.test(message) && 'cause' in (error as Error)) return false
   if (name !== 'RangeError') return bugs.has(name)
   if (rangeOfEngine.test(message)) return true
   // A program may throw a RangeError, for example for an amount that is too large. RangeErrors of the engine and of Node begin in their own

@@ -43,8 +43,18 @@ export class Refusal extends Error {
 }
 sameInCopies('Refusal', Refusal)
 
+/** A symbol, so that the code is no part of the digest. */
+const ERROR_CODE = Symbol.for('seedbed.error-code')
+
+/** Returns the field that carries the `code` of an error in a reply. */
+export function codeIn(error: unknown): Failed {
+  const { code } = Object(error) as { readonly code?: unknown }
+  return typeof code === 'string' || typeof code === 'number' ? { [ERROR_CODE]: code } : {}
+}
+
 /** The fields of a reply that carries an error. */
 export interface Failed {
+  readonly [ERROR_CODE]?: string | number
   readonly error?: string
   readonly refusal?: { readonly leader?: NodeId }
 }
@@ -83,7 +93,12 @@ export function rejectionOf(env: Env, error: unknown): Rejection {
 }
 
 /** Returns the error of a call. @param mayBeCopied - whether the server may get the request again */
-export function remoteError(from: NodeId, { error, refusal }: Failed, mayBeCopied: boolean): RemoteError {
+export function remoteError(
+  from: NodeId,
+  { error, refusal, [ERROR_CODE]: code }: Failed,
+  mayBeCopied: boolean,
+): RemoteError {
   const remote = new RemoteError(from, error!)
+  if (code !== undefined) Object.assign(remote, { code })
   return refusal ? Object.assign(remote, { refusal: { ...refusal, isCertain: !mayBeCopied } }) : remote
 }

@@ -12,12 +12,16 @@ import type { ClientDriver } from './client-driver.js'
 import { Load, type LoadOrder, type Unrecovered } from './load.js'
 import type { Monitors } from './monitors.js'
 import type { Plan } from './plan.js'
+import type { Orchestrator } from './orchestrator.js'
 
 /** The numbers of polls are higher than those of planned operations and probes. */
 const FIRST_POLL = 2_000_000_000
 
 /** The number of single requests at the end of a load. A workload may mix reads with the writes that matter. */
 const SINGLE_REQUESTS = 12
+
+/** The time after the faults in which a member must start, and a change of the cluster must complete. */
+const MAX_WAIT_MS = 60_000
 
 /** The parts of a simulation that its story and its fair phase use. */
 export interface RunSite {
@@ -30,6 +34,7 @@ export interface RunSite {
   readonly monitors: Monitors
   readonly history: HistoryRecorder
   readonly drivers: ReadonlyMap<string, ClientDriver>
+  readonly orchestrator: Orchestrator | undefined
 }
 
 /**
@@ -58,13 +63,16 @@ export class FairPhaseRun {
   async run(): Promise<Recovery | undefined> {
     const { world, parts } = this.site
     const length = Math.max(0, ...parts.checks.map((check) => check.fairPhase ?? 0))
-    if (length === 0 || this.site.monitors.violations.length > 0) return undefined
     const faultsEnded = toMillis(world.now)
+    const { orchestrator } = this.site
+    if (orchestrator?.pending !== undefined && !(await this.waitOut(() => orchestrator.pending)))
+      return undefined
+    if (length === 0 || this.site.monitors.violations.length > 0) return undefined
     // The shares of successes can be compared only if all nodes are back.
     if (this.order?.when === 'before' && this.site.injector.lost.size === 0) await this.runLoad(this.order)
     if (this.site.monitors.violations.length > 0) return undefined
     const phase: FairPhase = {
-      core: this.isHealed ? serverIds(parts) : this.drawCore(),
+      core: this.drawCore(),
       from: toMillis(world.now),
       length,
       ...(this.isHealed && { faultsEnded }),
@@ -101,6 +109,37 @@ export class FairPhaseRun {
       ...(this.site.plan.probes === false && { isExcluded: true as const }),
       ...(unanswered() && { servers: this.serverStates(core) }),
     }
+  }
+
+  /** Checks skip a member without state. So a run passes only if each member that can recover has completed its last start. */
+  async awaitStarts(recovery: Recovery | undefined): Promise<void> {
+    const { world, injector, monitors } = this.site
+    const isComplete =
+      injector.lost.size === 0 && (recovery?.core ?? this.survivors()).length === this.survivors().length
+    // A start may wait for a member that stays away.
+    if (!isComplete || monitors.undecided.length > 0) return
+    const starting = world.nodes.filter(
+      ({ up, exitReason, withdrawn, lastEnv }) =>
+        !withdrawn && (up || exitReason !== null) && lastEnv?.host?.startProblem,
+    )
+    if (starting.length === 0) return
+    await this.waitOut(() => starting.map(({ lastEnv }) => lastEnv?.host?.startProblem).find(Boolean))
+    await world.guard.rest()
+  }
+
+  /** Ends all faults, and runs until a problem has gone. Returns whether it has. If not, the run is undecided. */
+  private async waitOut(problem: () => string | undefined): Promise<boolean> {
+    const { world, monitors, parts, injector } = this.site
+    const from = toMillis(world.now)
+    if (!this.isHealed)
+      world.schedule(world.now, () => this.heal(serverIds(parts).filter((id) => !injector.lost.has(id))))
+    for (let ms = 100; ms <= MAX_WAIT_MS && monitors.violations.length === 0; ms += 100) {
+      await world.run(from + ms)
+      if (problem() === undefined) return true
+    }
+    if (monitors.violations.length === 0)
+      monitors.undecided.push(`${MAX_WAIT_MS / 1000} s after the faults had ended, ${problem()}`)
+    return false
   }
 
   /** Replaces the load by single requests, if its order says so. Before each request, the checks get their whole time limit. */
@@ -226,15 +265,19 @@ export class FairPhaseRun {
   }
 
   private survivors(): string[] {
-    return serverIds(this.site.parts).filter((id) => !this.site.injector.lost.has(id))
+    const { parts, injector, orchestrator } = this.site
+    const absent = orchestrator?.absent ?? []
+    return serverIds(parts).filter((id) => !injector.lost.has(id) && !absent.includes(id))
   }
 
   /** Draws a quorum, or more, of the servers that can recover. */
   private drawCore(): string[] {
-    const { parts, injector } = this.site
-    const quorum = Math.min(quorumOf(parts)!, serverIds(parts).length - injector.removed.length)
+    const { parts, injector, orchestrator } = this.site
+    const gone = injector.removed.length + (orchestrator?.absent.length ?? 0)
+    const quorum = Math.min(quorumOf(parts)!, serverIds(parts).length - gone)
     const candidates = this.survivors()
     if (candidates.length < quorum) return []
+    if (this.isHealed) return candidates
     const random = this.site.streams.get('plan/core')
     return random.shuffle(candidates).slice(0, random.int(quorum, candidates.length)).sort()
   }

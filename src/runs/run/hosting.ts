@@ -1,5 +1,5 @@
 /**
- * The interface through which hosted programs take part in runs and campaigns. `src/services/plug-in.ts` implements it. The process of each
+ * The interface through which hosted programs take part in runs and campaigns. `src/hosting/plug-in.ts` implements it. The process of each
  * program carries that object, so the core finds it in the scenario and imports nothing.
  */
 import type { Check, Recovery } from '../../checks/check/index.js'

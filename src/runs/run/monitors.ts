@@ -156,7 +156,11 @@ export class Monitors {
 
   private message(isSent: boolean, from: number, to: number, payload: unknown): void {
     const { nodes } = this.world
-    const message = messageOf(nodes[from].name, nodes[to].name, payload)
+    const message = messageOf(
+      nodes[from].name,
+      nodes[to].name,
+      nodes[from].lastEnv?.host?.restore?.(payload) ?? payload,
+    )
     this.ask(isSent ? this.hooks.sent : this.hooks.received, nodes[isSent ? from : to], message)
   }
 

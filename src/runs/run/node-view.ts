@@ -1,4 +1,4 @@
-import { clusterOf } from '../../engine/kernel/member-state.js'
+import { clusterOf, type HostedProcess, memberStatusIn } from '../../engine/kernel/member-state.js'
 import type { MessageView, NodeView } from '../../checks/check/index.js'
 import { isCallMessage, type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
 
@@ -42,6 +42,10 @@ export class CurrentNodeView implements NodeView {
     return this.#node.up
   }
 
+  get isAbsent(): boolean {
+    return memberStatusIn(this.#node.belongings)?.isMember === false
+  }
+
   get isHeldUp(): boolean {
     return this.#node.pauses.length > 0 || this.#node.parked.length > 0
   }
@@ -54,9 +58,7 @@ export class CurrentNodeView implements NodeView {
   get process(): unknown {
     const { process } = this.#node
     // For checks, a member of a cluster runs when it has its first view.
-    return this.#isOfCluster && (process as { readonly isStarting?: boolean } | null)?.isStarting
-      ? null
-      : process
+    return this.#isOfCluster && (process as HostedProcess | null)?.isStarting ? null : process
   }
 
   get incarnation(): number {

@@ -18,6 +18,7 @@ import type { GeneratorName } from '../../engine/faults/live/generators.js'
 import type { Usage } from '../../engine/faults/usage.js'
 import type { Supply } from './trial.js'
 import { PendingOperations, type PlannedOperation } from './pending-operations.js'
+import { clusterOf } from '../../engine/kernel/member-state.js'
 
 export type { PlannedOperation }
 
@@ -360,7 +361,17 @@ function drawFaults(options: ScenarioOptions, streams: RandomStreams, aim: Aim):
   const streamOf = (kind: FaultKind) => streams.get(`plan/faults/${kind}`)
   const quorum = quorumOf(options)
   return asData(
-    faults({ ...nodes, quorum, random, streamOf, duration, model: faultModel, evenly: false, ...aim }),
+    faults({
+      ...nodes,
+      quorum,
+      clusterRoles: clusterOf(options.servers.process)?.roles,
+      random,
+      streamOf,
+      duration,
+      model: faultModel,
+      evenly: false,
+      ...aim,
+    }),
   )
 }
 

@@ -44,7 +44,8 @@ export function realServersOf(
 } {
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
   const inaccuracies = all.flatMap(({ inaccuracy }) => inaccuracy ?? [])
-  for (const warning of inaccuracies) ofStory.doubts.add(warning)
+  for (const warning of [...inaccuracies, ...all.flatMap((one) => one.warning ?? [])])
+    ofStory.doubts.add(warning)
   const [reason] = [
     ...all.flatMap((one) => one.doubt?.() ?? []),
     ...violations.flatMap(({ check }) =>

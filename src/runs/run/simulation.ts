@@ -51,6 +51,8 @@ import { StoryRun } from './story/story-run.js'
 import { ThrownErrors, unusedParts } from './run-result.js'
 import { hostingOf, type ProgramWatch } from './hosting.js'
 import type { Outcome } from './outcome.js'
+import { orchestrate, type Orchestrator } from './orchestrator.js'
+import { WarmUp } from './warm-up.js'
 
 /** One run of a scenario: creates a world from a plan and a seed, runs it to its end, and judges it. */
 export class Simulation implements WorldListener {
@@ -61,6 +63,7 @@ export class Simulation implements WorldListener {
   private readonly network: Network
   private readonly world: World
   private readonly injector: Injector
+  private readonly orchestrator: Orchestrator | undefined
   private readonly live: LiveFaults
   private readonly clients: LiveClients | undefined
   private readonly monitors: Monitors
@@ -136,6 +139,8 @@ export class Simulation implements WorldListener {
     shareGlobalsUse(this.world, options)
     const site = Object.assign(siteOf(this.world, network, disks), { duration: 0 })
     this.injector = new Injector(site, faultModel)
+    const warmUp = WarmUp.of(parts)
+    this.orchestrator = orchestrate(site, parts, this.injector, warmUp)
     this.live = new LiveFaults(plan, parts, faults, this.world, this.injector)
     this.states =
       options.states &&
@@ -149,7 +154,7 @@ export class Simulation implements WorldListener {
     const { checks, sometimes = [] }: Pick<ScenarioOptions, 'checks' | 'sometimes'> = this.programs
       ?.judge ?? { checks: this.layout.checks, sometimes: parts.sometimes }
     const active = checks.filter(({ name }) => !options.ignoredChecks?.includes(name))
-    this.monitors = new Monitors(this.world, active, sometimes, parts.origin)
+    this.monitors = new Monitors(this.world, active.concat(warmUp?.check ?? []), sometimes, parts.origin)
     this.listenToMessages()
     this.world.start()
     for (const id of clientIds(parts))
@@ -265,6 +270,7 @@ export class Simulation implements WorldListener {
       if (this.world.silence === undefined) judge()
       else this.world.silence.during(judge)
       if (programs?.judge === undefined) judgeReliance(this.monitors, this.network.unsent)
+      if (this.orchestrator !== undefined) await this.fairPhase?.awaitStarts(this.recovery)
     } catch (error) {
       await guard.rest()
       if (error instanceof LimitError) return void this.monitors.undecided.push(error.message)
@@ -303,7 +309,8 @@ export class Simulation implements WorldListener {
     this.monitors.nodeChanged(node)
   }
 
-  noted(node: SimNode, kind: string, data: unknown): void {
+  noted(node: SimNode, kind: string, packed: unknown): void {
+    const data = node.env?.host?.restore?.(packed) ?? packed
     this.programs?.noted?.(node, kind, data)
     this.story?.noted(node, kind, data)
     this.monitors.nodeNoted(node, kind, data)
@@ -363,8 +370,8 @@ export class Simulation implements WorldListener {
   }
 
   private site(): RunSite {
-    const { world, parts, plan, streams, network, injector, monitors, history, drivers } = this
-    return { world, parts, plan, streams, network, injector, monitors, history, drivers }
+    const { world, parts, plan, streams, network, injector, monitors, history, drivers, orchestrator } = this
+    return { world, parts, plan, streams, network, injector, monitors, history, drivers, orchestrator }
   }
 
   private end(): RunEnd {

@@ -1,5 +1,5 @@
 import { type Check, type MessageView, type NodeView, run, scenario, seconds, type Servers } from 'seedbed'
-import type { ProgramRecord } from '../runs/smoke/expectations.js'
+import type { ProgramRecord } from '../../hosting/runs/smoke/expectations.js'
 
 /** The results of a start of the programs without faults and without clients. */
 export interface Survey {

@@ -1,6 +1,6 @@
 import type { Check, MessageView } from '../../checks/check/index.js'
-import type { VisitorRequest } from '../hosting/programs/visitors.js'
-import { isSegment } from '../hosting/machine/tcp/segment.js'
+import type { VisitorRequest } from '../../hosting/programs/visitors.js'
+import { isSegment } from '../../hosting/machine/tcp/segment.js'
 import { drawPlan, run } from '../../runs/run/index.js'
 import { clientIds, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { readHttp } from '../../engine/trace/http-format.js'

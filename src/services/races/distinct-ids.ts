@@ -1,5 +1,5 @@
 import { hashString } from '../../engine/kernel/hash.js'
-import { withoutValues } from '../hosting/node/waits/places.js'
+import { withoutValues } from '../../hosting/node/waits/places.js'
 import { compared } from './report/compared.js'
 import type { RaceFinding } from './result.js'
 

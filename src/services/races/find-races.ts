@@ -1,4 +1,4 @@
-import { keyOfBranch } from '../hosting/node/code-observer.js'
+import { keyOfBranch } from '../../hosting/node/code-observer.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 import { parseShard, type Shard } from '../../runs/search/index.js'
 import { keepPrivate } from '../../tools/files/private-text.js'

@@ -1,8 +1,8 @@
 /** Lets sources of requests look into a service, and change its data. */
-import { missingFields } from '../hosting/node/missing-fields.js'
-import type { Conduct } from '../hosting/node/code-observer.js'
+import { missingFields } from '../../hosting/node/missing-fields.js'
+import type { Conduct } from '../../hosting/node/code-observer.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
-import type { DataColumn, DataEdit, DataRow, DataTables } from '../hosting/server/index.js'
+import type { DataColumn, DataEdit, DataRow, DataTables } from '../../hosting/server/index.js'
 import { codeAmong, filesIn, type HttpRequest, type Inside, type Session } from '../requests/index.js'
 import { editOf } from './trials/edits.js'
 import { isSuccess } from './trials/http.js'

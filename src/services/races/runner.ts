@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
 import type { MessageFormat } from '../../engine/trace/message-format.js'
-import { definitionOf } from '../hosting/server/define-server.js'
+import { definitionOf } from '../../hosting/server/define-server.js'
 import { run, type RunResult } from '../../runs/run/index.js'
 import { configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import type { Services } from '../../runs/scenario/services.js'
@@ -31,7 +31,7 @@ import { Sender } from './trials/sender.js'
 import { isEdit } from './trials/edits.js'
 import { DRIVER, type Service } from './trials/service.js'
 import { Walk } from './walk.js'
-import { formatsOf } from '../runs/formats.js'
+import { formatsOf } from '../../hosting/runs/formats.js'
 
 /** The result of a batch, as plain data. */
 export interface Searched extends Pick<

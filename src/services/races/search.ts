@@ -1,4 +1,4 @@
-import { keyOfBranch } from '../hosting/node/code-observer.js'
+import { keyOfBranch } from '../../hosting/node/code-observer.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import { WorkSearch } from './background/work-search.js'
 import { type Batch, batchesOf, routeOf } from './batches.js'

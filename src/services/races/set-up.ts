@@ -1,4 +1,4 @@
-import type { DataStatement } from '../hosting/server/index.js'
+import type { DataStatement } from '../../hosting/server/index.js'
 import { meet } from './judge/schedules.js'
 import { Generated, linksOf, renumbered } from './links.js'
 import type { HttpRequest } from '../requests/index.js'

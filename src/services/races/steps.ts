@@ -1,7 +1,7 @@
 import type { MessageFormat } from '../../engine/trace/message-format.js'
 import { readHttp } from '../../engine/trace/http-format.js'
-import { callersOf, placeOf } from '../hosting/node/waits/places.js'
-import { linesIn } from '../hosting/node/waits/source-maps.js'
+import { callersOf, placeOf } from '../../hosting/node/waits/places.js'
+import { linesIn } from '../../hosting/node/waits/source-maps.js'
 import type { RaceStep } from './result.js'
 import type { Step } from './trials/line.js'
 

@@ -1,5 +1,5 @@
 /** Describes a walk as plain data. Every batch of a search has the same walk. */
-import { type Branch, keyOfBranch } from '../hosting/node/code-observer.js'
+import { type Branch, keyOfBranch } from '../../hosting/node/code-observer.js'
 import { fieldsOf, isReading, type Source } from '../requests/index.js'
 import type { Batch } from './batches.js'
 import { meet } from './judge/schedules.js'

@@ -1,5 +1,5 @@
 /** Decides whether a search has tested enough to pass. */
-import { installCommand } from '../hosting/server/installed/install-command.js'
+import { installCommand } from '../../hosting/server/installed/install-command.js'
 import type { RaceFinding, RacesResult, RouteShare } from './result.js'
 import type { Survey } from './survey.js'
 

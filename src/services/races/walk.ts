@@ -1,5 +1,5 @@
-import type { Conduct } from '../hosting/node/code-observer.js'
-import type { DataStatement, DataTables } from '../hosting/server/index.js'
+import type { Conduct } from '../../hosting/node/code-observer.js'
+import type { DataStatement, DataTables } from '../../hosting/server/index.js'
 import { InsideOfWalk } from './inside.js'
 import { identifiersIn } from './judge/normalise.js'
 import { POLL } from './judge/schedules.js'

@@ -1,4 +1,4 @@
-import type { DataTables } from '../hosting/server/index.js'
+import type { DataTables } from '../../hosting/server/index.js'
 import { unescaped } from './json.js'
 import { leavesOf } from './operation.js'
 import { ENVELOPE, RESET_MAIL, TOKEN_IN_PATH, TOKEN_IN_QUERY, TOKEN_IN_TEXT } from './words/answers.js'

@@ -1,4 +1,4 @@
-import type { DataColumn, DataEdit, DataRow, DataStatement, DataTables } from '../hosting/server/index.js'
+import type { DataColumn, DataEdit, DataRow, DataStatement, DataTables } from '../../hosting/server/index.js'
 
 /** An HTTP request with all its values. */
 export interface HttpRequest {

@@ -24,6 +24,7 @@ export function shapeOf(source: string, outside: (path: Path) => Path): string |
     if (typeof value !== 'object' || value === null) return value
     const node = withoutComma(value as Node)
     if (node.type === 'Literal') return `${typeof node.value} ${String(node.value)}`
+    if (loadsModule(node, around)) return 'loadModule'
     const path = pathOf(node)
     if (path !== undefined) return around.has(path[0]) ? path : { outside: outside(path) }
     const declared = declaredIn(node)
@@ -33,6 +34,13 @@ export function shapeOf(source: string, outside: (path: Path) => Path): string |
   }
   const tree = parsed(`(${source})`) ?? parsed(`(class { ${source} })`)
   return tree && JSON.stringify(shape(tree, new Set()))
+}
+
+/** Recognises a member's `loadModule(() => import(…))`. The arrow is never called, and each thread loads the file from the disk. */
+function loadsModule(node: Node, local: ReadonlySet<string>): boolean {
+  if (node.type !== 'CallExpression' || node.arguments[0]?.type !== 'ArrowFunctionExpression') return false
+  const path = pathOf(node.callee)
+  return path?.at(-1) === 'loadModule' && local.has(path[0])
 }
 
 function parsed(text: string): Node | undefined {

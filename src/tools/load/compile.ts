@@ -9,7 +9,7 @@ import { type CompilerOptions, projectOf, type Tsconfig } from '../system/compil
 import { createJiti } from '../system/jiti.js'
 import { isOfPackage, withSteps } from '../system/loops.js'
 import { cacheFolder, version } from '../system/own-package.js'
-import { editedSource, editsSources } from './edited-sources.js'
+import { editedSource, editsSources } from '../system/edited-sources.js'
 import { withResolution } from './resolution.js'
 
 /** Returns code that counts its steps. Lines keep their numbers. */

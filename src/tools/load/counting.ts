@@ -3,7 +3,7 @@ import Module from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { isOwnFile } from '../system/callers-folder.js'
 import { withSteps } from '../system/loops.js'
-import { editedSource } from './edited-sources.js'
+import { editedSource } from '../system/edited-sources.js'
 
 type Source = string | Uint8Array
 

@@ -2,8 +2,8 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { run, scenario } from 'seedbed'
 import { programs, syncDevices } from 'seedbed/node'
-import { causesIn } from '../../../src/services/campaign/findings/causes-in.js'
-import { findingsOf, isAccepted } from '../../../src/services/campaign/findings/findings.js'
+import { causesIn } from '../../../src/hosting/campaign/findings/causes-in.js'
+import { findingsOf, isAccepted } from '../../../src/hosting/campaign/findings/findings.js'
 import { project } from '../hosting/node/modules-project.js'
 
 const files = {

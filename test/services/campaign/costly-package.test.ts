@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
-import { costlyPackage, sampled } from '../../../src/services/campaign/costly-package.js'
+import { costlyPackage, sampled } from '../../../src/hosting/campaign/costly-package.js'
 import { project } from '../hosting/node/modules-project.js'
 
 it('names the package that computes, and does not change the run', async () => {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import type { Fault } from '../../../src/engine/faults/index.js'
-import { observedCauses } from '../../../src/services/campaign/findings/causes-of-run.js'
-import { findingsOf, isAccepted } from '../../../src/services/campaign/findings/findings.js'
-import { neededFaults } from '../../../src/services/campaign/findings/needed-faults.js'
+import { observedCauses } from '../../../src/hosting/campaign/findings/causes-of-run.js'
+import { findingsOf, isAccepted } from '../../../src/hosting/campaign/findings/findings.js'
+import { neededFaults } from '../../../src/hosting/campaign/findings/needed-faults.js'
 
 const hang = (place: string, request = 'SELECT 1', since = 7) => ({
   check: 'answers-every-request',

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { editions } from '../../../servers/mysql/installation.js'
 import { installation } from '../../../servers/postgres/test/installation.js'
-import { prepared } from '../../../src/services/hosting/programs/options.js'
+import { prepared } from '../../../src/hosting/programs/options.js'
 import { imageIn } from '../../../src/services/init/dockerfile.js'
 import { type Files, folderWith, read, written } from './written.js'
 

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { pack } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
 import { plain } from '../../../src/tools/report/values.js'
-import { readFrames } from '../../../src/services/report/wire/frames.js'
-import { MessagePack } from '../../../src/services/report/wire/message-pack.js'
+import { readFrames } from '../../../src/hosting/report/wire/frames.js'
+import { MessagePack } from '../../../src/hosting/report/wire/message-pack.js'
 
 const word = (n: number) => String.fromCharCode(n >> 8, n & 255)
 const frames: Record<string, (body: string) => string> = {

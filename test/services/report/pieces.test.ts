@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { constant, type Env, run, scenario, services } from 'seedbed'
 import { traceLines } from 'seedbed/report'
-import { hosting } from '../../../src/services/plug-in.js'
+import { hosting } from '../../../src/hosting/plug-in.js'
 
 it('a report shows an HTTP request that comes in pieces once, when it is complete', async () => {
   class Browser {

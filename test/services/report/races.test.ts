@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { always, run, scenario, services, type Env } from 'seedbed'
 import { raceLines } from 'seedbed/report'
-import { hosting } from '../../../src/services/plug-in.js'
+import { hosting } from '../../../src/hosting/plug-in.js'
 
 /** Statements of two connections, in the order in which the database answers. */
 type Schedule = readonly (readonly [connection: 1 | 2, sql: string])[]

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
 import { traceLines } from 'seedbed/report'
-import { readHttpOrWebSocket } from '../../../src/services/report/wire/websocket-format.js'
+import { readHttpOrWebSocket } from '../../../src/hosting/report/wire/websocket-format.js'
 
 const UPGRADE = 'GET / HTTP/1.1\r\nUpgrade: websocket\r\n\r\n'
 const texts = (bytes: string): string[] =>

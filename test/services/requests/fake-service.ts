@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import type { DataTables } from '../../../src/services/hosting/server/index.js'
+import type { DataTables } from '../../../src/hosting/server/index.js'
 import { playAll, type Site, sourcesOf } from '../../../src/services/requests/index.js'
 import type {
   HttpAnswer,

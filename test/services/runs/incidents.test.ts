@@ -3,7 +3,7 @@ import { type FaultModel, type Nemesis, nemesis, recovers, run, scenario } from 
 import { answersEveryRequest, inProduction, programs, visitors } from 'seedbed/node'
 import { campaign, failureOf, replay, runOutages, shrink } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
-import { keepOutages } from '../../../src/services/campaign/outages.js'
+import { keepOutages } from '../../../src/hosting/campaign/outages.js'
 
 function service(FLAW = '', count = 1, faults: Nemesis = nemesis(), faultModel: FaultModel = inProduction) {
   const names = count === 1 ? ['store'] : Array.from({ length: count }, (_, i) => `store-${i + 1}`)

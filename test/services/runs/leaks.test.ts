@@ -4,8 +4,8 @@ import { nemesis, run, scenario } from 'seedbed'
 import { inProduction, programs, visitors } from 'seedbed/node'
 import { postgres } from 'seedbed/postgres'
 import { describe, expect, it } from 'vitest'
-import { standardOutages } from '../../../src/services/runs/incidents/standard.js'
-import { surveyOf } from '../../../src/services/runs/incidents/survey-run.js'
+import { standardOutages } from '../../../src/hosting/runs/incidents/standard.js'
+import { surveyOf } from '../../../src/hosting/runs/incidents/survey-run.js'
 import { subjectOf } from '../../../src/runs/run/subject.js'
 
 /** Returns what `no-leaks` says after the store has reset connections again and again. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { HttpStream } from '../../../src/services/runs/smoke/http-stream.js'
-import { reasonOf } from '../../../src/services/runs/smoke/reasons.js'
+import { HttpStream } from '../../../src/hosting/runs/smoke/http-stream.js'
+import { reasonOf } from '../../../src/hosting/runs/smoke/reasons.js'
 import { type Traffic, addTraffic } from '../../../src/runs/run/traffic.js'
 import { answerLines } from '../../../src/services/cli/run/traffic-output.js'
 

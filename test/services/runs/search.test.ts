@@ -7,7 +7,7 @@ import { type Check, ensure, type Env, nemesis, run, scenario, type Sim, story, 
 import { judgeCampaign } from 'seedbed/campaign'
 import { inProduction, programs, visitors } from 'seedbed/node'
 import { campaign, recordFailure, shrink } from 'seedbed/search'
-import { standIn } from '../../../src/services/hosting/node/stand-ins/index.js'
+import { standIn } from '../../../src/hosting/node/stand-ins/index.js'
 import { createProcess } from '../../../src/engine/kernel/index.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'seedbed-shrink-'))

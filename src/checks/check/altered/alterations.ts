@@ -43,7 +43,7 @@ const MOST_ITEMS = 5_000
 const UNKNOWN = '?'
 
 /** The fields of a node that a scenario decides, and no process. */
-const FIXED = new Set(['id', 'role', 'twinOf', 'isBeside', 'has()'])
+const FIXED = new Set(['id', 'role', 'twinOf', 'isBeside', 'isAbsent', 'has()'])
 
 type Alter = Alteration['alter']
 

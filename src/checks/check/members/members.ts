@@ -3,6 +3,7 @@ import { unknownWord } from '../../../engine/input/index.js'
 import { assertFunction, UnusableCheck } from '../answers.js'
 import { assertOptions, type OptionRule } from '../assert-options.js'
 import type { CheckResult, NodeView, RunView } from '../check.js'
+import { isHosted } from '../../../engine/kernel/member-state.js'
 
 export interface MemberOptions {
   /** The names of the members, or `client` for all clients. Default: the members of a `cluster`, or else all servers. */
@@ -47,9 +48,9 @@ export function membersIn({ nodes }: RunView, { among }: MemberOptions): NodeVie
 /** Returns the view of a cluster's member, the exports of another program, or the process; undefined while it is down or starts. */
 export function stateOf({ process }: NodeView): any {
   if (process === null) return undefined
-  const program = process as { readonly view?: unknown; readonly exports?: unknown }
-  if (!('loadedModules' in program)) return process
-  return 'view' in program ? program.view : (program as { readonly exports?: unknown }).exports
+  const program = process as object
+  if (!isHosted(program)) return process
+  return 'view' in program ? program.view : program.exports
 }
 
 /** Returns the members that run, and that can reach each other after the faults. */
@@ -61,6 +62,7 @@ export function obstacleIn(
   check: string,
   run: RunView,
   members: readonly NodeView[],
+  minMembers: 1 | 2 = 2,
 ): CheckResult | undefined {
   if (run.fairPhase === undefined) return undecided(check, 'the run had no time without faults')
   const left = connected(run, members)
@@ -69,7 +71,8 @@ export function obstacleIn(
       check,
       'fewer servers than the quorum were left. If members may be lost for good, set a smaller quorum',
     )
-  if (left.length < 2) return vacuous(check, 'fewer than two members were left')
+  if (left.length < minMembers)
+    return vacuous(check, minMembers === 1 ? 'no member was left' : 'fewer than two members were left')
   const starting = left.find((member) => stateOf(member) === undefined)
   return starting && undecided(check, `${starting.id} had no state at the end`)
 }

@@ -147,14 +147,17 @@ class Writes {
 
   isAwaited(): boolean {
     const { run, members, options } = this
-    if (obstacleIn(NAME, run, members) !== undefined || this.writes.length === 0)
+    if (
+      obstacleIn(NAME, run, members, members.length === 1 ? 1 : 2) !== undefined ||
+      this.writes.length === 0
+    )
       return run.now() < run.fairPhase!.from + options.within
     return this.gaps().some(({ write }) => !this.isDue(write))
   }
 
   result(): CheckResult {
     const { run, members, writes, acknowledged } = this
-    const obstacle = obstacleIn(NAME, run, members)
+    const obstacle = obstacleIn(NAME, run, members, members.length === 1 ? 1 : 2)
     if (obstacle !== undefined) return obstacle
     if (acknowledged.length === 0) return vacuous(NAME, 'no request was acknowledged')
     if (writes.length === 0)
@@ -194,9 +197,9 @@ class Writes {
 
   private gaps(): Gap[] {
     const members = connected(this.run, this.members)
-    // A member that stays cut off cannot pass on its acknowledged writes.
+    // A member that stays cut off cannot pass on its acknowledged writes. One that leaves must hand them over.
     const isCutOff = ({ answeredBy }: Write): boolean =>
-      this.members.some((one) => one.id === answeredBy && !members.includes(one))
+      this.members.some((one) => one.id === answeredBy && !members.includes(one) && !one.isAbsent)
     const owed = this.writes.filter(
       (write) => !isCutOff(write) || members.some((member) => !this.lacks(member, write)),
     )

@@ -165,7 +165,9 @@ export const operate: FaultRecord<OperatorFault> = {
   // The scenario defines the commands; see `operator`.
   draw: () => [],
   /** Gives a node a command. A node that is down does not receive it. */
-  inject({ world }, { node: id, command, given }, touch) {
+  inject({ world, changesCluster }, fault, touch) {
+    if (changesCluster?.(fault, touch)) return
+    const { node: id, command, given } = fault
     const node = world.nodeNamed(id)
     if (!node.up) return
     if (node.process?.operate === undefined)

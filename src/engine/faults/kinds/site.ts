@@ -15,8 +15,16 @@ export interface Site {
   readonly lost: Set<string>
   /** The lost nodes without which the others must recover. @internal */
   readonly removed?: Set<string>
+  /** Carries out a command that changes the members of a cluster. Returns false for other commands. @internal */
+  changesCluster?: (command: ClusterCommand, touch: Touch) => boolean
   /** The time at which all faults end, ms. */
   readonly duration?: number
+}
+
+export interface ClusterCommand {
+  readonly node: string
+  readonly command: string
+  readonly given?: unknown
 }
 
 /** Returns the site of a world without faults. */

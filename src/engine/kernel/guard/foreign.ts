@@ -1,6 +1,7 @@
 import { theLine } from './calling-line.js'
 import type { Site, WatchedLightly } from './site.js'
 import { builtinModule } from './host.js'
+import { actingHost } from '../acting.js'
 
 /** A constructor that returns its argument, so that a subclass can add private fields to any object. */
 class Given {
@@ -82,7 +83,7 @@ export function watchAwaits(origin: () => Site | null, line: () => string | unde
     const owner = another ? 'another run has started' : 'nothing in the simulation has started'
     site.world.nondeterministic(
       site,
-      `${site.node} waits for a promise that ${owner} (${site.during}): the seed decides only what handlers start themselves, such as env.sleep and env.call${theLine(line())}`,
+      `${site.node} waits for a promise that ${owner} (${site.during}): the seed decides only what handlers start themselves, such as env.sleep and env.call${theLine(line())}${actingHost()?.sharesModules ? '; import() works only in code that loadModule has loaded' : ''}`,
     )
   })
 }

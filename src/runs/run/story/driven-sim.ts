@@ -176,8 +176,10 @@ export class DrivenSim implements Sim {
   operate(node: Node, command: string, given?: unknown): void {
     const { id, up, process } = this.#nodes.one(node, 'operate') as NodeView<Process>
     checkText('sim.operate', command, 'the name of a command after the node')
-    if (!up) throw new Prevented(`sim.operate cannot give "${command}" to ${id}, which is down`)
-    if (typeof process?.operate !== 'function')
+    const needsProcess = this.#controls.site.orchestrator?.handles({ node: id, command }) !== true
+    if (needsProcess && !up)
+      throw new Prevented(`sim.operate cannot give "${command}" to ${id}, which is down`)
+    if (needsProcess && typeof process?.operate !== 'function')
       throw new InputError('sim.operate', `the process of ${id} has no method operate(command, given)`)
     this.#inject('operate', at(this.now).fault('operate', { node: id, command, given }))
   }

@@ -1,5 +1,5 @@
 import { defaultFaultModel } from '../../../engine/faults/index.js'
-import type { OpenNemesis } from '../../../engine/faults/nemesis.js'
+import { type OpenNemesis, builtInKindsOf } from '../../../engine/faults/nemesis.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import type { GeneratorName } from '../../../engine/faults/live/generators.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
@@ -14,7 +14,13 @@ const WITH_USUAL_FAULTS = 0.2
 /** Returns whether a nemesis may have few kinds that generators use. Its usual faults then always stay, so that no run is idle. */
 function isNarrow({ options }: OpenNemesis, { faultModel = defaultFaultModel }: ScenarioOptions): boolean {
   const { survives } = faultModel
-  return options.only !== undefined || !survives.includes('partition') || !survives.includes('crash')
+  return (
+    options.only !== undefined ||
+    builtInKindsOf(options)?.has('partition') === false ||
+    builtInKindsOf(options)?.has('crash') === false ||
+    !survives.includes('partition') ||
+    !survives.includes('crash')
+  )
 }
 
 /**

@@ -5,6 +5,7 @@ import type { NodeView } from '../../../checks/check/index.js'
 import { isObjectPrototype } from '../../../engine/input/any-realm.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { OuterState } from '../verify/outer-state.js'
+import { isHosted } from '../../../engine/kernel/member-state.js'
 
 /** The texts that seedbed itself gives to checks, and the fields that its objects have only sometimes. */
 const OWN_TEXTS = ['ok', 'fail', 'info', 'message', 'request', 'reply']
@@ -55,9 +56,9 @@ export class SystemCode {
     // Each start and each crash is an event.
     this.isUnderWay ||= role === 'server' && events >= 2 * incarnation
     this.hasActed ||= this.isUnderWay
-    if (!isProgram(process)) return this.lookAt(process, '', role)
+    if (!isHosted(process)) return this.lookAt(process, '', role)
     this.hasPrograms = true
-    if (!this.seen.has(process)) this.sources.add(process.readSource?.() ?? '')
+    if (!this.seen.has(process)) this.sources.add(process.readSource() ?? '')
     this.seen.add(process)
     // A check may look for these fields at all nodes, also at clients and simulated servers.
     for (const key of ['exports', 'view']) if (key in process) this.fields.add(key)
@@ -120,14 +121,6 @@ export class SystemCode {
     }
   }
 }
-
-interface Program {
-  readonly exports: unknown
-  readonly view?: unknown
-  readSource?(): string
-}
-
-const isProgram = (process: object): process is Program => 'loadedModules' in process && 'exports' in process
 
 /** Returns whether a check may leave traces that cannot be undone: in a variable, a mock function, a test's result, a file or a rejected promise. */
 export const mayLeaveTraces = (check: OuterState): boolean =>

@@ -5,7 +5,7 @@
 import type { Violation } from '../../../checks/check/index.js'
 import { createProcess, type Env } from '../../../engine/kernel/index.js'
 import { type Batch, inOwnTurns } from '../../../engine/kernel/macrotask.js'
-import { clusterOf } from '../../../engine/kernel/member-state.js'
+import { clusterOf, isHosted } from '../../../engine/kernel/member-state.js'
 import { drawPlan, type Plan } from '../../run/plan.js'
 import type { RunResult } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
@@ -191,12 +191,9 @@ export class MemberSharing implements Batch {
 
   /** Puts the values of a member in place before each of its events. All its code runs in `act`. */
   private withValues(process: object, values: Values): object {
-    const act =
-      'loadedModules' in process
-        ? (process as { act?(work: unknown): unknown }).act?.bind(process)
-        : undefined
-    if (act === undefined) return process
-    const value = (work: unknown): unknown => {
+    if (!isHosted(process)) return process
+    const act = process.act.bind(process)
+    const value = (work: () => unknown): unknown => {
       if (this.current !== values) for (const slot of this.separate) exchange(slot, this.current, values)
       this.current = values
       return act(work)

@@ -256,6 +256,11 @@ function isState(value: unknown): value is object {
 /** Returns the variables whose names occur in a function, including imports from other modules. */
 function mentionedIn(source: string, scopes: readonly Variables[]): Variables {
   const words = new Set(source.match(/[\w$]+/g))
+  // `const { Server } = await loadModule(…)` shadows a static import of that name.
+  for (const [, names] of source.matchAll(
+    /const\s*\{([\w$,\s]+)\}\s*=\s*(?:await|yield) (?:\w+\.)?loadModule\(/g,
+  ))
+    for (const name of names.split(',')) words.delete(name.trim())
   const mentioned: Record<string, unknown> = {}
   for (const variables of [...scopes].reverse()) {
     // The engine lists variables in an order that differs between processes.

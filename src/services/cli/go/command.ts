@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { InputError, shown } from '../../../engine/input/index.js'
-import { PARALLEL, TEST_DEFAULTS } from '../../hosting/go/tests/parameters.js'
+import { PARALLEL, TEST_DEFAULTS } from '../../../hosting/go/tests/parameters.js'
 import { MOST_WORKERS } from '../../../tools/campaign/threads/engine-settings.js'
 import { FAILURES } from '../../../tools/files/reference.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'

@@ -1,7 +1,7 @@
 /** Runs the seeds of Go tests in worker threads. The results do not depend on the number of threads. */
 import { existsSync, rmSync } from 'node:fs'
 import type { Parameters } from 'seedbed'
-import { PARALLEL, TEST_DEFAULTS } from '../../hosting/go/tests/parameters.js'
+import { PARALLEL, TEST_DEFAULTS } from '../../../hosting/go/tests/parameters.js'
 import type { Kept } from '../../../tools/campaign/kept.js'
 import type { Recorded } from '../../../tools/campaign/story.js'
 import { keepFailureAs, keepShrunk } from '../../../tools/cli/files/keep-failures.js'

@@ -1,8 +1,8 @@
 /** The work of `seedbed go test` in a worker thread. */
 import { type Parameters, run, type Scenario } from 'seedbed'
 import type { Check } from 'seedbed/check'
-import type { TestFacts, TestRun } from '../../hosting/go/tests/test-run.js'
-import type { Program } from '../../hosting/machine/program.js'
+import type { TestFacts, TestRun } from '../../../hosting/go/tests/test-run.js'
+import type { Program } from '../../../hosting/machine/program.js'
 import { type Recorded, recordOf } from '../../../tools/campaign/story.js'
 import { cannotRun } from '../../../tools/files/bad-input.js'
 import { loadScenario } from '../../../tools/load/scenario.js'

@@ -1,5 +1,5 @@
 import type { Parameters } from 'seedbed'
-import { DEFAULTS, type Given } from '../../hosting/maelstrom/parameters.js'
+import { DEFAULTS, type Given } from '../../../hosting/maelstrom/parameters.js'
 import { quoted, quotedPath } from '../../../tools/files/quoted.js'
 
 /** Returns the command that runs a program with these parameters and further options. */

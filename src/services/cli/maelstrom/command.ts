@@ -3,7 +3,7 @@ import { Command, Option } from 'commander'
 import { InputError, shown } from '../../../engine/input/index.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
 import { type GivenToRun, runCommand, runScenario } from '../../../tools/cli/run/command.js'
-import { DEFAULTS, FAULTS, type Given } from '../../hosting/maelstrom/parameters.js'
+import { DEFAULTS, FAULTS, type Given } from '../../../hosting/maelstrom/parameters.js'
 import { isSetting } from '../../../tools/cli/campaign-options.js'
 
 const help = `

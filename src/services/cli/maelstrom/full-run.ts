@@ -1,8 +1,8 @@
 /** Runs one seed with all requests, and measures what Maelstrom reports about its cost. */
 import { type Check, run, type RunResult, type Scenario } from 'seedbed'
 import type { Operation } from '../../../checks/history/index.js'
-import type { Asked } from '../../hosting/maelstrom/client.js'
-import { allRequests, type Given, SETTLE } from '../../hosting/maelstrom/parameters.js'
+import type { Asked } from '../../../hosting/maelstrom/client.js'
+import { allRequests, type Given, SETTLE } from '../../../hosting/maelstrom/parameters.js'
 import { cannotRun } from '../../../tools/files/bad-input.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
 import { label } from '../../../tools/cli/output/layout.js'

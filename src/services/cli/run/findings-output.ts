@@ -1,4 +1,4 @@
-import { BY_SPLIT } from '../../campaign/findings/causes-in.js'
+import { BY_SPLIT } from '../../../hosting/campaign/findings/causes-in.js'
 import type { Kept } from '../../../tools/campaign/kept.js'
 import { INDENT, traceWidth } from '../../../tools/campaign/story-layout.js'
 import { replayCommand } from '../../../tools/files/quoted.js'

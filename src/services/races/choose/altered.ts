@@ -1,5 +1,5 @@
 /** Makes other requests from one that has succeeded. */
-import type { DataRow } from '../../hosting/server/index.js'
+import type { DataRow } from '../../../hosting/server/index.js'
 import { fieldsOf, type HttpRequest, jsonIn, mapValues, plain, when } from '../../requests/index.js'
 import { rowIdOf } from '../trials/changes.js'
 import type { Visit } from '../walk.js'

@@ -1,5 +1,5 @@
 /** Lets other users send a request. */
-import type { DataRow, DataTables } from '../../hosting/server/index.js'
+import type { DataRow, DataTables } from '../../../hosting/server/index.js'
 import type { HttpRequest } from '../../requests/index.js'
 import type { Visit } from '../walk.js'
 import { idIn, isScalar, partsOf, withPart } from './altered.js'

@@ -1,8 +1,8 @@
 import { basename } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { callersFolder, located } from '../../../tools/system/callers-folder.js'
-import { current } from '../../hosting/node/incarnation.js'
-import { client, type ClientSite } from '../../hosting/programs/client.js'
+import { current } from '../../../hosting/node/incarnation.js'
+import { client, type ClientSite } from '../../../hosting/programs/client.js'
 import { callers, type Clients } from '../../../runs/scenario/index.js'
 import {
   FlowPass,

@@ -1,5 +1,5 @@
 /** Recognises a request that a race makes fail: by a deadlock, or with a server error. */
-import { withoutValues } from '../../hosting/node/waits/places.js'
+import { withoutValues } from '../../../hosting/node/waits/places.js'
 import { isSuccess } from '../trials/http.js'
 import type { Step } from '../trials/line.js'
 import type { Race } from './normalise.js'

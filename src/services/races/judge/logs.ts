@@ -1,5 +1,5 @@
 /** Finds the tables on whose rows nothing depends. Their names do not count: `events` may be a log, or what a ticket shop sells. */
-import type { DataRow, DataTables } from '../../hosting/server/index.js'
+import type { DataRow, DataTables } from '../../../hosting/server/index.js'
 import { type Change, rowIdOf } from '../trials/changes.js'
 import { isFetching } from '../trials/http.js'
 import type { Visit } from '../walk.js'

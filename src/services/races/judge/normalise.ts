@@ -1,5 +1,5 @@
 import { hashString } from '../../../engine/kernel/hash.js'
-import type { DataRow } from '../../hosting/server/index.js'
+import type { DataRow } from '../../../hosting/server/index.js'
 import { append, type HttpRequest } from '../../requests/index.js'
 import { type Change, rowIdOf, minus } from '../trials/changes.js'
 import type { Outcome } from '../trials/trial.js'

@@ -1,4 +1,4 @@
-import type { DataStatement } from '../../hosting/server/index.js'
+import type { DataStatement } from '../../../hosting/server/index.js'
 import type { Interruption, Turn } from '../trials/trial.js'
 
 type Statements = readonly DataStatement[]

@@ -1,6 +1,6 @@
 /** Sends a request as often at once as its pool has connections, and sees whether all of them then wait for a second one. */
-import { withoutValues } from '../../hosting/node/waits/places.js'
-import type { Owner } from '../../hosting/node/waits/owners.js'
+import { withoutValues } from '../../../hosting/node/waits/places.js'
+import type { Owner } from '../../../hosting/node/waits/owners.js'
 import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
 import { isRefused } from '../judge/failures.js'
 import { FOR_EVER, isSuccess } from '../trials/http.js'

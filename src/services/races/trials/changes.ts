@@ -1,4 +1,4 @@
-import type { DataRow, DataTables } from '../../hosting/server/index.js'
+import type { DataRow, DataTables } from '../../../hosting/server/index.js'
 
 /** A row that was added, changed or removed. Mails, messages and calls are added rows. */
 export interface Change {

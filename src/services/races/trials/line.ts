@@ -1,7 +1,7 @@
-import type { Connection, User } from '../../hosting/machine/tcp/connection.js'
-import type { Tapped, TappedLine } from '../../hosting/machine/tcp/tap.js'
-import type { DataStatement, StatementReader } from '../../hosting/server/index.js'
-import type { Cause, Owners } from '../../hosting/node/waits/owners.js'
+import type { Connection, User } from '../../../hosting/machine/tcp/connection.js'
+import type { Tapped, TappedLine } from '../../../hosting/machine/tcp/tap.js'
+import type { DataStatement, StatementReader } from '../../../hosting/server/index.js'
+import type { Cause, Owners } from '../../../hosting/node/waits/owners.js'
 
 /** The statements that a program has sent on a connection with no answer between them, and the bytes that arrived afterwards. */
 export interface Round {

@@ -1,6 +1,6 @@
 /** Reads what a service has sent to stubs, and the lists that its programs export. */
-import type { StubRequest } from '../../hosting/programs/stub.js'
-import type { DataRow, DataTables, StatementReader } from '../../hosting/server/index.js'
+import type { StubRequest } from '../../../hosting/programs/stub.js'
+import type { DataRow, DataTables, StatementReader } from '../../../hosting/server/index.js'
 
 export interface Stubbed {
   readonly requests: readonly StubRequest[]

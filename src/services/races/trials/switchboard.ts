@@ -1,8 +1,8 @@
-import type { Connection, User } from '../../hosting/machine/tcp/connection.js'
-import type { Tap, Tapped } from '../../hosting/machine/tcp/tap.js'
-import type { DataStatement, StatementReader } from '../../hosting/server/index.js'
+import type { Connection, User } from '../../../hosting/machine/tcp/connection.js'
+import type { Tap, Tapped } from '../../../hosting/machine/tcp/tap.js'
+import type { DataStatement, StatementReader } from '../../../hosting/server/index.js'
 import { type Board, Line, type Step } from './line.js'
-import { type Cause, type Owner, Owners } from '../../hosting/node/waits/owners.js'
+import { type Cause, type Owner, Owners } from '../../../hosting/node/waits/owners.js'
 
 /** The end of a program. */
 export interface Death {

@@ -1,9 +1,9 @@
-import type { DataTables } from '../../hosting/server/index.js'
+import type { DataTables } from '../../../hosting/server/index.js'
 import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
 import { type Change, changesBetween, sentBetween } from './changes.js'
 import { ask, FOR_EVER, isRequest, isSuccess, NEVER_ANSWERED } from './http.js'
 import type { Step } from './line.js'
-import type { Owner } from '../../hosting/node/waits/owners.js'
+import type { Owner } from '../../../hosting/node/waits/owners.js'
 import { type Service, sleep } from './service.js'
 import type { Death } from './switchboard.js'
 

@@ -1,5 +1,5 @@
 /** Reads from statements which values a service has looked up in which columns. */
-import type { DataStatement } from '../../hosting/server/index.js'
+import type { DataStatement } from '../../../hosting/server/index.js'
 
 /** A constant that a statement compares with a column, or stores in it. */
 export interface Comparison {

@@ -1,4 +1,4 @@
-import type { DataColumn, DataRow, DataStatement, DataTables } from '../../hosting/server/index.js'
+import type { DataColumn, DataRow, DataStatement, DataTables } from '../../../hosting/server/index.js'
 import { isScalar, plain, type Scalar, type Schema, textIn } from '../operation.js'
 import type { Inside, Session } from '../source.js'
 import type { User } from '../user.js'

@@ -1,5 +1,5 @@
 /** Inserts rows that no route creates. */
-import type { DataColumn, DataRow } from '../../hosting/server/index.js'
+import type { DataColumn, DataRow } from '../../../hosting/server/index.js'
 import { uuid } from 'fast-check'
 import { shifted } from '../dates.js'
 import type { User } from '../user.js'

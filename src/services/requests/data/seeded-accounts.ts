@@ -1,5 +1,5 @@
 /** Finds the accounts that a seed script has stored, and ways to log in with them. */
-import type { DataRow } from '../../hosting/server/index.js'
+import type { DataRow } from '../../../hosting/server/index.js'
 import { plain, textIn } from '../operation.js'
 import type { User } from '../user.js'
 import { USUAL_PASSWORD } from '../value-rules.js'

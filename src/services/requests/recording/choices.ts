@@ -1,5 +1,5 @@
 /** Lists the values that a slot of a recording may have in the simulation, the most likely first. The answers of the service decide among them. */
-import type { DataTables } from '../../hosting/server/index.js'
+import type { DataTables } from '../../../hosting/server/index.js'
 import { unescaped } from '../json.js'
 import { mailsIn, tokensIn } from '../mails.js'
 import { plain } from '../operation.js'

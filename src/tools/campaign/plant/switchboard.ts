@@ -1,7 +1,7 @@
 /** Turns mistakes on and off in one thread, and records which code has run. */
 import { realpathSync } from 'node:fs'
 import { actingHost, actingTurn } from '../../../engine/kernel/index.js'
-import { editSources } from '../../load/edited-sources.js'
+import { editSources } from '../../system/edited-sources.js'
 import { isOwnFile } from '../../system/callers-folder.js'
 import { isOfPackage } from '../../system/loops.js'
 import { disablerOf } from './library-mistakes.js'

@@ -144,6 +144,9 @@ function isStatement({ node: { type }, parent }: Place): boolean {
 const isBranch = ({ node, parent }: Place): boolean =>
   parent.type === 'ConditionalExpression'
     ? parent.test !== node
-    : parent.type === 'ArrowFunctionExpression' && parent.body === node && node.type !== 'BlockStatement'
+    : parent.type === 'ArrowFunctionExpression' &&
+      parent.body === node &&
+      // `loadModule` never calls its arrow.
+      !['BlockStatement', 'ImportExpression'].includes(node.type)
 
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ').replace(/;$/, '')

@@ -209,12 +209,19 @@ export class Steps {
   private continued({ kind, node, at, payload }: TraceEvent, cause = this.last.get(node)): Step | undefined {
     if (kind === 'deliver') return cause
     if (kind !== 'timeout' && kind !== 'wake') return undefined
+    if (storageLabelOf(payload) !== undefined) return this.continuedByStorage(node, cause)
     // The timers of a server only take the time of its work.
-    if (storageLabelOf(payload) !== undefined || this.servers.has(node) || /^of 0 ms/.test(String(payload)))
-      return cause
+    if (this.servers.has(node) || /^of 0 ms/.test(String(payload))) return cause
     if (this.hosts.has(node)) return /^of /.test(String(payload)) ? undefined : cause
     const isNext = kind === 'wake' && this.last.get(node) === cause
     return isNext && (at === cause?.event.at || this.flushing.has(cause)) ? cause : undefined
+  }
+
+  /** Once the storage calls of a node overlap with its other steps, each gets its own step, because their order may be the race. */
+  private continuedByStorage(node: TraceEvent['node'], cause: Step | undefined): Step | undefined {
+    return this.last.get(node) === cause && storageLabelOf(cause?.event.payload) === undefined
+      ? cause
+      : undefined
   }
 
   /** Returns the step that a message continues, if its process has sent it to itself in that step. */

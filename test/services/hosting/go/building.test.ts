@@ -15,8 +15,8 @@ import { dirname, join } from 'node:path'
 import { InputError } from 'seedbed'
 import { programs } from 'seedbed/node'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { loadGo } from '../../../../src/services/hosting/go/load.js'
-import { Go } from '../../../../src/services/hosting/go/toolchain.js'
+import { loadGo } from '../../../../src/hosting/go/load.js'
+import { Go } from '../../../../src/hosting/go/toolchain.js'
 import { COLD, go, hasGo, output, settingOf } from './installed.js'
 
 let folder: string

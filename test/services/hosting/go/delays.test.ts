@@ -4,7 +4,7 @@ import { nemesis, run, type RunResult, scenario as scenarioOf, setting } from 's
 import { campaign, failureOf, replay } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { GOROUTINE_DELAYS } from '../../../../src/engine/faults/kinds/settings.js'
-import { maelstromScenario } from '../../../../src/services/hosting/maelstrom/scenario.js'
+import { maelstromScenario } from '../../../../src/hosting/maelstrom/scenario.js'
 import { COLD, folderOf, hasGo } from './installed.js'
 
 const lines = readFileSync(folderOf('probe/races.go'), 'utf8').split('\n')

@@ -5,7 +5,7 @@ import { decisiveLines } from 'seedbed/report'
 import { campaign, failureOf, replay } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { root } from '../../../../scripts/entries.mjs'
-import { maelstromScenario } from '../../../../src/services/hosting/maelstrom/scenario.js'
+import { maelstromScenario } from '../../../../src/hosting/maelstrom/scenario.js'
 import { COLD, hasGo } from './installed.js'
 
 const exercises = [

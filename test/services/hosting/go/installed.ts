@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { run, type RunResult, scenario, seconds, type Servers } from 'seedbed'
-import { TESTED, TESTED_RANGE } from '../../../../src/services/hosting/go/internals.js'
+import { TESTED, TESTED_RANGE } from '../../../../src/hosting/go/internals.js'
 
 // Tests never download anything.
 Object.assign(process.env, { GOPROXY: 'off', GOTOOLCHAIN: 'local' })

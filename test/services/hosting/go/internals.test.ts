@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { programs } from 'seedbed/node'
 import { describe, expect, it } from 'vitest'
-import { binaryOf, functionNamed } from '../../../../src/services/hosting/go/binary.js'
+import { binaryOf, functionNamed } from '../../../../src/hosting/go/binary.js'
 import {
   beginsReport,
   EXIT_OF_PANIC,
@@ -13,10 +13,10 @@ import {
   parseReport,
   resumable,
   versionOf,
-} from '../../../../src/services/hosting/go/internals.js'
-import { loadGo } from '../../../../src/services/hosting/go/load.js'
-import { overlayWithProcesses } from '../../../../src/services/hosting/go/processes/overlay.js'
-import { edited, Go } from '../../../../src/services/hosting/go/toolchain.js'
+} from '../../../../src/hosting/go/internals.js'
+import { loadGo } from '../../../../src/hosting/go/load.js'
+import { overlayWithProcesses } from '../../../../src/hosting/go/processes/overlay.js'
+import { edited, Go } from '../../../../src/hosting/go/toolchain.js'
 import { COLD, folderOf, go, hasGo, output, settingOf } from './installed.js'
 
 describe.skipIf(!hasGo)('the installed Go', { timeout: COLD }, () => {

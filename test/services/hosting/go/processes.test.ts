@@ -3,7 +3,7 @@ import { type Parameters, run } from 'seedbed'
 import { goTestScenario } from 'seedbed/node'
 import { describe, expect, it } from 'vitest'
 import type { GoTestDetails } from '../../../../src/engine/faults/kinds/settings.js'
-import { withoutTransport } from '../../../../src/services/hosting/go/processes/packages.js'
+import { withoutTransport } from '../../../../src/hosting/go/processes/packages.js'
 import { COLD, folderOf, hasGo, linesOf } from './installed.js'
 
 it("spares the packages behind a tester's Unix sockets", () => {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { testedFiles } from '../../../../src/services/hosting/go/tests/tested-files.js'
+import { testedFiles } from '../../../../src/hosting/go/tests/tested-files.js'
 
 /** Returns the files with delays for the tests of the package `kv`. */
 function delayed(packages: Record<string, Record<string, string>>, withShared = true): string[] {

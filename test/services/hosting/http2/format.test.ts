@@ -9,14 +9,14 @@ import {
   frame,
   FrameReader,
   PREFACE,
-} from '../../../../src/services/hosting/http2/frames.js'
-import { headerBlock } from '../../../../src/services/hosting/http2/hpack.js'
-import { Http2Calls } from '../../../../src/services/hosting/http2/calls.js'
+} from '../../../../src/hosting/http2/frames.js'
+import { headerBlock } from '../../../../src/hosting/http2/hpack.js'
+import { Http2Calls } from '../../../../src/hosting/http2/calls.js'
 import { readHttp } from '../../../../src/engine/trace/http-format.js'
-import { readHttp2 } from '../../../../src/services/hosting/http2/describe.js'
-import { routeOf } from '../../../../src/services/runs/smoke/traffic.js'
-import { joined } from '../../../../src/services/report/wire/wire.js'
-import { protobufText } from '../../../../src/services/hosting/http2/protobuf.js'
+import { readHttp2 } from '../../../../src/hosting/http2/describe.js'
+import { routeOf } from '../../../../src/hosting/runs/smoke/traffic.js'
+import { joined } from '../../../../src/hosting/report/wire/wire.js'
+import { protobufText } from '../../../../src/hosting/http2/protobuf.js'
 
 const GRPC = { 'content-type': 'application/grpc' }
 const headers = (stream: number, all: Record<string, string>): string =>

@@ -4,16 +4,16 @@ import os from 'node:os'
 import { join } from 'node:path'
 import { getSystemErrorMap, getSystemErrorName } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { SYSTEM_ERRORS } from '../../../../src/services/hosting/machine/errors.js'
-import { withCommittedLineEnds } from '../../../../src/services/hosting/machine/host/checkout.js'
+import { SYSTEM_ERRORS } from '../../../../src/hosting/machine/errors.js'
+import { withCommittedLineEnds } from '../../../../src/hosting/machine/host/checkout.js'
 import { onHost, onMachine } from '../../../../src/tools/system/paths.js'
 import {
   ERROR_NUMBERS,
   FILE_CONSTANTS,
   IS_LIKE_HOST,
   SIGNAL_NUMBERS,
-} from '../../../../src/services/hosting/machine/linux.js'
-import { libuvBinding } from '../../../../src/services/hosting/node/tcp/internals.js'
+} from '../../../../src/hosting/machine/linux.js'
+import { libuvBinding } from '../../../../src/hosting/node/tcp/internals.js'
 
 it.each([
   ['C:\\a student\\app.js', '/C:/a student/app.js'],

@@ -2,7 +2,7 @@ import { always, at, nemesis, run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
 import { redis } from 'seedbed/redis'
 import { describe, expect, it } from 'vitest'
-import type { Program } from '../../../../src/services/hosting/machine/program.js'
+import type { Program } from '../../../../src/hosting/machine/program.js'
 
 const file = new URL('../node/programs/evaluates.cjs', import.meta.url)
 

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { at, run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
-import { portable, realCwd } from '../../../../src/services/hosting/machine/portable.js'
+import { portable, realCwd } from '../../../../src/hosting/machine/portable.js'
 import { written } from '../node/stand-ins.lab.js'
 import { lacksLinks, linkFolder } from '../../../host.js'
 

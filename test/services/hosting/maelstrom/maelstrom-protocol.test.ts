@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { at, onlyFaults, run, scenario, seconds } from 'seedbed'
 import { maelstrom, type MaelstromOptions } from 'seedbed/node'
-import { checkLogs } from '../../../../src/services/hosting/maelstrom/kafka.js'
-import { type MaelstromTopology, neighbours } from '../../../../src/services/hosting/maelstrom/maelstrom.js'
+import { checkLogs } from '../../../../src/hosting/maelstrom/kafka.js'
+import { type MaelstromTopology, neighbours } from '../../../../src/hosting/maelstrom/maelstrom.js'
 
 const wrong = (way: string) =>
   scenario({

@@ -5,7 +5,7 @@ import { rabbitmq } from 'seedbed/amqp'
 import { mongodb } from 'seedbed/mongodb'
 import { programs } from 'seedbed/node'
 import { s3 } from 'seedbed/s3'
-import { withAnnouncedVersion } from '../../../../src/services/hosting/node/graph/announced-version.js'
+import { withAnnouncedVersion } from '../../../../src/hosting/node/graph/announced-version.js'
 
 const real = process.versions.node
 

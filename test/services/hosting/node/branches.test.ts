@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import { COUNTER } from '../../../../src/engine/kernel/index.js'
-import { withReports } from '../../../../src/services/hosting/node/graph/branches.js'
+import { withReports } from '../../../../src/hosting/node/graph/branches.js'
 import { inserted } from '../../../../src/tools/system/loops.js'
 
 it.each([

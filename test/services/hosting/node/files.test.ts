@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { at, run, scenario, seconds, type ScenarioOptions } from 'seedbed'
 import { client, programs } from 'seedbed/node'
 import { inProgram } from './stand-ins.lab.js'
-import { FILE_CONSTANTS } from '../../../../src/services/hosting/machine/linux.js'
+import { FILE_CONSTANTS } from '../../../../src/hosting/machine/linux.js'
 import { lacksUnix } from '../../../host.js'
 
 const program = (name: string) => fileURLToPath(new URL(`./programs/${name}`, import.meta.url))

@@ -8,7 +8,7 @@ import {
   onReadOf,
   owner,
   type SocketOfNode,
-} from '../../../../src/services/hosting/node/tcp/internals.js'
+} from '../../../../src/hosting/node/tcp/internals.js'
 
 /** An open socket whose handle does nothing, and the calls that Node makes for it. */
 function socketWithCalls(): { readonly socket: SocketOfNode<object>; readonly calls: unknown[][] } {

@@ -5,8 +5,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
-import { excerptOf } from '../../../../src/services/hosting/machine/excerpt.js'
-import { originOf } from '../../../../src/services/hosting/node/waits/source-maps.js'
+import { excerptOf } from '../../../../src/hosting/machine/excerpt.js'
+import { originOf } from '../../../../src/hosting/node/waits/source-maps.js'
 import { exportsOf, type Files, outcomeOf, project } from './modules-project.js'
 
 it.each(['main.mjs', 'main.ts'])(

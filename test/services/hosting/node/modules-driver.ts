@@ -1,7 +1,7 @@
 /** Loads the file of its argument with the loader of programs. Prints its exports, and which work the loader has done. */
 import nodeModule from 'node:module'
-import { saveCaches } from '../../../../src/services/hosting/node/graph/cache.js'
-import { Graph } from '../../../../src/services/hosting/node/graph/graph.js'
+import { saveCaches } from '../../../../src/hosting/node/graph/cache.js'
+import { Graph } from '../../../../src/hosting/node/graph/graph.js'
 
 const require = nodeModule.createRequire(import.meta.url)
 const internal = nodeModule as unknown as { _resolveFilename(id: string, ...more: unknown[]): string }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { run, scenario } from 'seedbed'
 import { maelstrom, programs } from 'seedbed/node'
-import { runnable } from '../../../../src/services/hosting/maelstrom/settings.js'
+import { runnable } from '../../../../src/hosting/maelstrom/settings.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'other-runtimes-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

@@ -1,4 +1,4 @@
-/** The reviewed names outside Node's modules, which programs get unchanged. Those of modules are in `src/services/hosting/node/stand-ins/reviewed.ts`. */
+/** The reviewed names outside Node's modules, which programs get unchanged. Those of modules are in `src/hosting/node/stand-ins/reviewed.ts`. */
 
 type Names = Readonly<Record<string, string>>
 

@@ -2,9 +2,9 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import type { HostEnv } from '../../../../src/engine/kernel/index.js'
-import { Program } from '../../../../src/services/hosting/machine/program.js'
-import { inNode } from '../../../../src/services/hosting/node/runtime.js'
-import { standIn } from '../../../../src/services/hosting/node/stand-ins/index.js'
+import { Program } from '../../../../src/hosting/machine/program.js'
+import { inNode } from '../../../../src/hosting/node/runtime.js'
+import { standIn } from '../../../../src/hosting/node/stand-ins/index.js'
 import { Lab } from '../../../lab.js'
 
 describe('connections of a program', () => {

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
-import type { Connection, User } from '../../../../src/services/hosting/machine/tcp/connection.js'
-import type { Segment } from '../../../../src/services/hosting/machine/tcp/segment.js'
-import { refusalOf, Tcp } from '../../../../src/services/hosting/machine/tcp/tcp.js'
+import type { Connection, User } from '../../../../src/hosting/machine/tcp/connection.js'
+import type { Segment } from '../../../../src/hosting/machine/tcp/segment.js'
+import { refusalOf, Tcp } from '../../../../src/hosting/machine/tcp/tcp.js'
 
 /** When the copies of a segment arrive, after ms; none if it is lost. */
 export type Fate = readonly number[]

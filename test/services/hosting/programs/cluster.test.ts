@@ -9,7 +9,7 @@ import { paxosInvariants } from 'seedbed/protocols/paxos'
 import { asRaft, electionSafety } from 'seedbed/protocols/raft'
 import { decisiveLines } from 'seedbed/report'
 import { campaign, describePlan, failureOf, shrink } from 'seedbed/search'
-import { causesIn } from '../../../../src/services/campaign/findings/causes-in.js'
+import { causesIn } from '../../../../src/hosting/campaign/findings/causes-in.js'
 
 const folder = mkdtempSync(join(tmpdir(), 'cluster-'))
 afterAll(() => rmSync(folder, { recursive: true }))

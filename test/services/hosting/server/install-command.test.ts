@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
 import { postgres } from 'seedbed/postgres'
-import { installCommand } from '../../../../src/services/hosting/server/installed/install-command.js'
+import { installCommand } from '../../../../src/hosting/server/installed/install-command.js'
 
 const packages = { apt: 'db', brew: 'db@1', conda: 'db=1' }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { tablesUsedBy } from 'seedbed/server'
-import { footprintOf } from '../../../../src/services/hosting/server/checks/sql/footprint.js'
+import { footprintOf } from '../../../../src/hosting/server/checks/sql/footprint.js'
 
 it.each([
   ['SELECT extract(year FROM born) FROM people', 'people'],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { plainData } from '../../../../src/services/hosting/sync/device.js'
+import { plainData } from '../../../../src/hosting/sync/device.js'
 
 const [a, b] = [1, 2].map((id) => ({ id, done: false }))
 const [turnedA, turnedB] = [1, 2].map((id) => ({ done: false, id }))

@@ -1,0 +1,171 @@
+/** Copies the messages and records of members. The kernel carries only plain data, and existing code also sends maps, dates and instances of its classes. */
+import { types } from 'node:util'
+import { isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
+import { current } from '../node/incarnation.js'
+
+/** The key under which a packed object has the means to restore its kind. Hashes and reports ignore symbols. */
+const RESTORE = Symbol('seedbed.restore')
+
+type Fields = Record<string | symbol, unknown>
+type Restore = (fields: Fields) => object
+
+/** The depth at which the kernel refuses a value, which probably has a cycle. */
+const DEEPEST = 64
+
+/** A built-in kind of object whose contents are no fields. */
+interface Kind {
+  readonly is: (value: object) => boolean
+  /** Returns the contents as fields. */
+  readonly open: (value: never) => Fields
+  readonly restore: Restore
+}
+
+const KINDS: readonly Kind[] = [
+  {
+    is: types.isMap,
+    open: (map: Map<unknown, unknown>) => ({ map: [...map] }),
+    restore: ({ map }) => new Map(map as []),
+  },
+  {
+    is: types.isSet,
+    open: (set: Set<unknown>) => ({ set: [...set] }),
+    restore: ({ set }) => new Set(set as []),
+  },
+  {
+    is: types.isDate,
+    open: (date: Date) => ({ date: date.getTime() }),
+    restore: ({ date }) => new Date(date as number),
+  },
+  {
+    is: (value) => Buffer.isBuffer(value),
+    open: (bytes: Buffer) => ({ bytes: new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length) }),
+    restore: ({ bytes }) => Buffer.from(bytes as Uint8Array),
+  },
+  {
+    is: types.isNativeError,
+    open: (error: Error) => ({ ...error, name: error.name, message: error.message }),
+    restore: (fields) => Object.assign(new Error(), fields),
+  },
+]
+
+/** Other built-in objects would lose their contents. They stay as they are, and the kernel refuses them. */
+const isOpaque = (value: object): boolean =>
+  ArrayBuffer.isView(value) ||
+  [types.isAnyArrayBuffer, types.isPromise, types.isRegExp, types.isWeakMap, types.isWeakSet].some((is) =>
+    is(value),
+  )
+
+/**
+ * Returns a copy of a value as plain data.
+ *
+ * @param keepsClasses - whether instances get their classes back. The members of a file get plain objects
+ */
+function packed(value: unknown, keepsClasses: boolean, depth = 0, previous?: Fields): unknown {
+  if (typeof value !== 'object' || value === null || depth > DEEPEST) return value
+  if (Array.isArray(value)) return value.map((item) => packed(item, keepsClasses, depth + 1))
+  const prototype = Object.getPrototypeOf(value) as object | null
+  if (prototype === Object.prototype) return packedFields(value as Fields, keepsClasses, depth, previous)
+  return packedInstance(value, prototype, keepsClasses, depth, previous)
+}
+
+/** Does the same as `packed`, but shares the unchanged parts of a previous result. Many members save their whole log after each entry. */
+export function repacked(value: unknown, previous: unknown, keepsClasses: boolean): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (typeof previous !== 'object' || previous === null) return packed(value, keepsClasses)
+  if (Array.isArray(value))
+    return value.map((item, i) => repacked(item, (previous as unknown[])[i], keepsClasses))
+  if (isUnchanged(value, previous)) return previous
+  return packed(value, keepsClasses, 0, previous as Fields)
+}
+
+/** The key under which a restore function has the original prototype, unless the object has contents other than fields. */
+const PROTOTYPE = Symbol('seedbed.prototype')
+
+function isUnchanged(value: unknown, copy: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return Object.is(value, copy)
+  if (typeof copy !== 'object' || copy === null) return false
+  if (Array.isArray(value))
+    return (
+      Array.isArray(copy) &&
+      copy.length === value.length &&
+      value.every((item, i) => isUnchanged(item, copy[i]))
+    )
+  const restore = (copy as Fields)[RESTORE] as Fields | undefined
+  if (Object.getPrototypeOf(value) !== (restore ? restore[PROTOTYPE] : Object.getPrototypeOf(copy)))
+    return false
+  const keys = Object.keys(copy)
+  let i = 0
+  for (const key in value)
+    if (key !== keys[i++] || !isUnchanged((value as Fields)[key], (copy as Fields)[key])) return false
+  return i === keys.length
+}
+
+function packedInstance(
+  value: object,
+  prototype: object | null,
+  keepsClasses: boolean,
+  depth: number,
+  previous?: Fields,
+): object {
+  // The plain objects of jest's sandbox have another prototype.
+  const isPlain = isObjectPrototype(prototype)
+  const kind = isPlain ? undefined : KINDS.find(({ is }) => is(value))
+  if (kind === undefined && isUint8Array(value)) return copyOfBytes(value)
+  if (kind === undefined && !isPlain && isOpaque(value)) return value
+  const copy = packedFields(kind?.open(value as never) ?? (value as Fields), keepsClasses, depth, previous)
+  const restore = keepsClasses ? withClass(prototype, kind?.restore) : kind?.restore
+  if (restore !== undefined && kind === undefined) Object.assign(restore, { [PROTOTYPE]: prototype })
+  return restore === undefined ? copy : Object.assign(copy, { [RESTORE]: restore })
+}
+
+/** Returns a function that restores an instance. If both members have loaded their own modules, the receiver gets its own copy of the class. */
+function withClass(prototype: object | null, restore: Restore | undefined): Restore {
+  const address = prototype && current()?.loadedClasses?.addressOf(prototype)
+  const version = current()?.effects.env.version
+  return (fields) => {
+    const classes = current()?.loadedClasses
+    const isSameVersion = current()?.effects.env.version === version
+    const own =
+      address && (isSameVersion ? classes?.prototypeAt(address) : classes?.counterpartOf(address, prototype))
+    if (own === null) return restore?.(fields) ?? fields
+    return Object.setPrototypeOf(restore?.(fields) ?? fields, own ?? prototype) as object
+  }
+}
+
+/** The method `slice` of a Buffer would share the memory. */
+const copyOfBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
+
+function packedFields(value: Fields, keepsClasses: boolean, depth: number, previous?: Fields): Fields {
+  // In Node 20, each frozen spread gets its own hidden class. But only a spread keeps a field with the name `__proto__`.
+  const copy = Object.hasOwn(value, '__proto__') ? { ...value } : Object.assign({}, value)
+  for (const key in copy) {
+    const field = copy[key]
+    if (typeof field === 'object')
+      copy[key] = previous
+        ? repacked(field, previous[key], keepsClasses)
+        : packed(field, keepsClasses, depth + 1)
+  }
+  return copy
+}
+
+/** Returns a copy of a packed value, or of the plain data of a process. The receiver may change it. */
+export function unpacked(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return value.map(unpacked)
+  if (isUint8Array(value)) return copyOfBytes(value)
+  const copy: Fields = { ...value }
+  for (const key in copy) {
+    const field = copy[key]
+    if (typeof field === 'object') copy[key] = unpacked(field)
+  }
+  const restore = copy[RESTORE] as Restore | undefined
+  if (restore === undefined) return copy
+  delete copy[RESTORE]
+  return restore(copy)
+}
+
+/** Returns whether a packed value contains anything but plain data. */
+export function hasPackedInstances(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || isUint8Array(value)) return false
+  return RESTORE in value || Object.values(value).some(hasPackedInstances)
+}

@@ -1,0 +1,349 @@
+import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
+import type { Servers } from '../../runs/scenario/index.js'
+import { assertFunction } from '../../checks/check/answers.js'
+import { type ClusterMark, clusterOf } from '../../engine/kernel/member-state.js'
+import type { Makes, ProcessOf } from '../../runs/scenario/types.js'
+import { isGo } from '../go/load.js'
+import { callersFolder } from '../../tools/system/callers-folder.js'
+import type { ProgramOptions } from '../machine/options.js'
+import type { Running } from '../machine/program.js'
+import { inNode } from '../node/runtime.js'
+import { checkForward, optionsOfPrograms, prepared } from '../programs/options.js'
+import { type ProgramFile, programs } from '../programs/programs.js'
+import type { ClusterMember } from './cluster-member.js'
+import { Member, type Role } from './member.js'
+import { hosting, hostingFunctions } from '../plug-in.js'
+import { run, scenario } from 'seedbed'
+import { logImports } from '../node/member-modules/import-log.js'
+import { onMachine } from '../../tools/system/paths.js'
+
+interface Peer {
+  /** Its host name, such as `n1`. */
+  readonly name: string
+  /** Its IP address. */
+  readonly host: string
+  readonly port: number
+  /** Such as `10.0.0.1:7000`. */
+  readonly address: string
+}
+
+type Files = Readonly<Record<string, ProgramFile>>
+
+/** A value for all members, or a function that returns it for one. `peers` are the other members. */
+type PerMember<T> = T | ((member: Peer & { readonly peers: readonly Peer[] }) => T)
+
+/** Options of `cluster`, in addition to those of a program. @public */
+export interface ClusterOptions<V extends object = object> extends Omit<
+  ProgramOptions,
+  'args' | 'env' | 'files'
+> {
+  /** The number of members, at most 100. Default: 3. */
+  readonly count?: number
+  /** The names of the members, instead of `count`. Default: n1, n2, … */
+  readonly names?: readonly string[]
+  /** The port in the addresses of members. Default: 7000. */
+  readonly port?: number
+  /**
+   * Returns the state of a member from its exports or its instance, after each event. A leader has `role: 'leader'`. Until the member has a state, the function may throw or
+   * return undefined. Default: the instance. Checks can read the exports of a whole program without a view, but the search and the reports cannot.
+   */
+  readonly view?: (exports: any) => V | undefined
+  /** The number of members that must be enough for recovery. The others may stay cut off after the faults. Default: all. */
+  readonly quorum?: number
+  /** Further servers, as for `programs`: `{ cache: redis(), bank: Bank }`. If a function starts the members, it may be another `cluster`, for another role. Default: none. */
+  readonly beside?: Readonly<Record<string, ProgramFile>>
+  readonly args?: PerMember<ProgramOptions['args']>
+  /** Variables in addition to `NAME`, `HOST`, `PORT`, `ADDRESS`, `PEERS` and `PEER_NAMES`. */
+  readonly env?: PerMember<ProgramOptions['env']>
+  readonly files?: PerMember<ProgramOptions['files']>
+}
+
+/** The options that only the loader of a file can follow. */
+const OF_LOADER = ['cwd', 'preload', 'envFile', 'valuesFrom'] as const
+
+/** The options of members that a function starts. `I` is its result. */
+interface StartOptions<I, V, Name, B> extends Omit<ClusterOptions, 'view' | 'names' | 'beside'> {
+  readonly names?: readonly Name[]
+  readonly view?: (instance: I) => V | undefined
+  readonly beside?: B
+  /** The number of members at the beginning of a run. The others can join later, as with `scaling`. Default: all. */
+  readonly initial?: number
+  /** The names of versions, oldest first. Members begin with the first, and `deployment` installs the others. Default: none. */
+  readonly versions?: readonly string[]
+}
+
+type Beside = Files | Servers
+
+type NodesBeside<B> = B extends { readonly count: number; readonly process: ProcessFactory }
+  ? B extends { readonly '~members'?: infer N }
+    ? N
+    : unknown
+  : { [K in keyof B]: B[K] extends ProcessFactory ? ProcessOf<B[K]> : any }
+
+/** The servers with these processes. `~members` exists only for the compiler. */
+type ServersWith<N> = Servers<ProcessFactory & Makes<{ '~nodes': N }>> & { readonly '~members'?: N }
+
+type Started<I, V, Name extends string, B> = ServersWith<
+  Record<Name, { readonly view: V; readonly exports: I }> & NodesBeside<B>
+>
+
+const known: Record<keyof ClusterOptions | 'start' | 'initial' | 'versions', true> = {
+  ...optionsOfPrograms,
+  initial: true,
+  versions: true,
+  count: true,
+  names: true,
+  port: true,
+  start: true,
+  view: true,
+  quorum: true,
+  beside: true,
+}
+
+const OF_FUNCTIONS = Object.fromEntries(
+  Object.entries(known).filter(([name]) => ![...OF_LOADER, 'start'].includes(name)),
+)
+
+/**
+ * Runs your own classes as the servers n1, n2, … The function runs at each start of each member, and returns its instance. In it, and in all that it
+ * starts, timers, clocks, random numbers, files and sockets are those of the member. A crash drops the instance.
+ *
+ * With `loadModule`, each start gets its own copy of a module. All members share the static imports of the test, and a campaign fails if a variable of such a
+ * module carries data between them.
+ *
+ * @throws InputError when an option is unknown or invalid
+ *
+ * @example
+ * ```ts
+ * import { run, scenario } from 'seedbed'
+ * import { cluster } from 'seedbed/node'
+ * const servers = cluster(({ peers, send, onMessage }) => {
+ *   const heard = new Set()
+ *   onMessage((_message, from) => heard.add(from))
+ *   setInterval(() => peers.forEach((peer) => send(peer, 'alive')), 50 + 50 * Math.random())
+ *   return { heard }
+ * })
+ * const { verdict } = await run(scenario({ name: 'heartbeats', servers, duration: 500, checks: [] }), { seed: 1 })
+ * verdict // => 'pass'
+ * ```
+ * @public
+ */
+export function cluster<
+  I,
+  V = Awaited<I>,
+  const Name extends string = `n${number}`,
+  B extends Beside = Record<never, never>,
+>(
+  start: (member: ClusterMember) => I,
+  options?: Omit<StartOptions<Awaited<I>, V, Name, B>, (typeof OF_LOADER)[number]>,
+): Started<Awaited<I>, V, Name, B>
+/**
+ * Does the same, but each start of each member loads its own copy of a file and of all that it imports. `start` gets the exports of that copy.
+ *
+ * @param file - relative to the calling file
+ * @throws InputError when the file does not exist, or an option is unknown or invalid
+ * @public
+ */
+export function cluster<
+  I,
+  V = Awaited<I>,
+  const Name extends string = `n${number}`,
+  B extends Beside = Record<never, never>,
+>(
+  file: string | URL,
+  options: { readonly start: (member: ClusterMember, exports: any) => I } & StartOptions<
+    Awaited<I>,
+    V,
+    Name,
+    B
+  >,
+): Started<Awaited<I>, V, Name, B>
+/**
+ * Runs one program as the servers n1, n2, … Each gets its own `NAME`, `HOST`, `PORT` and `ADDRESS` as environment variables. `PEERS` and `PEER_NAMES` list the
+ * addresses and names of the others, with commas.
+ *
+ * @param file - relative to the calling file
+ * @throws InputError when the file does not exist, or an option is unknown or invalid
+ *
+ * @example
+ * ```typescript
+ * import { cluster } from 'seedbed/node'
+ * const servers = cluster('./member.js', { count: 5, view: ({ raft }) => ({ role: raft.state, term: raft.term }) })
+ * ```
+ * @public
+ */
+export function cluster<V extends object = any>(
+  file: string | URL,
+  options?: ClusterOptions<V>,
+): Servers<ProcessFactory & Makes<{ readonly view: V; readonly exports: any }>>
+export function cluster(
+  code: string | URL | NonNullable<Role['start']>,
+  options: StartOptions<any, any, string, Beside> & Partial<Pick<Role, 'start'>> = {},
+): Servers {
+  const isFunction = typeof code === 'function'
+  refuseUnknownFields('cluster', options, isFunction ? OF_FUNCTIONS : known)
+  const { count: _count, names: _names, start, port = 7000, view, quorum, beside: _beside, ...rest } = options
+  const { args, env, files, initial, versions, ...common } = rest
+  checkWhole('port', port, 65_535)
+  const names = namesIn(options)
+  const { inner, mark, others } = partsOf(options.beside)
+  checkOthers(options, names, [...Object.keys(inner), ...Object.keys(others)])
+  const role: Role = { names, initial, versions, view, start: isFunction ? code : start }
+  checkLifecycle(role, quorum)
+  const all = names.map((name, i): Peer => {
+    const host = `10.0.0.${Object.keys(inner).length + i + 1}`
+    return { name, host, port, address: `${host}:${port}` }
+  })
+  const folder = callersFolder()
+  const processes = all.map((own) => {
+    const peers = all.filter((peer) => peer !== own)
+    const valueOf = <T extends object>(given: PerMember<T | undefined>): T | undefined =>
+      typeof given === 'function' ? given({ ...own, peers }) : given
+    const settings = {
+      args: (valueOf(args) ?? []).map(String),
+      files: valueOf(files) ?? {},
+      env: { ...variablesOf(own, peers), ...valueOf(env) },
+    }
+    const program = isFunction
+      ? inNode({ ...common, ...settings, sharesModules: true })
+      : checkedFile(prepared('cluster', code, folder, common, settings), role)
+    const factory = (machine: HostEnv): Member => new Member(machine, program, role)
+    return [own.name, (isFunction ? hostingFunctions : hosting)(factory)] as const
+  })
+  const servers = programs({ ...inner, ...Object.fromEntries(processes), ...others })
+  const cluster = markWith(role, mark)
+  const { members } = cluster
+  Object.assign(servers.process, { cluster })
+  return {
+    ...servers,
+    ...(quorum !== undefined && { quorum }),
+    groups: { members },
+    sameFile: [names, ...(servers.sameFile ?? [])],
+  }
+}
+
+/** Adds a role to the mark of the cluster in `beside`. */
+function markWith({ view, start, ...role }: Role, inner: Partial<ClusterMark> = {}): ClusterMark {
+  const { members = [], roles = [], views = [], starts = [] } = inner
+  return {
+    members: [...members, ...role.names],
+    roles: [...roles, role],
+    views: views.concat(view ?? []),
+    logImports,
+    loadPristine,
+    hasView: view !== undefined,
+    starts: starts.concat(start ?? []),
+  }
+}
+
+function checkLifecycle({ names, initial, versions, start }: Role, quorum: number | undefined): void {
+  if (start === undefined && (initial ?? versions) !== undefined)
+    throw new InputError(
+      `cluster.${initial === undefined ? 'versions' : 'initial'}`,
+      'needs a function that starts each member, as in cluster(start, options)',
+    )
+  if (initial !== undefined) checkWhole('initial', initial, names.length)
+  if (initial !== undefined && quorum !== undefined)
+    throw new InputError(
+      'cluster.quorum',
+      'cannot be used with initial, because the number of members changes',
+    )
+  if (versions === undefined) return
+  const isList = Array.isArray(versions) && versions.every((name) => typeof name === 'string')
+  if (!isList || versions.length < 2 || new Set(versions).size < versions.length)
+    throw new InputError(
+      'cluster.versions',
+      `found ${shown(versions)}; expected two or more different names, such as ["old", "new"]`,
+    )
+}
+
+async function loadPristine(files: readonly string[]): Promise<Map<string, unknown>[]> {
+  const copies: Map<string, unknown>[] = []
+  const start = async ({ loadModule }: ClusterMember): Promise<void> => {
+    const copy = new Map<string, unknown>()
+    copies.push(copy)
+    for (const file of files) copy.set(file, await loadModule(onMachine(file)).catch(() => undefined))
+  }
+  await run(scenario({ name: 'modules', servers: cluster(start, { count: 2 }), duration: 2, checks: [] }), {
+    seed: 0,
+    quiet: true,
+  })
+  return copies
+}
+
+function namesIn({ count, names }: Pick<ClusterOptions, 'count' | 'names'>): readonly string[] {
+  if (names === undefined) {
+    checkWhole('count', count === undefined ? 3 : count, 100)
+    return Array.from({ length: count ?? 3 }, (_, i) => `n${i + 1}`)
+  }
+  if (count !== undefined) throw new InputError('cluster.count', 'cannot be used with names')
+  const isList = Array.isArray(names) && names.every((name) => typeof name === 'string')
+  if (isList && names.length >= 1 && names.length <= 100 && new Set(names).size === names.length) return names
+  throw new InputError('cluster.names', `found ${shown(names)}; expected from 1 to 100 different names`)
+}
+
+/** Divides the option `beside`. The servers of another cluster come first, so that they keep their addresses. */
+function partsOf(beside: Beside = {}): { inner: Files; mark?: ClusterMark; others: Files } {
+  const { process } = beside as Partial<Servers>
+  const mark = typeof process === 'function' ? clusterOf(process) : undefined
+  if (mark === undefined) return { inner: {}, others: beside as Files }
+  return { inner: (process as unknown as { readonly processes: Files }).processes, mark, others: {} }
+}
+
+function checkedFile(program: Running & { readonly file: string }, { view, start }: Role): Running {
+  if (!isGo(program.file) || (view ?? start) === undefined) return program
+  const [field, what] = view === undefined ? ['start', 'function'] : ['view', 'view']
+  throw new InputError(`cluster.${field}`, `a Go program has no exports to read; leave the ${what} out`)
+}
+
+const variablesOf = (
+  { name, host, port, address }: Peer,
+  peers: readonly Peer[],
+): Record<string, string> => ({
+  NAME: name,
+  HOST: host,
+  PORT: String(port),
+  ADDRESS: address,
+  PEERS: peers.map((peer) => peer.address).join(),
+  PEER_NAMES: peers.map((peer) => peer.name).join(),
+})
+
+function checkWhole(name: string, value: number, most: number): void {
+  if (!Number.isInteger(value) || value < 1 || value > most)
+    throw new InputError(
+      `cluster.${name}`,
+      `found ${shown(value)}; expected a whole number from 1 to ${most}`,
+    )
+}
+
+function checkOthers(
+  {
+    view,
+    start,
+    names,
+    quorum,
+    forward = {},
+  }: StartOptions<any, any, string, Beside> & Partial<Pick<Role, 'start'>>,
+  members: readonly string[],
+  others: readonly string[],
+): void {
+  checkForward('cluster', { forward }, [...members, ...others])
+  if (view !== undefined && typeof view !== 'function')
+    throw new InputError('cluster.view', `found ${shown(view)}; expected a function of a member's exports`)
+  if (start !== undefined)
+    assertFunction('cluster.start', start, '(member, { Server }) => new Server(member)')
+  const taken = others.find((name) => (names === undefined ? /^n\d+$/.test(name) : members.includes(name)))
+  if (taken !== undefined)
+    throw new InputError(
+      `cluster.beside.${taken}`,
+      `names such as ${members[0]} belong to members; take another one`,
+    )
+  if (quorum === undefined) return
+  checkWhole('quorum', quorum, members.length)
+  if (others.length > 0)
+    throw new InputError(
+      'cluster.quorum',
+      `cannot be used with beside, because ${others[0]} could stay cut off`,
+    )
+}

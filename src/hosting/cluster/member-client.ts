@@ -1,0 +1,173 @@
+import { WITHOUT_STATE } from '../../checks/check/invariant.js'
+import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import type { ClientEnv, ClientProcess, HostEnv, NodeId, ProcessFactory } from '../../engine/kernel/index.js'
+import type { Makes } from '../../runs/scenario/types.js'
+import { belongsToCluster, ClusterRun } from './cluster-run.js'
+import type { MemberCall, MemberReply } from './member-call.js'
+
+/** Options of `memberClient`. @public */
+export interface MemberClientOptions {
+  /** The name of the exported function. Default: the field `f` of the request, such as `get` or `put`. */
+  readonly call?: string
+  /** The names of the members to call, such as those of one role. Default: the outermost `cluster` whose members have the function. */
+  readonly among?: readonly string[]
+  /** With `leader`, a member whose view has another role is not called. With `any`, each request begins at a random member. Default: `leader`. */
+  readonly at?: 'leader' | 'any'
+  /** Returns whether an error of the function means that the request has certainly had no effect. Default: no error does. */
+  readonly isRejected?: (error: {
+    readonly name: string
+    readonly message: string
+    readonly code?: string | number
+  }) => boolean
+  /** The time for which the client looks for a member, and for which it waits for each answer, ms. Default: 1000. */
+  readonly timeout?: number
+}
+
+const known: Record<keyof MemberClientOptions, true> = {
+  call: true,
+  among: true,
+  at: true,
+  isRejected: true,
+  timeout: true,
+}
+
+/**
+ * Returns the process for `callers` that passes each request to a function of the members of a `cluster`. After a rejection it tries the next member.
+ * An operation is `ok` with the function's result, `fail` if it was only rejected, and `info` after any other error or without an answer.
+ *
+ * @throws InputError for an unknown or invalid option
+ *
+ * @example
+ * ```ts
+ * import { callers, kvWorkload } from 'seedbed'
+ * import { memberClient } from 'seedbed/node'
+ * callers(memberClient({ isRejected: ({ code }) => code === 'NOT_LEADER' }), { workload: kvWorkload() }).count // => 3
+ * ```
+ * @public
+ */
+export function memberClient(
+  options?: MemberClientOptions & { readonly call?: undefined },
+): ProcessFactory & Makes<{ '~members': true }>
+/** Does the same with the option `call`. The compiler then accepts any request. @public */
+export function memberClient(options?: MemberClientOptions): ProcessFactory
+export function memberClient(options: MemberClientOptions = {}): ProcessFactory {
+  refuseUnknownFields('memberClient', options, known)
+  const { call = '', among = [], at = 'leader', isRejected = () => false, timeout = 1000 } = options
+  const check = (name: keyof MemberClientOptions, isValid: boolean, expected: string): void => {
+    if (!isValid)
+      throw new InputError(`memberClient.${name}`, `found ${shown(options[name])}; expected ${expected}`)
+  }
+  check('call', typeof call === 'string', 'the name of an exported function')
+  check(
+    'among',
+    options.among === undefined || (Array.isArray(among) && among.length > 0),
+    'a list of members, such as ["gateway"]',
+  )
+  check('at', ['leader', 'any'].includes(at), '"leader" or "any"')
+  check('isRejected', typeof isRejected === 'function', 'a function')
+  check('timeout', Number.isFinite(timeout) && timeout > 0, 'a number of ms above 0')
+  return (env: ClientEnv & HostEnv) => {
+    const client = new MemberClient(env, { call, among, at, isRejected, timeout })
+    // Reports would show the fields of the client itself.
+    return {
+      [WITHOUT_STATE]: true,
+      invoke: client.invoke.bind(client),
+      receive: client.receive.bind(client),
+      timeout: client.timeout.bind(client),
+    }
+  }
+}
+
+/** Returns the members that a client may call. @throws InputError if `among` names another node */
+function membersOf(env: HostEnv, method: string, among: readonly NodeId[]): readonly NodeId[] {
+  const run = ClusterRun.of(env)
+  const servers = env.nodes('server')
+  const all = servers.filter((id) => run.members.has(id) || !belongsToCluster(env, id) || /^n\d+$/.test(id))
+  const unknown = among.find((id) => !all.includes(id))
+  if (unknown !== undefined)
+    throw Object.assign(unknownWord('memberClient.among', unknown, all, 'a member'), { isUnusable: true })
+  const byDefault = (): readonly NodeId[] =>
+    run.isOfOldPlan ? run.membersWith(method) : (run.frontRoleWith(method, servers) ?? [])
+  const chosen = among.length > 0 ? among : byDefault()
+  const members = chosen.length > 0 ? servers.filter((id) => chosen.includes(id)) : all
+  const present = members.filter((id) => belongsToCluster(env, id))
+  return present.length > 0 ? present : members
+}
+
+/** The operation that a client carries out. */
+interface Operation {
+  readonly method: string
+  readonly input: unknown
+  readonly until: number
+  /** The call whose answer it waits for. */
+  id?: number | undefined
+  rejections: number
+}
+
+class MemberClient implements ClientProcess {
+  private members: readonly NodeId[] = []
+  private next = 0
+  private operation: Operation | undefined
+
+  constructor(
+    private readonly env: ClientEnv & HostEnv,
+    private readonly options: Required<MemberClientOptions>,
+  ) {}
+
+  invoke(input: unknown): void {
+    const { env, options } = this
+    const method = options.call || (Object(input) as { readonly f?: unknown }).f
+    const members = (this.members = membersOf(env, String(method), options.among))
+    if (members.length === 0)
+      throw new InputError('memberClient', 'the servers of the scenario must be a cluster()')
+    if (typeof method !== 'string')
+      throw new InputError(
+        'memberClient.call',
+        `is needed, because the request ${shown(input)} has no field "f"`,
+      )
+    // A client that stayed with one leader would rarely meet a second one.
+    const random = env.random('member')
+    if (options.at === 'any' || random.chance(0.3)) this.next = random.int(0, members.length - 1)
+    this.operation = { method, input, until: env.uptime() + options.timeout, rejections: 0 }
+    this.send()
+  }
+
+  receive(reply: MemberReply, from: NodeId): void {
+    const { env, operation } = this
+    if (operation?.id !== reply.id) return
+    operation.id = undefined
+    env.cancelTimer('no answer')
+    if ('result' in reply) return env.ok(reply.result)
+    this.next++
+    if ('error' in reply)
+      return this.options.isRejected(reply.error)
+        ? this.tryNext(reply.error.message)
+        : env.info(reply.error.message)
+    this.tryNext(`${from} ${reply.refused}`)
+  }
+
+  timeout(name: string): void {
+    if (name === 'try again') return this.send()
+    this.operation = undefined
+    const { members, options } = this
+    this.env.info(`no answer from ${members[this.next++ % members.length]} within ${options.timeout} ms`)
+  }
+
+  private tryNext(reason: string): void {
+    const { env, operation, options } = this
+    if (!ClusterRun.of(env).isOfOldPlan) this.members = membersOf(env, operation!.method, options.among)
+    if (env.uptime() >= operation!.until) env.fail(reason)
+    else if (++operation!.rejections % this.members.length > 0) this.send()
+    else env.setTimer('try again', this.options.timeout / 8)
+  }
+
+  private send(): void {
+    const { env, members, options } = this
+    const { method, input } = this.operation!
+    // A counter would begin again when the client restarts.
+    const id = (this.operation!.id = env.random('call').int(0, 2 ** 31))
+    const call: MemberCall = { type: 'member/call', id, method, input, needsLeader: options.at === 'leader' }
+    env.send(members[this.next % members.length], call)
+    env.setTimer('no answer', options.timeout)
+  }
+}

@@ -1,0 +1,346 @@
+import { shown, thrownAt, withPlace } from '../../engine/input/index.js'
+import { isNativePromise } from '../../engine/input/any-realm.js'
+import { DiskError, type HostEnv, type NodeId, type Process } from '../../engine/kernel/index.js'
+import { isBug, reasonOf } from '../../engine/kernel/reason-of.js'
+import {
+  isLeader,
+  type ClusterRole,
+  type MembershipChange,
+  memberStatusIn,
+} from '../../engine/kernel/member-state.js'
+import { Program, type Running } from '../machine/program.js'
+import { isSegment } from '../machine/tcp/segment.js'
+import { isUdp } from '../machine/udp/datagram.js'
+import { hasPackedInstances, repacked, unpacked } from './carried.js'
+import type { ClusterMember } from './cluster-member.js'
+import { belongsToCluster, ClusterRun } from './cluster-run.js'
+import type { MemberSite } from './member-site.js'
+import { MemberStorage } from './storage/member-storage.js'
+import { MemberTransport } from './member-transport.js'
+import { current } from '../node/incarnation.js'
+import { readModuleRequest } from '../node/member-modules/module-request.js'
+import { StorageTiming } from '../machine/storage-timing.js'
+import { refusalIn } from '../../engine/kernel/refusal.js'
+import { assertFunction } from '../../checks/check/answers.js'
+import { failureOf, type MemberCall, type Outcome } from './member-call.js'
+
+type State = Readonly<Record<string, unknown>>
+
+/** The things that the members of one call of `cluster` have in common. */
+export interface Role extends ClusterRole {
+  readonly view: ((instance: any) => unknown) | undefined
+  /** Returns the instance of a member. Without it, the exports of the file are the instance. */
+  readonly start: ((member: ClusterMember, exports: any) => unknown) | undefined
+}
+
+/** A program that is a member of a cluster. It has a view, and clients call the functions of its instance. */
+export class Member extends Program implements MemberSite {
+  readonly #role: Role
+  readonly #run: ClusterRun
+  readonly #transport: MemberTransport | undefined
+  #state: State | undefined
+  #hasServed = false
+  #isLaunched = false
+  #hasStarted = false
+  #isActing = false
+  #isViewed = false
+  /** The reason why the view has given no state. Undefined if it has returned undefined in a member that has never had one. */
+  #viewProblem: string | undefined
+  #onMembershipChange: ((change: MembershipChange) => unknown) | undefined
+  /** The commands of operators that have arrived before the instance existed. */
+  readonly #earlyCommands: (() => void)[] = []
+  /** The messages that have arrived before its program has started. */
+  readonly #early: [message: unknown, from: NodeId][] = []
+
+  constructor(env: HostEnv, options: Running, role: Role) {
+    const main = (exports: unknown): unknown => this.#start(exports)
+    super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
+    this.#role = role
+    if (this.nodeDefaults?.storageModel === 2)
+      this.threads.storage = new StorageTiming(this.effects, () => current()?.handles)
+    this.#run = ClusterRun.of(env)
+    this.#run.isOfOldPlan = this.nodeDefaults?.storageModel !== 2
+    if (!this.#run.members.has(env.id)) this.#run.members.set(env.id, { names: role.names })
+    this.#transport = role.start && new MemberTransport(this, (name, from) => this.#needs(name, from))
+  }
+
+  get isStarting(): boolean {
+    return this.language === 'Node' && this.view === undefined
+  }
+
+  get startProblem(): string | undefined {
+    if (this.#hasStarted || this.#run.doubt() !== undefined) return undefined
+    if (this.effects.over) return `${this.node} still exits during each start`
+    return this.exports === undefined ? `the start of ${this.node} had not completed` : this.#viewProblem
+  }
+
+  restore(data: unknown): unknown {
+    return this.#transport !== undefined && hasPackedInstances(data) ? unpacked(data) : data
+  }
+
+  get shownState(): State | undefined {
+    const { view, start } = this.#role
+    return view === undefined && start !== undefined ? (this.exports as State | undefined) : this.#state
+  }
+
+  /** The state for checks: the result of the cluster's `view`, or else the instance. */
+  get view(): unknown {
+    return this.#role.view === undefined ? this.exports : this.#state
+  }
+
+  get sendsValues(): boolean {
+    return this.#transport?.isUsed === true
+  }
+
+  get isViewed(): boolean {
+    return this.#isViewed
+  }
+
+  labelOfTimer(name: string): string | undefined {
+    return this.threads.storage?.labelOf(name)
+  }
+
+  isLateToItself(message: unknown): boolean {
+    return this.#transport !== undefined && !isOfSocket(message)
+  }
+
+  /** Members start 1 ms apart. Real machines rarely start in the same ms, and some libraries elect the oldest member. */
+  override start(): Promise<void> {
+    this.effects.env.setTimer(this.#launch, this.addresses.indexOf(this.node))
+    return Promise.resolve()
+  }
+
+  override timeout(name: string): Promise<void> {
+    if (this.labelOfTimer(name) !== undefined)
+      return this.act(() => this.loop.input(this.threads.storage!.take(name)))
+    if (name !== this.#launch) return super.timeout(name)
+    const next = this.#isLaunched ? this.#early.shift() : undefined
+    if (this.#early.length > 0) this.effects.env.setTimer(name, 0)
+    if (next !== undefined) return this.receive(...next)
+    this.#isLaunched = true
+    this.resetUptime()
+    return super.start()
+  }
+
+  override sigterm(): Promise<void> {
+    return this.#isLaunched ? super.sigterm() : this.terminate('killed by SIGTERM')
+  }
+
+  override receive(message: unknown, from: NodeId): Promise<void> {
+    const call = message as MemberCall | null
+    const isCall = call?.type === 'member/call'
+    if (this.#transport !== undefined && !isCall && !isOfSocket(message))
+      return Promise.resolve(this.#transport.receive(message, from))
+    if (!this.#isLaunched) return Promise.resolve(void this.#early.push([message, from]))
+    if (!isCall) return super.receive(message, from)
+    return this.act(() => {
+      const { calls } = this.#run
+      const { id } = call
+      if (calls.has(`${from} ${id}`)) return
+      calls.add(`${from} ${id}`)
+      const answer = (outcome: Outcome): void =>
+        this.effects.send(from, { type: 'member/reply', id, ...outcome })
+      this.loop.input(() => void this.#carryOut(call).then(answer))
+    })
+  }
+
+  serve(request: unknown, from: NodeId): Promise<unknown> {
+    if (this.#transport === undefined) throw new Error(`${this.node} serves no requests`)
+    return this.#transport.serve(request, from)
+  }
+
+  operate(command: string, given: unknown): Promise<void> {
+    const deliver = (): void => {
+      const instance = this.exports as Process
+      if (typeof instance?.operate === 'function') void instance.operate(command, unpacked(given))
+      else
+        this.#run.mistake ??= `"${command}" is a command for ${this.node}, whose instance has no method operate(command, given)`
+    }
+    if (this.#hasStarted) return this.act(() => this.loop.input(deliver))
+    return Promise.resolve(void this.#earlyCommands.push(deliver))
+  }
+
+  changeMembership(change: MembershipChange, done: (isAccepted: boolean) => void): Promise<void> {
+    const ask = async (): Promise<void> => {
+      let isAccepted = false
+      try {
+        isAccepted = (await this.#onMembershipChange?.({ ...change })) !== false
+      } catch (thrown) {
+        if (isBug(thrown)) this.uncaught(thrown, 'uncaughtException')
+      }
+      if (!this.effects.over) done(isAccepted)
+    }
+    return this.#hasStarted ? this.act(() => this.loop.input(() => void ask())) : Promise.resolve()
+  }
+
+  override act(work: () => unknown): Promise<void> {
+    this.#isActing = true
+    return super.act(work)
+  }
+
+  /** Reads the view in each event of the program, so that it sees the simulated clock, and a trace changes nothing. */
+  override atRest(): void {
+    // Its code has not run in this event, as for a late answer to a call.
+    if (!this.#isActing) return
+    const { view, names, start } = this.#role
+    if (view !== undefined && this.exports !== undefined) this.#look(view)
+    if (!this.#hasStarted && !this.isStarting) {
+      this.#hasStarted = true
+      this.#run.members.set(this.node, { names, instance: this.exports })
+      this.#run.has(`view of ${names[0]}`)
+      for (const deliver of this.#earlyCommands) this.loop.add('poll', deliver)
+    } else if (
+      !this.#hasStarted &&
+      this.exports === undefined &&
+      (start !== undefined || this.effects.uptime() > 0)
+    )
+      this.#run.lacks(
+        `view of ${names[0]}`,
+        start === undefined
+          ? `${this.node} has no exports, because its top-level await has not ended`
+          : `the function that starts ${this.node} has not returned`,
+      )
+    this.#isActing = false
+    super.atRest()
+  }
+
+  packed(value: unknown, previous?: unknown): unknown {
+    return repacked(value, previous, this.sharesModules)
+  }
+
+  attempt<T>(call: string, act: () => T): T | undefined {
+    try {
+      return this.effects.attempt(act, undefined)
+    } catch (error) {
+      if (!(error instanceof DiskError))
+        this.#run.mistake ??= withPlace(`${call}() of ${this.node}: ${reasonOf(error)}`, thrownAt(error))
+      throw error
+    }
+  }
+
+  protected override dieOf(error: unknown): void {
+    // As for a process, an error of the disk that nothing catches is no bug.
+    if (error instanceof DiskError)
+      return this.effects.attempt(() => this.terminate(error.message), undefined)
+    this.#run.hasFailed = true
+    super.dieOf(error)
+  }
+
+  /** The name of the timer that starts its code. The stored runs of whole programs depend on theirs. */
+  get #launch(): string {
+    return this.#role.start === undefined ? 'launch' : 'to start'
+  }
+
+  #start(exports: unknown): unknown {
+    const { names, initial, start } = this.#role
+    const { env } = this.effects
+    const { joinedWith } = memberStatusIn(env.belongingsOf(this.node)) ?? {}
+    const members = [...(joinedWith ?? names.slice(0, initial))]
+    const member: ClusterMember = {
+      id: this.node,
+      peers: members.filter((name) => name !== this.node),
+      members,
+      version: env.version,
+      joinedLate: joinedWith !== undefined,
+      currentMembers: () => names.filter((name) => belongsToCluster(env, name)),
+      onMembershipChange: (handler) => {
+        assertFunction('onMembershipChange', handler, '({ type, id }) => server.reconfigure(type, id)')
+        this.#onMembershipChange = handler
+      },
+      loadModule,
+      ...this.#transport!.functions(),
+      ...new MemberStorage(this).functions(),
+      note: (kind, data) => this.attempt('note', () => env.note(kind, this.packed(data))),
+    }
+    const instance = start!(member, exports)
+    return isNativePromise(instance) ? instance.then(asObject) : asObject(instance)
+  }
+
+  #needs(name: 'onMessage' | 'onCall', from: NodeId | undefined): void {
+    const what = `${name} of ${this.#role.names[0]}`
+    if (from === undefined) return this.#run.has(what)
+    const sent = name === 'onCall' ? 'a call' : 'a message'
+    this.#run.lacks(what, `${this.node} got ${sent} from ${from}, but has never called ${name}(…)`)
+  }
+
+  #look(read: (exports: unknown) => unknown): void {
+    let problem: string
+    let isWithheld = false
+    this.#isViewed = true
+    try {
+      const state = read(this.exports)
+      if (typeof state === 'object' && state !== null && !('then' in state) && !Array.isArray(state)) {
+        this.#state = state as State
+        return
+      }
+      isWithheld = state === undefined && this.#run.members.get(this.node)?.instance === undefined
+      problem = `returned ${isNativePromise(state) ? 'a promise' : shown(state)}; expected an object such as { role, term }`
+    } catch (error) {
+      problem = `threw ${withPlace(String(error), thrownAt(error))}`
+    } finally {
+      this.#isViewed = false
+    }
+    const sentence = `the view of ${this.node} ${problem}`
+    this.#viewProblem = isWithheld ? undefined : sentence
+    if (this.#state === undefined) this.#run.lacks(`view of ${this.#role.names[0]}`, sentence)
+    else if (!this.effects.over) this.#run.mistake ??= sentence
+  }
+
+  async #carryOut({ method, input, needsLeader }: MemberCall): Promise<Outcome> {
+    const exports = Object(this.exports) as State
+    const state = this.shownState
+    if (this.view === undefined) return { refused: 'is not ready' }
+    if (typeof exports[method] !== 'function') return this.#lacksFunction(method)
+    this.#run.has(`function ${method}`)
+    this.#hasServed = true
+    if (needsLeader && this.#hasRole() && !isLeader(state))
+      return { refused: `has the role ${String(state!.role)}, not leader` }
+    let result: unknown
+    try {
+      result = await (exports[method] as (input: unknown) => unknown)(structuredClone(input))
+    } catch (thrown) {
+      if (isBug(thrown)) this.uncaught(thrown, 'uncaughtException')
+      return refusalIn(thrown) === undefined ? failureOf(thrown) : { refused: `refused: ${reasonOf(thrown)}` }
+    }
+    try {
+      // Sending freezes a value, and the program may still use it. Checkers take null for no value.
+      return { result: structuredClone(result) ?? null }
+    } catch {
+      this.#run.mistake ??= `${method}() of ${this.node} returned an object with functions; expected plain data`
+      return { result: null }
+    }
+  }
+
+  /** A view states the role on purpose. In an instance, the field may mean something else, such as `'primary'` or a number. */
+  #hasRole(): boolean {
+    if (this.#state !== undefined) return 'role' in this.#state
+    const role = this.shownState?.role
+    return !this.#run.isOfOldPlan && typeof role === 'string' && /^(leader|follower|candidate)$/i.test(role)
+  }
+
+  /** A member may get its functions when it has started. A function that all members lack after that would never be tested. */
+  #lacksFunction(method: string): Outcome {
+    const [has, add] = this.#role.start === undefined ? ['exports', 'export'] : ['has', 'add']
+    const refused = `${has} no function ${shown(method)}`
+    if (this.#hasServed)
+      this.#run.lacks(
+        `function ${method}`,
+        `${this.node} ${refused}; ${add} it, or remove it from the workload`,
+      )
+    return { refused }
+  }
+}
+
+async function loadModule(module: unknown): Promise<any> {
+  const incarnation = current()
+  if (incarnation?.sharesModules !== true)
+    throw new Error(
+      'loadModule() works only in a running member of cluster(function). With cluster(file), import the module in that file',
+    )
+  return incarnation.loadModule!(readModuleRequest(module, loadModule))
+}
+
+/** A function that only sets listeners and timers may return anything. */
+const asObject = (instance: unknown): unknown => (Object(instance) === instance ? instance : {})
+
+const isOfSocket = (message: unknown): boolean => isSegment(message) || isUdp(message)

@@ -1,0 +1,87 @@
+/**
+ * Tracks which call of a persisted store the running code belongs to, across `await` and timers. Its promise hooks are active only
+ * while a call is in progress. An `AsyncLocalStorage` would slow down every promise of the run.
+ */
+import v8 from 'node:v8'
+import type { Effects } from '../../machine/effects.js'
+import type { NestedCall, Write } from './write-log.js'
+
+const { promiseHooks } = v8
+
+/** The times and random numbers that a write has read. */
+export type Inputs = Partial<Record<'now' | 'random', number[]>>
+
+export interface Call {
+  readonly store: object
+  readonly write?: Write | undefined
+  readonly isAsync?: boolean
+  /** These two are present in the callback of a transaction. */
+  readonly transactionOf?: Write
+  readonly nestedCalls?: NestedCall[]
+  /** Present while a write is replayed. */
+  readonly replayedInputs?: Inputs
+  isSettled?: boolean
+}
+
+export class CallContext {
+  private running: Call | undefined
+  private readonly callOfPromise = new WeakMap<object, Call>()
+  private unsettled = 0
+  private stopHooks: (() => void) | undefined
+
+  constructor(effects: Effects) {
+    const belongings = effects.env.belongingsOf(effects.env.id)
+    belongings.get('storage-calls')?.release()
+    belongings.set('storage-calls', this)
+    effects.$recorder = this
+  }
+
+  get current(): Call | undefined {
+    return this.running?.isSettled ? undefined : this.running
+  }
+
+  /** Runs the method of a call. Call `settle` when it has ended. */
+  begin<T>(call: Call, act: () => T): T {
+    if (this.unsettled++ === 0) this.stopHooks = promiseHooks.createHook(this.hooks) as () => void
+    return this.within(call, act)
+  }
+
+  settle(call: Call): void {
+    call.isSettled = true
+    if (--this.unsettled === 0) this.release()
+  }
+
+  within<T>(call: Call | undefined, act: () => T): T {
+    const outer = this.running
+    this.running = call
+    try {
+      return act()
+    } finally {
+      this.running = outer
+    }
+  }
+
+  /** Returns the callback for a timer, which belongs to the call that sets it. */
+  bind(act: () => void): () => void {
+    const call = this.current
+    return call === undefined ? act : () => this.within(call, act)
+  }
+
+  /** Records a time or a random number for the current write, or returns the recorded one. */
+  read(source: keyof Inputs, value: number): number {
+    const call = this.current
+    if (call?.write !== undefined) (call.write.inputs[source] ??= []).push(value)
+    return call?.replayedInputs?.[source]?.shift() ?? value
+  }
+
+  release(): void {
+    this.stopHooks?.()
+    this.stopHooks = undefined
+  }
+
+  private readonly hooks: v8.HookCallbacks = {
+    init: (promise) => void (this.running && this.callOfPromise.set(promise, this.running)),
+    before: (promise) => void (this.running = this.callOfPromise.get(promise)),
+    after: () => void (this.running = undefined),
+  }
+}

@@ -1,0 +1,36 @@
+import { StepQueue, type StorageTiming } from '../../machine/storage-timing.js'
+
+/** The path between a member and one store. Writes become durable in their order. A read waits for earlier writes, because it may have seen them. */
+export class Connection {
+  private readonly commits: StepQueue
+  private readonly results: StepQueue | undefined
+  /** The calls that wait for the last write that is not yet durable. */
+  private waiting: (() => void)[] | undefined
+
+  /** @param isOrdered - whether results arrive in the order of the calls */
+  constructor(
+    private readonly timing: StorageTiming,
+    isOrdered: boolean,
+  ) {
+    this.commits = new StepQueue(timing)
+    this.results = isOrdered ? new StepQueue(timing) : undefined
+  }
+
+  /**
+   * Calls `complete` when the result of a call arrives.
+   *
+   * @param commit - makes a write durable
+   */
+  send(call: string, commit: (() => void) | undefined, complete: () => void, ending = 'completes'): void {
+    const { timing } = this
+    const respond = (): void =>
+      (this.results ?? new StepQueue(timing)).add(timing.draw('result'), `${call} ${ending}`, complete)
+    if (commit === undefined) return this.waiting === undefined ? respond() : void this.waiting.push(respond)
+    const waiting = (this.waiting = [respond])
+    this.commits.add(timing.draw('write'), `${call} reaches the disk`, () => {
+      if (this.waiting === waiting) this.waiting = undefined
+      commit()
+      for (const next of waiting) next()
+    })
+  }
+}

@@ -1,0 +1,135 @@
+import { refuseUnknownFields, shown } from '../../../engine/input/index.js'
+import { unpacked } from '../carried.js'
+import type { ClusterMember } from '../cluster-member.js'
+import type { MemberSite } from '../member-site.js'
+import { findCaller } from '../../node/caller.js'
+import { CallContext } from './call-context.js'
+import { persistAsInModel1, replayAsInModel1 } from './model-1.js'
+import { PersistedStore, type PersistOptions } from './persisted-store.js'
+import { StoreFiles } from './store-files.js'
+import type { Methods, RecordedCall } from './values.js'
+import { WriteLog } from './write-log.js'
+
+const STORE = 'store'
+
+/** A write of `store`. One without the field `value` deletes its key. */
+interface Write {
+  readonly key: string
+  readonly value?: unknown
+}
+
+/** Gives one incarnation of a member access to its simulated disk. */
+export class MemberStorage {
+  private values: Map<string, unknown> | undefined
+  private readonly openFiles: string[] = []
+  private context: CallContext | undefined
+
+  constructor(private readonly site: MemberSite) {}
+
+  /** Returns the functions for the member's code. */
+  functions(): Pick<ClusterMember, 'store' | 'persist'> {
+    const persist: ClusterMember['persist'] = (store, writes, options = {}) => {
+      const caller = findCaller(persist)
+      return this.persist(
+        store as Methods,
+        writes,
+        options,
+        `${caller?.getLineNumber()}:${caller?.getColumnNumber()}`,
+      ) as Promise<typeof store>
+    }
+    return {
+      store: {
+        get: <T>(key: string) => unpacked(this.read().get(key)) as T | undefined,
+        keys: () => [...this.read().keys()],
+        set: (key, value, options) =>
+          this.write({ key, value: this.site.packed(value, this.values?.get(key)) }, options),
+        delete: (key, options) => this.write({ key }, options),
+        flush: () => this.flush(STORE),
+      },
+      persist,
+    }
+  }
+
+  private read(): Map<string, unknown> {
+    if (this.values === undefined) {
+      const writes = this.recover<Write>(STORE)
+      this.values = new Map()
+      for (const write of writes) this.apply(write)
+    }
+    return this.values
+  }
+
+  private apply(write: Write): void {
+    if ('value' in write) this.read().set(write.key, write.value)
+    else this.read().delete(write.key)
+  }
+
+  private write(write: Write, options: { readonly flush?: boolean } | undefined): void {
+    this.read()
+    this.site.attempt('store.set', () => {
+      if (options !== undefined) refuseUnknownFields('store.set', options, { flush: true })
+      this.site.effects.env.disk.append(STORE, write)
+    })
+    this.apply(write)
+    if (options?.flush !== false) this.flush(STORE)
+  }
+
+  /** @param position - the line and column of the call */
+  private async persist(
+    store: Methods,
+    writes: readonly string[],
+    options: PersistOptions,
+    position: string,
+  ): Promise<Methods> {
+    const { site, openFiles } = this
+    site.attempt('persist', () => checkMethods(store, writes, options))
+    if (site.effects.over) return store
+    const listed = [...new Set(options.flushedBy === undefined ? writes : [...writes, options.flushedBy])]
+    const timing = site.threads.storage
+    if (timing === undefined) {
+      const name = openFiles.length === 0 ? 'persisted' : `persisted-${openFiles.length + 1}`
+      openFiles.push(name)
+      for (const call of this.recover<RecordedCall>(name)) await replayAsInModel1(store, call)
+      return persistAsInModel1(site, store, listed, name, options.flushedBy)
+    }
+    const file = StoreFiles.of(site.effects.env).open({ name: options.name, position, writes }, openFiles)
+    openFiles.push(file.name)
+    const context = (this.context ??= new CallContext(site.effects))
+    const log = new WriteLog(site, store, file, context)
+    await log.restore(this.recover(file.name))
+    new PersistedStore({ site, store, file, context, log, timing }, options).wrap(store, listed)
+    return store
+  }
+
+  private recover<R>(file: string): readonly R[] {
+    const { effects } = this.site
+    return effects.attempt(() => effects.env.disk.recover<R>(file), [])
+  }
+
+  private flush(file: string): void {
+    const { effects } = this.site
+    // Behind an asynchronous adapter, a slow disk delays the adapter's promise instead of the member.
+    const blocks = this.context?.current?.isAsync !== true
+    effects.attempt(
+      () => (blocks ? effects.env.disk.flushOnly([file]) : effects.env.disk.completeFlush(file)),
+      undefined,
+    )
+  }
+}
+
+function checkMethods(store: Methods, writes: readonly string[], options: PersistOptions): void {
+  refuseUnknownFields('persist', options, { flushedBy: true, ordered: true, name: true })
+  for (const [option, type] of [
+    ['ordered', 'boolean'],
+    ['name', 'string'],
+  ] as const)
+    if (options[option] !== undefined && typeof options[option] !== type)
+      throw new TypeError(`${option} must be a ${type}, but got ${shown(options[option])}`)
+  if (!Array.isArray(writes))
+    throw new TypeError(
+      `found ${shown(writes)}; expected the names of the methods that write, such as ['set']`,
+    )
+  for (const name of [...(writes as readonly string[]), options.flushedBy])
+    if (name !== undefined && typeof store?.[name] !== 'function')
+      throw new TypeError(`found ${shown(name)}; expected the name of a method of the store`)
+}

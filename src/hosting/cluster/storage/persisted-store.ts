@@ -1,0 +1,228 @@
+/** Makes an in-memory store behave like a database. A method runs at its call, a write becomes durable later, and the result arrives later still. */
+import { types } from 'node:util'
+import { formatCall, type StorageTiming } from '../../machine/storage-timing.js'
+import { current } from '../../node/incarnation.js'
+import { inContextOf } from '../../node/stand-ins/globals.js'
+import { isObject } from '../../node/stand-ins/route.js'
+import type { MemberSite } from '../member-site.js'
+import type { Call, CallContext } from './call-context.js'
+import { Connection } from './connection.js'
+import type { StoreFile } from './store-files.js'
+import {
+  copyData,
+  isFunction,
+  isThenable,
+  listMethods,
+  type Method,
+  type Methods,
+  observe,
+} from './values.js'
+import type { Write, WriteLog } from './write-log.js'
+
+export interface PersistOptions {
+  readonly flushedBy?: string
+  readonly ordered?: boolean
+  readonly name?: string
+}
+
+interface Parts {
+  readonly site: MemberSite
+  readonly store: Methods
+  readonly file: StoreFile
+  readonly context: CallContext
+  readonly log: WriteLog
+  readonly timing: StorageTiming
+}
+
+/** A call of the member. */
+interface Invocation extends Call {
+  readonly method: PropertyKey
+  readonly given: readonly unknown[]
+  isAsync: boolean
+  write?: Write
+  /** Whether the method has returned something other than a promise. */
+  hasReturned?: boolean
+  hasCalledBack?: boolean
+  outcome?: { readonly hasFailed: boolean; readonly value: unknown; readonly at: number }
+}
+
+export class PersistedStore {
+  private readonly connection: Connection
+  /** The writes that have begun and are not durable, in order. */
+  private readonly uncommitted = new Set<Write>()
+  /** The wrappers of functions that reads have got. `off(listener)` needs the same one as `on(listener)`. */
+  private readonly listeners = new WeakMap<Method, Method>()
+
+  constructor(
+    private readonly parts: Parts,
+    private readonly options: PersistOptions,
+  ) {
+    this.connection = new Connection(parts.timing, options.ordered ?? true)
+  }
+
+  /** Replaces the methods of the store, or of one of its iterators. */
+  wrap(object: Methods, writes: readonly PropertyKey[]): void {
+    const { store, file } = this.parts
+    for (const method of new Set([...listMethods(object), ...writes])) {
+      const original = object[method]
+      const isWrite = writes.includes(method)
+      const isDeclaredAsync = types.isAsyncFunction(original) && !types.isGeneratorFunction(original)
+      const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
+        const isAsync = isDeclaredAsync || file.styles.get(method) === 'promise'
+        return this.invoke({ store, method, given, isAsync }, original.bind(isWrite ? object : self), isWrite)
+      }
+      const attributes = Object.hasOwn(object, method) ? {} : { writable: true, configurable: true }
+      Object.defineProperty(object, method, { value: new Proxy(original, { apply }), ...attributes })
+    }
+  }
+
+  private invoke(call: Invocation, original: Method, isWrite: boolean): unknown {
+    const { site, store, context, log, timing } = this.parts
+    const { method, given } = call
+    const outer = context.current
+    if (outer?.store === store) {
+      if (isWrite && outer.nestedCalls) return log.recordNested(outer, -1, String(method), given, original)
+      if (!isWrite || outer.write) return original(...given)
+    }
+    // Views and checks read the store directly.
+    if (!isWrite && (site.isViewed || current()?.effects !== site.effects)) return original(...given)
+    if (this.options.ordered !== false || !call.isAsync) return this.start(call, original, isWrite)
+    const delayed = { ...call, given: copyData(given) }
+    return new Promise<void>((resolve) =>
+      timing.after(timing.draw('result'), `${formatCall(method, given)} begins`, resolve),
+    ).then(() => this.start(delayed, original, isWrite))
+  }
+
+  private start(call: Invocation, original: Method, isWrite: boolean): unknown {
+    const { site, store, context, log, file } = this.parts
+    try {
+      if (isWrite) this.uncommitted.add((call.write = log.begin(String(call.method), call.given)))
+    } catch (error) {
+      return this.fail(call, error as Error)
+    }
+    const { write } = call
+    const values = call.given.map((one, i) => (isFunction(one) ? this.wrapCallback(one, call, i) : one))
+    const run = (): unknown => {
+      const result = original(...values)
+      // The thenable of a read may be a query builder, which must keep its methods.
+      return isWrite && isThenable(result) && !types.isPromise(result) ? Promise.resolve(result) : result
+    }
+    const settle = (hasFailed: boolean, value: unknown): void => {
+      context.settle(call)
+      if (write !== undefined) log.settle(write, hasFailed, value)
+      call.outcome = {
+        hasFailed,
+        value: call.isAsync && !hasFailed ? copyData(value) : value,
+        at: site.effects.uptime(),
+      }
+    }
+    let result: unknown
+    try {
+      result = observe(() => context.begin(call, run), settle)
+    } finally {
+      call.isAsync = types.isPromise(result)
+      call.hasReturned = !call.isAsync
+      if (write !== undefined) this.afterReturn(call, write)
+    }
+    if (types.isPromise(result)) {
+      file.styles.set(call.method, 'promise')
+      return this.complete(call, result)
+    }
+    if (isObject(result) && Symbol.asyncIterator in result && 'next' in result && result !== store)
+      this.wrap(result as unknown as Methods, [])
+    return result
+  }
+
+  /** Commits a synchronous write. One that has yet to call its callback is asynchronous. */
+  private afterReturn(call: Invocation, write: Write): void {
+    if (call.isAsync) return this.parts.log.noteReturn(write)
+    if (call.hasCalledBack || !isFunction(call.given.at(-1))) return this.commit(write, true)
+    this.connection.send(
+      labelOf(call),
+      () => this.commit(write, false),
+      () => {},
+    )
+  }
+
+  /** Reports an error of the disk in the way in which the method reports its own errors. */
+  private fail(call: Invocation, error: Error): unknown {
+    const callback = call.given.at(-1)
+    const label = labelOf(call)
+    if (call.isAsync)
+      return new Promise((_, reject) => this.connection.send(label, undefined, () => reject(error), 'fails'))
+    if (!isFunction(callback) || this.parts.file.styles.get(call.method) !== 'callback') throw error
+    return this.connection.send(label, undefined, () => callback(error), 'fails')
+  }
+
+  private complete(call: Invocation, result: Promise<unknown>): Promise<unknown> {
+    const { write } = call
+    const label = labelOf(call)
+    const begun = this.parts.site.effects.uptime()
+    const commit = write && (() => this.commit(write, false))
+    return new Promise((resolve, reject) => {
+      const deliver = (): void => (call.outcome!.hasFailed ? reject : resolve)(call.outcome!.value)
+      // A method that waits for something else must not block the connection. It queues again when it has ended.
+      const requeue = (): void => this.connection.send(label, commit, deliver)
+      this.connection.send(label, commit, () => {
+        const isComplete = write ? write.isCommitted : call.outcome?.at === begun
+        if (isComplete) deliver()
+        else result.then(requeue, requeue)
+      })
+    })
+  }
+
+  /** Makes a write durable, and all earlier ones. @param blocks - whether a slow disk blocks the member */
+  private commit(write: Write, blocks: boolean): void {
+    const {
+      site: { effects },
+      file,
+      log,
+    } = this.parts
+    const { flushedBy = write.call.method } = this.options
+    for (const earlier of this.uncommitted.has(write) ? this.uncommitted : [write]) {
+      this.uncommitted.delete(earlier)
+      log.append(earlier)
+      if (earlier === write) break
+    }
+    const { disk } = effects.env
+    if (write.call.method === flushedBy)
+      effects.attempt(() => (blocks ? disk.flushOnly([file.name]) : disk.completeFlush(file.name)), undefined)
+  }
+
+  /** Wraps a function that the member passes to the store: a callback in Node's style, a listener, an updater or a transaction. */
+  private wrapCallback(callback: Method, call: Invocation, position: number): Method {
+    const { context, log, file } = this.parts
+    const { write } = call
+    if (write === undefined && this.listeners.has(callback)) return this.listeners.get(callback)!
+    const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
+      const run = (values: unknown[]): unknown => callback.apply(self, values)
+      const incarnation = current()
+      // A listener runs within another call of the store.
+      if (
+        call.hasReturned &&
+        position === call.given.length - 1 &&
+        context.current === undefined &&
+        incarnation
+      ) {
+        const values = copyData(given)
+        file.styles.set(call.method, 'callback')
+        return this.connection.send(
+          labelOf(call),
+          undefined,
+          inContextOf(incarnation, () => run(values)),
+        )
+      }
+      if (write === undefined || call.isSettled) return context.within(undefined, () => run(given))
+      call.hasCalledBack = true
+      // The callback may mean that the write is done.
+      if (!call.isAsync) this.commit(write, true)
+      const isTransaction = call.method !== this.options.flushedBy && (position === 0 || isObject(given[0]))
+      return log.recordCallback(write, given, isTransaction, run)
+    }
+    const wrapper = new Proxy(callback, { apply })
+    if (write === undefined) this.listeners.set(callback, wrapper)
+    return wrapper
+  }
+}
+
+const labelOf = ({ method, given }: Invocation): string => formatCall(method, given)

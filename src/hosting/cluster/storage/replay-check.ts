@@ -1,0 +1,152 @@
+/** Detects a write whose replay has another effect than its first execution. It compares results, and samples of the store's public fields. */
+import { types } from 'node:util'
+import { hashString, mix } from '../../../engine/kernel/hash.js'
+import { isObject } from '../../node/stand-ins/route.js'
+import type { StoreFile } from './store-files.js'
+import { isFunction, isPlainData, listMethods, type Methods, type RecordedCall } from './values.js'
+
+/** The number of calls of each method whose effect is sampled. A method with a callback, or with an effect after its return, is always sampled. */
+const SAMPLED_CALLS = 2
+const MAX_VALUES_OF_FIELD = 500
+
+/** The hashes of the store's fields. A field that is too large has none. */
+type Hashes = ReadonlyMap<string, number>
+
+/** Writes whose methods have run at the same time. Usually it is a single write. */
+interface Group {
+  size: number
+  readonly before: Hashes | undefined
+  /** After the last method has returned its promise. The member may then change data that it shares with the store. */
+  onReturn?: Hashes
+  after?: Hashes
+}
+
+export interface Evidence {
+  readonly method: string
+  readonly version: string | undefined
+  readonly group: Group
+  hasFailed?: boolean
+  /** The result, unless it is an object. */
+  result?: unknown
+  returnsHandle?: boolean
+}
+
+export class ReplayCheck {
+  private unsettled = 0
+  private group!: Group
+  private readonly samplesLeft = new Map<string, number>()
+  private replayed: { readonly group: Group; readonly before: Hashes | undefined; count: number } | undefined
+
+  /** @param version - that of the member's code. Another version may keep the same data in another form */
+  constructor(
+    private readonly store: Methods,
+    private readonly file: StoreFile,
+    private readonly version: string | undefined,
+  ) {}
+
+  begin({ method, callbacks }: RecordedCall): Evidence {
+    if (this.unsettled++ === 0) {
+      const left = this.samplesLeft.get(method) ?? SAMPLED_CALLS
+      this.samplesLeft.set(method, left - 1)
+      this.group = { size: 0, before: left > 0 || callbacks ? hashFields(this.store) : undefined }
+    }
+    this.group.size++
+    return { method, version: this.version, group: this.group }
+  }
+
+  noteReturn({ group }: Evidence): void {
+    if (group.before !== undefined) group.onReturn = hashFields(this.store)
+  }
+
+  settle(evidence: Evidence, hasFailed: boolean, value: unknown): void {
+    const { group, method } = evidence
+    Object.assign(evidence, {
+      hasFailed,
+      result: primitiveOf(value),
+      returnsHandle: !hasFailed && value !== this.store && isHandle(value),
+    })
+    if (--this.unsettled > 0 || group.before === undefined) return
+    const after = (group.after = hashFields(this.store))
+    if ([...(group.onReturn ?? [])].some(([field, hash]) => after.get(field) !== hash))
+      this.samplesLeft.set(method, Infinity)
+  }
+
+  beforeReplay({ group }: Evidence): void {
+    if (this.replayed?.group !== group)
+      this.replayed = { group, before: group.after && hashFields(this.store), count: 0 }
+  }
+
+  afterReplay(evidence: Evidence, hasFailed: boolean, value: unknown): void {
+    const problem = this.findProblem(evidence, hasFailed, value)
+    if (problem !== undefined)
+      this.file.reportMismatch(`persist cannot replay ${evidence.method}() after a restart: ${problem}`)
+  }
+
+  private findProblem(evidence: Evidence, hasFailed: boolean, value: unknown): string | undefined {
+    const { group } = evidence
+    if (hasFailed && !evidence.hasFailed)
+      return `it threw ${String(value)}. Open the store before you pass it to persist`
+    if (evidence.returnsHandle)
+      return 'it returns an object whose calls are not recorded. List the methods of the store that this object calls'
+    if (evidence.version !== this.version) return undefined
+    const remedy =
+      group.size > 1
+        ? 'Its calls have overlapped, so list only methods that change the data before their first await'
+        : 'A write may depend only on its arguments, the store, the clock and random numbers'
+    if (hasFailed !== evidence.hasFailed || !Object.is(primitiveOf(value), evidence.result))
+      return `it had another result. ${remedy}`
+    const field = ++this.replayed!.count === group.size ? this.findOtherField(group) : undefined
+    return field && `it left other data in the field "${field}". ${remedy}`
+  }
+
+  /** Returns a field that was equal before the writes of a group, and differs after them. */
+  private findOtherField(group: Group): string | undefined {
+    const { before } = this.replayed!
+    if (before === undefined) return undefined
+    return [...hashFields(this.store)].find(
+      ([field, hash]) =>
+        before.get(field) === group.before!.get(field) &&
+        (group.after!.get(field) ?? hash) !== hash &&
+        group.after!.get(field) !== group.before!.get(field) &&
+        group.onReturn?.get(field) !== hash,
+    )?.[0]
+  }
+}
+
+const primitiveOf = (value: unknown): unknown => (Object(value) === value ? undefined : value)
+
+/** Returns whether a result has async methods, as a chained batch has. */
+const isHandle = (value: unknown): boolean =>
+  isObject(value) &&
+  !isPlainData(value) &&
+  !ArrayBuffer.isView(value) &&
+  listMethods(value).some((name) => types.isAsyncFunction(Reflect.get(value, name)))
+
+function hashFields(store: object): Hashes {
+  const hashes = new Map<string, number>()
+  for (const field of Object.keys(store)) {
+    const value: unknown = Object.getOwnPropertyDescriptor(store, field)!.value
+    const hash = isFunction(value) ? undefined : hashData(value)
+    if (hash !== undefined) hashes.set(field, hash)
+  }
+  return hashes
+}
+
+/** Hashes plain data, maps, sets and dates. Other instances, such as timers and locks, differ after any restart. */
+function hashData(root: unknown): number | undefined {
+  const queue = [root]
+  let hash = 0
+  for (const value of queue) {
+    const items = itemsOf(value)
+    for (const item of items) if (queue.push(item) > MAX_VALUES_OF_FIELD) return undefined
+    hash = mix(hash, hashString(String(primitiveOf(value)).slice(-200)) + queue.length)
+  }
+  return hash
+}
+
+function itemsOf(value: unknown): Iterable<unknown> {
+  if (!isObject(value)) return []
+  if (Array.isArray(value) || types.isMap(value) || types.isSet(value)) return value as Iterable<unknown>
+  if (types.isDate(value)) return [value.getTime()]
+  return isPlainData(value) ? Object.entries(value) : []
+}

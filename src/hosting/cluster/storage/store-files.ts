@@ -1,0 +1,57 @@
+import type { Belonging, HostEnv } from '../../../engine/kernel/host-env.js'
+
+/** The facts by which a store is recognised after a restart. */
+interface Identity {
+  readonly name: string | undefined
+  /** The line and column of the call of `persist`. */
+  readonly position: string
+  readonly writes: readonly string[]
+}
+
+export interface StoreFile {
+  readonly name: string
+  readonly identity: Identity
+  /** How each asynchronous method has delivered its result. An error of the disk takes the same way. */
+  readonly styles: Map<PropertyKey, 'promise' | 'callback'>
+  /** Reports that a restart may have restored other data. */
+  readonly reportMismatch: (text: string) => void
+}
+
+const KEY = 'persisted-stores'
+
+/** The files of a node's persisted stores. A member may open its stores in another order after a restart. */
+export class StoreFiles implements Belonging {
+  inaccuracy: string | undefined
+  private readonly files: StoreFile[] = []
+
+  static of(env: HostEnv): StoreFiles {
+    const belongings = env.belongingsOf(env.id)
+    if (!belongings.has(KEY)) belongings.set(KEY, new StoreFiles())
+    return belongings.get(KEY) as StoreFiles
+  }
+
+  /** @param taken - the files that this start of the member has already opened */
+  open(identity: Identity, taken: readonly string[]): StoreFile {
+    const { files } = this
+    const { name, position, writes } = identity
+    const candidates = files.filter((file) => file.identity.name === name && !taken.includes(file.name))
+    // Another version of the member may open the store at another line, and with more methods.
+    const known =
+      candidates.find(
+        ({ identity: other }) => other.position === position && String(other.writes) === String(writes),
+      ) ??
+      candidates.find(
+        ({ identity: other }) => name !== undefined || other.writes.some((method) => writes.includes(method)),
+      )
+    if (known !== undefined) return known
+    files.push({
+      name: files.length === 0 ? 'persisted' : `persisted-${files.length + 1}`,
+      identity,
+      styles: new Map(),
+      reportMismatch: (text) => void (this.inaccuracy ??= text),
+    })
+    return files.at(-1)!
+  }
+
+  release(): void {}
+}

@@ -1,0 +1,94 @@
+/** Inspects and copies the arguments and results of a persisted store's methods. */
+import { types } from 'node:util'
+import { isObjectPrototype } from '../../../engine/input/any-realm.js'
+import { isObject } from '../../node/stand-ins/route.js'
+import type { MemberSite } from '../member-site.js'
+
+export type Method = (...given: unknown[]) => unknown
+export type Methods = Record<PropertyKey, Method>
+
+export interface RecordedCall {
+  readonly method: string
+  readonly given: readonly unknown[]
+  /** The positions of the arguments that were functions. */
+  readonly callbacks?: readonly number[]
+}
+
+export const isFunction = (value: unknown): value is Method => typeof value === 'function'
+
+export const isThenable = (value: unknown): value is PromiseLike<unknown> =>
+  isFunction((value as Partial<PromiseLike<unknown>> | null | undefined)?.then)
+
+const isRootPrototype = (prototype: object | null): boolean =>
+  prototype === null || isObjectPrototype(prototype)
+
+/** Returns whether a value is an array, or a plain object without methods. */
+export const isPlainData = (value: unknown): value is Record<string, unknown> =>
+  Array.isArray(value) ||
+  (isObject(value) &&
+    isRootPrototype(Reflect.getPrototypeOf(value)) &&
+    !Object.values(value).some(isFunction))
+
+/** @param previous - an earlier call, whose unchanged arguments are shared */
+export function recordCall(
+  site: MemberSite,
+  method: string,
+  given: readonly unknown[],
+  previous?: RecordedCall,
+): RecordedCall {
+  const values = given.map((one, i) => (isFunction(one) ? null : site.packed(one, previous?.given[i])))
+  if (!given.some(isFunction)) return { method, given: values }
+  return { method, given: values, callbacks: given.flatMap((one, i) => (isFunction(one) ? i : [])) }
+}
+
+/** Copies the data in a result. Instances of classes stay, because they may be handles or have private fields. */
+export function copyData<T>(value: T, copies?: Map<unknown, unknown>): T {
+  if (!isObject(value)) return value
+  const seen = copies ?? new Map<unknown, unknown>()
+  if (seen.has(value)) return seen.get(value) as T
+  if ((types.isMap(value) || types.isSet(value)) && ['Map', 'Set'].includes(value.constructor.name))
+    return Reflect.construct(value.constructor, [copyData([...value], seen.set(value, value))]) as T
+  if (!isPlainData(value)) return value
+  const copy = (
+    Array.isArray(value) ? value.slice() : Object.setPrototypeOf({ ...value }, Reflect.getPrototypeOf(value))
+  ) as Record<PropertyKey, unknown>
+  seen.set(value, copy)
+  for (const key of Array.isArray(copy) ? copy.keys() : Object.keys(copy))
+    copy[key] = copyData(copy[key], seen)
+  return copy as T
+}
+
+/** Returns the names of the own and inherited methods of an object. It calls no getter. */
+export function listMethods(object: object): PropertyKey[] {
+  const isMethod = new Map<PropertyKey, boolean>([['constructor', false]])
+  for (
+    let holder: object | null = object;
+    holder === object || !isRootPrototype(holder);
+    holder = Reflect.getPrototypeOf(holder!)
+  )
+    for (const name of Reflect.ownKeys(holder!))
+      if (!isMethod.has(name))
+        isMethod.set(name, isFunction(Object.getOwnPropertyDescriptor(holder, name)!.value))
+  return [...isMethod.keys()].filter((name) => isMethod.get(name))
+}
+
+/** Calls `act`, and returns or throws what it does. `onSettled` is called at once, or when the returned promise settles. */
+export function observe(
+  act: () => unknown,
+  onSettled: (hasFailed: boolean, value: unknown) => void,
+): unknown {
+  let result: unknown
+  try {
+    result = act()
+  } catch (error) {
+    onSettled(true, error)
+    throw error
+  }
+  if (types.isPromise(result))
+    result.then(
+      (value) => onSettled(false, value),
+      (error) => onSettled(true, error),
+    )
+  else onSettled(false, result)
+  return result
+}

@@ -1,0 +1,227 @@
+/** Records each write with everything that it got from outside. A replay then gives the same data, and calls no function of the member. */
+import { isObject } from '../../node/stand-ins/route.js'
+import { unpacked } from '../carried.js'
+import type { MemberSite } from '../member-site.js'
+import type { Call, CallContext, Inputs } from './call-context.js'
+import { type Evidence, ReplayCheck } from './replay-check.js'
+import type { StoreFile } from './store-files.js'
+import {
+  isFunction,
+  isPlainData,
+  isThenable,
+  type Method,
+  type Methods,
+  observe,
+  recordCall,
+  type RecordedCall,
+} from './values.js'
+
+/** A call in the callback of a transaction. */
+export interface NestedCall extends RecordedCall {
+  /** The position of its receiver among the callback's arguments, or -1 for the store. */
+  readonly target: number
+  isAsync?: boolean
+}
+
+/** The effects of one call of a write's callback. Values are packed. */
+interface CallbackResult {
+  readonly nestedCalls: readonly NestedCall[]
+  readonly hasFailed: boolean
+  readonly value: unknown
+  /** The position of the argument that it has returned, or -1. */
+  readonly returnedArgument: number
+  readonly argumentsAfter: readonly unknown[]
+}
+
+export interface Write {
+  readonly call: RecordedCall
+  readonly inputs: Inputs
+  /** A callback that has not ended has no entry. */
+  readonly callbackResults: (CallbackResult | undefined)[]
+  readonly evidence: Evidence
+  isSettled?: boolean
+  /** Whether the log has its final record. */
+  isCommitted?: boolean
+}
+
+/** The key of the part of a record that reports do not show: the state of the write when the record was appended. */
+const STATE = Symbol('seedbed.write')
+
+type LogRecord = RecordedCall & { readonly [STATE]: Write }
+
+export class WriteLog {
+  private readonly check: ReplayCheck
+  /** The last call of each method with each key. */
+  private readonly lastCalls = new Map<string, RecordedCall>()
+
+  constructor(
+    private readonly site: MemberSite,
+    private readonly store: Methods,
+    private readonly file: StoreFile,
+    private readonly context: CallContext,
+  ) {
+    this.check = new ReplayCheck(store, file, site.effects.env.version)
+  }
+
+  /** @throws DiskFullError */
+  begin(method: string, given: readonly unknown[]): Write {
+    const { site, lastCalls } = this
+    site.attempt(method, () => site.effects.env.disk.assertSpace(this.file.name))
+    const key = typeof given[0] === 'string' && given.length > 1 ? `${method} ${given[0]}` : method
+    const call = recordCall(site, method, given, lastCalls.get(key))
+    lastCalls.set(key, call)
+    return { call, inputs: {}, callbackResults: [], evidence: this.check.begin(call) }
+  }
+
+  /** Call it when the method has returned a promise. */
+  noteReturn({ evidence }: Write): void {
+    this.check.noteReturn(evidence)
+  }
+
+  settle(write: Write, hasFailed: boolean, value: unknown): void {
+    write.isSettled = true
+    this.check.settle(write.evidence, hasFailed, value)
+  }
+
+  /** Appends the record of a write. An unfinished write gets another one later. */
+  append(write: Write): void {
+    const { site } = this
+    if (write.isCommitted) return
+    write.isCommitted = write.isSettled === true
+    const state = write.isCommitted ? write : { ...write, callbackResults: [...write.callbackResults] }
+    const record: LogRecord = Object.assign({ [STATE]: state }, write.call)
+    site.attempt(write.call.method, () => site.effects.env.disk.append(this.file.name, record, false))
+  }
+
+  /** Runs a callback of a write. Records its result, its changes to its arguments and, for a transaction, its calls. */
+  recordCallback(
+    write: Write,
+    given: unknown[],
+    isTransaction: boolean,
+    run: (values: unknown[]) => unknown,
+  ): unknown {
+    const { store, site, context } = this
+    const nestedCalls: NestedCall[] = []
+    const transaction: Call = { store, nestedCalls, transactionOf: write }
+    const index = write.callbackResults.push(undefined) - 1
+    const isHandle = (one: unknown): one is Methods =>
+      isTransaction && isObject(one) && one !== store && !isPlainData(one) && !ArrayBuffer.isView(one)
+    const values = given.map((one, i) => (isHandle(one) ? this.spyOn(one, transaction, i) : one))
+    const pack = (value: unknown): unknown => (isStorable(value) ? site.packed(value) : undefined)
+    return observe(
+      () => context.within(isTransaction ? transaction : undefined, () => run(values)),
+      (hasFailed, value) => {
+        transaction.isSettled = true
+        const returnedArgument = isObject(value) ? values.indexOf(value) : -1
+        const argumentsAfter = given.map((one) => (isPlainData(one) ? pack(one) : undefined))
+        write.callbackResults[index] = {
+          nestedCalls,
+          hasFailed,
+          returnedArgument,
+          argumentsAfter,
+          value: returnedArgument < 0 ? pack(value) : undefined,
+        }
+      },
+    )
+  }
+
+  recordNested(
+    transaction: Call,
+    target: number,
+    method: string,
+    given: readonly unknown[],
+    original: Method,
+  ): unknown {
+    const { context } = this
+    const nested: NestedCall = { target, ...recordCall(this.site, method, given) }
+    const call: Call = { store: this.store, write: transaction.transactionOf }
+    transaction.nestedCalls!.push(nested)
+    const result = observe(
+      () => context.begin(call, () => original(...given)),
+      () => context.settle(call),
+    )
+    nested.isAsync = isThenable(result)
+    return result
+  }
+
+  /** Replays the durable writes, one after the other. */
+  async restore(records: readonly LogRecord[]): Promise<void> {
+    const { context, store, check } = this
+    const durable = new Map<RecordedCall, Write>()
+    for (const { [STATE]: write } of records) {
+      // A transaction takes effect at its end.
+      if (write.callbackResults.some((result) => result?.nestedCalls.length)) durable.delete(write.call)
+      durable.set(write.call, write)
+    }
+    for (const { call: recorded, inputs, callbackResults, evidence, isSettled } of durable.values()) {
+      const call: Call = {
+        store,
+        replayedInputs: { now: inputs.now?.slice(), random: inputs.random?.slice() },
+      }
+      let next = 0
+      const values = argumentsOf(recorded, (...given) =>
+        call.isSettled ? undefined : this.replayCallback(callbackResults[next++], given),
+      )
+      let hasFailed = false
+      let value: unknown
+      check.beforeReplay(evidence)
+      try {
+        value = context.begin(call, () => store[recorded.method](...values))
+        if (isThenable(value)) value = await value
+      } catch (error) {
+        ;[hasFailed, value] = [true, error]
+      }
+      context.settle(call)
+      if (isSettled) check.afterReplay(evidence, hasFailed, value)
+    }
+  }
+
+  private spyOn(handle: Methods, transaction: Call, target: number): Methods {
+    return new Proxy(handle, {
+      get: (_, name) => {
+        if (!isFunction(handle[name]) || name === 'constructor') return handle[name]
+        const original = handle[name].bind(handle)
+        if (typeof name === 'symbol' || transaction.isSettled) return original
+        return (...given: unknown[]) => this.recordNested(transaction, target, name, given, original)
+      },
+    })
+  }
+
+  /** Stands in for a callback. @param from - the first nested call that has yet to be replayed */
+  private replayCallback(result: CallbackResult | undefined, given: unknown[], from = 0): unknown {
+    if (result === undefined) throw new Error('the member has crashed during this callback')
+    for (let i = from; i < result.nestedCalls.length; i++) {
+      const nested = result.nestedCalls[i]
+      const receiver = (given[nested.target] ?? this.store) as Methods
+      // The callback has handled the error of a call, or has failed by it.
+      const done = new Promise((resolve) =>
+        resolve(receiver[nested.method](...argumentsOf(nested, () => {}))),
+      ).catch(() => {})
+      if (nested.isAsync) return done.then(() => this.replayCallback(result, given, i + 1))
+    }
+    result.argumentsAfter.forEach(
+      (data, i) => data && overwrite(given[i] as Record<string, unknown>, unpacked(data)),
+    )
+    if (result.hasFailed) throw unpacked(result.value)
+    return given[result.returnedArgument] ?? unpacked(result.value)
+  }
+}
+
+function argumentsOf({ given, callbacks = [] }: RecordedCall, callback: Method): unknown[] {
+  const values = unpacked(given) as unknown[]
+  for (const i of callbacks) values[i] = callback
+  return values
+}
+
+/** A callback may return anything by accident, such as a timer. */
+const isStorable = (value: unknown, depth = 0): boolean =>
+  isObject(value)
+    ? depth < 32 && !isThenable(value) && Object.values(value).every((one) => isStorable(one, depth + 1))
+    : !isFunction(value)
+
+function overwrite(target: Record<string, unknown>, data: unknown): void {
+  if (Object.isFrozen(target)) return
+  if (Array.isArray(target)) target.length = 0
+  for (const key of Object.keys(target)) delete target[key]
+  Object.assign(target, data)
+}

@@ -1,0 +1,88 @@
+/** Finds the receiver's copy of a class, so that an instance in a message passes `instanceof` and uses the receiver's module state. */
+import type { Importer } from '../graph/compile.js'
+import type { Graph } from '../graph/graph.js'
+import { parse } from 'node:path'
+
+/** Identifies a class in all copies of a module. The path begins with a top-level variable, or with `exports`. */
+export interface ClassAddress {
+  readonly file: string
+  readonly path: readonly string[]
+}
+
+const EXPORTS = 'exports'
+
+/** The depth of namespaces in which a class is found, as in `root.raft.v1.Vote` of generated code. */
+const MAX_DEPTH = 4
+const MAX_SEARCHED_OBJECTS = 500
+
+export class LoadedClasses {
+  private readonly importers = new Map<string, Importer>()
+  private readonly addresses = new Map<object, ClassAddress | undefined>()
+
+  constructor(private readonly graph: Graph) {}
+
+  add(file: string, importer: Importer): void {
+    this.importers.set(file, importer)
+  }
+
+  /** Returns undefined for a class of Node or of the test, and for one that is local to a function. */
+  addressOf(prototype: object): ClassAddress | undefined {
+    if (!this.addresses.has(prototype)) this.addresses.set(prototype, this.search(prototype))
+    return this.addresses.get(prototype)
+  }
+
+  /** Returns the prototype of this member's copy of a class. It loads the module if necessary. */
+  prototypeAt(address: ClassAddress): object | undefined {
+    if (!this.importers.has(address.file)) this.graph.load(address.file)
+    return prototypeOf(this.valueAt(address))
+  }
+
+  /** Returns this member's class with the name of a class of another version; null if it has none. The other version must not be loaded. */
+  counterpartOf({ file, path }: ClassAddress, other: object): object | null {
+    const { name } = other.constructor
+    const rankOf = (one: string): number => (one === file ? 0 : parse(one).name === parse(file).name ? 1 : 2)
+    const candidates = [...this.importers.keys()]
+      .sort((a, b) => rankOf(a) - rankOf(b))
+      .flatMap((one) => [path, ...usualPathsOf(name)].map((at) => this.valueAt({ file: one, path: at })))
+    return prototypeOf(candidates.find((one) => typeof one === 'function' && one.name === name)) ?? null
+  }
+
+  private valueAt({ file, path: [root, ...keys] }: ClassAddress): unknown {
+    const first =
+      root === EXPORTS ? this.graph.modules[file]?.exports : this.importers.get(file)?.classNamed?.(root)
+    return keys.reduce((holder: unknown, key): unknown => Reflect.get(Object(holder) as object, key), first)
+  }
+
+  private search(prototype: object): ClassAddress | undefined {
+    const name = String(prototype.constructor?.name)
+    if (/\[native code\]/.test(String(prototype.constructor)) || prototype === Buffer.prototype)
+      return undefined
+    const files = [...this.importers.keys()]
+    for (const path of usualPathsOf(name)) {
+      const file = files.find((one) => prototypeOf(this.valueAt({ file: one, path })) === prototype)
+      if (file !== undefined) return { file, path }
+    }
+    const queue = files.map((file): ClassAddress => ({ file, path: [EXPORTS] }))
+    for (let i = 0; i < queue.length && i < files.length + MAX_SEARCHED_OBJECTS; i++) {
+      const { file, path } = queue[i]
+      for (const [key, value] of fieldsOf(this.valueAt(queue[i]))) {
+        const address = { file, path: [...path, key] }
+        if (prototypeOf(value) === prototype) return address
+        if (path.length < MAX_DEPTH && Object(value) === value) queue.push(address)
+      }
+    }
+    return undefined
+  }
+}
+
+const usualPathsOf = (name: string): string[][] => [[name], [EXPORTS], [EXPORTS, name], [EXPORTS, 'default']]
+
+const prototypeOf = (value: unknown): object | undefined =>
+  typeof value === 'function' ? (value.prototype as object | undefined) : undefined
+
+/** Returns the fields of a namespace. It calls only the getters of compiled exports, because others may have side effects. */
+function fieldsOf(value: unknown): [string, unknown][] {
+  if (Object(value) !== value || Symbol.iterator in (value as object)) return []
+  if (Object.hasOwn(value as object, '__esModule')) return Object.entries(value as object)
+  return Object.keys(value as object).map((key) => [key, Object.getOwnPropertyDescriptor(value, key)?.value])
+}

@@ -1,0 +1,60 @@
+import type { HostEnv } from '../../../engine/kernel/index.js'
+import { GLOBALS_USE, type GlobalsUse } from '../../../engine/kernel/member-state.js'
+import { OwnBuiltIns, restoreAfterRun } from '../own-built-ins.js'
+import { OwnGlobals, OwnSettings, settingsOfTest } from '../own-globals.js'
+
+/** The changes that the modules of one member have made to globals and built-in objects. They are in place only while its code runs. */
+export class MemberGlobals {
+  private readonly use: GlobalsUse
+  private readonly settings: OwnSettings
+  private readonly builtIns: OwnBuiltIns | undefined
+
+  constructor(env: HostEnv) {
+    this.use = (env.belongingsOf(env.id).get(GLOBALS_USE) as GlobalsUse | undefined) ?? {
+      skipsIsolation: false,
+    }
+    this.use.hasChanges ??= false
+    this.settings = new (this.isIsolated ? OwnGlobals : OwnSettings)(env, settingsOfTest)
+    if (this.isIsolated) this.builtIns = new OwnBuiltIns(env)
+    else compareAfterRun(env, this.use)
+  }
+
+  get isIsolated(): boolean {
+    return !this.use.skipsIsolation
+  }
+
+  /** Call it before a module runs, because polyfills change built-in objects then. */
+  watchBuiltIns(): void {
+    this.builtIns?.watch()
+  }
+
+  install(): void {
+    this.settings.install()
+    this.builtIns?.install()
+  }
+
+  uninstall(): void {
+    const { settings, builtIns } = this
+    builtIns?.uninstall()
+    settings.uninstall()
+    if (builtIns?.hasChanges || (settings instanceof OwnGlobals && settings.hasVariables))
+      this.use.hasChanges = true
+  }
+}
+
+/** Reports and undoes the changes of a run without isolation, at its end. */
+function compareAfterRun(env: HostEnv, use: GlobalsUse): void {
+  const belongings = env.belongingsOf(env.nodes('server')[0])
+  if (belongings.has('globals')) return
+  const known = new Set(Reflect.ownKeys(globalThis))
+  restoreAfterRun(env, undefined, () => (use.hasChanges = true))
+  belongings.set('globals', {
+    release() {
+      for (const key of Reflect.ownKeys(globalThis)) {
+        if (known.has(key)) continue
+        use.hasChanges = true
+        Reflect.deleteProperty(globalThis, key)
+      }
+    },
+  })
+}

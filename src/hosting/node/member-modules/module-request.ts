@@ -1,0 +1,82 @@
+/** Reads the argument of `loadModule`. */
+import { existsSync } from 'node:fs'
+import path from 'node:path'
+import { InputError, shown } from '../../../engine/input/index.js'
+import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
+import { onMachine, pathOfUrl } from '../../../tools/system/paths.js'
+import type { By } from '../graph/search.js'
+import { findCaller } from '../caller.js'
+
+export interface ModuleRequest {
+  /** The file that has called `loadModule`. */
+  readonly from: string
+  readonly specifier: string
+  readonly by: By
+  /** Whether a compiler has replaced `import()`. Its replacement treats CommonJS exports with `__esModule` as an ES module. */
+  readonly hasInterop: boolean
+}
+
+/** Compilers rename `import()`, as to `__vite_ssr_dynamic_import__` or `require`, but keep its string. */
+const IMPORT_CALL = /(\w*(?:import|require)\w*)\(\s*(?:\/\*.*?\*\/\s*)?(['"`])((?:(?!\2|\$\{).)+)\2\s*[,)]/gi
+
+const requests = new Map<string, ModuleRequest>()
+
+/** Returns an error that ends the campaign as a mistake in the test. */
+const invalid = (message: string): InputError =>
+  Object.assign(new InputError('loadModule', message), { isUnusable: true })
+
+/**
+ * @param module - a specifier, or an arrow such as `() => import('./raft.js')`. The arrow is never called
+ * @param callee - the function that the user has called
+ * @throws InputError if the specifier cannot be read
+ */
+export function readModuleRequest(module: unknown, callee: (...given: never[]) => unknown): ModuleRequest {
+  if (typeof module !== 'string' && typeof module !== 'function')
+    throw invalid(
+      `the argument must be a string or an arrow such as () => import('./raft.js'), but got ${shown(module)}`,
+    )
+  const caller = findCaller(callee)?.getFileName() ?? 'test.js'
+  const key = `${caller}\0${String(module)}`
+  if (!requests.has(key))
+    requests.set(
+      key,
+      outsideHandlers(() => parse(module, caller)),
+    )
+  return requests.get(key)!
+}
+
+function parse(module: string | object, caller: string): ModuleRequest {
+  const from = caller.startsWith('file:') ? pathOfUrl(caller) : onMachine(path.resolve(caller))
+  if (typeof module === 'string') return { from, specifier: module, by: 'import', hasInterop: false }
+  const calls = [...Function.prototype.toString.call(module).matchAll(IMPORT_CALL)]
+  if (new Set(calls.map((call) => call[3])).size !== 1)
+    throw invalid(
+      "the arrow must contain exactly one import() of a string literal. Pass the specifier instead: loadModule('./raft.js')",
+    )
+  const [, name, , specifier] = calls[0]
+  return {
+    from,
+    specifier: name.includes('vite') ? resolveViteUrl(specifier) : specifier,
+    by: name === 'require' ? 'require' : 'import',
+    hasInterop: name !== 'import',
+  }
+}
+
+/** Vite replaces a specifier by a URL path, which is relative to its root unless it begins with `/@fs/`. */
+function resolveViteUrl(url: string): string {
+  if (url.startsWith('/@id/')) return url.slice('/@id/'.length)
+  if (!url.startsWith('/')) return url
+  const { config } = (Reflect.get(globalThis, '__vitest_worker__') ?? {}) as { config?: { root: string } }
+  const file = url.replace(/^\/@fs|\?.*/g, '')
+  const inRoot = path.resolve(config?.root ?? '', `.${file}`)
+  return existsSync(inRoot) ? onMachine(inRoot) : file
+}
+
+/** Returns the error for a module that was not found; undefined for any other error. */
+export function unresolvedError(error: unknown): InputError | undefined {
+  const { code, message } = Object(error) as { code?: unknown; message: string }
+  if (code !== 'MODULE_NOT_FOUND' && code !== 'ERR_MODULE_NOT_FOUND') return undefined
+  return invalid(
+    `${message.replaceAll('\n', ' ')}. If that is an alias of the test runner, add it to "paths" in tsconfig.json, or to the option replace of cluster`,
+  )
+}

@@ -1,0 +1,26 @@
+import net from 'node:net'
+import stream from 'node:stream'
+import type { HostEnv, NodeDefaults } from '../../engine/kernel/index.js'
+
+const highWaterMark = stream.getDefaultHighWaterMark(false)
+
+/** The defaults of the Node that runs the simulation. */
+const RUNNING: Required<NodeDefaults> = {
+  highWaterMark,
+  http2HighWaterMark: highWaterMark,
+  autoSelectFamilyAttemptTimeout: net.getDefaultAutoSelectFamilyAttemptTimeout(),
+  bufferPoolSize: Buffer.poolSize,
+  storageModel: 2,
+}
+
+/** The defaults of the releases whose failure files record none. They had fixed sizes of stream buffers on every version of Node. */
+const RELEASED: Required<NodeDefaults> = {
+  ...RUNNING,
+  highWaterMark: 65_536,
+  http2HighWaterMark: 16_384,
+  storageModel: 1,
+}
+
+/** Returns the defaults of Node for the programs of a run: those that its plan has recorded, or else those of the running Node. */
+export const defaultsOf = ({ nodeDefaults }: HostEnv): Required<NodeDefaults> =>
+  nodeDefaults === undefined ? RUNNING : { ...RELEASED, ...nodeDefaults }

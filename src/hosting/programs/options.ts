@@ -1,0 +1,121 @@
+import { readFileSync, realpathSync, statSync } from 'node:fs'
+import path from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { parse as parseEnv } from 'dotenv'
+import { composeVariablesIn, InputError, shown } from '../../engine/input/index.js'
+import { located } from '../../tools/system/callers-folder.js'
+import { isGo } from '../go/load.js'
+import { inGo } from '../go/runtime.js'
+import type { ProgramOptions } from '../machine/options.js'
+import type { Running } from '../machine/program.js'
+import { inNode } from '../node/runtime.js'
+
+export const optionsOfPrograms: Record<keyof ProgramOptions, true> = {
+  args: true,
+  cwd: true,
+  preload: true,
+  env: true,
+  envFile: true,
+  valuesFrom: true,
+  files: true,
+  restartAfter: true,
+  mayFail: true,
+  localhost: true,
+  forward: true,
+  replace: true,
+}
+
+/** Throws an InputError unless `forward` assigns ports to some of these servers. */
+export function checkForward(
+  field: string,
+  { forward = {} }: ProgramOptions,
+  servers: readonly string[],
+): void {
+  if (typeof forward !== 'object' || forward === null)
+    throw new InputError(`${field}.forward`, `${shown(forward)} is not an object such as { 9092: 'kafka' }`)
+  for (const [port, name] of Object.entries(forward)) {
+    if (!/^[1-9]\d*$/.test(port) || Number(port) > 65_535)
+      throw new InputError(`${field}.forward`, `${shown(port)} is not a port from 1 to 65535`)
+    if (!servers.includes(name))
+      throw new InputError(
+        `${field}.forward.${port}`,
+        `found ${shown(name)}; expected one of ${servers.join(', ')}`,
+      )
+  }
+}
+
+/** Returns a function that replaces `${NAME}` by the variables in these texts. Other names stay. */
+function fillerFrom(texts: readonly string[]): <T>(value: T) => T {
+  const values = new Map<string, string>()
+  for (const text of texts)
+    for (const [name, value] of composeVariablesIn(text, undefined, values)) values.set(name, value)
+  return (value) =>
+    typeof value === 'string'
+      ? (value.replace(/\$\{([\w.-]+)\}/g, (whole, name: string) => values.get(name) ?? whole) as never)
+      : value
+}
+
+/**
+ * Combines the options of a program. Later ones replace earlier ones; the variables of all `env` and the modules of all `replace` apply.
+ *
+ * @param field - the option that contains the path, for errors
+ * @param folder - the folder to which paths are relative
+ * @throws InputError when a file does not exist
+ */
+export function prepared(
+  field: string,
+  file: string | URL,
+  folder: string,
+  ...options: readonly ProgramOptions[]
+): Running & { readonly file: string } {
+  const all = Object.assign({}, ...options) as ProgramOptions
+  const textsOf = (option: 'envFile' | 'valuesFrom'): string[] =>
+    [all[option] ?? []]
+      .flat()
+      .map((one) => readFileSync(located(`${field}.${option}`, one, folder), 'utf8').replace(/^\uFEFF/, ''))
+  const filled = fillerFrom(textsOf('valuesFrom'))
+  const given = options
+    .flatMap((one) => Object.entries(one.env ?? {}))
+    .map(([name, value]) => [name, filled(value)] as const)
+  const env = Object.fromEntries([
+    ...textsOf('envFile').flatMap((text) => Object.entries(parseEnv(text))),
+    ...given,
+  ])
+  const replaced = Object.assign({}, ...options.map((one) => one.replace)) as Record<string, string>
+  for (const [name, by] of Object.entries(replaced))
+    if (/^\.{0,2}\//.test(by)) replaced[name] = located(`${field}.replace.${name}`, by, folder)
+  const { cwd, preload = [] } = all
+  if (!Array.isArray(preload))
+    throw new InputError(`${field}.preload`, `found ${shown(preload)}; expected a list of files`)
+  return withRuntime(field, {
+    ...all,
+    env,
+    statedEnv: Object.assign({}, ...options.map((one) => one.env)) as Running['env'],
+    ...(Array.isArray(all.args) && { args: all.args.map(filled) }),
+    replace: replaced,
+    file: located(field, file, folder),
+    preload: preload.map((one: string) => located(`${field}.preload`, one, folder)),
+    ...(cwd !== undefined && { cwd: workingDirectory(`${field}.cwd`, cwd, folder) }),
+  })
+}
+
+/**
+ * Adds the runtime that the file of a program needs. A Go program is built here.
+ *
+ * @throws InputError when it cannot be built or run
+ */
+export function withRuntime<T extends ProgramOptions & { readonly file: string }>(
+  field: string,
+  program: T,
+): T & Running {
+  return isGo(program.file) ? inGo(field, program) : inNode(program)
+}
+
+/** Returns the absolute path of a folder without symbolic links, as `process.cwd()` does. */
+function workingDirectory(field: string, cwd: unknown, folder: string): string {
+  const isUrl = cwd instanceof URL
+  const found = isUrl ? fileURLToPath(cwd) : typeof cwd === 'string' ? path.resolve(folder, cwd) : undefined
+  if (found === undefined || statSync(found, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new InputError(field, `found ${shown(found ?? cwd)}; expected the path of a folder that exists`)
+  return realpathSync.native(found)
+}

@@ -1,0 +1,112 @@
+import { callers, type Clients, type Load } from '../../runs/scenario/index.js'
+import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { client, type ClientSite } from './client.js'
+
+/** A request of a visitor. `{id}` is replaced by a name that is unique to the request. @public */
+export interface VisitorRequest {
+  readonly url: string
+  /** The HTTP method. Default: `POST` with a body, `GET` without. */
+  readonly method?: string
+  /** The body, which is sent as JSON. */
+  readonly body?: unknown
+  /** Further headers, such as `authorization`. */
+  readonly headers?: Readonly<Record<string, string>>
+}
+
+/** Options of `visitors`. @public */
+export interface VisitorsOptions {
+  /** The number of visitors. Default: 3; with `mustSucceed` at least one for each request. */
+  readonly count?: number
+  /** The number of requests that each visitor sends, at random times. Default: 10. */
+  readonly requests?: number
+  /** The distribution of the requests over the run, as for `callers`. Default: `steady`. */
+  readonly load?: Load
+  /** The time after which a visitor closes the connection and continues with the next request, ms. Default: it keeps the connection open, and continues after 5000. */
+  readonly patience?: number
+  /** The time that a visitor waits after an error before its next request, ms. Default: 1000 with `mustSucceed`, otherwise 0. */
+  readonly pauseAfterError?: number
+  /**
+   * Whether an answer with a status from 500 on counts as a failure. Each visitor then sends always the same request of the list, and must get an answer without an
+   * error after the faults. Default: false, any answer is accepted.
+   */
+  readonly mustSucceed?: boolean
+}
+
+const known: Record<keyof VisitorsOptions, true> = {
+  count: true,
+  requests: true,
+  load: true,
+  patience: true,
+  pauseAfterError: true,
+  mustSucceed: true,
+}
+
+/**
+ * Returns clients that send HTTP requests and accept every answer, including errors. After 5 seconds without an answer they send the next request. Add the
+ * check `answersEveryRequest` to require an answer to each request.
+ *
+ * @param asked - URLs or requests, from which the seed selects
+ * @throws InputError when the list is empty
+ *
+ * @example
+ * ```ts
+ * import { visitors } from 'seedbed/node'
+ * visitors(['http://shop:3000/', { url: 'http://shop:3000/orders', body: { order: '{id}' } }]).count // => 3
+ * ```
+ * @public
+ */
+export function visitors(
+  asked: readonly (string | VisitorRequest)[],
+  options: VisitorsOptions = {},
+): Clients {
+  refuseUnknownFields('visitors', options, known)
+  if (!Array.isArray(asked) || asked.length === 0)
+    throw new InputError('visitors', `${shown(asked)} is not a list of URLs or requests`)
+  const { mustSucceed = false, requests = 10, load = 'steady' } = options
+  const { pauseAfterError = mustSucceed ? 1000 : 0 } = options
+  const count = options.count ?? (mustSucceed ? Math.max(3, asked.length) : 3)
+  const all = asked.map(requestOf)
+  const visit = (request: string | VisitorRequest, site: ClientSite): Promise<unknown> =>
+    ask(requestOf(request), site, options)
+  return callers(client(visit, { pauseAfterError }), {
+    count,
+    requests,
+    load,
+    request({ client, n, random }) {
+      const which = mustSucceed ? Number(/\d+/.exec(client)![0]) % all.length : random.int(0, all.length - 1)
+      return withId(all[which], `${client}-${n}`)
+    },
+  })
+}
+
+const requestOf = (one: string | VisitorRequest): VisitorRequest =>
+  typeof one === 'string' ? { url: one } : one
+
+async function ask(
+  asked: VisitorRequest,
+  { note }: ClientSite,
+  { patience, mustSucceed }: VisitorsOptions,
+): Promise<unknown> {
+  const { url, body, method = body === undefined ? 'GET' : 'POST' } = asked
+  const own = Object.entries(asked.headers ?? {}).map(([name, value]) => [name.toLowerCase(), value] as const)
+  const headers = {
+    ...(body !== undefined && { 'content-type': 'application/json' }),
+    ...Object.fromEntries(own),
+  }
+  const json = body === undefined ? {} : { body: JSON.stringify(body) }
+  const patient = patience === undefined ? {} : { signal: AbortSignal.timeout(patience) }
+  const asking = { request: `${method} ${url}`, host: new URL(url).hostname, began: Date.now() }
+  note('seedbed/asked', asking)
+  try {
+    const reply = await fetch(url, { method, headers, ...json, ...patient })
+    const answer = { status: reply.status, body: await reply.text() }
+    if (mustSucceed === true && answer.status >= 500)
+      throw new Error(`status ${answer.status}, ${answer.body}`)
+    return answer
+  } finally {
+    note('seedbed/answered', asking)
+  }
+}
+
+const withId = (request: VisitorRequest, id: string): VisitorRequest =>
+  JSON.parse(JSON.stringify(request).replaceAll('{id}', id)) as VisitorRequest

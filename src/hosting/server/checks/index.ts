@@ -1,0 +1,8 @@
+export { isConfirmed } from '../../../checks/check/confirmed.js'
+export { canJudge } from '../../../checks/check/judged.js'
+export { analyseSql } from './sql/analyse.js'
+export { withSqlValues } from './sql/tokens.js'
+export { checkName } from './check-name.js'
+export { type Delivery, type DeliveryChecks, deliveryChecks, type SentMessage } from './delivery-checks.js'
+export { keepsConfirmed, type KeepsConfirmedOptions } from './keeps-confirmed.js'
+export { type TableAccess, tablesUsedBy } from './tables-used-by.js'

@@ -1,0 +1,47 @@
+import { listed, sameValue, showValue } from '../../checks/check/values.js'
+
+/** The longest text of a value in a message. */
+const LONGEST = 100
+
+/** Returns the ids of changes in a state: in keys, in values, and within texts. */
+export const idsIn = (state: unknown): Set<string> => new Set(JSON.stringify(state).match(/c\d+-\d+/g))
+
+/** Devices with one state. */
+interface Group {
+  readonly devices: readonly string[]
+  readonly state: unknown
+}
+
+/** Describes the changes that only one of two groups has, or else the first place at which their states differ. */
+export function differences(one: Group, other: Group): string[] {
+  const lacking = [lacks(other, one), lacks(one, other)].flat()
+  if (lacking.length > 0) return lacking
+  const [path, ...values] = firstDifference('state', one.state, other.state)
+  const [first, second] = [one, other].map(
+    ({ devices }, i) => `${shortened(values[i])} on ${listed(devices)}`,
+  )
+  return [`with the same changes, ${path} is ${first} and ${second}`]
+}
+
+function lacks(group: Group, other: Group): string[] {
+  const own = idsIn(group.state)
+  const ids = [...idsIn(other.state)].filter((id) => !own.has(id)).map(showValue)
+  return ids.length === 0
+    ? []
+    : [`missing on ${listed(group.devices)}: ${listed(ids)} (present on ${listed(other.devices)})`]
+}
+
+const isNested = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null
+
+function firstDifference(path: string, a: unknown, b: unknown): [path: string, a: unknown, b: unknown] {
+  if (!isNested(a) || !isNested(b)) return [path, a, b]
+  const key = Object.keys({ ...a, ...b }).find((name) => !sameValue(a[name], b[name]))
+  if (key === undefined) return [path, a, b]
+  return firstDifference(`${path}[${Array.isArray(a) ? key : showValue(key)}]`, a[key], b[key])
+}
+
+function shortened(value: unknown): string {
+  const text = showValue(value)
+  return text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text
+}

@@ -1,0 +1,283 @@
+import type { Fault, Injector } from '../../engine/faults/index.js'
+import type { ClusterCommand, Site, Touch } from '../../engine/faults/kinds/site.js'
+import { absenceOf } from '../../engine/faults/most-down.js'
+import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { type SimNode, toMicros, toMillis } from '../../engine/kernel/index.js'
+import {
+  type ClusterRole,
+  type HostedProcess,
+  MEMBER_STATUS,
+  type MembershipChange,
+  type MemberStatus,
+  memberStatusIn,
+  clusterOf,
+} from '../../engine/kernel/member-state.js'
+import type { ScenarioOptions } from '../scenario/index.js'
+import { mostDownOf } from '../scenario/node-ids.js'
+import type { WarmUp } from './warm-up.js'
+
+const COMMANDS: readonly string[] = ['join', 'leave', 'replace', 'deploy', 'roll-back']
+
+const POLL_MS = 10
+const DEFAULT_GRACE_MS = 1000
+/** The time after which a member is asked again if it has refused a change, and if it has not answered. */
+const RETRY_MS = { refused: 250, unanswered: 5000 }
+
+/** The argument of a command. */
+interface CommandOptions {
+  readonly version?: string
+  readonly strategy?: string
+  readonly grace?: number
+  /** Limits the number of members, also in a plan from which shrinking has removed other commands. */
+  readonly between?: readonly [number, number]
+}
+
+/** Yields the reason each time that it has to wait. */
+type Task<Result = void> = Generator<string, Result>
+
+/** The last request to a member to accept a change. */
+interface Request {
+  readonly incarnation: number
+  readonly at: number
+  isAnswered: boolean
+}
+
+const statusOf = (node: SimNode): MemberStatus => memberStatusIn(node.belongings)!
+
+/** Adds, removes, replaces and upgrades the members of a cluster, one command at a time. No fault affects the orchestrator itself. */
+export class Orchestrator {
+  /** Describes the command in progress and what it waits for; undefined if there is none. */
+  pending: string | undefined
+  private readonly queue: { readonly name: string; readonly task: Task<boolean>; readonly touch: Touch }[] =
+    []
+  private isDisrupting = false
+
+  constructor(
+    private readonly site: Site,
+    private readonly parts: ScenarioOptions,
+    private readonly roles: readonly ClusterRole[],
+    private readonly warmUp: WarmUp | undefined,
+  ) {
+    for (const role of roles)
+      for (const [i, node] of this.nodesOf(role).entries()) {
+        const status = { isMember: i < (role.initial ?? Infinity), release(): void {} }
+        node.belongings.set(MEMBER_STATUS, status)
+        node.withdrawn = !status.isMember
+        node.version = role.versions?.[0]
+      }
+    site.changesCluster = this.enqueue.bind(this)
+  }
+
+  /** The nodes that do not belong to the cluster now. */
+  get absent(): string[] {
+    return this.roles
+      .flatMap((role) => this.nodesOf(role))
+      .flatMap((node) => (statusOf(node).isMember ? [] : node.id))
+  }
+
+  handles({ node, command }: ClusterCommand): boolean {
+    return COMMANDS.includes(command) && this.roles.some(({ names }) => names.includes(node))
+  }
+
+  /** With `mostDown`, no fault stops a server during a command, which may stop another one. */
+  skips(fault: Fault): boolean {
+    return this.isDisrupting && absenceOf(fault, this.site.world.nodesOf('server')) !== undefined
+  }
+
+  private enqueue(order: ClusterCommand, touch: Touch): boolean {
+    if (!this.handles(order)) return false
+    const role = this.roles.find(({ names }) => names.includes(order.node))!
+    const task = this.execute(
+      order.command,
+      this.site.world.nodeNamed(order.node),
+      role,
+      readOptions(order, role),
+    )
+    if (this.queue.push({ name: `"${order.command}" of ${order.node}`, task, touch }) === 1) this.advance()
+    return true
+  }
+
+  private advance(): void {
+    const { world } = this.site
+    for (; this.queue.length > 0; this.queue.shift()) {
+      const { name, task, touch } = this.queue[0]
+      const step = task.next()
+      if (!step.done) {
+        this.pending = `${name} still waits for ${step.value}`
+        return world.schedule(world.now + toMicros(POLL_MS), () => this.advance())
+      }
+      if (step.value) touch.touched++
+      this.isDisrupting = false
+    }
+    this.pending = undefined
+  }
+
+  /** Returns whether the command had an effect. */
+  private *execute(
+    command: string,
+    node: SimNode,
+    role: ClusterRole,
+    options: CommandOptions,
+  ): Task<boolean> {
+    while (toMillis(this.site.world.now) < (this.warmUp?.end ?? 0)) yield 'nemesis.after'
+    if (mostDownOf(this.parts) < Infinity) {
+      this.isDisrupting = true
+      for (const member of this.roles.flatMap((one) => this.membersOf(one))) yield* this.awaitHealth(member)
+    }
+    if (options.version !== undefined) return yield* this.deploy(node, role, options)
+    const { between: [min, max] = [1, Infinity], grace } = options
+    const { length } = this.membersOf(role)
+    const isAllowed = { join: length < max, leave: length > min, replace: length > 1 }[command]
+    if (!isAllowed || this.site.lost.has(node.id) || statusOf(node).isMember === (command === 'join'))
+      return false
+    if (command !== 'join') yield* this.leave(node, role, grace)
+    if (command === 'replace') this.site.disks.get(node.id)!.erase()
+    if (command !== 'leave') yield* this.join(node, role)
+    return true
+  }
+
+  private *deploy(
+    node: SimNode,
+    role: ClusterRole,
+    { version, strategy, grace }: CommandOptions,
+  ): Task<boolean> {
+    const outdated = (strategy === 'recreate' ? this.nodesOf(role) : [node]).filter(
+      (one) => one.version !== version,
+    )
+    const running = outdated.filter((one) => statusOf(one).isMember)
+    yield* this.stop(running, grace)
+    for (const one of outdated) one.version = version
+    for (const one of running) this.site.world.launch(one)
+    for (const one of running) while (!this.isReady(one)) yield `${one.id} to start`
+    return running.length > 0
+  }
+
+  private *join(node: SimNode, role: ClusterRole): Task {
+    const others = this.membersOf(role)
+    const status = statusOf(node)
+    status.isMember = true
+    status.joinedWith = this.membersOf(role).map(({ id }) => id)
+    this.site.world.launch(node)
+    // The start of the new member may wait until the others have accepted it.
+    do yield `${node.id} to start`
+    while (!node.up && !this.site.lost.has(node.id))
+    yield* this.announce({ type: 'join', id: node.id }, others)
+    while (!this.isReady(node)) yield `${node.id} to start`
+  }
+
+  private *leave(node: SimNode, role: ClusterRole, grace: number | undefined): Task {
+    const members = this.membersOf(role)
+    statusOf(node).isMember = false
+    yield* this.announce({ type: 'leave', id: node.id }, members)
+    yield* this.stop([node], grace)
+  }
+
+  /** Repeats a change until one member has accepted it. All running members must have answered, and so must one that leaves. */
+  private *announce(change: MembershipChange, members: readonly SimNode[]): Task {
+    const { world, lost } = this.site
+    const requests = new Map<SimNode, Request>()
+    const answered = new Set<SimNode>()
+    let isAccepted = false
+    const isDue = (member: SimNode): boolean => {
+      const last = requests.get(member)
+      if (!hasStarted(member) || (isAccepted && answered.has(member))) return false
+      if (last?.incarnation !== member.incarnation) return true
+      return toMillis(world.now - last.at) >= RETRY_MS[last.isAnswered ? 'refused' : 'unanswered']
+    }
+    const ask = (member: SimNode): void => {
+      const request = { incarnation: member.incarnation, at: world.now, isAnswered: false }
+      requests.set(member, request)
+      const done = (accepts: boolean): void => {
+        request.isAnswered = true
+        answered.add(member)
+        isAccepted ||= accepts
+      }
+      const run = (process: object): unknown => (process as HostedProcess).changeMembership!(change, done)
+      world.operate(member, { command: `${change.id} ${change.type}s`, given: undefined, run })
+    }
+    for (;;) {
+      for (const member of members.filter(isDue)) ask(member)
+      const silent = members.find(
+        (one) => !answered.has(one) && !lost.has(one.id) && (one.up || one.id === change.id),
+      )
+      if (isAccepted && silent === undefined) return
+      yield isAccepted ? `onMembershipChange of ${silent!.id} to return` : 'a member to accept it'
+    }
+  }
+
+  private *stop(nodes: readonly SimNode[], grace = DEFAULT_GRACE_MS): Task {
+    for (const node of nodes) this.site.world.withdraw(node, toMicros(grace))
+    for (const node of nodes) while (node.up || !node.withdrawn) yield `${node.id} to stop`
+  }
+
+  private *awaitHealth(node: SimNode): Task {
+    while (!this.isReady(node) || node.pauses.length + node.fuses.length > 0) yield `${node.id} to recover`
+  }
+
+  /** A node that is lost for good counts as ready, because waiting for it is useless. */
+  private isReady(node: SimNode): boolean {
+    return (
+      this.site.lost.has(node.id) ||
+      (hasStarted(node) && !this.parts.faultModel?.isRecovering?.(node.process))
+    )
+  }
+
+  private nodesOf({ names }: ClusterRole): SimNode[] {
+    return this.site.world.nodes.filter(({ id }) => names.includes(id))
+  }
+
+  private membersOf(role: ClusterRole): SimNode[] {
+    return this.nodesOf(role).filter((node) => statusOf(node).isMember)
+  }
+}
+
+/** Returns the orchestrator of a cluster, and lets it and the warm-up skip faults. Returns undefined for other servers. */
+export function orchestrate(
+  site: Site,
+  parts: ScenarioOptions,
+  injector: Injector,
+  warmUp: WarmUp | undefined,
+): Orchestrator | undefined {
+  const roles = clusterOf(parts.servers.process)?.roles
+  const orchestrator = roles && new Orchestrator(site, parts, roles, warmUp)
+  const skips = (fault: Fault): boolean => Boolean(warmUp?.skips(fault) || orchestrator?.skips(fault))
+  injector.$skips = skips
+  return orchestrator
+}
+
+const hasStarted = ({ process }: SimNode): boolean =>
+  process !== null && !(process as HostedProcess).isStarting
+
+/** Validates the argument of a command. The result has a version exactly if the command installs one. @throws InputError */
+function readOptions(
+  { node, command, given = {} }: ClusterCommand,
+  { versions }: ClusterRole,
+): CommandOptions {
+  const field = `operate("${node}", "${command}")`
+  const installs = command === 'deploy' || command === 'roll-back'
+  if (typeof given !== 'object' || given === null)
+    throw new InputError(
+      field,
+      `found the argument ${shown(given)}; expected none, or options. seedbed carries out ${COMMANDS.join(', ')} itself: give your own command another name`,
+    )
+  refuseUnknownFields(
+    field,
+    given,
+    installs ? { version: true, strategy: true, grace: true } : { between: true, grace: true },
+  )
+  const options: CommandOptions = given
+  const { grace = 0, between = [1, 1] } = options
+  if (!(Number.isFinite(grace) && grace >= 0))
+    throw new InputError(`${field}.grace`, `found ${shown(grace)}; expected a number of ms, 0 or more`)
+  if (!(Array.isArray(between) && between[0] >= 1 && between[1] >= between[0]))
+    throw new InputError(
+      `${field}.between`,
+      `found ${shown(between)}; expected numbers of members, such as [3, 5]`,
+    )
+  if (!installs) return options
+  if (versions === undefined)
+    throw new InputError(field, `the cluster has no versions; add cluster(…, { versions: ['old', 'new'] })`)
+  const { version = versions.at(command === 'deploy' ? -1 : 0)! } = options
+  if (!versions.includes(version)) throw unknownWord(`${field}.version`, version, versions, 'a version')
+  return { ...options, version }
+}

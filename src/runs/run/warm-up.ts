@@ -1,0 +1,69 @@
+import { truthOf } from '../../checks/check/answers.js'
+import { type Check, PASS, type RunView } from '../../checks/check/index.js'
+import { membersIn, stateOf, vacuous } from '../../checks/check/members/members.js'
+import { sourcesOf } from '../../engine/faults/combine.js'
+import type { Fault } from '../../engine/faults/index.js'
+import type { NemesisOptions } from '../../engine/faults/nemesis.js'
+import type { ScenarioOptions } from '../scenario/index.js'
+
+const NAME = 'nemesis.after'
+
+type Condition = NonNullable<NemesisOptions['after']>
+
+/** The first part of a run, in which `nemesis({ after })` skips faults. Enforcing it here also covers the plans of searches and of shrinking. */
+export class WarmUp {
+  /** The time at which all functions had returned true, ms. */
+  private formedAt: number
+  private readonly earliestEnd: number
+
+  /** Returns undefined if no nemesis has the option. */
+  static of(parts: ScenarioOptions): WarmUp | undefined {
+    const nemeses = typeof parts.faults === 'function' ? (parts.faults.builtIn ?? []) : []
+    const conditions = nemeses.flatMap(({ after }) => after ?? [])
+    return conditions.length > 0 ? new WarmUp(parts, conditions) : undefined
+  }
+
+  private constructor(
+    private readonly parts: ScenarioOptions,
+    private readonly conditions: readonly Condition[],
+  ) {
+    this.earliestEnd = Math.max(0, ...conditions.filter((one) => typeof one === 'number'))
+    this.formedAt = conditions.some((one) => typeof one === 'function') ? Infinity : 0
+  }
+
+  /** The time from which faults strike, ms; Infinity while that is unknown. */
+  get end(): number {
+    return Math.max(this.earliestEnd, this.formedAt)
+  }
+
+  /** Commands and hand-written faults are never skipped. */
+  skips({ fault, at }: Fault): boolean {
+    if (at >= this.end || fault === 'operate') return false
+    return !sourcesOf(this.parts.faults).some((one) => 'fault' in one && one.fault === fault && one.at === at)
+  }
+
+  /** Evaluates the conditions after each event. A run in which they never hold has tested no fault, and must not pass. */
+  readonly check: Check = {
+    name: NAME,
+    monitor: (run) => ({
+      changed: () => {
+        if (this.formedAt === Infinity && run.fairPhase === undefined && this.holdsIn(run))
+          this.formedAt = run.now()
+      },
+      end: () =>
+        this.end < (this.parts.story ? Infinity : this.parts.duration)
+          ? PASS
+          : vacuous(NAME, 'it did not hold within the duration, so no fault was injected'),
+    }),
+  }
+
+  private holdsIn(run: RunView): boolean {
+    const states = membersIn(run, {})
+      .filter(({ isAbsent }) => !isAbsent)
+      .map(stateOf)
+    return (
+      !states.includes(undefined) &&
+      this.conditions.every((one) => typeof one === 'number' || truthOf(one(states)))
+    )
+  }
+}
