@@ -236,7 +236,7 @@ export function builtInKindsOf(options: NemesisOptions): ReadonlySet<FaultKind> 
   const causesCrash = (kind: FaultKind): boolean => kind === 'flap' || WITH_CRASH.includes(kind)
   const isExcluded = (kind: FaultKind): boolean =>
     except.has(kind) ||
-    options.except!.includes(familyOf(kind) as FaultFamily) ||
+    options.except!.includes(familyOf(kind)) ||
     (except.has('crash') && causesCrash(kind))
   return new Set([...(only ?? faultKinds)].filter((kind) => !isExcluded(kind)))
 }

@@ -1,6 +1,6 @@
 import { Splits } from '../../engine/kernel/splits.js'
 import { inspect } from './inspection.js'
-import type { Recovery, RunEnd, Violation } from '../../checks/check/index.js'
+import type { Recovery, RunEnd } from '../../checks/check/index.js'
 import {
   defaultFaultModel,
   Injector,
@@ -42,7 +42,7 @@ import { Monitors } from './monitors.js'
 import { OtherLayout, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
 import { faultNames, planBounds } from '../scenario/node-ids.js'
 import { validateDate } from '../scenario/validate-parts.js'
-import { judgeReliance } from './violations.js'
+import { judgeReliance, withKind } from './violations.js'
 import { operationsByClient, type Plan, validateDecisions } from './plan.js'
 import { factsOfPrograms, realServersOf, startDateOf, whoThrows } from './programs.js'
 import type { SimulationOptions } from './simulation-options.js'
@@ -211,15 +211,11 @@ export class Simulation implements WorldListener {
     const { missing, used } = this.world.software
     if (missing !== undefined) throw new InputError('plan.software', missing)
     const { counts: thrown } = this.thrown
-    const { checks, skippedRules = [] } = this.parts
+    const { skippedRules = [] } = this.parts
     const skipped = [...skippedRules.map(({ name }) => name), ...this.layout.skipped()]
-    const withKind = (violation: Violation): Violation =>
-      checks.some(({ name, kind }) => name === violation.check && kind === 'conformance')
-        ? { ...violation, kind: 'conformance' }
-        : violation
     return {
       verdict: violations.length > 0 ? 'fail' : undecided.length > 0 ? 'undecided' : 'pass',
-      violations: violations.map(withKind),
+      violations: violations.map((one) => withKind(one, this.parts.checks)),
       undecided,
       digest: this.recorder.digest.toString(),
       events: this.world.events,
@@ -375,11 +371,7 @@ export class Simulation implements WorldListener {
   }
 
   private end(): RunEnd {
-    const { recovery } = this
-    return {
-      history: this.history.operations(),
-      faults: this.injector.counts(),
-      ...(recovery && { recovery }),
-    }
+    const { recovery, history, injector } = this
+    return { history: history.operations(), faults: injector.counts(), ...(recovery && { recovery }) }
   }
 }

@@ -11,6 +11,7 @@ import {
   withPlace,
 } from '../../engine/input/index.js'
 import type { SimNode, World } from '../../engine/kernel/index.js'
+import type { Check } from '../../checks/check/check.js'
 
 /** Formats a thrown value for a sentence. */
 export function errorText(error: unknown): string {
@@ -134,3 +135,9 @@ export const CHECKS_OF_ALL_RUNS: readonly string[] = [
   'smoke-test',
   'story',
 ]
+
+/** Marks the violation of a conformance rule. */
+export const withKind = (violation: Violation, checks: readonly Check[]): Violation =>
+  checks.some(({ name, kind }) => name === violation.check && kind === 'conformance')
+    ? { ...violation, kind: 'conformance' }
+    : violation

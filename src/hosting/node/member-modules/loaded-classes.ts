@@ -1,12 +1,17 @@
 /** Finds the receiver's copy of a class, so that an instance in a message passes `instanceof` and uses the receiver's module state. */
 import type { Importer } from '../graph/compile.js'
-import type { Graph } from '../graph/graph.js'
 import { parse } from 'node:path'
 
 /** Identifies a class in all copies of a module. The path begins with a top-level variable, or with `exports`. */
 export interface ClassAddress {
   readonly file: string
   readonly path: readonly string[]
+}
+
+/** The module graph of a member. */
+interface Graph {
+  readonly modules: Readonly<Record<string, { readonly exports: unknown } | undefined>>
+  load(file: string): unknown
 }
 
 const EXPORTS = 'exports'

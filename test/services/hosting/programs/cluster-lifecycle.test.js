@@ -97,7 +97,7 @@ describe('membership', () => {
           )
         const add = (keys) => keys.filter((key) => !store.get(key)).forEach((key) => store.set(key, true))
         onCall(add)
-        setInterval(() => others().forEach(push), 400)
+        setInterval(() => others().forEach((to) => void push(to)), 400)
         onMembershipChange(async (change) => {
           if (handsOver && change.id === id) while (!(await push(others()[0])));
         })

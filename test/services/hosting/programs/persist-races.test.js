@@ -121,9 +121,9 @@ it.each(['promises', 'an adapter'])('lets timers run while a slow disk delays %s
     setTimeout(() => member.note('timer', performance.now()), 10)
     await store.put('a', 1)
   })
-  expect(await notesOf(servers, { duration: 2000, faults: [at(1).fault('disk-slow', { node: 'n1', by: 500 })] })).toEqual([
-    20,
-  ])
+  expect(
+    await notesOf(servers, { duration: 2000, faults: [at(1).fault('disk-slow', { node: 'n1', by: 500 })] }),
+  ).toEqual([20])
 })
 
 it('draws stalls only if the nemesis may slow disks', async () => {
