@@ -29,8 +29,8 @@ prepare_tools() {
   need packages
   node scripts/install-tools.mjs
   # These are no dependencies. The installation of better-sqlite3 would run a compiler, and simulations need only its JavaScript.
-  # The browser mode is a peer of vitest, so every `npm ci` would install it.
-  npm install --no-audit --no-fund --no-save --ignore-scripts better-sqlite3@13.2.0 \
+  # The browser mode is a peer of vitest, so every `npm ci` would install it. fast-check 5 would cause an engine warning there.
+  npm install --no-audit --no-fund --no-save --ignore-scripts better-sqlite3@13.2.0 fast-check-5@npm:fast-check@5.0.1 \
     "@vitest/browser-playwright@$(version_of vitest)" "playwright@$(version_of playwright-core)"
 }
 

@@ -27,6 +27,18 @@ const benchmarks = {
     built: true,
     external: true,
   },
+  'member-checks': {
+    file: 'bench/members/checks.ts',
+    does: 'measures the ready checks on large views',
+    built: true,
+    external: true,
+  },
+  'fake-timers': {
+    file: 'bench/members/fake-timers.ts',
+    does: 'compares a cluster with the same classes on fake timers',
+    built: true,
+    external: true,
+  },
   'member-flaws': {
     file: 'bench/members/flaws/index.ts',
     does: 'runs the default campaign on six flaws as ordinary classes, and on their repairs',

@@ -3,6 +3,8 @@
 //   npm run bench -- regressions
 //     --only NAME   selects a flaw, `tuned`, `later` or `deep`. It can be repeated
 //     --with DIR    also measures the built checkout in this folder, which has no deep search
+//     --quick       leaves out the deep searches
+//     --stages      compares the stages of the search at equal CPU time instead
 //     --cost        measures the CPU time of 50 fixed failures instead
 import { execFileSync } from 'node:child_process'
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
@@ -17,7 +19,13 @@ import { projectWith } from '../flaws-project.mjs'
 /** @import { Answers, Measured } from './measure.js' */
 
 const { values } = parseArgs({
-  options: { with: { type: 'string' }, only: { type: 'string', multiple: true }, cost: { type: 'boolean' } },
+  options: {
+    with: { type: 'string' },
+    only: { type: 'string', multiple: true },
+    cost: { type: 'boolean' },
+    quick: { type: 'boolean' },
+    stages: { type: 'boolean' },
+  },
 })
 /** @type {typeof import('./cases.js')} */
 const { tuned, later, deep } = await createJiti(import.meta.url).import('./cases.ts')
@@ -45,7 +53,7 @@ function measured(checkout, { name, file, incomplete: [from, to, patched = file]
   const code = `import { ${call} } from './measure.mjs'
 import flawed from './flawed.mjs'
 import patched from './patched.mjs'
-console.log(JSON.stringify(await ${call}('${name}', flawed, patched, ${checkout === root})))`
+console.log(JSON.stringify(await ${call}('${name}', flawed, patched, ${checkout === root && !values.quick})))`
   writeFileSync(join(cwd, 'main.mjs'), code)
   // Each test that passes prints a line before the result.
   const lines = execFileSync(process.execPath, ['main.mjs'], { cwd, encoding: 'utf8' }).trim().split('\n')
@@ -104,8 +112,23 @@ function printCost(checkout) {
   }
 }
 
+function printStages() {
+  console.log(`| flaws | code | cases | further faults | similar plans | fresh seeds |\n${'|---'.repeat(6)}|`)
+  for (const [group, cases] of Object.entries({ tuned, later, deep })) {
+    const results = cases.map(
+      (flaw) => /** @type {Record<string, boolean[][]>} */ (measured(root, flaw, 'stages')),
+    )
+    for (const code of ['incomplete', 'edits']) {
+      const rows = results.flatMap((one) => one[code])
+      const found = [0, 1, 2].map((stage) => rows.filter((row) => row[stage]).length)
+      console.log(`| ${[group, code, rows.length, ...found].join(' | ')} |`)
+    }
+  }
+}
+
 for (const checkout of values.with === undefined ? [root] : [root, values.with]) {
   console.log(`\n${checkout === root ? 'This checkout' : 'The other checkout'}:\n`)
   if (values.cost) printCost(checkout)
+  else if (values.stages) printStages()
   else printTable(checkout)
 }

@@ -1,6 +1,7 @@
 /** Stores a failure of one flaw with a test, and runs that test with changed code. index.mjs loads this file in a project of its own. */
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { configure, run, type Scenario } from 'seedbed'
+import { type Failure, parseFailure, searchNearby } from 'seedbed/search'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { type Edit, edits } from './edits.js'
 
@@ -73,7 +74,7 @@ export async function measure(
   for (const [name, edit] of Object.entries(edits)) {
     const edited = version(scenario, bug, false, edit)
     answers[name] = await both(edited)
-    if (hasDeep) returned.push(await answerOf(edited, recorded))
+    returned.push(await answerOf(edited, recorded))
   }
   return { edits: answers, incomplete, repair, returned }
 }
@@ -99,4 +100,43 @@ export async function cost(
     seconds.push((user + system) / 1e6)
   }
   return seconds
+}
+
+const STAGES = ['further faults', 'similar plans', 'fresh seeds'] as const
+const STAGE_CPU_SECONDS = 1.5
+
+/** Returns whether each stage alone finds the bug in the same CPU time; undefined if the stored plan already does. */
+async function compareStages(failure: Failure, scenario: Scenario): Promise<boolean[] | undefined> {
+  const found: boolean[] = []
+  for (const only of STAGES) {
+    const begun = process.cpuUsage()
+    const signal = {
+      get aborted(): boolean {
+        return process.cpuUsage(begun).user > 1e6 * STAGE_CPU_SECONDS
+      },
+    }
+    const { failed, runs } = await searchNearby(failure, scenario, undefined, { only, signal })
+    if (failed !== undefined && runs === 1) return undefined
+    found.push(failed !== undefined)
+  }
+  return found
+}
+
+/** Compares the stages on the incomplete fix, and on the first two edits that hide the bug from the stored plan. */
+export async function stages(
+  bug: string,
+  scenario: Scenario,
+  patched: Scenario,
+): Promise<Record<'incomplete' | 'edits', boolean[][]>> {
+  rmSync('seedbed-failures', { recursive: true, force: true })
+  await store(version(scenario, bug, false))
+  const file = readdirSync('seedbed-failures').find((name) => name.endsWith('.json'))!
+  const failure = parseFailure(readFileSync(`seedbed-failures/${file}`, 'utf8'))
+  const incomplete = await compareStages(failure, version(patched, bug, true))
+  const ofEdits: boolean[][] = []
+  for (const edit of Object.values(edits)) {
+    const found = ofEdits.length < 2 && (await compareStages(failure, version(scenario, bug, false, edit)))
+    if (found) ofEdits.push(found)
+  }
+  return { incomplete: incomplete ? [incomplete] : [], edits: ofEdits }
 }

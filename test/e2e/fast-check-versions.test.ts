@@ -1,7 +1,7 @@
 // @module-tag long
-import { copyFileSync, cpSync, mkdirSync, rmSync } from 'node:fs'
+import { copyFileSync, cpSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
 import { linkFolder } from '../host.js'
 import { UserProject } from './user-project.js'
@@ -13,12 +13,20 @@ cpSync(`${root}test/e2e/fixtures/runtimes`, join(project.folder, 'runtimes'), { 
 // Folder 4 gets the fast-check of seedbed. Folder 5 has its own.
 mkdirSync(join(project.folder, '4'))
 mkdirSync(join(project.folder, '5/node_modules'), { recursive: true })
-linkFolder(join(root, 'node_modules/fast-check-5'), join(project.folder, '5/node_modules/fast-check'))
+const version5 = join(root, 'node_modules/fast-check-5')
+if (existsSync(version5)) linkFolder(version5, join(project.folder, '5/node_modules/fast-check'))
 
 /** fast-check 5 needs the iterators of Node 22. */
 const node = 'Iterator' in globalThis ? 'node' : 'node --harmony-iterator-helpers'
 
 describe.each(['4', '5'])('fast-check %s', (version) => {
+  beforeEach(({ skip }) =>
+    skip(
+      version === '5' && !existsSync(version5),
+      'run: npm install --no-save fast-check-5@npm:fast-check@5',
+    ),
+  )
+
   const copy = (fixture: string, name: string): string => {
     copyFileSync(`${root}test/e2e/fixtures/${fixture}`, join(project.folder, version, name))
     return `${version}/${name}`

@@ -3,6 +3,7 @@ import { describe, fieldsOf, nameOf, ProcessReader, Unreadable } from 'seedbed/p
 import { hasView } from '../../common/nodes.js'
 import type { BranchWork, Outcome, Vote } from '../messages.js'
 import type { Branch } from '../resource-manager.js'
+import { isHosted } from '../../common/views.js'
 
 /** The state of a server by other authors, by transaction. */
 export interface CommitView {
@@ -64,31 +65,98 @@ const reader = new ProcessReader('asCommit', {
   },
 })
 
-/** Returns the present state of a server. */
-function commitViewOf(node: NodeView, process: object): CommitView {
-  const table = <V>(field: 'votes' | 'decisions', values: ReadonlyMap<unknown, V>, allowed: string) => {
-    const found = reader.read(node, process, field) as object | null
-    if (found === null) return null
-    return new Map(
-      entriesOf(found).map(([transaction, value]): [string, V] => {
-        const known = values.get(typeof value === 'string' ? value.toLowerCase() : value)
-        if (known !== undefined) return [transaction, known]
-        throw new Unreadable(
-          `"${field}" of ${nameOf(node, process)} has ${describe(value)} for transaction ${transaction}; it must be ${allowed}, or undefined until then`,
-        )
-      }),
-    )
+/** A copy of a server's votes or decisions. Only changed entries are converted. */
+class TableCopy<V> {
+  readonly values = new Map<string, V>()
+  /** All changes so far. Each check remembers how many it has seen. */
+  readonly changes: (readonly [transaction: string, value: V])[] = []
+  /** The keys and values at the last read, alternating. */
+  private readonly raw: unknown[] = []
+
+  constructor(
+    private readonly meanings: ReadonlyMap<unknown, V>,
+    private readonly invalid: (transaction: string, value: unknown) => Unreadable,
+  ) {}
+
+  update(table: object): ReadonlyMap<string, V> {
+    const { raw, values } = this
+    let at = 0
+    let hasMoved = false
+    const visit = (value: unknown, key: unknown): void => {
+      if (raw[at] !== key || raw[at + 1] !== value) {
+        hasMoved ||= at < raw.length && raw[at] !== key
+        this.set(String(key), value)
+        raw[at] = key
+        raw[at + 1] = value
+      }
+      at += 2
+    }
+    if (table instanceof Map) for (const [key, value] of table) visit(value, key)
+    else for (const key of Object.keys(table)) visit((table as Record<string, unknown>)[key], key)
+    if (hasMoved || at < raw.length) {
+      raw.length = at
+      const present = new Map(entriesOf(table))
+      for (const transaction of values.keys()) if (!present.has(transaction)) values.delete(transaction)
+    }
+    return values
   }
-  const participants = reader.read(node, process, 'participants') as object | null | undefined
+
+  private set(transaction: string, given: unknown): void {
+    if (given === undefined || given === null) return void this.values.delete(transaction)
+    const value = this.meanings.get(typeof given === 'string' ? given.toLowerCase() : given)
+    if (value === undefined) throw this.invalid(transaction, given)
+    if (this.values.get(transaction) !== value) this.changes.push([transaction, value])
+    this.values.set(transaction, value)
+  }
+}
+
+/** The state of one incarnation of a server. All checks of a run share it, so it is read once for each event. */
+interface ServerCopy {
+  readonly incarnation: number
+  readonly votes: TableCopy<Vote>
+  readonly decisions: TableCopy<Outcome>
+  events?: number | undefined
+  view?: CommitView
+}
+
+const copies = new WeakMap<NodeView, ServerCopy>()
+
+function createCopy(node: NodeView, process: object): ServerCopy {
+  const table = <V>(field: string, meanings: ReadonlyMap<unknown, V>, allowed: string): TableCopy<V> =>
+    new TableCopy(
+      meanings,
+      (transaction, value) =>
+        new Unreadable(
+          `"${field}" of ${nameOf(node, process)} has ${describe(value)} for transaction ${transaction}; it must be ${allowed}, or undefined until then`,
+          false,
+          isHosted(process),
+        ),
+    )
   return {
+    incarnation: node.incarnation,
     votes: table('votes', VOTES, '"yes", "no", "read-only", true or false'),
-    decisions: table('decisions', OUTCOMES, '"commit", "committed", "abort" or "aborted"')!,
+    decisions: table('decisions', OUTCOMES, '"commit", "committed", "abort" or "aborted"'),
+  }
+}
+
+/** Returns the present state of a server. */
+function readServer(node: NodeView, process: object): ServerCopy {
+  if (copies.get(node)?.incarnation !== node.incarnation) copies.set(node, createCopy(node, process))
+  const copy = copies.get(node)!
+  if (node.events !== undefined && copy.events === node.events) return copy
+  const participants = reader.read(node, process, 'participants') as object | null | undefined
+  const votes = reader.read(node, process, 'votes') as object | null
+  copy.view = {
+    votes: votes && copy.votes.update(votes),
+    decisions: copy.decisions.update(reader.read(node, process, 'decisions') as object),
     participants:
       participants && !isIds(participants)
         ? new Map(entriesOf(participants) as [string, readonly string[]][])
         : null,
     everywhere: isIds(participants) ? participants : null,
   }
+  copy.events = node.events
+  return copy
 }
 
 /** A fact in the form of a note. */
@@ -112,7 +180,8 @@ const isReadable = (process: { readonly branches?: unknown; readonly resource?: 
 
 /** Converts the fields of servers into the facts that servers of this package note. */
 export class ShownFacts {
-  private readonly last = new Map<string, CommitView & { readonly incarnation: number }>()
+  /** The number of changes of each table that were returned. */
+  private readonly cursors = new Map<object, number>()
   /** A server without notes and without `asCommit`. */
   private stranger: readonly [NodeView, object] | undefined
   private known = false
@@ -133,22 +202,23 @@ export class ShownFacts {
       return NONE
     }
     this.known = true
-    const view = commitViewOf(node, node.process as object)
-    const last = this.last.get(node.id)
-    const before = last?.incarnation === node.incarnation ? last : undefined
-    this.last.set(node.id, { ...view, incarnation: node.incarnation })
+    const { view, votes, decisions } = readServer(node, node.process as object)
     const facts: Fact[] = [[node, 'shown', view]]
-    for (const [transaction, vote] of view.votes ?? []) {
-      if (before?.votes?.get(transaction) === vote) continue
+    for (const [transaction, vote] of this.takeChanges(votes)) {
       if (vote === 'read-only') this.readers.add(`${transaction} ${node.id}`)
       facts.push([node, 'voted', { transaction, vote }])
     }
-    for (const [transaction, outcome] of view.decisions) {
-      if (before?.decisions.get(transaction) === outcome) continue
+    for (const [transaction, outcome] of this.takeChanges(decisions)) {
       const kind = this.readers.has(`${transaction} ${node.id}`) ? 'learned' : 'decided'
       facts.push([node, kind, { transaction, outcome }])
     }
     return facts
+  }
+
+  private takeChanges<V>(table: TableCopy<V>): TableCopy<V>['changes'] {
+    const changes = table.changes.slice(this.cursors.get(table) ?? 0)
+    this.cursors.set(table, table.changes.length)
+    return changes
   }
 
   private meet(node: NodeView): void {
@@ -161,7 +231,7 @@ export class ShownFacts {
   end(): void {
     if (this.known || this.stranger === undefined) return
     const [node, process] = this.stranger
-    commitViewOf(node, process)
+    readServer(node, process)
     throw new Unreadable(
       `${nameOf(node, process)} notes no votes and no decisions. To have its fields read, wrap it: asCommit(${process.constructor.name})`,
     )

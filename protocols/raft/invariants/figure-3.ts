@@ -1,5 +1,5 @@
 import { readingInvariant } from 'seedbed/protocols/view'
-import { serverOn, serversOf } from './server-on.js'
+import { logInvariant, serverOn, serversOf } from './server-on.js'
 import {
   entryAt,
   lastIndexOf,
@@ -54,7 +54,7 @@ export const electionSafety = guarantee(
  * @public
  */
 export const leaderAppendOnly = guarantee(
-  readingInvariant('leader-append-only', () => {
+  logInvariant('leader-append-only', () => {
     const led = new PerNode<{ term: number; length: number; last: LogEntry | undefined }>(() => ({
       term: -1,
       length: 0,
@@ -118,7 +118,7 @@ const TERMS = 2 ** 21
 
 /** Checks Log Matching: each new entry is compared with the first one that had the same index and term. @public */
 export const logMatching = guarantee(
-  readingInvariant('log-matching', () => {
+  logInvariant('log-matching', () => {
     const logs = new PerNode(() => new SeenLog())
     const entries = new Map<number, Logged>()
     return (node): string | void => {

@@ -11,6 +11,9 @@ interface EntryParts {
   readonly command: unknown
 }
 
+/** Each event compares this many last entries, and as many older ones in rotation. Comparing all would make a run quadratic. */
+const WINDOW = 32
+
 /** A log in one of the forms that `asRaft` accepts. */
 type Shape =
   | readonly unknown[]
@@ -35,6 +38,9 @@ export class OthersLog implements LogView {
   truncated = false
   /** The event of the node after which the copy was made. */
   private event = -1
+  private rotation = 0
+  /** Whether the last update has skipped old entries. */
+  isSampled = false
 
   /** @param process - the server; another object after a restart */
   constructor(
@@ -47,11 +53,11 @@ export class OthersLog implements LogView {
   update(): void {
     const { events } = this.node
     if (events !== undefined && events === this.event) return
-    this.refresh()
+    this.refresh(true)
     this.event = events ?? -1
   }
 
-  refresh(): void {
+  refresh(maySample = false): void {
     const shape = this.read(this.node, this.process, 'log') as Shape
     const [kept, index, term] = Array.isArray(shape)
       ? [shape, 0, 0]
@@ -63,8 +69,9 @@ export class OthersLog implements LogView {
     this.snapshotIndex = index
     this.snapshotTerm = term
     const had = entries.length
-    let same = 0
-    for (let at = first; at < kept.length; at++) {
+    let same = maySample ? this.countUnchanged(kept, first) : 0
+    this.isSampled = same > 0
+    for (let at = first + same; at < kept.length; at++) {
       const parts = this.parts(kept[at], index + at - first + 1)
       const before = entries[at - first]
       if (same === at - first && before !== undefined && isSame(before, parts)) same++
@@ -72,6 +79,16 @@ export class OthersLog implements LogView {
     }
     entries.length = kept.length - first
     if (same < had) this.truncated = true
+  }
+
+  /** Returns the number of old entries that need no comparison now; 0 if a sample of them has changed. */
+  private countUnchanged(kept: readonly unknown[], first: number): number {
+    const { entries } = this
+    const count = Math.min(entries.length, kept.length - first) - WINDOW
+    const isKept = (i: number): boolean => isSame(entries[i], this.parts(kept[first + i], entries[i].index))
+    if (count <= WINDOW || !isKept(count - 1)) return 0
+    for (let n = 0; n < WINDOW; n++) if (!isKept((this.rotation = (this.rotation + 1) % count))) return 0
+    return count
   }
 
   /**
@@ -140,8 +157,8 @@ function snapshotOf({
 
 /** Returns the field `command`. Without this field, all fields except `term` and `index` are the command. */
 function usualParts(entry: object): EntryParts {
-  const { term, index: _, ...rest } = entry as { term: number; index?: number; command?: unknown }
-  if ('command' in rest) return { term, command: rest.command }
+  if (Object.hasOwn(entry, 'command')) return entry as EntryParts
+  const { term, index: _, ...rest } = entry as { term: number; index?: number }
   const values = Object.values(rest)
   return { term, command: values.length === 1 ? values[0] : rest }
 }

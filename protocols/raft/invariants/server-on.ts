@@ -1,8 +1,8 @@
 import { isMember } from '../../common/nodes.js'
-import { structureKey } from 'seedbed/check'
+import { PASS, structureKey } from 'seedbed/check'
 import type { Role } from '../core/figure-2.js'
-import type { NodeView, RunView } from 'seedbed'
-import { fieldsOf, ProcessReader } from 'seedbed/protocols/view'
+import type { Check, NodeView, RunView } from 'seedbed'
+import { fieldsOf, ProcessReader, readingMonitor } from 'seedbed/protocols/view'
 import type { LogView, RaftView } from './raft-view.js'
 import { OthersLog } from './others-log.js'
 
@@ -78,6 +78,11 @@ class OthersServer implements RaftView {
 
   private newCopy(): OthersLog {
     return new OthersLog(this.node, this.node.process as object, (...of) => reader.read(...of))
+  }
+
+  /** Compares the whole log, if only a sample was compared after the last event. */
+  rereadLog(): void {
+    if (this.copy.isSampled) this.copy.refresh()
   }
 
   /** Whether entries of its log have ever been replaced or deleted. */
@@ -160,4 +165,25 @@ export function othersServersOf(run: RunView): OthersServer[] {
 /** Returns all nodes with Raft servers. */
 export function serversOf(run: RunView): NodeView[] {
   return run.nodes.filter(isMember)
+}
+
+/** Makes an invariant about whole logs. At the end of a run it also sees the changes of old entries that sampling has missed so far. */
+export function logInvariant(name: string, watch: () => (node: NodeView) => string | void): Check {
+  return {
+    name,
+    monitor(run) {
+      const changed = watch()
+      return readingMonitor(run, {
+        changed,
+        end() {
+          for (const node of run.nodes.filter((one) => others.has(one) && serverOn(one) !== null)) {
+            others.get(node)!.rereadLog()
+            const message = changed(node)
+            if (message) return { verdict: 'fail', message }
+          }
+          return PASS
+        },
+      })
+    },
+  }
 }

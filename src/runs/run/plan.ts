@@ -72,6 +72,8 @@ export interface Plan {
    * Default: those of the running Node.
    */
   readonly nodeDefaults?: NodeDefaults
+  /** The checks that do not judge this run, because it violates them by accepted bugs before it shows another one. Default: none. */
+  readonly ignoredChecks?: readonly string[]
   /** The date at which programs see the run begin. Default: that of the scenario, or `2030-01-01` if the scenario has a list. */
   readonly startDate?: string
   /** The faults and settings to draw during the run. The plan of the run's result lists them instead. @internal */
@@ -240,6 +242,7 @@ const decisionSchemas = {
 
 /** A plan from a file. Its faults and clients are compared with the scenario later. */
 export const planSchema = v.strictObject({
+  ignoredChecks: v.optional(v.array(v.string('the name of a check'), 'a list of names')),
   faults: v.array(v.unknown(), 'a list of faults'),
   operations: v.array(operation, 'a list of operations'),
   duration: v.optional(window),

@@ -153,7 +153,8 @@ export class Simulation implements WorldListener {
     if (parts.hasOtherServers) for (const disk of disks.values()) disk.onPeek = this.layout.peeked
     const { checks, sometimes = [] }: Pick<ScenarioOptions, 'checks' | 'sometimes'> = this.programs
       ?.judge ?? { checks: this.layout.checks, sometimes: parts.sometimes }
-    const active = checks.filter(({ name }) => !options.ignoredChecks?.includes(name))
+    const ignored = [...(options.ignoredChecks ?? []), ...(plan.ignoredChecks ?? [])]
+    const active = checks.filter(({ name }) => !ignored.includes(name))
     this.monitors = new Monitors(this.world, active.concat(warmUp?.check ?? []), sometimes, parts.origin)
     this.listenToMessages()
     this.world.start()
@@ -321,7 +322,8 @@ export class Simulation implements WorldListener {
   uncaught(node: SimNode, error: unknown, who = whoThrows(node)): void {
     if (error instanceof EndlessError) this.monitors.endless(error, node)
     else if (error instanceof MissingHandlerError) this.monitors.missingHandler(error, node)
-    else this.monitors.uncaught('no-uncaught-errors', `${who} threw`, error, node)
+    else if (!this.plan.ignoredChecks?.includes('no-uncaught-errors'))
+      this.monitors.uncaught('no-uncaught-errors', `${who} threw`, error, node)
   }
 
   refused(_node: SimNode, error: unknown): void {

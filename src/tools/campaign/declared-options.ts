@@ -30,7 +30,7 @@ export interface JudgeOptions<G = Parameters> extends Settings {
   readonly workers?: number
   /** Whether programs get the standard outages first. Default: with `seeds: 'auto'` or at least 100 seeds, if the first seed is 0. */
   readonly outages?: boolean
-  /** The accepted causes of failures of programs: their ids, or their file relative to the calling one. Default: the file that `seedbed run --accept` writes. */
+  /** The accepted failures: their ids, or their file relative to the calling one. Default: the file that `seedbed run --accept` writes. */
   readonly accepted?: string | readonly string[]
   /** The maximum number of runs for shrinking a failure. 0 turns shrinking off. Default: as many as a fixed amount of work allows. */
   readonly shrink?: number
@@ -83,7 +83,7 @@ export const DECLARED = {
       [found].flat().every((text) => typeof text === 'string'),
     ),
     flag: '--accepted <file>',
-    help: 'the file with accepted causes of failures of programs (default: <name>.accepted-causes.txt beside the scenario)',
+    help: 'the file with accepted failures (default: <name>.accepted-causes.txt beside the scenario)',
   },
   shrink: { rule: whole(0, 1e9), flag: '--no-shrink', help: 'do not shrink failures' },
   ...SETTINGS,

@@ -2,6 +2,7 @@
 import type { Violation } from 'seedbed'
 import type { OutageResult } from 'seedbed/search'
 import type { Recorded } from './story.js'
+import type { Frequency } from '../files/accepted.js'
 
 /** A cause of a failed run. It is plain data, which threads send and journals store. */
 export interface RunCause {
@@ -62,6 +63,8 @@ export interface Findings {
 export interface Accepted {
   readonly file: string
   readonly ids: readonly string[]
+  /** Absent for the ids that versions up to 1.2.0 have written. */
+  readonly frequencies?: ReadonlyMap<string, Frequency>
 }
 
 /** A standard outage, and its failure file if the service did not survive it. */

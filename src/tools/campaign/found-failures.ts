@@ -19,6 +19,7 @@ import { traceWidth } from './story-layout.js'
 import type { Recorded } from './story.js'
 import { type Finding, type KeptOutage, failedOutages } from './findings.js'
 import { type CampaignHooks, hooksOf } from './hooks.js'
+import { hasOnlyAccepted, type KnownFailures } from './known-failures.js'
 
 /** The number of failures that get a file. After them, only the first failure of each kind does. */
 export const MOST_FILES = 20
@@ -77,6 +78,7 @@ export class FoundFailures {
   constructor(
     private readonly job: Examination,
     private next: number,
+    private readonly known?: KnownFailures,
   ) {
     this.causes = job.accepted && hooksOf(job.code)
   }
@@ -98,7 +100,8 @@ export class FoundFailures {
 
   /** Returns whether a run has failed only by accepted causes. */
   private isTolerated(summary: RunSummary): boolean {
-    return this.causes?.isAccepted(summary, this.job.accepted!.ids) === true
+    const { ids = [] } = this.job.accepted ?? {}
+    return this.causes?.isAccepted(summary, ids) ?? hasOnlyAccepted(summary, this.known?.seen ?? [])
   }
 
   /** Returns whether no later seed counts after this run. */
@@ -109,17 +112,26 @@ export class FoundFailures {
   }
 
   /** Lets the executor run seeds. It keeps the records of their failures as long as each failure gets a file. */
-  runSeeds(seeds: readonly number[], onRun: (summary: RunSummary) => void, signal: Signal): Promise<void> {
+  async runSeeds(
+    seeds: readonly number[],
+    onRun: (summary: RunSummary) => void,
+    signal: Signal,
+  ): Promise<void> {
     const records = this.working.length < MOST_FILES && { records: { width: traceWidth() } }
     const received = ({ recorded, ...summary }: NotedSummary): void => {
       if (recorded !== undefined) this.records.set(summary.seed, recorded)
       onRun(summary)
     }
-    return this.job.executor.runSeeds(
-      { seeds, notesCauses: this.job.accepted !== undefined, ...records },
-      received,
-      signal,
-    )
+    const { known, job } = this
+    const task = { seeds, notesCauses: this.causes !== undefined, ...records }
+    if (known?.isActive !== true) return job.executor.runSeeds(task, received, signal)
+    let queue = Promise.resolve()
+    const enqueue = (summary: NotedSummary): void => {
+      queue = queue.then(() => known.continueRun(summary)).then(received)
+      queue.catch(() => undefined)
+    }
+    await job.executor.runSeeds(task, enqueue, signal)
+    await queue
   }
 
   look(summary: RunSummary, recorded?: Recorded): void {
@@ -146,7 +158,8 @@ export class FoundFailures {
 
   private due(summary: RunSummary): void {
     const recorded = this.records.get(summary.seed)
-    this.records.delete(summary.seed)
+    // Its seed alone would give the accepted failure before it, so `keep` may still need this record.
+    if (recorded?.failure.plan.ignoredChecks === undefined) this.records.delete(summary.seed)
     this.ended.delete(summary.seed)
     if (this.isOver || summary.discarded || summary.vacuousChecks || this.isTolerated(summary)) return
     this.isOver = this.endsCampaign(summary)
@@ -155,10 +168,7 @@ export class FoundFailures {
     if (summary.verdict === 'pass') return
     const failed = summary.verdict === 'fail'
     const isNewKind =
-      failed &&
-      this.job.accepted === undefined &&
-      this.kinds.add(summary) &&
-      this.kinds.all.length <= MOST_KINDS
+      failed && this.causes === undefined && this.kinds.add(summary) && this.kinds.all.length <= MOST_KINDS
     if (!isNewKind && this.working.length >= MOST_FILES) return
     if (failed && this.first === undefined) {
       this.first = summary.seed
@@ -170,9 +180,9 @@ export class FoundFailures {
   /** Stores an example of each new cause of programs, and shrinks them, the worst first. Call it after all runs have ended. */
   async keepExamples(found: readonly RunSummary[], outages: readonly KeptOutage[] = []): Promise<void> {
     const { accepted, shrink } = this.job
-    if (accepted === undefined) return
+    if (accepted === undefined || this.causes === undefined) return
     await this.written()
-    const all = this.causes!.findingsOf(found, failedOutages(outages), accepted.ids)
+    const all = this.causes.findingsOf(found, failedOutages(outages), accepted.ids)
     const keys = new Set<Key>()
     for (const finding of all.filter((one) => !one.isAccepted).slice(0, MOST_KINDS)) {
       await this.keepExample(finding, outages)
@@ -243,7 +253,7 @@ export class FoundFailures {
     given?: Recorded,
     explains = true,
   ): Promise<Kept | undefined> {
-    const recorded = given ?? (await recordSeed(this.job.code, seed, explains))
+    const recorded = given ?? this.records.get(seed) ?? (await recordSeed(this.job.code, seed, explains))
     if (recorded === undefined) return undefined
     const kept = this.keepFile(recorded)
     this.kept.set(seed, kept)
@@ -359,8 +369,7 @@ export class FoundFailures {
       if (summary.verdict !== 'fail' || this.isTolerated(summary)) return summary
       const alone = runs[tried.indexOf(summary)]?.summary
       // The same run keeps its causes.
-      const isKept =
-        this.job.accepted !== undefined && alone?.verdict === 'fail' && alone.digest === summary.digest
+      const isKept = this.causes !== undefined && alone?.verdict === 'fail' && alone.digest === summary.digest
       return isKept ? summary : afresh(summary, alone, outliving)
     })
   }

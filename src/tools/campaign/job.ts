@@ -28,7 +28,7 @@ export interface Examination extends Settings {
   readonly executor: Executor
   /** Default: no files are written. */
   readonly files?: FailureFiles
-  /** Present if failures are grouped by their causes, as those of programs are. */
+  /** The accepted failures. A campaign of programs always has them, and groups its failures by their causes. */
   readonly accepted?: Accepted | undefined
   /** The first run after which no seed counts: one that fails by a new cause, or one that does not pass. Default: all seeds run. */
   readonly stopsAt?: 'failure' | 'any' | undefined
@@ -58,7 +58,7 @@ export interface CampaignJob extends Examination {
   /** Whether this version of seedbed has made the earlier runs. Otherwise their digests may differ from today's. */
   readonly knownAreCurrent?: boolean | undefined
   /** Stores the ids of new causes as accepted ones. Returns whether it could. */
-  readonly accept?: ((ids: readonly string[]) => boolean) | undefined
+  readonly accept?: ((ids: readonly string[], frequencies: Accepted['frequencies']) => boolean) | undefined
 }
 
 /** Returns whether a campaign has the standard outages by default. A short one is a quick look, and one with later seeds continues another. */

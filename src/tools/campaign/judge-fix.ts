@@ -7,6 +7,7 @@ import type { NearbyOptions } from '../../runs/search/nearby/search.js'
 import type { Examination } from './job.js'
 import { hooksOf } from './hooks.js'
 import type { Played } from './with-states.js'
+import { hasOnlyAccepted } from './known-failures.js'
 
 type Judged = Partial<Pick<Examination, 'accepted' | 'source'>> & { readonly code: Played }
 
@@ -49,6 +50,7 @@ export async function unlessTolerated(
   if (!spoilsPass(result)) return undefined
   const ids = result.verdict === 'fail' ? (accepted?.ids ?? []) : []
   const programs = ids.length > 0 ? hooksOf({ scenario, parameters: result.parameters }) : undefined
+  if (programs === undefined && hasOnlyAccepted(result, ids)) return undefined
   return programs?.isAccepted({ ...result, causes: await programs.causesIn(result, scenario, mutant) }, ids)
     ? undefined
     : { ...result, ...(strategy && { strategy }) }
@@ -74,7 +76,7 @@ export function answerOf(nearby: Nearby, { situation, violation }: Failure): str
     case 'fails':
       return `still fails: a similar plan fails (attempt ${runs.toLocaleString('en')})`
     case 'survived':
-      return `its situation occurred again, and your code ${passes}`
+      return `its situation occurred again, and your code ${passes}. This does not prove the fix`
     case 'no-longer-occurs':
       return `no longer occurs: the closest run lacks step ${missing + 1} of ${steps.length}, "${steps[missing].text}". It ${passes}. A fix may prevent that step; any other change only hides the bug`
     case 'unchecked':

@@ -25,6 +25,7 @@ import { hostingOf } from '../../runs/run/hosting.js'
 import { type Findings, newFindings, type KeptOutage, failedOutages } from './findings.js'
 import { type CampaignHooks, hooksOf } from './hooks.js'
 import { DEFAULT_SEEDS, usualSeedsOf } from './declared-options.js'
+import { hasOnlyAccepted, KnownFailures } from './known-failures.js'
 
 /** Everything that is known about a campaign. Commands, tests and reports display it. */
 export interface Judgement {
@@ -40,6 +41,10 @@ export interface Judgement {
   readonly outages: readonly KeptOutage[]
   /** The causes of the failures, in a campaign of programs. */
   readonly findings: Findings | undefined
+  /** The number of runs with each accepted failure, in other campaigns. */
+  readonly acceptedCounts?: Readonly<Record<string, number>> | undefined
+  /** The reasons that concern accepted failures which have become worse. */
+  readonly regressions?: readonly Reason[] | undefined
   /** The smoke test, if it is among the failures. */
   readonly smoke: KeptSmokeTest | undefined
   /** The failure to show in full: that of the worst cause, or else the one with the lowest seed. */
@@ -58,6 +63,9 @@ export class Judge {
   readonly found: FoundFailures
   private readonly begun = performance.now()
   private readonly programs: CampaignHooks | undefined
+  private readonly knownFailures: KnownFailures | undefined
+  /** The earlier runs that need not be repeated. */
+  private readonly earlier: readonly RunSummary[]
   private readonly from: number
   /** The number of seeds of this shard. That of a default campaign grows. */
   private seeds: number
@@ -98,7 +106,11 @@ export class Judge {
     this.repetition = repetitionOf(job, job.from)
     this.from = own.from
     this.seeds = own.seeds
-    this.found = new FoundFailures(job, own.from)
+    this.knownFailures = job.accepted && new KnownFailures(job, job.accepted)
+    this.earlier = (job.known ?? []).filter(
+      ({ verdict }) => verdict !== 'fail' || !this.knownFailures?.isActive,
+    )
+    this.found = new FoundFailures(job, own.from, this.knownFailures)
   }
 
   /** The time since the start, ms. */
@@ -127,7 +139,7 @@ export class Judge {
     }
     this.takeKnown(this.from)
     const whole = await this.withSharing(await this.runSeeds(this.seeds, smokeTest))
-    this.acceptCauses(whole)
+    await this.acceptOrCompare(whole)
     const ended = this.endOf(whole)
     const ofRuns = this.judgement(whole, ended)
     if (ofRuns.verdict === 'fail' || ended === 'bail' || ended === 'interrupt') return ofRuns
@@ -167,8 +179,8 @@ export class Judge {
   }
 
   private runSeeds(seeds: number, smokeTest: KeptSmokeTest | undefined): Promise<CampaignResult> {
-    const { code, executor, listener, known = [] } = this.job
-    const { found } = this
+    const { code, executor, listener } = this.job
+    const { found, earlier: known } = this
     return campaignRuns(code.scenario, {
       seeds,
       from: this.from,
@@ -202,14 +214,14 @@ export class Judge {
   }
 
   private grow(result: CampaignResult): number {
-    const more = furtherSeeds(result)
+    const more = furtherSeeds(this.withCauses(result).result)
     this.seeds += more
     this.takeKnown(this.from + result.runs)
     return more
   }
 
   private takeKnown(first: number): void {
-    for (const summary of this.job.known ?? []) {
+    for (const summary of this.earlier) {
       if (summary.seed < first || summary.seed >= this.from + this.seeds) continue
       this.known.push(summary)
       this.look(summary)
@@ -223,7 +235,8 @@ export class Judge {
     const failed = whole.failures.find(({ verdict }) => verdict === 'fail')
     const kept = failed && !isUnrepeatable(failed) ? this.found.kept.get(failed.seed) : undefined
     const ofMembers = await this.repetition.$sharing(kept?.failure)
-    if (ofMembers === undefined && whole.failed > 0) return whole
+    if (ofMembers === undefined && (this.programs ? whole : this.withCauses(whole).result).failed > 0)
+      return whole
     const runs = this.firstRuns
       .filter(({ seed }) => seed < this.from + whole.runs)
       .sort((a, b) => a.seed - b.seed)
@@ -244,10 +257,13 @@ export class Judge {
     }
   }
 
-  private acceptCauses(whole: CampaignResult): void {
-    if (this.job.accept === undefined) return
-    const ids = new Set(newFindings(this.withCauses(whole).findings).flatMap(({ ids }) => [...ids]))
-    if (ids.size > 0 && this.job.accept([...ids])) this.addedIds = [...ids]
+  private async acceptOrCompare(whole: CampaignResult): Promise<void> {
+    const { job, knownFailures } = this
+    if (job.accept === undefined) return knownFailures?.compare(whole)
+    const ofCauses = newFindings(this.withCauses(whole).findings).flatMap(({ ids }) => [...ids])
+    const ids = [...new Set([...ofCauses, ...knownFailures!.seen])]
+    if (ids.length > 0 && job.accept(ids, await knownFailures!.measure(whole)))
+      this.addedIds = ids.filter((id) => !job.accepted!.ids.includes(id))
   }
 
   private withCauses(whole: CampaignResult): Pick<Judgement, 'result' | 'findings'> {
@@ -256,11 +272,21 @@ export class Judge {
       addedIds,
     } = this
     if (accepted === undefined) return { result: whole, findings: undefined }
-    const { result, findings } = this.programs!.judged(whole, failedOutages(this.outages), {
+    const ids = [...accepted.ids, ...addedIds]
+    if (this.programs === undefined) {
+      const failures = whole.failures.filter((run) => !hasOnlyAccepted(run, ids))
+      const failed = whole.failed - (whole.failures.length - failures.length)
+      return { result: { ...whole, failures, failed }, findings: undefined }
+    }
+    const { result, findings } = this.programs.judged(whole, failedOutages(this.outages), {
       ...accepted,
-      ids: [...accepted.ids, ...addedIds],
+      ids,
     })
-    return { result, findings: addedIds.length === 0 ? findings : { ...findings, added: addedIds.length } }
+    const unseen = findings.unseen.filter((id) => !this.knownFailures!.seen.includes(id))
+    return {
+      result,
+      findings: { ...findings, unseen, ...(addedIds.length > 0 && { added: addedIds.length }) },
+    }
   }
 
   private endOf({ interrupted }: CampaignResult): Judgement['ended'] {
@@ -300,6 +326,9 @@ export class Judge {
       cutShort: this.cutShort(result, ended),
       coverage,
     })
+    const { regressions = [] } = this.knownFailures ?? {}
+    reasons.unshift(...regressions)
+    const acceptedCounts = findings ? undefined : this.knownFailures?.countsIn(whole)
     const smokeRun = result.failures.find(
       ({ digest, strategy }) => digest === result.smokeTest?.run?.digest && strategy === undefined,
     )
@@ -319,7 +348,7 @@ export class Judge {
         found,
         smoke: smokeRun && result.smokeTest,
       },
-      ...{ ended, seeds, known, outages, wallMs: Math.round(this.elapsed) },
+      ...{ ended, seeds, known, outages, acceptedCounts, regressions, wallMs: Math.round(this.elapsed) },
     }
   }
 }

@@ -3,8 +3,8 @@ import { dirname, resolve } from 'node:path'
 import { configure, type Scenario } from 'seedbed'
 import { chosen, strategies } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
-import { acceptedFileOf, readAcceptedCauses } from '../files/accepted.js'
-import { statOf } from '../files/write-whole.js'
+import { acceptedFileOf, addAccepted, readAcceptedCauses } from '../files/accepted.js'
+import { assertWritableFile, statOf } from '../files/write-whole.js'
 import { defaultWorkers, ThisMachine } from './executor.js'
 import { GivenSource } from './given-source.js'
 import { homeOf, plainPath } from './home.js'
@@ -23,6 +23,7 @@ export type GivenJob = CampaignJob & { readonly source: GivenSource }
  * Prepares a campaign whose options have been checked one by one.
  *
  * @param caller - the file to which paths are relative
+ * @param accepts - whether the failures of the campaign are added to the accepted ones
  * @throws InputError
  */
 export async function jobOf(
@@ -30,6 +31,7 @@ export async function jobOf(
   options: JudgeOptions,
   caller: string | undefined,
   listener: Listener = {},
+  accepts = false,
 ): Promise<GivenJob> {
   if (servedFile === WORKER)
     throw new InputError(
@@ -41,17 +43,19 @@ export async function jobOf(
   const { bail = true, signal = { aborted: false }, outages = hasOutages({ seeds, from }) } = options
   const code = codeOf(scenario, options)
   const programs = hooksOf(code)
-  if (programs === undefined && options.accepted !== undefined)
-    throw new InputError('accepted', 'only a scenario with programs has causes that can be accepted')
   const source = new GivenSource(code, await homeOf(code, options.module, caller), workers > 1)
   const job: Omit<GivenJob, 'outages'> = {
     ...{ ...settingsIn(options), code, source, seeds, from, signal, shrink, shard },
     executor: new ThisMachine(code, source, workers),
-    accepted: programs
-      ? await acceptedOf(options, source, caller).finally(() => source.endThreads())
-      : undefined,
     stopsAt: bail ? 'failure' : undefined,
-    listener: { ...listener, onRun: (summary) => source.witness(summary) },
+    ...(await acceptanceOf(code, options, source, caller, accepts)),
+    listener: {
+      ...listener,
+      onRun(summary, sofar) {
+        source.witness(summary)
+        listener.onRun?.(summary, sofar)
+      },
+    },
   }
   const countsOutages = programs?.countsOutages(job) === true
   if (options.outages === true && !countsOutages)
@@ -78,20 +82,54 @@ function codeOf(scenario: Scenario, { mutant, ...options }: JudgeOptions): Code 
   }
 }
 
-async function acceptedOf({ accepted }: JudgeOptions, source: GivenSource, caller = '.'): Promise<Accepted> {
+/** Returns the fields of a job that concern accepted failures. */
+async function acceptanceOf(
+  code: Code,
+  options: JudgeOptions,
+  source: GivenSource,
+  caller: string | undefined,
+  accepts: boolean,
+): Promise<Pick<CampaignJob, 'accepted' | 'accept' | 'stopsAt' | 'shrink'>> {
+  const accepted = await acceptedOf(options, source, { caller, name: code.scenario.name, accepts }).finally(
+    () => source.endThreads(),
+  )
+  if (!accepts) return hooksOf(code) !== undefined || accepted.ids.length > 0 ? { accepted } : {}
+  if (accepted.file === '')
+    throw new InputError('SEEDBED_ACCEPT', 'the option accepted is a list; name a file instead')
+  assertWritableFile(accepted.file, 'SEEDBED_ACCEPT')
+  const accept: CampaignJob['accept'] = (ids, frequencies) => {
+    addAccepted(accepted.file, ids, 'seedbed', frequencies)
+    return true
+  }
+  return { accepted, accept, stopsAt: undefined, shrink: 0 }
+}
+
+async function acceptedOf(
+  { accepted }: JudgeOptions,
+  source: GivenSource,
+  {
+    caller = '.',
+    name,
+    accepts,
+  }: { readonly caller: string | undefined; readonly name: string; readonly accepts: boolean },
+): Promise<Accepted> {
   if (typeof accepted === 'object') return { file: '', ids: accepted }
   if (accepted !== undefined) {
     const file = resolve(dirname(caller), plainPath(accepted))
-    if (statOf(file) === undefined) throw new InputError('accepted', `there is no file ${file}`)
-    return { file, ids: readAcceptedCauses(file, 'accepted') }
+    if (!accepts && statOf(file) === undefined) throw new InputError('accepted', `there is no file ${file}`)
+    return readAcceptedCauses(file, 'accepted')
   }
+  const ofTest = acceptedFileOf(
+    { file: caller, member: name.replaceAll(/[^\p{L}\d-]+/gu, '-').slice(0, 60) },
+    'causes',
+  )
+  if (statOf(ofTest) !== undefined) return readAcceptedCauses(ofTest, 'accepted')
   // The name of the file depends on the export, which costs a thread to find.
   const module = source.guess?.file
   const mayExist =
     module &&
     statOf(module) &&
-    readdirSync(dirname(module)).some((name) => name.endsWith('.accepted-causes.txt'))
+    (accepts || readdirSync(dirname(module)).some((one) => one.endsWith('.accepted-causes.txt')))
   const reference = mayExist && (await source.exported())?.reference
-  const file = reference ? acceptedFileOf(reference, 'causes') : ''
-  return { file, ids: readAcceptedCauses(file, 'accepted') }
+  return readAcceptedCauses(reference ? acceptedFileOf(reference, 'causes') : ofTest, 'accepted')
 }

@@ -10,7 +10,7 @@ export function passLine(result: CampaignResult): string {
   const { discarded, virtualMs, tried } = result
   const kept = keptRuns(result)
   return [
-    `no violation in ${counted(kept, 'run')}${discarded ? ` (${discarded} more discarded)` : ''}`,
+    `no ${result.passed < kept ? 'new ' : ''}violation in ${counted(kept, 'run')}${discarded ? ` (${discarded} more discarded)` : ''}`,
     `${durationText(virtualMs)} simulated`,
     ...(tried ? [] : [faultsText(result)]),
     successText(result),

@@ -25,7 +25,7 @@ interface TrialOptions {
  *
  * @example
  * ```ts
- * import fc from 'fast-check'
+ * import * as fc from 'fast-check'
  * import { holds, planFor } from 'seedbed/fast-check'
  * import { raftElections } from 'seedbed/scenarios'
  * await fc.assert(fc.asyncProperty(planFor(raftElections), holds), { numRuns: 3 })
@@ -47,7 +47,7 @@ export function planFor(
  *
  * @example
  * ```ts
- * import fc from 'fast-check'
+ * import * as fc from 'fast-check'
  * import { workloadFor } from 'seedbed/fast-check'
  * import { raftKv } from 'seedbed/scenarios'
  * fc.sample(workloadFor(raftKv), { numRuns: 1, seed: 1 })[0].plan.faults // => []
@@ -73,7 +73,7 @@ export function workloadFor(
  *
  * @example
  * ```ts
- * import fc from 'fast-check'
+ * import * as fc from 'fast-check'
  * import { runOf } from 'seedbed/fast-check'
  * import { raftElections } from 'seedbed/scenarios'
  * const ends = fc.asyncProperty(runOf(raftElections), async (trial) => (await trial.run()).virtualMs >= 1000)
@@ -98,7 +98,7 @@ export function runOf(
  *
  * @example
  * ```ts
- * import fc from 'fast-check'
+ * import * as fc from 'fast-check'
  * import { seeds } from 'seedbed/fast-check'
  * fc.sample(seeds(), 3).every((seed) => seed >= 0) // => true
  * ```

@@ -21,7 +21,7 @@ import { warnAfter } from './warnings.js'
  *
  * @example
  * ```ts
- * import fc from 'fast-check'
+ * import * as fc from 'fast-check'
  * import { holds, planFor } from 'seedbed/fast-check'
  * import { raftElections } from 'seedbed/scenarios'
  * await fc.assert(fc.asyncProperty(planFor(raftElections), holds), { numRuns: 2 })
@@ -42,7 +42,7 @@ export async function holds(trial: Trial): Promise<void> {
  *
  * @example
  * ```ts
- * import fc from 'fast-check'
+ * import * as fc from 'fast-check'
  * import { passes, workloadFor } from 'seedbed/fast-check'
  * import { raftElections } from 'seedbed/scenarios'
  * await passes(fc.sample(workloadFor(raftElections), 1)[0]) // => true

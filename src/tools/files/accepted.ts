@@ -47,45 +47,93 @@ export function checkAcceptedFile(
   }
 }
 
-/** Returns the ids in a file of accepted findings; none if it does not exist. @throws InputError */
-export function readAccepted(file: string, option = OPTION): string[] {
-  return textIn(file, option)
-    .split(/\r\n?|\n/)
-    .map((line) => line.trim())
-    .flatMap((line, i) => {
-      if (line === '' || line.startsWith('#')) return []
-      const place = `${file}, line ${i + 1}`
-      if (/^(<{7}|={7}$|>{7})/.test(line))
-        throw new InputError(option, `${place} is the marker of a merge conflict; resolve it`)
-      try {
-        return [line.startsWith('"') ? (JSON.parse(line) as string) : line]
-      } catch {
-        throw new InputError(option, `${place} begins with a quote, but is not a JSON string`)
-      }
-    })
+/** How often an accepted cause occurred in the campaign that accepted it. */
+export interface Frequency {
+  readonly count: number
+  readonly runs: number
+  readonly occursWithoutFaults: boolean
 }
 
-/** Does the same as `readAccepted` for the causes of failures of programs. @throws InputError for a line that is no such id */
-export function readAcceptedCauses(file: string, option = OPTION): string[] {
-  const ids = readAccepted(file, option)
+/** Matches the end of a line such as `one-leader: any violation  # 3 of 100 runs, only with faults`. */
+const FREQUENCY = /\s+# (\d{1,9}) of (\d{1,9}) runs, (only with|also without) faults$/
+
+const formatFrequency = ({ count, runs, occursWithoutFaults }: Frequency): string =>
+  `  # ${count} of ${runs} runs, ${occursWithoutFaults ? 'also without' : 'only with'} faults`
+
+interface Entry {
+  readonly id: string
+  readonly frequency?: Frequency
+}
+
+/** Returns undefined for a comment or an empty line. @throws InputError */
+function parseLine(given: string, place: string, option: string): Entry | undefined {
+  const line = given.trim()
+  if (line === '' || line.startsWith('#')) return undefined
+  if (/^(<{7}|={7}$|>{7})/.test(line))
+    throw new InputError(option, `${place} is the marker of a merge conflict; resolve it`)
+  const [, count, runs, faults] = FREQUENCY.exec(line) ?? []
+  if (Number(count) > Number(runs))
+    throw new InputError(option, `${place} has ${count} of ${runs} runs; expected at most ${runs}`)
+  const text = line.replace(FREQUENCY, '')
+  const frequency = {
+    count: Number(count),
+    runs: Number(runs),
+    occursWithoutFaults: faults === 'also without',
+  }
+  try {
+    return { id: text.startsWith('"') ? (JSON.parse(text) as string) : text, ...(faults && { frequency }) }
+  } catch {
+    throw new InputError(option, `${place} begins with a quote, but is not a JSON string`)
+  }
+}
+
+const readEntries = (file: string, option: string): Entry[] =>
+  textIn(file, option)
+    .split(/\r\n?|\n/)
+    .flatMap((line, i) => parseLine(line, `${file}, line ${i + 1}`, option) ?? [])
+
+/** Returns the ids in a file of accepted findings; none if it does not exist. @throws InputError */
+export const readAccepted = (file: string, option = OPTION): string[] =>
+  readEntries(file, option).map(({ id }) => id)
+
+/** Reads a file of accepted causes, which need not exist. @throws InputError for a line that is no such id */
+export function readAcceptedCauses(
+  file: string,
+  option = OPTION,
+): { file: string; ids: string[]; frequencies: Map<string, Frequency> } {
+  const entries = readEntries(file, option)
+  const ids = entries.map(({ id }) => id)
+  const frequencies = new Map(entries.flatMap(({ id, frequency }) => (frequency ? [[id, frequency]] : [])))
   const invalid = ids.find((id) => !/^\S.*?: \S/.test(id))
-  if (invalid === undefined) return ids
+  if (invalid === undefined) return { file, ids, frequencies }
   throw new InputError(
     option,
     `${file} has the line ${shown(invalid)}, which is not the id of a cause; an id begins with a check and a colon, as --accept writes it`,
   )
 }
 
-/** Appends the ids that the file lacks. Its other lines stay. */
-export function addAccepted(file: string, ids: readonly string[], command = 'seedbed races'): void {
+/** Appends the ids that the file lacks, and updates the frequencies that it has. Its other lines stay. */
+export function addAccepted(
+  file: string,
+  ids: readonly string[],
+  command = 'seedbed races',
+  frequencies?: ReadonlyMap<string, Frequency>,
+): void {
   const known = new Set(readAccepted(file))
   const added = [...new Set(ids)].filter((id) => !known.has(id))
-  if (added.length === 0) return
+  const format = (id: string): string =>
+    lineOf(id) + (frequencies?.has(id) ? formatFrequency(frequencies.get(id)!) : '')
+  const before = textIn(file)
+  const updated = before.replaceAll(/[^\r\n]+/g, (line) => {
+    const entry = parseLine(line, file, OPTION)
+    return entry?.frequency && frequencies?.has(entry.id) ? format(entry.id) : line
+  })
+  if (added.length === 0 && updated === before) return
   const text =
-    textIn(file) ||
+    updated ||
     `# Findings that \`${command}\` accepts, one on each line. Give the reason in a comment above it.\n`
   const end = text.includes('\r\n') ? '\r\n' : '\n'
-  const lines = added.map((id) => lineOf(id) + end).join('')
+  const lines = added.map((id) => format(id) + end).join('')
   // A symbolic link stays one.
   writeWhole(
     statOf(file) === undefined ? file : realpathSync(file),

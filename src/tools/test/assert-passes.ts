@@ -35,12 +35,15 @@ import { currentTest } from './current-test.js'
 import { describeRunner } from './describe-runner.js'
 import { testFileOf } from './test-file.js'
 import { TimeLimit } from './time-limit.js'
-import { asked, searchesDeeply } from './variables.js'
+import { asked, isEnabled } from './variables.js'
 import { startWatchdog } from './watchdog.js'
 import { subjectOf } from '../../runs/run/subject.js'
 import { hostingOf } from '../../runs/run/hosting.js'
 import { type JudgeOptions, usualSeedsOf } from '../campaign/declared-options.js'
 import { checkingMemberImports } from './member-imports.js'
+import { describeKnown } from '../campaign/known-failures.js'
+import { TestProgress } from './progress.js'
+import type { Listener } from '../campaign/job.js'
 
 /** Options of `assertPasses`. @public */
 export interface AssertPassesOptions<G = Parameters> extends Omit<
@@ -182,12 +185,19 @@ async function judge(
     seeds = budget === undefined ? usualSeedsOf(subjectOf(scenario, { parameters }).parts) : undefined,
   } = options
   const { replay, ...selected } = asked({ seeds }, process.env)
-  const given = await jobOf(scenario, { ...options, ...selected, signal, workers }, testFile, {
-    onKept(kept) {
-      signal.isFailing ||= kept !== undefined
-      if (kept?.shrunk !== undefined) files.keepForNow(kept.shrunk.failure, job.source.guess)
-    },
-  })
+  const accepts = isEnabled('SEEDBED_ACCEPT')
+  const onKept: Listener['onKept'] = (kept) => {
+    signal.isFailing ||= kept !== undefined
+    if (kept?.shrunk !== undefined) files.keepForNow(kept.shrunk.failure, job.source.guess)
+  }
+  const listener = { ...new TestProgress(files.test).listener(), onKept }
+  const given = await jobOf(
+    scenario,
+    { ...options, ...selected, signal, workers },
+    testFile,
+    listener,
+    accepts,
+  )
   const job: GivenJob = { ...given, budget, seeds: selected.seeds }
   const place: TestContext = { job, files, report, source: options.source, rerun }
   try {
@@ -216,7 +226,7 @@ async function judge(
     startWatchdog()
     if (replay !== undefined) return await replayFile(replay, place, options)
     owner.begin()
-    return (await judgeStored(place, searchesDeeply())) ?? (await search(place, options))
+    return (await judgeStored(place, isEnabled('SEEDBED_NEARBY'))) ?? (await search(place, options))
   } finally {
     await job.source.close()
   }
@@ -292,7 +302,10 @@ async function search(place: TestContext, { lines }: AssertPassesOptions): Promi
     console.warn(`seedbed: ${warning}`)
   const passes = judgement.verdict === 'pass' ? passLine(judgement.result) : undefined
   const unreached = passes && lines ? await linesText(place, judgement.result) : undefined
-  for (const text of [judgement.result.offer, passes, unreached])
+  const known = describeKnown(judgement.acceptedCounts ?? {}, judgement.result.runs).map(
+    (line) => `known failure ${line}`,
+  )
+  for (const text of [judgement.result.offer, passes, ...known, unreached])
     if (text) console.log(`seedbed: "${files.test}": ${text}`)
   if (judgement.verdict === 'pass') return undefined
   const { verdict, message } = await reportCampaign(judgement, place)

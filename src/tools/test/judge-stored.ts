@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs'
 import { run, type RunResult } from 'seedbed'
-import { type Failure, storedPlan } from 'seedbed/search'
+import { type Failure, type Nearby, storedPlan } from 'seedbed/search'
 import { answerOf, isOf, judgeFix, unlessTolerated } from '../campaign/judge-fix.js'
 import { type Outdated, outdatedLine } from '../campaign/outdated.js'
 import { replayCommand } from '../files/quoted.js'
 import { idOf, type Regression, regressionsFile } from '../files/regressions.js'
 import type { Doubtful } from './owners.js'
 import { type TestContext, type Outcome, reportRun } from './report-failure.js'
+import { TestProgress } from './progress.js'
 
 /** A line near which the test searches, because its own plan passes or is outdated. */
 type Searched = Regression & { readonly outdated?: Outdated }
@@ -24,7 +25,8 @@ const warn = ({ test, failure }: Regression, text: string): void =>
  * @returns undefined if none of them fails the test
  */
 export async function judgeStored(place: TestContext, isDeep: boolean): Promise<Outcome | undefined> {
-  const { code } = place.job
+  const { code, accept } = place.job
+  if (accept !== undefined) return undefined
   const file = regressionsFile(place.files.testFile)
   const passing: Searched[] = []
   const { own, doubtful, ofOthers } = place.files.owner.lines()
@@ -117,10 +119,12 @@ async function judgeSimilar(
   const file = regressionsFile(files.testFile)
   for (const { outdated, ...line } of lines) {
     const { failure } = line
-    const options = { isDeep, fix: outdated ? undefined : line.fixed, signal: job.signal }
+    const progress = new TestProgress(line.test)
+    const onRun = (_: number, part: number): void =>
+      progress.update(() => `searching near ${nameOf(failure)}: ${Math.round(100 * part)} %`)
+    const options = { isDeep, fix: outdated ? undefined : line.fixed, signal: job.signal, onRun }
     const nearby = await judgeFix(outdated?.renewed ?? failure, job, options)
-    const { failed, runs, fix } = nearby
-    const command = `${replayCommand(`${file}#${idOf(failure)}`)} --nearby`
+    const { failed, runs } = nearby
     if (failed !== undefined) {
       const state = outdated ? 'is outdated' : 'passes with the changed code'
       return reportRun(
@@ -133,23 +137,44 @@ async function judgeSimilar(
       const text = [
         `${job.code.scenario.name} is undecided`,
         `the search near ${nameOf(failure)} was interrupted after ${runs} runs`,
-        `This command makes it short: ${command}`,
+        `This command makes it short: ${deepSearchCommand(file, failure)}`,
       ]
       return { verdict: 'undecided', message: text.join('\n  ') }
     }
-    // Each sentence gets a line, because together they have over 300 characters.
-    const answer = outdated
-      ? `is outdated: ${outdated.reason}`
-      : answerOf(nearby, failure).replaceAll(/\. (?=[A-Z])/g, '.\n  ')
-    if (fix === undefined)
-      warn(
-        line,
-        `${answer}.\n  ${outdated ? 'To find its bug again, or to retire it' : 'To test a fix deeply, once'}: ${command}`,
-      )
-    else if (isDeep && files.mark(line, outdated ? { retired: true } : { fixed: fix }))
-      warn(line, `${answer}. This is recorded in ${file}`)
+    recordSearch(line, outdated, nearby, files, isDeep)
   }
   return undefined
+}
+
+const deepSearchCommand = (file: string, failure: Failure): string =>
+  `${replayCommand(`${file}#${idOf(failure)}`)} --nearby`
+
+/** Records a first or deep search that has found no failure, so that later searches are short. */
+function recordSearch(
+  line: Regression,
+  outdated: Outdated | undefined,
+  nearby: Nearby,
+  files: TestContext['files'],
+  isDeep: boolean,
+): void {
+  const { fix } = nearby
+  const file = regressionsFile(files.testFile)
+  const command = deepSearchCommand(file, line.failure)
+  // Each sentence gets a line, because together they have over 300 characters.
+  const answer = outdated
+    ? `is outdated: ${outdated.reason}`
+    : answerOf(nearby, line.failure).replaceAll(/\. (?=[A-Z])/g, '.\n  ')
+  if (isDeep && fix !== undefined) {
+    if (files.mark(line, outdated ? { retired: true } : { fixed: fix }))
+      warn(line, `${answer}. This is recorded in ${file}`)
+  } else if (outdated) warn(line, `${answer}.\n  To find its bug again, or to retire it: ${command}`)
+  else if (fix === undefined || line.fixed === undefined) {
+    const recorded =
+      fix !== undefined && files.mark(line, { fixed: fix })
+        ? `Commit ${file}, so that later runs search only briefly.\n  `
+        : ''
+    warn(line, `${answer}.\n  ${recorded}To test a fix deeply, once: ${command}`)
+  }
 }
 
 /** Runs the plan of a failure without the changes that earlier runs have made to shared objects. */

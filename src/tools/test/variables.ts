@@ -44,8 +44,9 @@ function withSeeds(shard: Shard, seeds: SeedSelection['seeds']): Shard {
   return { index: ((shard.index - 1) % seeds) + 1, count: seeds }
 }
 
-export function searchesDeeply(): boolean {
-  const { SEEDBED_NEARBY: value = '' } = process.env
-  if (!['', '0', '1'].includes(value)) throw new InputError('SEEDBED_NEARBY', `${shown(value)} is not 0 or 1`)
+/** Reads a variable that is 0 or 1. @throws InputError */
+export function isEnabled(variable: 'SEEDBED_NEARBY' | 'SEEDBED_ACCEPT'): boolean {
+  const value = process.env[variable] ?? ''
+  if (!['', '0', '1'].includes(value)) throw new InputError(variable, `${shown(value)} is not 0 or 1`)
   return value === '1'
 }

@@ -4,12 +4,9 @@
  */
 import v8 from 'node:v8'
 import type { Effects } from '../../machine/effects.js'
-import type { NestedCall, Write } from './write-log.js'
+import type { Inputs, NestedCall, Write } from './write.js'
 
 const { promiseHooks } = v8
-
-/** The times and random numbers that a write has read. */
-export type Inputs = Partial<Record<'now' | 'random', number[]>>
 
 export interface Call {
   readonly store: object

@@ -17,7 +17,8 @@ import {
   type Methods,
   observe,
 } from './values.js'
-import type { Write, WriteLog } from './write-log.js'
+import type { Write } from './write.js'
+import type { WriteLog } from './write-log.js'
 
 export interface PersistOptions {
   readonly flushedBy?: string

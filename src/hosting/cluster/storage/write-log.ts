@@ -2,8 +2,8 @@
 import { isObject } from '../../node/stand-ins/route.js'
 import { unpacked } from '../carried.js'
 import type { MemberSite } from '../member-site.js'
-import type { Call, CallContext, Inputs } from './call-context.js'
-import { type Evidence, ReplayCheck } from './replay-check.js'
+import type { Call, CallContext } from './call-context.js'
+import { ReplayCheck } from './replay-check.js'
 import type { StoreFile } from './store-files.js'
 import {
   isFunction,
@@ -15,34 +15,7 @@ import {
   recordCall,
   type RecordedCall,
 } from './values.js'
-
-/** A call in the callback of a transaction. */
-export interface NestedCall extends RecordedCall {
-  /** The position of its receiver among the callback's arguments, or -1 for the store. */
-  readonly target: number
-  isAsync?: boolean
-}
-
-/** The effects of one call of a write's callback. Values are packed. */
-interface CallbackResult {
-  readonly nestedCalls: readonly NestedCall[]
-  readonly hasFailed: boolean
-  readonly value: unknown
-  /** The position of the argument that it has returned, or -1. */
-  readonly returnedArgument: number
-  readonly argumentsAfter: readonly unknown[]
-}
-
-export interface Write {
-  readonly call: RecordedCall
-  readonly inputs: Inputs
-  /** A callback that has not ended has no entry. */
-  readonly callbackResults: (CallbackResult | undefined)[]
-  readonly evidence: Evidence
-  isSettled?: boolean
-  /** Whether the log has its final record. */
-  isCommitted?: boolean
-}
+import type { CallbackResult, NestedCall, Write } from './write.js'
 
 /** The key of the part of a record that reports do not show: the state of the write when the record was appended. */
 const STATE = Symbol('seedbed.write')

@@ -28,7 +28,7 @@ import { progressIn } from './situation.js'
 import { type Subject, subjectOf } from '../../run/subject.js'
 import { hostingOf } from '../../run/hosting.js'
 
-/** The result of a deep search without a failure. With it, later searches are short. @internal */
+/** The result of a first or deep search without a failure. With it, later searches are short. @internal */
 export interface Fix {
   /** The largest number of stored steps that a run has followed. */
   readonly followed: number
@@ -65,7 +65,7 @@ export interface Nearby {
   readonly answer?: 'fails' | 'survived' | 'no-longer-occurs' | 'unknown' | 'unchecked'
   /** The position of the first stored step that the closest run lacks. */
   readonly missing?: number | undefined
-  /** Present after a deep search without a failure, and if the given fix still applies. */
+  /** Present after a first or deep search without a failure, and if the given fix still applies. */
   readonly fix?: Fix | undefined
 }
 
@@ -74,6 +74,8 @@ export interface NearbyOptions {
   /** Whether to do the work of a default campaign. */
   readonly isDeep?: boolean
   readonly fix?: Fix | undefined
+  /** Runs one stage alone, for the benchmark that compares them. */
+  readonly only?: 'further faults' | 'similar plans' | 'fresh seeds'
   /** Returns whether a failed run ends the search. Default: each does. */
   readonly confirms?: (failed: RunResult) => Promise<boolean>
   /** Ends the search early. Its answer then says nothing, unless a run has failed. */
@@ -82,7 +84,7 @@ export interface NearbyOptions {
   readonly onRun?: (runs: number, part: number) => void
 }
 
-/** The work of a test for a failure whose fix has had no deep search. */
+/** The work of a test for a failure whose fix has had no search. */
 const QUICK_WORK = 2 * MOST_WORK
 /** The work of a test if the fix has had one, and the code has changed since. It takes about a second. */
 const RECORDED_WORK = MOST_WORK / 6
@@ -168,7 +170,12 @@ class Search {
     )
     const { runs, seeds, best } = this
     const applies = isUnchanged || this.confirming >= CONFIRMING_RUNS
-    const recorded = this.options.isDeep ? await this.newFix(first[0]) : applies ? fix : undefined
+    const recorded =
+      fix === undefined && !this.options.signal?.aborted
+        ? await this.newFix(first[0])
+        : applies
+          ? fix
+          : undefined
     if (this.failed !== undefined) return { runs, failed: this.failed, answer: 'fails' }
     if (!this.hasCheck) return { runs, answer: 'unchecked' }
     const isKnown = best !== undefined && this.failure.situation !== undefined
@@ -214,11 +221,14 @@ class Search {
 
   private async search(first: readonly Tried[]): Promise<void> {
     const { failure, mostWork } = this
-    const { isDeep = false } = this.options
+    const { isDeep = false, only } = this.options
     const similar = this.similar(new SimilarPlans(first, this.parts, failure.seed, failure.situation))
     const fresh = this.fresh()
     const singles = (tried: Tried | undefined): Stage =>
       this.further(tried, (faults) => faults.runSingles(isDeep))
+    const stages = { 'further faults': singles(first[0]), 'similar plans': similar, 'fresh seeds': fresh }
+    if (only === 'fresh seeds') this.seeds = OWN_SEEDS
+    if (only !== undefined) return this.spend(Infinity, [stages[only]])
     await this.spend(Infinity, [fresh], () => this.seeds === OWN_SEEDS)
     if (this.fix !== undefined) {
       await this.spend(0.75 * mostWork, [similar], () => this.confirming >= CONFIRMING_RUNS)

@@ -18,7 +18,7 @@ import { progressLine, shrunkLine } from '../shrink/shrunk-line.js'
 import { openPage } from './open-page.js'
 
 const WIDTH = 100
-const CORRECT_RUNS = 100
+const CORRECT_RUNS = 25
 /** With so many steps, the output fits one screen. */
 const STEPS = 8
 

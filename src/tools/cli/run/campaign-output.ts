@@ -32,6 +32,8 @@ import { withRelativePaths } from '../../files/relative-paths.js'
 import { trafficLines, warningLines } from './warning-lines.js'
 import { extension } from '../extension.js'
 import type { KeptOutage } from '../../campaign/findings.js'
+import { describeKnown } from '../../campaign/known-failures.js'
+import { keptRuns } from '../../../runs/search/campaign-result.js'
 
 /** A judgement with the results of the command's further work. */
 export interface Shown extends Judgement {
@@ -125,6 +127,7 @@ export function campaignJson(job: Job, shown: Shown): string {
       return { seed, check, kind, message, at, node, place, stack, ...keptJson(kept(seed, digest)) }
     }),
     kinds: kindsJson(result),
+    knownFailures: shown.acceptedCounts,
     ...(shown.findings && extension()?.findingsJson(shown.findings, exampleOf)),
     ...(causes && { causes: causesJson(causes) }),
     ...(open.length > 0 && {
@@ -236,6 +239,23 @@ function noticeLines(job: Job, shown: Shown): string[] {
       ...ofKind(shown, 'idle-story'),
     ].flatMap(({ message }) => reasonLines(wrapped(message.split(' '), 88).join('\n'))),
     ...stateLines(shown),
+    ...knownFailureLines(job, shown),
+  ]
+}
+
+function knownFailureLines(
+  { accepted }: Job,
+  { acceptedCounts = {}, regressions = [], result }: Shown,
+): string[] {
+  const known = describeKnown(acceptedCounts, result.runs).map((line) => label('known') + line)
+  return [
+    ...known,
+    ...(known.length > 0 ? [`${label('')}accepted in ${accepted!.file}`] : []),
+    ...regressions.flatMap(({ message }) =>
+      wrapped(message.replace('\n', '. ').split(' '), 88).map(
+        (line, i) => label(i === 0 ? 'worse' : '') + line,
+      ),
+    ),
   ]
 }
 
@@ -319,9 +339,11 @@ function verdictLine(job: Job, shown: Shown): string {
   const databases = ofKind(shown, 'unreached-database').length
   const word = exitOf(shown) === Exit.interrupted ? colour.yellow('interrupted') : verdictWord(shown.verdict)
   const mutant = job.mutant === undefined ? '' : ` with the mutant ${job.mutant.name}`
+  const known = shown.acceptedCounts ? keptRuns(result) - passed - failed - undecided : 0
   const parts = [
     `${count(passed)} of ${count(runs)} runs passed`,
     ...(failed > 0 ? [`${count(failed)} failed`] : []),
+    ...(known > 0 ? [`${count(known)} with known failures only`] : []),
     ...(extension()?.findingsVerdict(shown.findings) ?? []),
     ...(undecided > 0 ? [`${count(undecided)} undecided`] : []),
     ...(result.discarded ? [`${count(result.discarded)} discarded`] : []),

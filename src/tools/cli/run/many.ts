@@ -102,7 +102,7 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
       known: journal?.known,
       knownAreCurrent: journal?.isCurrent,
       stopsAt: stopOf(job, asked),
-      accept: job.accept ? (ids) => accept(job.accepted!.file, ids) : undefined,
+      accept: job.accept ? acceptInto(job.accepted!.file) : undefined,
     })
     if (job.json) saveEmptyResult(campaignJson(job, withoutRuns(job, asked, judge)))
     const judgement = await judge.run()
@@ -150,8 +150,10 @@ function stopOf({ bail, hasPrograms }: Job, { seeds, causes }: Seeds): CampaignJ
   return seeds === 'auto' && !hasPrograms && !causes ? 'failure' : undefined
 }
 
-const accept = (file: string, ids: readonly string[]): boolean =>
-  attempt('--accept', file, () => addAccepted(file, ids, 'seedbed'))
+const acceptInto =
+  (file: string): CampaignJob['accept'] =>
+  (ids, frequencies) =>
+    attempt('--accept', file, () => addAccepted(file, ids, 'seedbed', frequencies))
 
 /** Groups the failures by the code that probably causes them, and stores an example of each group. */
 async function likelyCauses(

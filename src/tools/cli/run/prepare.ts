@@ -4,7 +4,7 @@ import { strategyNamed } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { acceptedFileOf, checkAcceptedFile, readAcceptedCauses } from '../../files/accepted.js'
 import { parseRunnable, type Reference, FAILURES } from '../../files/reference.js'
-import { assertWritableFile, assertWritableFolder } from '../../files/write-whole.js'
+import { assertWritableFile, assertWritableFolder, statOf } from '../../files/write-whole.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario, settings } from '../../load/scenario.js'
 import type { Subject } from '../../load/subject.js'
@@ -64,7 +64,7 @@ export interface Job extends Settings {
   readonly accept?: boolean
 }
 
-/** Reads the accepted causes of a campaign of programs. @throws InputError if they are requested for another scenario */
+/** Reads the accepted failures. @throws InputError */
 function acceptedOf(
   reference: Reference,
   hasPrograms: boolean,
@@ -72,20 +72,21 @@ function acceptedOf(
 ): Pick<Job, 'accepted' | 'accept'> {
   const { accept = false, accepted, report, history, resume } = options
   // The results of Maelstrom's workloads have their own form.
-  if (!hasPrograms || reference.program !== undefined) {
+  if (reference.program !== undefined) {
     if (!accept && accepted === undefined) return {}
     throw new InputError(
       accept ? '--accept' : '--accepted',
-      'only a scenario with programs has causes that can be accepted',
+      'the failures of a Maelstrom workload cannot be accepted',
     )
   }
   const file = accepted ?? options.defaultAccepted ?? acceptedFileOf(reference, 'causes')
+  if (!hasPrograms && !accept && accepted === undefined && statOf(file) === undefined) return {}
   checkAcceptedFile(file, options, [reference.file, resume], {
     '--report': report,
     '--history': history,
     '--junit': options.junit,
   })
-  return { accepted: { file, ids: readAcceptedCauses(file) }, accept }
+  return { accepted: readAcceptedCauses(file), accept }
 }
 
 /**

@@ -1,7 +1,7 @@
 import { at, callers, ensure, nemesis, run, scenario, settles } from 'seedbed'
 import { agreeOnMembers, reachesAll } from 'seedbed/check'
 import { cluster, deployment, memberClient, scaling } from 'seedbed/node'
-import { electionSafety, stateMachineSafety } from 'seedbed/protocols/raft'
+import { electionSafety, logMatching, stateMachineSafety } from 'seedbed/protocols/raft'
 import { judgeCampaign } from 'seedbed/campaign'
 import { describe, expect, test } from 'vitest'
 import timers from 'node:timers/promises'
@@ -149,7 +149,9 @@ describe('versions', () => {
       { versions },
     )
     const faultsWith = (back) => [nemesis({ only: ['partition'] }), deployment('members', { back })]
-    const { failure } = await judgeCampaign(scenarioOf(servers, faultsWith(true)), { seeds: 10 })
+    const {
+      findings: [{ failure }],
+    } = await judgeCampaign(scenarioOf(servers, faultsWith(true)), { seeds: 10 })
     expect(failure.plan.faults.map(({ command }) => command)).toEqual(['deploy', 'roll-back'])
     expect(verdictsOf(await playSeeds(10, servers, faultsWith(false)))).toEqual(['pass'])
   })
@@ -319,3 +321,21 @@ test.each([
     'n1 20',
   ])
 })
+
+test.each([100, 399])(
+  'a change of one old entry is found in a log of %i entries, also just before the end',
+  async (length) => {
+    for (const index of [3, 50]) {
+      const servers = cluster(({ id }) => {
+        const log = []
+        setInterval(() => {
+          if (log.push({ term: 1, command: log.length }) === length && id === 'n2') log[index].command = -1
+        }, 5)
+        return { log }
+      })
+      expect((await play(servers, [], { checks: [logMatching] })).violations).toMatchObject([
+        { check: 'log-matching' },
+      ])
+    }
+  },
+)

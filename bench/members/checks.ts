@@ -1,0 +1,67 @@
+// Measures each ready check on views with 300 and with 3,000 items. Three members add one item every 10 ms.
+//   npm run bench -- member-checks
+import { callers, type Check, run, scenario } from 'seedbed'
+import { agreeOnMembers, oneLeader, reachesAll } from 'seedbed/check'
+import { cluster, memberClient } from 'seedbed/node'
+import { commitInvariants } from 'seedbed/protocols/atomic-commit'
+import { paxosInvariants } from 'seedbed/protocols/paxos'
+import { electionSafety, leaderCompleteness, logMatching, stateMachineSafety } from 'seedbed/protocols/raft'
+import { cpuSeconds } from '../cpu-seconds.js'
+
+const servers = cluster(({ id, members, send, onMessage }) => {
+  const state = {
+    ...{
+      role: id === 'n1' ? 'leader' : 'follower',
+      term: 1,
+      log: [] as object[],
+      commitIndex: 0,
+      lastApplied: 0,
+    },
+    ...{ votes: new Map<number, boolean>(), decisions: new Map<number, string>(), participants: members },
+    ...{ promised: 0, accepted: null, chosen: null, seen: new Set<number>() },
+    add: ({ n }: { n: number }) => members.forEach((to) => send(to, n)),
+  }
+  onMessage((n: number) => state.seen.add(n))
+  setInterval(() => {
+    const n = state.log.push({ term: 1, command: { put: state.log.length } })
+    state.commitIndex = state.lastApplied = state.promised = n - 1
+    state.votes.set(n, true)
+    if (n > 2) state.decisions.set(n - 2, 'commit')
+  }, 10)
+  return state
+})
+
+const within = 100
+const CHECKS: Record<string, Check | readonly Check[]> = {
+  none: [],
+  ...{
+    electionSafety,
+    logMatching,
+    leaderCompleteness,
+    stateMachineSafety,
+    paxosInvariants,
+    commitInvariants,
+  },
+  oneLeader: oneLeader(({ role }) => role === 'leader', { within }),
+  agreeOnMembers: agreeOnMembers(({ participants }: { participants: string[] }) => participants, { within }),
+  reachesAll: reachesAll(({ seen }: { seen: Set<number> }, { n }: { n: number }) => seen.has(n), { within }),
+}
+
+async function measure(name: string, items: number): Promise<number> {
+  const clients = callers(memberClient(), { count: 1, request: ({ n }) => ({ f: 'add', n }) })
+  const checks = [CHECKS[name]].flat()
+  const begun = cpuSeconds()
+  const { verdict, violations } = await run(
+    scenario({ name, servers, clients, duration: 10 * items, checks, defaultChecks: false }),
+    { seed: 0, strategy: 'random' },
+  )
+  if (verdict !== 'pass') throw new Error(`${name} has not passed: ${violations[0]?.message}`)
+  return Math.round(1000 * (cpuSeconds() - begun))
+}
+
+await measure('none', 3000)
+console.log('| check | CPU ms, 300 items | 3,000 items |\n|---|---|---|')
+for (const name of Object.keys(CHECKS)) {
+  await measure(name, 300)
+  console.log(`| ${name} | ${await measure(name, 300)} | ${await measure(name, 3000)} |`)
+}

@@ -1,0 +1,220 @@
+/** Keeps accepted bugs from hiding new ones: their runs continue, and their frequencies are compared with the recorded ones. */
+import { run, type RunResult, type Violation } from 'seedbed'
+import { type CampaignResult, type RunSummary, summarize } from 'seedbed/search'
+import { drawPlan, fieldsOf, type Plan, planOf } from '../../runs/run/plan.js'
+import { seedPlanner } from '../../runs/run/run.js'
+import { subjectOf } from '../../runs/run/subject.js'
+import { messageOf } from '../../runs/search/shrink/origin-of.js'
+import { isError } from '../../runs/search/shrink/same-violation.js'
+import type { Reason } from '../../runs/search/verdict.js'
+import type { Frequency } from '../files/accepted.js'
+import type { Accepted } from './findings.js'
+import { type CampaignHooks, hooksOf } from './hooks.js'
+import type { CampaignJob } from './job.js'
+import { type NotedSummary, record } from './runs.js'
+import { traceWidth } from './story-layout.js'
+
+/** These make all runs unreliable. */
+const NEVER_ACCEPTED = ['determinism', 'shared-state']
+
+/** A failure is clearly more frequent if its rate has grown by this factor, and chance explains that with less than this probability. */
+const MIN_GROWTH = 1.5
+const MAX_P_VALUE = 0.001
+
+/** The runs without faults: one failure when accepting, but a majority later, so that a rare race does not seem new after an edit. */
+const FAULT_FREE_RUNS = { accepting: 20, acceptingPrograms: 5, later: 5 }
+
+/** Returns the id of a failure in a scenario without programs. The messages of one bug vary too much, so only those of errors count. */
+export function failureIdOf(violation: Violation): string {
+  const { check, place } = violation
+  if (!isError(violation)) return `${check}: any violation`
+  const text = messageOf(violation).split('\n', 1)[0].replace(` at ${place}`, '')
+  return `${check}: ${text
+    .replaceAll(/"[^"]*"|[\w-]*\d[\w-]*/g, '*')
+    .slice(0, 200)
+    .trim()}`
+}
+
+/** Returns whether a run of a scenario without programs has failed, and only by accepted bugs. */
+export const hasOnlyAccepted = (
+  { violations }: Pick<RunSummary, 'violations'>,
+  ids: readonly string[],
+): boolean =>
+  violations.length > 0 &&
+  violations.every((one) => !NEVER_ACCEPTED.includes(one.check) && ids.includes(failureIdOf(one)))
+
+export class KnownFailures {
+  /** The seeds in which each accepted id has occurred. */
+  private readonly seeds = new Map<string, Set<number>>()
+  private readonly programs: CampaignHooks | undefined
+  private readonly planOfSeed: (seed: number) => Promise<Plan>
+  /** The accepted failures that have become worse. `compare` sets them. */
+  regressions: Reason[] = []
+
+  constructor(
+    private readonly job: CampaignJob,
+    private readonly accepted: Accepted,
+  ) {
+    const { scenario, ...options } = job.code
+    this.programs = hooksOf(job.code)
+    this.planOfSeed = seedPlanner(scenario, options)
+  }
+
+  /** Whether runs may continue. Those with an old entry for programs end at its violation. */
+  get isActive(): boolean {
+    return (
+      this.programs === undefined || this.job.accept !== undefined || Boolean(this.accepted.frequencies?.size)
+    )
+  }
+
+  /** The accepted ids that have occurred, or with `--accept` all. */
+  get seen(): string[] {
+    return [...this.seeds.keys()].sort()
+  }
+
+  /** Repeats a run that has failed by accepted bugs without their checks. Returns the repetition if that shows a new bug. */
+  async continueRun(first: NotedSummary): Promise<NotedSummary> {
+    const { seed, strategy } = first
+    const ignoredChecks: string[] = []
+    let last = first
+    while (this.isContinued(last)) {
+      for (const id of this.idsOf(last))
+        this.seeds.set(id, (this.seeds.get(id) ?? new Set<number>()).add(seed))
+      const checks = last.violations
+        .map(({ check }) => check)
+        .filter((check) => !ignoredChecks.includes(check))
+      if (checks.length === 0 || this.job.signal.aborted) break
+      ignoredChecks.push(...checks)
+      const plan = planOf({ ...fieldsOf(await this.planOfSeed(seed)), ignoredChecks: [...ignoredChecks] })
+      last = await this.summaryOf(await this.runPlan(seed, plan))
+      if (last.verdict === 'fail' && !this.isContinued(last))
+        return {
+          ...last,
+          strategy,
+          recorded: await record(await this.runPlan(seed, plan, true), traceWidth()),
+        }
+    }
+    return last === first ? first : { ...first, reached: [...new Set([...first.reached, ...last.reached])] }
+  }
+
+  /** Returns the frequency of each id that has occurred. */
+  async measure(result: CampaignResult): Promise<Map<string, Frequency>> {
+    const faultFree = await this.runWithoutFaults(
+      FAULT_FREE_RUNS[this.programs ? 'acceptingPrograms' : 'accepting'],
+    )
+    return new Map(
+      this.seen.map((id) => [
+        id,
+        {
+          count: this.seedsOf(id, result).length,
+          runs: result.runs,
+          occursWithoutFaults: faultFree.includes(id),
+        },
+      ]),
+    )
+  }
+
+  /** Finds the accepted failures that have become clearly more frequent, or now occur without faults. */
+  async compare(result: CampaignResult): Promise<void> {
+    const { file, frequencies = [] } = this.accepted
+    let faultFree: string[] | undefined
+    for (const [id, before] of frequencies) {
+      const seeds = this.seedsOf(id, result)
+      // A single seed has been chosen, and is no sample.
+      if (seeds.length === 0 || result.runs === 1) continue
+      const isFaultFree =
+        !before.occursWithoutFaults &&
+        2 *
+          (faultFree ??= await this.runWithoutFaults(FAULT_FREE_RUNS.later)).filter((one) => one === id)
+            .length >
+          FAULT_FREE_RUNS.later
+      if (!isFaultFree && !isMoreFrequent({ count: seeds.length, runs: result.runs }, before)) continue
+      const message =
+        `the known failure "${id}" ${isFaultFree ? 'now occurs without faults' : 'has become more frequent'}: ` +
+        `${seeds.length} of ${result.runs} runs, but ${before.count} of ${before.runs} when it was accepted\n` +
+        `To see these failures, remove its line from ${file}. If the change is expected, accept it again`
+      this.regressions.push({ kind: 'violation', verdict: 'fail', message })
+    }
+  }
+
+  /** Returns the number of runs in which each id has occurred. */
+  countsIn(result: CampaignResult): Record<string, number> {
+    return Object.fromEntries(
+      [...this.accepted.ids, ...this.seen].map((id) => [id, this.seedsOf(id, result).length]),
+    )
+  }
+
+  /** Threads may have run seeds beyond the end of a campaign. */
+  private seedsOf(id: string, { from, runs }: CampaignResult): number[] {
+    return [...(this.seeds.get(id) ?? [])].filter((seed) => seed < from + runs)
+  }
+
+  private idsOf({ violations, causes = [] }: NotedSummary): string[] {
+    return this.programs ? causes.map(({ id }) => id) : violations.map(failureIdOf)
+  }
+
+  private isContinued(summary: NotedSummary): boolean {
+    const { ids, frequencies } = this.accepted
+    const own = this.idsOf(summary)
+    if (this.programs === undefined) return hasOnlyAccepted(summary, this.job.accept ? own : ids)
+    if (this.programs.isAccepted(summary, ids)) return own.some((id) => frequencies?.has(id))
+    return this.job.accept !== undefined && own.length > 0
+  }
+
+  /** Returns the ids of the failures in runs without faults, once for each run. */
+  private async runWithoutFaults(runs: number): Promise<string[]> {
+    const { code, signal } = this.job
+    const ids: string[] = []
+    for (let seed = 0; seed < runs && this.seeds.size > 0 && !signal.aborted; seed++) {
+      const { operations } = drawPlan(subjectOf(code.scenario, code).parts, seed)
+      ids.push(
+        ...new Set(this.idsOf(await this.summaryOf(await this.runPlan(seed, { faults: [], operations })))),
+      )
+    }
+    return ids
+  }
+
+  private runPlan(seed: number, plan: Plan, trace = this.programs !== undefined): Promise<RunResult> {
+    const { scenario, parameters, mutant } = this.job.code
+    return run(scenario, { seed, plan, parameters, mutant, trace, outsideModel: true, quiet: true })
+  }
+
+  private async summaryOf(result: RunResult): Promise<NotedSummary> {
+    const { scenario, mutant } = this.job.code
+    const causes = result.verdict === 'fail' && (await this.programs?.causesIn(result, scenario, mutant))
+    return { ...summarize(result), ...(causes && { causes }) }
+  }
+}
+
+type Sample = Pick<Frequency, 'count' | 'runs'>
+
+/** Applies Fisher's exact test, one-sided. */
+export function isMoreFrequent(now: Sample, before: Sample): boolean {
+  if (now.count * before.runs < MIN_GROWTH * before.count * now.runs) return false
+  const total = now.count + before.count
+  let probability = Math.exp(
+    logChoose(now.runs, now.count) +
+      logChoose(before.runs, before.count) -
+      logChoose(now.runs + before.runs, total),
+  )
+  let pValue = 0
+  for (let k = now.count; probability > 0; k++) {
+    pValue += probability
+    probability *= ((now.runs - k) * (total - k)) / ((k + 1) * (before.runs - total + k + 1))
+  }
+  return pValue < MAX_P_VALUE
+}
+
+function logChoose(n: number, k: number): number {
+  let sum = 0
+  for (let i = 1; i <= k; i++) sum += Math.log((n - k + i) / i)
+  return sum
+}
+
+/** Returns a sentence for each accepted failure. */
+export const describeKnown = (counts: Readonly<Record<string, number>>, runs: number): string[] =>
+  Object.entries(counts).map(([id, count]) =>
+    count > 0
+      ? `"${id}" in ${count} of ${runs} runs`
+      : `"${id}" did not occur in ${runs} runs. If it is fixed, remove its line`,
+  )

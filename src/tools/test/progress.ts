@@ -1,0 +1,34 @@
+import { performance } from 'node:perf_hooks'
+import { visible } from '../report/text/safe-text.js'
+import type { Listener } from '../campaign/job.js'
+
+const INTERVAL_MS = 5000
+/** A usual test that passes prints no progress. */
+const SEEDS_INTERVAL_MS = 30_000
+
+/** Tells the user what a slow test is doing. It writes whole lines to stderr, because runners hold back `console`, and reporters own stdout. */
+export class TestProgress {
+  private lastAt = performance.now()
+
+  constructor(private readonly test: string) {}
+
+  listener(): Listener {
+    return {
+      onRun: (_, { runs }) => this.update(() => `${runs} seeds so far`, SEEDS_INTERVAL_MS),
+      onFound: ({ seed, violation }) =>
+        this.announce(`seed ${seed} has failed (${violation.check}); preparing its report`),
+      onShrinking: ({ runs, size }) =>
+        this.update(() => `shrinking: ${runs} runs so far, faults left: ${size.faults}`),
+    }
+  }
+
+  private announce(text: string): void {
+    this.lastAt = performance.now()
+    process.stderr.write(`${visible(`seedbed: "${this.test}": ${text}`)}\n`)
+  }
+
+  /** Prints the text only after a silence. */
+  update(text: () => string, interval = INTERVAL_MS): void {
+    if (performance.now() - this.lastAt >= interval) this.announce(text())
+  }
+}
