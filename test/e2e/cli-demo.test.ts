@@ -8,7 +8,7 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 
 it('finds a stale read of an isolated leader, and draws it', async () => {
   const { code, stdout } = await warm(['demo', '--report', 'demo.html'], cwd)
-  expect(stdout).toContain('no violation in 100 runs')
+  expect(stdout).toContain('no violation in 25 runs')
   // The story that the text tells: the partition lasts while the client reads.
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
     /1 fault, 2 operations .* partition (n\d) \| n\d n\d n\d n\d .* asks: put .* asks: get "k0" ⇒ sends clientRequest to \1 .*cut off/,

@@ -235,9 +235,7 @@ export function builtInKindsOf(options: NemesisOptions): ReadonlySet<FaultKind> 
   if (except === undefined) return only
   const causesCrash = (kind: FaultKind): boolean => kind === 'flap' || WITH_CRASH.includes(kind)
   const isExcluded = (kind: FaultKind): boolean =>
-    except.has(kind) ||
-    options.except!.includes(familyOf(kind)) ||
-    (except.has('crash') && causesCrash(kind))
+    except.has(kind) || options.except!.includes(familyOf(kind)) || (except.has('crash') && causesCrash(kind))
   return new Set([...(only ?? faultKinds)].filter((kind) => !isExcluded(kind)))
 }
 

@@ -32,7 +32,10 @@ export interface HostedProcess {
   act(work: () => unknown): Promise<void>
   readSource(): string
   /** Calls a member's handler of membership changes, and reports whether it has accepted the change. */
-  changeMembership?(change: MembershipChange, done: (isAccepted: boolean) => void): Promise<void>
+  changeMembership?(
+    change: MembershipChange,
+    done: (isAccepted: boolean, error?: string) => void,
+  ): Promise<void>
 }
 
 export const isHosted = (process: object): process is HostedProcess => HOSTED in process

@@ -160,15 +160,20 @@ export class Member extends Program implements MemberSite {
     return Promise.resolve(void this.#earlyCommands.push(deliver))
   }
 
-  changeMembership(change: MembershipChange, done: (isAccepted: boolean) => void): Promise<void> {
+  changeMembership(
+    change: MembershipChange,
+    done: (isAccepted: boolean, error?: string) => void,
+  ): Promise<void> {
     const ask = async (): Promise<void> => {
       let isAccepted = false
+      let error: string | undefined
       try {
         isAccepted = (await this.#onMembershipChange?.({ ...change })) !== false
       } catch (thrown) {
+        error = reasonOf(thrown)
         if (isBug(thrown)) this.uncaught(thrown, 'uncaughtException')
       }
-      if (!this.effects.over) done(isAccepted)
+      if (!this.effects.over) done(isAccepted, error)
     }
     return this.#hasStarted ? this.act(() => this.loop.input(() => void ask())) : Promise.resolve()
   }

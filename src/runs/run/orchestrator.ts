@@ -6,6 +6,8 @@ import { type SimNode, toMicros, toMillis } from '../../engine/kernel/index.js'
 import {
   type ClusterRole,
   type HostedProcess,
+  isLeader,
+  stateOf,
   MEMBER_STATUS,
   type MembershipChange,
   type MemberStatus,
@@ -177,7 +179,9 @@ export class Orchestrator {
     const { world, lost } = this.site
     const requests = new Map<SimNode, Request>()
     const answered = new Set<SimNode>()
+    const subject = world.nodeNamed(change.id)
     let isAccepted = false
+    let lastError = ''
     const isDue = (member: SimNode): boolean => {
       const last = requests.get(member)
       if (!hasStarted(member) || (isAccepted && answered.has(member))) return false
@@ -187,7 +191,8 @@ export class Orchestrator {
     const ask = (member: SimNode): void => {
       const request = { incarnation: member.incarnation, at: world.now, isAnswered: false }
       requests.set(member, request)
-      const done = (accepts: boolean): void => {
+      const done = (accepts: boolean, error?: string): void => {
+        if (error !== undefined) lastError = ` (${member.id} threw: ${error})`
         request.isAnswered = true
         answered.add(member)
         isAccepted ||= accepts
@@ -196,12 +201,14 @@ export class Orchestrator {
       world.operate(member, { command: `${change.id} ${change.type}s`, given: undefined, run })
     }
     for (;;) {
-      for (const member of members.filter(isDue)) ask(member)
+      // The new member may be elected before another one has confirmed its join.
+      const asked = new Set(isLeader(stateOf(subject)) ? [...members, subject] : members)
+      for (const member of [...asked].filter(isDue)) ask(member)
       const silent = members.find(
         (one) => !answered.has(one) && !lost.has(one.id) && (one.up || one.id === change.id),
       )
       if (isAccepted && silent === undefined) return
-      yield isAccepted ? `onMembershipChange of ${silent!.id} to return` : 'a member to accept it'
+      yield isAccepted ? `onMembershipChange of ${silent!.id} to return` : `a member to accept it${lastError}`
     }
   }
 

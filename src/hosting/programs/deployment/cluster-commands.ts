@@ -24,7 +24,7 @@ interface UpgradeOptions {
   readonly grace?: number
 }
 
-/** Installs each version in turn. A rollback undoes the last upgrade, and may begin before that has reached all members. */
+/** Installs each version in turn. A rollback undoes the last upgrade, and may begin before that has reached all members. A second attempt may follow. */
 export function drawUpgrades(
   roles: readonly ClusterRole[],
   { strategy, back, grace }: UpgradeOptions,
@@ -45,6 +45,8 @@ export function drawUpgrades(
       const { nodes } = waves.at(-1)!
       if (strategy !== 'recreate') nodes.length = random.int(1, nodes.length)
       waves.push({ command: 'roll-back', version: versions.at(-2)!, nodes: random.shuffle(nodes) })
+      if (random.chance(0.5))
+        waves.push({ command: 'deploy', version: versions.at(-1)!, nodes: random.shuffle(names) })
     }
     const period = (0.85 * duration) / waves.length
     return waves.flatMap(({ command, version, nodes }, wave) => {

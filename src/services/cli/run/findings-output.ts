@@ -17,7 +17,7 @@ const MOST = { causes: 20, seeds: 10, outages: 2, ids: 5 }
 const width = (): number => Math.max(60, Math.min(traceWidth(), 160) - INDENT)
 
 const ENDS_RUNS =
-  '  An uncaught error ends its run, so later bugs stay unseen. With mayFail, the program restarts instead'
+  '  An accepted uncaught error hides later ones in its run. With mayFail, the program only restarts'
 
 const counted = (n: number, noun: string): string => `${count(n)} ${noun}${n === 1 ? '' : 's'}`
 

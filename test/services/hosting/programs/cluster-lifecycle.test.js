@@ -85,6 +85,14 @@ describe('membership', () => {
     ])
   })
 
+  test('a new member that has been elected accepts its own join', async () => {
+    const start = ({ joinedLate, onMembershipChange }) => {
+      onMembershipChange(() => joinedLate)
+      return { role: joinedLate ? 'leader' : 'follower' }
+    }
+    expect((await play(cluster(start, { initial: 2 }), [at(100).operate('n3', 'join')])).verdict).toBe('pass')
+  })
+
   /** A durable set with anti-entropy. */
   const replicatedSet = (handsOver) =>
     cluster(
