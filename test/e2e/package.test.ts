@@ -82,7 +82,9 @@ describe('the packed library in an empty project', () => {
     )
     expect(loaded.size).toBeGreaterThan(0)
     for (const file of loaded)
-      for (const [, target] of text(file).matchAll(/(?:from|import\(?|require\()\s*["'](\.[^"']+)["']/g))
+      for (const [, target] of text(file).matchAll(
+        /(?:from|(?<!loadModule\(\(\) => )import\(?|require\()\s*["'](\.[^"']+)["']/g,
+      ))
         loaded.add(join(dirname(file), target))
     expect([...loaded].filter((file) => builtin.test(text(file)))).toEqual([])
   })

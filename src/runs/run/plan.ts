@@ -242,7 +242,6 @@ const decisionSchemas = {
 
 /** A plan from a file. Its faults and clients are compared with the scenario later. */
 export const planSchema = v.strictObject({
-  ignoredChecks: v.optional(v.array(v.string('the name of a check'), 'a list of names')),
   faults: v.array(v.unknown(), 'a list of faults'),
   operations: v.array(operation, 'a list of operations'),
   duration: v.optional(window),
@@ -254,6 +253,7 @@ export const planSchema = v.strictObject({
   smoke: v.optional(v.boolean('true or false')),
   software: v.optional(v.record(v.string(), v.string('the name and version of a program'))),
   startDate: v.optional(v.string('a date')),
+  ignoredChecks: v.optional(v.array(v.string('the name of a check'), 'a list of names')),
   ...decisionSchemas,
 })
 

@@ -1,8 +1,7 @@
 /** Keeps accepted bugs from hiding new ones: their runs continue, and their frequencies are compared with the recorded ones. */
 import { run, type RunResult, type Violation } from 'seedbed'
-import { type CampaignResult, type RunSummary, summarize } from 'seedbed/search'
+import { type CampaignResult, type RunSummary, seedPlanner, summarize } from 'seedbed/search'
 import { drawPlan, fieldsOf, type Plan, planOf } from '../../runs/run/plan.js'
-import { seedPlanner } from '../../runs/run/run.js'
 import { subjectOf } from '../../runs/run/subject.js'
 import { messageOf } from '../../runs/search/shrink/origin-of.js'
 import { isError } from '../../runs/search/shrink/same-violation.js'

@@ -45,7 +45,8 @@ const simple = /^[^\s"'{}[\](),:][^"'{}[\](),]*$/
 function written(value: unknown, most: number): string {
   if (typeof value === 'string') return simple.test(value) ? value : JSON.stringify(value)
   // Times are whole microseconds, but their sums in ms are not exact.
-  if (typeof value === 'number' && !Number.isInteger(value)) return String(Number(value.toPrecision(12)))
+  if (typeof value === 'number' && !Number.isInteger(value))
+    return String(Number(value.toPrecision(Math.abs(value) < 1e9 ? 12 : 17)))
   if (typeof value !== 'object' || value === null) return String(value)
   if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`
   const isList = Array.isArray(value) || isSet(value)

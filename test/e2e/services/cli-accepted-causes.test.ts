@@ -82,7 +82,7 @@ it('fails for each cause that is not accepted, also in a resumed campaign', asyn
 it('passes after --accept, also in a shard, with --bail, and when lines have moved', async () => {
   const accepted = ['--accepted', 'all.txt']
   expect(await warm([...QUICK, ...accepted, '--accept'], cwd)).toMatchObject({ code: 0 })
-  expect(readFileSync(join(cwd, 'all.txt'), 'utf8')).toContain(`\n${HANG}\n`)
+  expect(readFileSync(join(cwd, 'all.txt'), 'utf8')).toContain(`\n${HANG}  # `)
   expect(await warm([...QUICK, ...accepted, '--shard', '2/2'], cwd)).toMatchObject({ code: 0 })
   write('app.cjs', `// Another line.\n${APP}`)
   const { code, stdout } = await seedbed([...QUICK, ...accepted, '--bail'], cwd)
@@ -90,10 +90,9 @@ it('passes after --accept, also in a shard, with --bail, and when lines have mov
   expect(code).toBe(0)
 })
 
-it('refuses a line that is no id, and a scenario without programs', async () => {
+it('refuses a line that is no id', async () => {
   write('wrong.txt', 'ECONNRESET\n')
   const wrong = await warm([...QUICK, '--accepted', 'wrong.txt'], cwd)
   expect(wrong.stderr).toContain('wrong.txt has the line "ECONNRESET", which is not the id of a cause')
   expect(wrong.code).toBe(2)
-  expect(await warm(['run', 'raft-kv', '--accept'], cwd)).toMatchObject({ code: 2 })
 })

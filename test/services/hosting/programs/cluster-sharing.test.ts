@@ -1,3 +1,4 @@
+// @module-tag long
 import { EventEmitter } from 'node:events'
 import { describe, expect, it } from 'vitest'
 import { at, ensure, nemesis, scenario, type ScenarioOptions, story } from 'seedbed'

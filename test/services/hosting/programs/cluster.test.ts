@@ -79,8 +79,9 @@ describe('a cluster', () => {
   })
 
   it('says which field a check misses, also in plain programs', async () => {
-    const { violations } = await ran(programs({ a: leaders({}) }), { checks: [electionSafety] })
-    expect(violations[0].message).toMatch(/a shows no "role", but state; .* cluster\(…, \{ view/)
+    await expect(ran(programs({ a: leaders({}) }), { checks: [electionSafety] })).rejects.toThrow(
+      /a shows no "role", but state; .* cluster\(…, \{ view/,
+    )
     expect(() => asRaft('./member.js' as never, {})).toThrow('use cluster(file, { view })')
   })
 

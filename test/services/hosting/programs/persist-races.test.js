@@ -1,3 +1,4 @@
+// @module-tag long
 import fs from 'node:fs/promises'
 import { promisify } from 'node:util'
 import fc from 'fast-check'
