@@ -220,7 +220,7 @@ it('does not run the code after a failing assertPasses', async () => {
   )
   expect(await sh('node a.test.js')).toEqual(ends(1, 'charged 100'))
   expect(await sh(`seedbed replay ${STORED}`)).toEqual(ends(1, 'charged 100'))
-  expect(await sh(`seedbed shrink ${STORED} --out small.json`)).toEqual(ends(0, 'shrunk'))
+  expect(await sh('seedbed shrink seedbed-failures/*.json --out small.json')).toEqual(ends(0, 'small.json'))
   expect(readdirSync(project.folder)).not.toContain('approved')
 })
 

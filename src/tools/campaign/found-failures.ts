@@ -156,10 +156,15 @@ export class FoundFailures {
     await Promise.all(this.writing)
   }
 
-  private due(summary: RunSummary): void {
-    const recorded = this.records.get(summary.seed)
+  private takeRecord(seed: number): Recorded | undefined {
+    const recorded = this.records.get(seed)
     // Its seed alone would give the accepted failure before it, so `keep` may still need this record.
-    if (recorded?.failure.plan.ignoredChecks === undefined) this.records.delete(summary.seed)
+    if (recorded?.failure.plan.ignoredChecks === undefined) this.records.delete(seed)
+    return recorded
+  }
+
+  private due(summary: RunSummary): void {
+    const recorded = this.takeRecord(summary.seed)
     this.ended.delete(summary.seed)
     if (this.isOver || summary.discarded || summary.vacuousChecks || this.isTolerated(summary)) return
     this.isOver = this.endsCampaign(summary)

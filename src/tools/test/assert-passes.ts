@@ -226,7 +226,7 @@ async function judge(
     startWatchdog()
     if (replay !== undefined) return await replayFile(replay, place, options)
     owner.begin()
-    return (await judgeStored(place, isEnabled('SEEDBED_NEARBY'))) ?? (await search(place, options))
+    return await judgeAll(place, options)
   } finally {
     await job.source.close()
   }
@@ -292,6 +292,12 @@ async function replayFile(
     if (outcome !== undefined) return outcome
   }
   return undefined
+}
+
+/** A stored failure would end the test before its bug could be accepted. */
+async function judgeAll(place: TestContext, options: AssertPassesOptions): Promise<Outcome | undefined> {
+  const stored = place.job.accept ? undefined : await judgeStored(place, isEnabled('SEEDBED_NEARBY'))
+  return stored ?? search(place, options)
 }
 
 async function search(place: TestContext, { lines }: AssertPassesOptions): Promise<Outcome | undefined> {

@@ -25,8 +25,7 @@ const warn = ({ test, failure }: Regression, text: string): void =>
  * @returns undefined if none of them fails the test
  */
 export async function judgeStored(place: TestContext, isDeep: boolean): Promise<Outcome | undefined> {
-  const { code, accept } = place.job
-  if (accept !== undefined) return undefined
+  const { code } = place.job
   const file = regressionsFile(place.files.testFile)
   const passing: Searched[] = []
   const { own, doubtful, ofOthers } = place.files.owner.lines()

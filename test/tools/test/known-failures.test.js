@@ -136,7 +136,7 @@ test('the comparison of frequencies agrees with exact arithmetic', () => {
   for (let before = 0; before <= 40; before++)
     for (let now = 1; now <= 25; now++) {
       let tail = 0n
-      for (let k = now; k <= 25; k++) tail += choose(25, k) * choose(40, before + now - k)
+      for (let k = now; k <= 25; k++) tail += BigInt(choose(25, k) * choose(40, before + now - k))
       const expected = 1000n * tail < choose(65, before + now) && 80 * now >= 75 * before
       expect(isMoreFrequent({ count: now, runs: 25 }, { count: before, runs: 40 })).toBe(expected)
     }
