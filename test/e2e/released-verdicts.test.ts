@@ -3,6 +3,7 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
 import { root } from '../../scripts/entries.mjs'
+import { linkFolder } from '../host.js'
 import { UserProject } from './user-project.js'
 
 type Verdicts = Record<string, { correct: string; buggy: string }>
@@ -29,6 +30,7 @@ const project = new UserProject()
 afterAll(() => rmSync(project.folder, { recursive: true, force: true }))
 
 it('keeps each verdict that a release got right', async () => {
+  linkFolder(join(root, 'node_modules/@swc'), join(project.folder, 'node_modules/@swc'))
   cpSync(`${root}test/released/verdicts`, join(project.folder, 'verdicts'), { recursive: true })
   const { code, text } = await project.shell('node verdicts/run.mjs > current.json')
   expect(code, text).toBe(0)
