@@ -145,13 +145,15 @@ export function moduleClassFor(loading: Loading): {
   return { Module, requireOf }
 }
 
-let inherited: PropertyDescriptorMap | undefined
+let inherited: { readonly names: string; readonly properties: PropertyDescriptorMap } | undefined
 
 function inheritedProperties(): PropertyDescriptorMap {
-  if (inherited !== undefined) return inherited
-  inherited = propertiesOf('node:module', nodeModule)
-  for (const name of ['length', 'name', 'prototype']) delete inherited[name]
-  return inherited
+  const names = Object.keys(nodeModule).join()
+  if (inherited?.names === names) return inherited.properties
+  const properties = propertiesOf('node:module', nodeModule)
+  for (const name of ['length', 'name', 'prototype']) delete properties[name]
+  inherited = { names, properties }
+  return properties
 }
 
 type Fields = Pick<

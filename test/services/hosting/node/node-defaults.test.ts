@@ -43,7 +43,7 @@ describe('the defaults of Node', () => {
     expect(await replay(failure, filling)).toMatchObject({ reproduced: true, sameDigest: true })
     const small = (await shrink(failure, filling, { runs: 3 }))!.failure
     expect(small.violation.message).toContain('4 4 2 77 512')
-    expect(small.plan.nodeDefaults).toEqual(unusual)
+    expect(small.plan.nodeDefaults).toEqual({ ...unusual, storageModel: 1 })
     expect(getDefaultHighWaterMark(false)).toBe(own)
   })
 
