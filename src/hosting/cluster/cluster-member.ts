@@ -29,7 +29,7 @@ export interface ClusterMember {
   ) => void
 
   /**
-   * Loads a fresh copy of a file or package, and of all that it imports, for this start of the member: `await loadModule(() => import('./raft.js'))`.
+   * Loads a file or package and its imports. Each start of a member gets a fresh copy: `await loadModule(() => import('./raft.js'))`.
    * The arrow provides the specifier and the types, and is never called. A string works too, relative to the calling file.
    */
   readonly loadModule: <M = any>(module: (() => Promise<M>) | string) => Promise<M>

@@ -7,7 +7,7 @@ import { recordImport } from './import-log.js'
 import { LoadedClasses } from './loaded-classes.js'
 import { type ModuleRequest, unresolvedError } from './module-request.js'
 
-/** The modules that one start of a member has loaded with `loadModule`. */
+/** The modules that a member has loaded with `loadModule` since its last start. */
 export class MemberModules implements MemberHooks {
   readonly classes: LoadedClasses
 
