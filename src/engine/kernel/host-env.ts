@@ -33,9 +33,9 @@ export interface Belonging {
   /** Is called at the end of the run. Returns the reason if the seed alone has not decided the run, which is then undecided. @internal */
   doubt?(): string | undefined
   /** A way in which the simulation may have differed from reality. It is a warning if the run passes, and leaves a failed run undecided. @internal */
-  readonly inaccuracy?: string | undefined
+  readonly $inaccuracy?: string | undefined
   /** A possible mistake in the test. @internal */
-  readonly warning?: string | undefined
+  readonly $warning?: string | undefined
 }
 
 /** The defaults that differ between versions of Node, and that programs can notice. @internal */
@@ -66,6 +66,7 @@ export interface ConnectionFaults {
   demote(process: object, count: (connections: number) => void): unknown
 }
 
+// Hosts pass their process as the hooks. So a new hook begins with `$`, and cannot collide with a method of a released host.
 /** Callbacks for the host of a program. @public */
 export interface HostHooks {
   /** The view of a cluster's member after its last event. It stands for the fields of a process. @internal */
@@ -75,15 +76,15 @@ export interface HostHooks {
   /** Whether the program sends its own values as messages, as a process does, and not only bytes. @internal */
   readonly sendsValues?: boolean
   /** The reason why a member has no state. @internal */
-  readonly startProblem?: string | undefined
+  readonly $startProblem?: string | undefined
   /** Returns a note or message of a member with its maps, sets and classes, for checks. @internal */
-  restore?(data: unknown): unknown
+  $unpack?(data: unknown): unknown
   /** Whether the running code is a view, which only reads the program. @internal */
   readonly isViewed?: boolean
   /** Returns whether a message of this node to itself takes as long as one to another node. @internal */
   isLateToItself?(message: unknown): boolean
   /** Returns the text with which traces show a timer, if the host has set it for a storage call. @internal */
-  labelOfTimer?(name: string): string | undefined
+  $labelOfTimer?(name: string): string | undefined
   /** The defaults of Node with which the program has started. @internal */
   readonly nodeDefaults?: NodeDefaults | undefined
   /** The time zone of the program, such as `Europe/Berlin`. Default: UTC. */

@@ -15,7 +15,7 @@ export class ClusterRun {
   hasFailed = false
   /** Whether 1.2.0 has stored the plan. Its failure replays only if clients choose members as they did then. */
   isOfOldPlan = false
-  warning: string | undefined
+  $warning: string | undefined
   /** A mistake in a view, or in the functions of a member that has started. */
   mistake: string | undefined
   /** The things that members have lacked, such as a view or a listener, each with a sentence. It is null once one of them has had it. */
@@ -52,7 +52,7 @@ export class ClusterRun {
     )
     const other = able.find((id) => !front!.includes(id))
     if (other !== undefined && able.includes(front![0]))
-      this.warning ??= `memberClient calls "${method}" only on ${front!.join(', ')}, although ${other} has it too. Choose the members with the option among`
+      this.$warning ??= `memberClient calls "${method}" only on ${front!.join(', ')}, although ${other} has it too. Choose the members with the option among`
     return front
   }
 

@@ -68,13 +68,13 @@ export class Member extends Program implements MemberSite {
     return this.language === 'Node' && this.view === undefined
   }
 
-  get startProblem(): string | undefined {
+  get $startProblem(): string | undefined {
     if (this.#hasStarted || this.#run.doubt() !== undefined) return undefined
     if (this.effects.over) return `${this.node} still exits during each start`
     return this.exports === undefined ? `the start of ${this.node} had not completed` : this.#viewProblem
   }
 
-  restore(data: unknown): unknown {
+  $unpack(data: unknown): unknown {
     return this.#transport !== undefined && hasPackedInstances(data) ? unpacked(data) : data
   }
 
@@ -96,7 +96,7 @@ export class Member extends Program implements MemberSite {
     return this.#isViewed
   }
 
-  labelOfTimer(name: string): string | undefined {
+  $labelOfTimer(name: string): string | undefined {
     return this.threads.storage?.labelOf(name)
   }
 
@@ -111,7 +111,7 @@ export class Member extends Program implements MemberSite {
   }
 
   override timeout(name: string): Promise<void> {
-    if (this.labelOfTimer(name) !== undefined)
+    if (this.$labelOfTimer(name) !== undefined)
       return this.act(() => this.loop.input(this.threads.storage!.take(name)))
     if (name !== this.#launch) return super.timeout(name)
     const next = this.#isLaunched ? this.#early.shift() : undefined

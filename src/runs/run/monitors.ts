@@ -159,7 +159,7 @@ export class Monitors {
     const message = messageOf(
       nodes[from].name,
       nodes[to].name,
-      nodes[from].lastEnv?.host?.restore?.(payload) ?? payload,
+      nodes[from].lastEnv?.host?.$unpack?.(payload) ?? payload,
     )
     this.ask(isSent ? this.hooks.sent : this.hooks.received, nodes[isSent ? from : to], message)
   }

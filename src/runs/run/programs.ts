@@ -43,8 +43,8 @@ export function realServersOf(
   readonly doubted?: Pick<RunResult, 'violations' | 'undecided'>
 } {
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
-  const inaccuracies = all.flatMap(({ inaccuracy }) => inaccuracy ?? [])
-  for (const warning of [...inaccuracies, ...all.flatMap((one) => one.warning ?? [])])
+  const inaccuracies = all.flatMap((one) => one.$inaccuracy ?? [])
+  for (const warning of [...inaccuracies, ...all.flatMap((one) => one.$warning ?? [])])
     ofStory.doubts.add(warning)
   const [reason] = [
     ...all.flatMap((one) => one.doubt?.() ?? []),

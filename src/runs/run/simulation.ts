@@ -307,7 +307,7 @@ export class Simulation implements WorldListener {
   }
 
   noted(node: SimNode, kind: string, packed: unknown): void {
-    const data = node.env?.host?.restore?.(packed) ?? packed
+    const data = node.env?.host?.$unpack?.(packed) ?? packed
     this.programs?.noted?.(node, kind, data)
     this.story?.noted(node, kind, data)
     this.monitors.nodeNoted(node, kind, data)

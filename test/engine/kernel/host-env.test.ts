@@ -41,6 +41,18 @@ describe('a process that hosts programs', () => {
     expect(said).toEqual(['0 a: "at rest"', '5 a: "awake"', '5 a: "at rest"'])
   })
 
+  it('may have methods of its own, which are no hooks', async () => {
+    const own = { restore: () => 'restored', labelOfTimer: () => 'labelled', startProblem: 'a problem' }
+    const said = await noted({
+      a: (env) => {
+        env.hosts({ atEnd() {}, ...own })
+        env.belongingsOf('a').set('files', { release() {}, inaccuracy: 'some', warning: 'some' } as never)
+        return { start: () => env.note('says', 'hello') }
+      },
+    })
+    expect(said).toEqual(['0 a: "hello"'])
+  })
+
   it('learns that it is over, by a crash, an exit and the end of the run, and can act no more', async () => {
     const over: string[] = []
     await noted(

@@ -34,7 +34,7 @@ const servers = listOf(ACCIDENT === 'growth' && (journal || NAME > 'n3') ? 5 : 3
 const usual = { servers, insecure: true, log() {} }
 const store = raft({ stateMachine: kv, heartbeat: 100, electionTimeout: [250, 500], ...(ACCIDENT === 'size' && { maxMessageBytes: 3000 }) })
 
-export let server
+export let server, hasRefused
 async function serve(options) {
   try {
     const node = await startNode(store, { ...usual, id: NAME, folder, ...options })
@@ -45,6 +45,7 @@ async function serve(options) {
     if (ACCIDENT === 'loss' && admit) return serve({ admit })
     if (ACCIDENT === 'growth' && error.field === 'startNode.servers') return serve({ servers: listOf(Object.keys(options.servers ?? servers).length === 5 ? 3 : 5) })
     if (ACCIDENT !== 'rot' || error.name !== 'CorruptRecordError') throw error
+    hasRefused = true
   }
 }
 serve({})
@@ -74,13 +75,13 @@ function changed(pattern: RegExp, replacement: string, code = bundle): string {
   return code.replace(pattern, replacement)
 }
 
-const view = ({ server }: any) =>
-  server && {
-    role: server.role,
-    term: server.currentTerm,
-    log: server.log.entries,
-    commitIndex: server.commitIndex,
-  }
+function view({ server, hasRefused }: any) {
+  // A server with a corrupt journal refuses to start, and stays out of service.
+  if (hasRefused) return { role: 'follower', term: 0, log: [], commitIndex: 0 }
+  if (server === undefined) return undefined
+  const { role, currentTerm, log, commitIndex } = server
+  return { role, term: currentTerm, log: log.entries, commitIndex }
+}
 
 /** Checks that the first three servers get all entries after the faults. */
 const catchesUp = leadsTo(

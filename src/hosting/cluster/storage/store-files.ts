@@ -21,7 +21,7 @@ const KEY = 'persisted-stores'
 
 /** The files of a node's persisted stores. A member may open its stores in another order after a restart. */
 export class StoreFiles implements Belonging {
-  inaccuracy: string | undefined
+  $inaccuracy: string | undefined
   private readonly files: StoreFile[] = []
 
   static of(env: HostEnv): StoreFiles {
@@ -48,7 +48,7 @@ export class StoreFiles implements Belonging {
       name: files.length === 0 ? 'persisted' : `persisted-${files.length + 1}`,
       identity,
       styles: new Map(),
-      reportMismatch: (text) => void (this.inaccuracy ??= text),
+      reportMismatch: (text) => void (this.$inaccuracy ??= text),
     })
     return files.at(-1)!
   }
