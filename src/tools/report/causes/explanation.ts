@@ -4,7 +4,8 @@ import type { RunResult } from '../../../runs/run/index.js'
 import { momentsOf } from '../html/focus.js'
 import { Folding, type Limits } from './fold.js'
 import { type Past, pastOf } from './past.js'
-import { type Step, Steps } from './steps.js'
+import { findSourceLines, type SourceLine } from './source-lines.js'
+import { type Message, type Step, Steps } from './steps.js'
 import { wireOf, type Wire } from '../trace-reader.js'
 
 /** The steps that explain the violation of a run, and what is needed to describe them. */
@@ -16,6 +17,11 @@ export interface Explanation {
   readonly run: Steps
   readonly past: Past
   readonly folding: Folding
+  /** The steps that get a row in a complete list. */
+  readonly listed: readonly Step[]
+  /** Returns whether a message has taken far longer than the others, or the plan has delayed it. */
+  readonly isLate: (message: Message) => boolean
+  readonly lineOf: (step: Step) => SourceLine | undefined
   /** The steps to show, in the order of time. */
   readonly shown: readonly Step[]
   /** Whether every step and every effect is wanted. */
@@ -69,5 +75,8 @@ function analysed(result: RunResult, violation: Violation): Analysis {
   const past = pastOf(run.all, result, violation)
   const { liveness, fairPhase } = trace.processes
   const isStuck = past.ends.length === 0 && fairPhase !== undefined && liveness.includes(violation.check)
-  return { violation, trace, wire, run, past, folding: new Folding(run, past, result.plan), isStuck }
+  const folding = new Folding(run, past, result.plan)
+  const isLate = (message: Message): boolean => folding.isLate(message)
+  const lineOf = findSourceLines(trace, run)
+  return { violation, trace, wire, run, past, folding, listed: folding.listed, isLate, lineOf, isStuck }
 }

@@ -4,6 +4,7 @@ import { fieldOf } from './changes.js'
 import type { Explanation } from './explanation.js'
 import { grouped } from './repeats.js'
 import { type Detail, StepTexts } from './step-text.js'
+import type { SourceLine } from './source-lines.js'
 import type { Step } from './steps.js'
 
 /** One entry of an explanation, as the terminal, the HTML report and diagrams show it. */
@@ -12,9 +13,13 @@ export interface Row {
   readonly at: number
   /** Its node. Several nodes share a row if a broadcast has the same effect on them. A fault may have none. */
   readonly nodes: readonly string[]
-  readonly text: string
-  /** Its source lines, to be written after the text. */
-  readonly place?: string
+  /** What has reached the node, such as `← n2 vote`. A row that is no step of a node has its whole text here. */
+  readonly trigger: string
+  /** What the node has done, such as `term 2 → 3 · sends voted to n2`. */
+  readonly change: string
+  readonly place?: SourceLine | undefined
+  /** Whether the violation has occurred in this step. */
+  readonly isViolating?: boolean
   /** Absent for the end of the faults, for a cycle, and for the state of a process at the end of the run. */
   readonly step?: Step
 }
@@ -38,7 +43,8 @@ export function rowsOf(explanation: Explanation, end: number): Row[] {
     explanation,
     past.ends.at(-1)?.event.at ?? end,
   )
-  if (ending.length > 0) return [...ending, { at: 0, nodes: [], text: 'how it came to this:' }, ...steps]
+  if (ending.length > 0)
+    return [...ending, { at: 0, nodes: [], change: '', trigger: 'how it came to this:' }, ...steps]
   return past.ends.length > 0 ? steps : [...steps, ...stateRows(explanation, texts, end)]
 }
 
@@ -62,28 +68,17 @@ function cycleRows(explanation: Explanation, end: number): Row[] {
     {
       at: steps[0].event.at,
       nodes: [],
-      text: `such steps recur until the end; one turn of ${Math.round(period)} ms${more}:`,
+      change: '',
+      trigger: `such steps recur until the end; one turn of ${Math.round(period)} ms${more}:`,
     },
     ...steps.map((step) => ({
       at: step.event.at,
       nodes: [step.event.node!],
-      text: texts.of(step),
-      place: placeOf(step),
+      trigger: texts.trigger(step),
+      change: texts.effects(step),
+      place: explanation.lineOf(step),
     })),
   ]
-}
-
-/** The largest number of source lines of a step. */
-const MOST_LINES = 4
-
-/** Returns the lines that have sent or written in a step, such as ` [raft.ts:40, 57]`. */
-function placeOf({ lines = [] }: Step): string {
-  const places = [...new Set(lines.flatMap((line) => line() ?? []))].slice(0, MOST_LINES)
-  const fileOf = (place = ''): string => place.replace(/\d+$/, '')
-  const short = places.map((place, i) =>
-    fileOf(place) === fileOf(places[i - 1]) ? place.slice(fileOf(place).length) : place,
-  )
-  return places.length === 0 ? '' : ` [${short.join(', ')}]`
 }
 
 function stepRows(explanation: Explanation, texts: StepTexts): Row[] {
@@ -100,8 +95,16 @@ function stepRows(explanation: Explanation, texts: StepTexts): Row[] {
       rows[rows.length - 1] = { ...before, nodes: [...before.nodes, node] }
       continue
     }
-    const text = `${texts.of(step)}${repetition(step, again, texts, explanation)}${last}`
-    rows.push({ at, nodes: node === undefined ? [] : [node], text, step, place: placeOf(step) })
+    const change = `${texts.effects(step)}${repetition(step, again, texts, explanation)}${last}`
+    rows.push({
+      at,
+      nodes: node === undefined ? [] : [node],
+      trigger: texts.trigger(step),
+      change,
+      step,
+      place: explanation.lineOf(step),
+      isViolating: explanation.past.ends.includes(step),
+    })
   }
   return rows
 }
@@ -160,7 +163,7 @@ function withStory(rows: Row[], { trace, hasAll }: Explanation): Row[] {
     const next = rows.findIndex(
       ({ step }) => step && (trace.gaps.length === 0 ? step.event.id >= position : step.event.at >= at),
     )
-    rows.splice(next === -1 ? rows.length : next, 0, { at, nodes: [], text: `▶ ${text()}` })
+    rows.splice(next === -1 ? rows.length : next, 0, { at, nodes: [], change: '', trigger: `▶ ${text()}` })
   }
   return rows
 }
@@ -176,7 +179,7 @@ function withFairPhase(rows: readonly Row[], { trace, run }: Explanation, until:
     outside.length === 0 ? '' : `, but ${outside.join(' ')} cannot reach the other servers from now on`
   const endsFault = run.all.some(({ event }) => event.kind === 'fault' && event.at === from)
   if (cutOff === '' && !endsFault) return [...rows]
-  const row = { at: from, nodes: [], text: `the faults end${cutOff}` }
+  const row = { at: from, nodes: [], change: '', trigger: `the faults end${cutOff}` }
   return [...rows.filter(({ at }) => at < from), row, ...rows.filter(({ at }) => at >= from)]
 }
 
@@ -202,7 +205,7 @@ function stateRows(
     .flatMap(([node, fields]) => {
       const own = byNode.get(node) ?? []
       if (['crash', 'exit'].includes(own.at(-1)?.event.kind ?? ''))
-        return [{ at, nodes: [node], text: 'is down' }]
+        return [{ at, nodes: [node], change: '', trigger: 'is down' }]
       // Fields that no process ever changes are settings, and clock fields only show the time.
       const held = Object.entries(fields).filter(([name]) => changing.has(name))
       const last = own.findLast(
@@ -215,7 +218,7 @@ function stateRows(
           : `last changed at ${Math.round(last.event.at)} ms`,
         waiting(own, trace.processes.timers.get(node) ?? []),
       ]
-      return [{ at, nodes: [node], text: parts.filter(Boolean).join(' · ') }]
+      return [{ at, nodes: [node], change: '', trigger: parts.filter(Boolean).join(' · ') }]
     })
 }
 

@@ -70,8 +70,6 @@ export interface Step {
   readonly sent: Message[]
   /** The hosts that its program has looked up in vain for the first time. */
   unknownHosts?: readonly string[]
-  /** The source lines that have sent or written. */
-  lines?: readonly (() => string | undefined)[]
 }
 
 interface Segment {
@@ -145,10 +143,12 @@ export class Steps {
     }
   }
 
+  /** Returns the step that contains an event. */
+  stepOf(eventId: number): Step | undefined {
+    return this.ofEvent[eventId]
+  }
+
   private addFromCode(event: TraceEvent): void {
-    const step = this.ofEvent[event.id]
-    const lines = this.trace.processes.lines.get(event.id)
-    if (step && lines) step.lines = [...(step.lines ?? []), ...lines]
     const lookup = this.trace.processes.lookups.get(event.id + 1)
     const asking = lookup && this.current.get(lookup.node)
     if (asking) asking.unknownHosts = [...(asking.unknownHosts ?? []), ...lookup.hosts]

@@ -42,7 +42,7 @@ function explainedSteps(
   { nodes, end }: Pick<Story, 'nodes' | 'end'>,
   messageOf: MessageOf,
 ): Steps {
-  const { folding, shown } = explanation
+  const { listed, shown } = explanation
   const onChain = chainOf(explanation)
   const rows = rowsOf(explanation, end)
   const onLanes = rows.flatMap(({ step }) => (step?.event.node === undefined ? [] : step))
@@ -57,8 +57,8 @@ function explainedSteps(
   // One row stands for all receivers of a broadcast, and any of them may be on the chain.
   const isOnChain = (step: Step, count: number): boolean =>
     shown.slice(shown.indexOf(step), shown.indexOf(step) + (count || 1)).some((one) => onChain.has(one))
-  const steps = rows.map(({ at, nodes: who, text, step, place: lines = '' }) => {
-    const row = { at, who: who.join(' '), text: text + lines }
+  const steps = rows.map(({ at, nodes: who, trigger, change, step }) => {
+    const row = { at, who: who.join(' '), text: [trigger, change].filter(Boolean).join(' ⇒ ') }
     if (step === undefined) return row
     const message = messageOf(step.received?.arrival)
     const place = { node: nodes.indexOf(who[0]), ...(message !== undefined && { message }) }
@@ -74,11 +74,11 @@ function explainedSteps(
     ...[...chain, ...numbers].map(({ received }) => received?.arrival),
     ...numbers.flatMap(lossesOf),
   ]
-  const folded = folding.listed.length - shown.length
+  const folded = listed.length - shown.length
   return {
     steps,
     ...(folded > 0 && {
-      omitted: `${grouped(folded)} of ${grouped(folding.listed.length)} steps are folded.`,
+      omitted: `${grouped(folded)} of ${grouped(listed.length)} steps are folded.`,
     }),
     chain: chain.flatMap((step) => linkTo(step, nodes)),
     decisive: [...new Set(arrivals.flatMap((arrival) => messageOf(arrival) ?? []))],
@@ -100,14 +100,10 @@ const isDisruption = (step: Step): boolean =>
   ['fault', 'crash', 'exit', 'pause', 'operate'].includes(step.event.kind) || lossesOf(step).length > 0
 
 /** Returns whether a reader looks for a step in the picture: a fault strikes it, the violation names it, or its process then stops. */
-function isLandmark(step: Step, { past, folding }: Explanation): boolean {
+function isLandmark(step: Step, { past, isLate }: Explanation): boolean {
   const { event, received } = step
   if (isDisruption(step) || (event.kind === 'start' && event.payload !== 1)) return true
-  return (
-    past.named.has(step) ||
-    folding.lastSteps.has(step) ||
-    (received !== undefined && folding.isLate(received))
-  )
+  return past.named.has(step) || (received !== undefined && isLate(received))
 }
 
 /** Returns the way from the cause of a step to it. A client begins an operation without a cause, and a fault has no lane. */

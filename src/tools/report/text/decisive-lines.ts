@@ -42,7 +42,9 @@ export function decisiveLines(result: RunResult, options: DecisiveLinesOptions =
   const names = Math.max(...rows.map(({ nodes }) => nodes[0]?.length ?? 0))
   const events = rows.flatMap(({ step }) => step?.event ?? [])
   const clocks = localTimes(explanation.trace, events, time, result)
-  const lines = rows.flatMap(({ at, nodes, text, step, place = '' }) => {
+  const lines = rows.flatMap(({ at, nodes, trigger, change, step, place: line }) => {
+    const text = [trigger, change].filter(Boolean).join(' ⇒ ')
+    const place = line ? ` [${line.file}:${line.line}]` : ''
     const clock = step === undefined ? '' : clocks[events.indexOf(step.event)]
     const head = `${time(at)}  ${nodes.join(' ').padEnd(names)} `
     return wrapped(head, `${text}${clock}${options.places ? place : ''}`, width)
