@@ -66,6 +66,10 @@ const benchmarks = {
     does: 'counts the edits and incomplete fixes that a stored failure still catches',
   },
   shrink: { file: 'bench/shrink/index.ts', does: 'shrinks a failure of every mutant' },
+  steps: {
+    file: 'bench/steps/index.ts',
+    does: 'measures the length of reports, and whether they list the guilty step',
+  },
   causes: {
     file: 'bench/causes.ts',
     does: 'shows how kinds and causes sort the failures of ten mutants',

@@ -1,0 +1,150 @@
+/**
+ * Measures the lists of steps in the reports of 158 failures: their length, and whether they contain a guilty step.
+ *
+ * - `--each` also prints one line per failure.
+ * - `--half tuning` or `--half held` selects a half, and `--only NAME` single failures.
+ * - `--show NAME` prints the steps of one failure, and its guilty steps.
+ * - `--label` computes the labels of the selected failures again. It shrinks a new failure for a flaw whose stored run no longer fails.
+ *
+ * It exits with 1 if a label is stale.
+ */
+import { parseArgs } from 'node:util'
+import {
+  type Entry,
+  findFlaw,
+  findShrunkFailure,
+  loadFailure,
+  readEntries,
+  replay,
+  writeEntries,
+} from './failures.js'
+import { computeLabel } from './label.js'
+import { COLUMNS, measure, type Measurement } from './measure.js'
+
+const HALVES = ['tuning', 'held']
+const ROW_BUDGET = 40
+
+const { values } = parseArgs({
+  options: {
+    each: { type: 'boolean', default: false },
+    half: { type: 'string' },
+    only: { type: 'string', multiple: true },
+    show: { type: 'string' },
+    label: { type: 'boolean', default: false },
+  },
+})
+
+function exitWithUsage(message: string): never {
+  console.error(message)
+  process.exit(2)
+}
+
+function selectEntries(): Entry[] {
+  const entries = readEntries()
+  const { half, show } = values
+  const names = show === undefined ? values.only : [show]
+  if (half !== undefined && !HALVES.includes(half))
+    exitWithUsage(`--half must be tuning or held, but got "${half}".`)
+  const unknown = names?.find((name) => !entries.some((entry) => entry.name === name))
+  if (unknown !== undefined) exitWithUsage(`Unknown failure "${unknown}". --each lists the names.`)
+  const selected = entries.filter(
+    (one) => one.half === (half ?? one.half) && (names?.includes(one.name) ?? true),
+  )
+  return selected.length > 0 ? selected : exitWithUsage(`The half "${half}" has none of these failures.`)
+}
+
+async function withFailingRun(entry: Entry): Promise<Entry> {
+  const flaw = findFlaw(entry)
+  if (flaw === undefined) return entry
+  const fails = entry.run !== undefined && (await replay(loadFailure(entry), false)).verdict === 'fail'
+  return fails ? entry : { ...entry, run: await findShrunkFailure(flaw) }
+}
+
+/** Labels a failure and stores it at once, so that an interruption loses little. */
+async function relabel(entry: Entry): Promise<void> {
+  const failing = await withFailingRun(entry)
+  const label = await computeLabel(loadFailure(failing)).catch((error: Error) => {
+    console.error(`${entry.name}: no label, because ${error.message}`)
+    return undefined
+  })
+  const { name, half, run } = failing
+  const labelled = { name, half, ...label, ...(run && { run }) }
+  writeEntries(readEntries().map((one) => (one.name === name ? labelled : one)))
+  if (label !== undefined) console.error(`${name}: rule ${label.rule}, guilty steps ${label.guilty.length}`)
+}
+
+function median(numbers: readonly number[]): number {
+  const sorted = numbers.toSorted((a, b) => a - b)
+  return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2
+}
+
+function printRow(...cells: readonly (string | number)[]): void {
+  console.log(`| ${cells.join(' | ')} |`)
+}
+
+function printSummaryRow(title: string, group: readonly Measurement[]): void {
+  if (group.length === 0) return
+  const rows = group.map((one) => one.rows)
+  const short = rows.filter((count) => count <= ROW_BUDGET).length
+  const lines = group.filter(({ entry }) => findFlaw(entry) !== undefined).map((one) => one.lines.length)
+  printRow(
+    title,
+    group.length,
+    group.filter(({ listed }) => listed === 'yes').length,
+    `${short} (${((100 * short) / group.length).toFixed(1)} %)`,
+    median(rows),
+    Math.max(...rows),
+    lines.length,
+    lines.length === 0 ? '' : median(lines),
+  )
+}
+
+function printSummary(all: readonly Measurement[]): void {
+  const ofRows = [`at most ${ROW_BUDGET} rows`, 'median rows', 'largest rows']
+  printRow(
+    'half',
+    'failures',
+    'guilty step listed',
+    ...ofRows,
+    'flaws',
+    `their median lines at ${COLUMNS} columns`,
+  )
+  console.log(`|---|${'--:|'.repeat(7)}`)
+  for (const half of HALVES)
+    printSummaryRow(
+      half,
+      all.filter(({ entry }) => entry.half === half),
+    )
+  if (values.half === undefined) printSummaryRow('total', all)
+  const titles = { unlabelled: 'No label', stale: 'Stale label (the run has changed; use --label)' }
+  for (const [state, title] of Object.entries(titles)) {
+    const names = all.filter(({ listed }) => listed === state).map(({ entry }) => entry.name)
+    if (names.length > 0) console.log(`\n${title}, counted as not listed: ${names.join(', ')}`)
+  }
+}
+
+function printFailure({ entry, rows, lines, listed, guilty }: Measurement): void {
+  console.log(`${lines.join('\n')}\n`)
+  console.log(
+    `${entry.name} (${entry.half}): ${rows} rows, ${lines.length} lines, guilty step listed: ${listed}`,
+  )
+  if (guilty.length === 0) return
+  console.log(`Guilty steps (with the correct code in one of them, the run ${entry.rule}):`)
+  for (const { at, node, isListed } of guilty)
+    console.log(`${at.toFixed(3).padStart(11)} ms  ${node}  ${isListed ? 'listed' : 'omitted'}`)
+}
+
+function printEach(all: readonly Measurement[]): void {
+  console.log(['failure', 'half', 'rows', 'lines', 'guilty listed'].join('\t'))
+  for (const { entry, rows, lines, listed } of all)
+    console.log([entry.name, entry.half, rows, lines.length, listed].join('\t'))
+  console.log()
+}
+
+if (values.label) for (const entry of selectEntries()) await relabel(entry)
+const measurements: Measurement[] = []
+for (const entry of selectEntries()) measurements.push(await measure(entry))
+if (values.each) printEach(measurements)
+if (values.show === undefined) printSummary(measurements)
+else printFailure(measurements[0])
+if (measurements.some(({ listed }) => listed === 'stale')) process.exitCode = 1
