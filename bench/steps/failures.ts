@@ -4,7 +4,8 @@ import { mutants, scenarios } from 'seedbed/scenarios'
 import { seedRunner, shrink } from 'seedbed/search'
 import { writeWhole } from '../../src/tools/files/write-whole.js'
 import { type Flaw, flaws } from '../search/flaws/index.js'
-import { STANDARD } from '../search/measurements.js'
+import { cellOf, readMeasurements, STANDARD } from '../search/measurements.js'
+import { lastSeed } from '../search/tasks.js'
 
 const LABELS = 'bench/steps/labels.jsonl'
 
@@ -73,10 +74,11 @@ export function replay({ scenario, ...options }: Failure, trace: boolean): Promi
   return run(scenario, { ...options, trace, outsideModel: true, quiet: true })
 }
 
-/** Shrinks the first failure that the default search finds in the first range of seeds of `bench -- search`. */
+/** Shrinks the first failure that `bench -- search` has recorded for a flaw. If that seed now passes, it takes the next one that fails. */
 export async function findShrunkFailure({ name, scenario, parameters }: Flaw): Promise<StoredRun> {
   const runSeed = seedRunner(scenario, { parameters })
-  let seed = STANDARD.from
+  const { found } = cellOf(readMeasurements('bench/measured/search.json'), name, 'portfolio', STANDARD)
+  let seed = found.length > 0 ? lastSeed(found[0]) : STANDARD.from
   while ((await runSeed(seed)).verdict !== 'fail') seed++
   const result = await run(scenario, { seed, parameters, quiet: true })
   const shrunk = await shrink({ ...result, violation: result.violations[0] }, scenario)

@@ -143,8 +143,13 @@ function printEach(all: readonly Measurement[]): void {
 
 if (values.label) for (const entry of selectEntries()) await relabel(entry)
 const measurements: Measurement[] = []
-for (const entry of selectEntries()) measurements.push(await measure(entry))
+const missing: string[] = []
+for (const entry of selectEntries())
+  if (findFlaw(entry) !== undefined && entry.run === undefined) missing.push(entry.name)
+  else measurements.push(await measure(entry))
 if (values.each) printEach(measurements)
 if (values.show === undefined) printSummary(measurements)
-else printFailure(measurements[0])
+else measurements.forEach(printFailure)
+if (missing.length > 0)
+  console.log(`\nNot measured, because no run is stored (use --label): ${missing.join(', ')}`)
 if (measurements.some(({ listed }) => listed === 'stale')) process.exitCode = 1

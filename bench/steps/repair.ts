@@ -1,6 +1,5 @@
 import type { Env, Mutant, ProcessFactory, Scenario } from 'seedbed'
-import { CircuitBreaker, type CircuitBreakerOptions, transitions } from 'seedbed/protocols/circuit-breaker'
-import { breakerOptions } from '../../protocols/resilience/gateway.js'
+import { CircuitBreaker, transitions } from 'seedbed/protocols/circuit-breaker'
 import { createProcess } from '../../src/engine/kernel/index.js'
 import { adapted } from '../../src/runs/scenario/adaptable.js'
 import type { Failure } from './failures.js'
@@ -21,7 +20,7 @@ interface Adapted {
  * Overrides that run once, while a process is constructed. Their repair would last for the whole run and make its start guilty. They stay
  * faulty, and the objects that they return get the switch instead.
  */
-const CONFIGURING = new Set(['makeBreaker', 'opened'])
+const CONFIGURING = new Set(['makeBreaker', 'opened', 'callTimeout'])
 
 /** Calls `use` with a version of the failure whose code can switch between faulty and correct at any time. */
 export async function withRepairSwitch<T>(
@@ -63,23 +62,17 @@ function switchOverrides(prototype: Methods, isRepaired: IsRepaired): void {
     const faulty = prototype[name]
     prototype[name] = function (...args) {
       if (CONFIGURING.has(name)) return switchPart(faulty.apply(this, args), isRepaired)
-      const call = (): unknown => (isRepaired() ? parent[name] : faulty).apply(this, args)
-      // A gateway keeps this number from its construction. Each of its calls converts it again, and so reaches the switch.
-      return name === 'callTimeout' ? { valueOf: call } : call()
+      return (isRepaired() ? parent[name] : faulty).apply(this, args)
     }
   }
 }
 
-/** Adds the switch to an object that a process creates: to the overrides of its subclass, and to the table and limit of a breaker. */
+/** Adds the switch to an object that a process creates: to the overrides of its subclass, and to the transition table of a breaker. */
 function switchPart(part: unknown, isRepaired: IsRepaired): unknown {
   if (typeof part !== 'object' || part === null) return part
   switchOverrides(Object.getPrototypeOf(part) as Methods, isRepaired)
-  if (!(part instanceof CircuitBreaker)) return part
-  if (Reflect.get(part, 'table') !== transitions) switchField(part, 'table', transitions, isRepaired)
-  const options = Reflect.get(part, 'options') as CircuitBreakerOptions
-  const { halfOpenFor } = breakerOptions
-  if (options.halfOpenFor !== halfOpenFor)
-    switchField(part, 'options', { ...options, halfOpenFor }, isRepaired)
+  if (part instanceof CircuitBreaker && Reflect.get(part, 'table') !== transitions)
+    switchField(part, 'table', transitions, isRepaired)
   return part
 }
 
