@@ -31,10 +31,11 @@ export async function measure(entry: Entry): Promise<Measurement> {
   const lines = storyIn(result, COLUMNS).happened
   if (entry.digest !== undefined && entry.digest !== result.digest)
     return { entry, rows, lines, listed: 'stale', guilty: [] }
+  const shown = new Set([...explanation.shown, ...(explanation.cycle?.steps ?? [])])
   const guilty = (entry.guilty ?? []).flatMap((event) => {
     const step = explanation.run.stepOf(event)
     if (step === undefined) return []
-    return { at: step.event.at, node: step.event.node, isListed: explanation.shown.includes(step) }
+    return { at: step.event.at, node: step.event.node, isListed: shown.has(step) }
   })
   if (!entry.guilty?.length) return { entry, rows, lines, listed: 'unlabelled', guilty }
   return { entry, rows, lines, listed: guilty.some(({ isListed }) => isListed) ? 'yes' : 'no', guilty }

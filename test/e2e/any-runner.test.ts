@@ -48,9 +48,7 @@ test('counts', () => assertPasses(counting, { seeds: 5 }))
     expect(found.code).toBe(1)
     expect(found.text).toContain('counting violates few')
     expect(found.text).toMatch(/^ +event +at 30 ms, on n1: its timer "tick"$/m)
-    expect(found.text).toMatch(
-      /^ +happened +10\.000 ms +n1 +timer tick ⇒ count 0 → 1 · logs counted \{"count":1\}$/m,
-    )
+    expect(found.text).toMatch(/^ +10 +n1 +timer tick +count 0 → 1 · logs counted \{"count":1\}( +:\d+)?$/m)
     expect(found.text).toMatch(/counting\.test\.js:5:/)
     expect(replayOf(found.text)).toBe('npx seedbed replay seedbed-failures/counting-seed-0.json')
     expect((await project.shell(replayOf(found.text))).text).toContain('reproduced: same digest')

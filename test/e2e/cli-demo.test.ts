@@ -11,7 +11,7 @@ it('finds a stale read of an isolated leader, and draws it', async () => {
   expect(stdout).toContain('no violation in 25 runs')
   // The story that the text tells: the partition lasts while the client reads.
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
-    /1 fault, 2 operations .* partition (n\d) \| n\d n\d n\d n\d .* asks: put .* asks: get "k0" ⇒ sends clientRequest to \1 .*cut off/,
+    /1 fault, 2 operations .* partition (n\d) \| n\d n\d n\d n\d .* asks: put .* asks: get "k0" sends clientRequest to \1 .*✗/,
   )
   // npm adds four lines. The last line has a path, whose length depends on the installation.
   const lines = stdout.trimEnd().split('\n')

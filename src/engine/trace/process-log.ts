@@ -80,8 +80,8 @@ export class ProcessLog {
   readonly story: { readonly position: number; readonly at: number; readonly text: () => string }[] = []
   /** The nodes of a lab's grader. */
   grader: readonly string[] = []
-  /** The names of the checks that wait for something to happen. */
-  liveness: readonly string[] = []
+  /** The time limit of each liveness check, ms, by its name. */
+  liveness: ReadonlyMap<string, number | undefined> = new Map()
   /** The decoder that the scenario has for the traffic of programs. */
   decode: ((bytes: Uint8Array) => unknown) | undefined
   privateFieldsOf: (value: object) => readonly (readonly [string, unknown])[] = () => []

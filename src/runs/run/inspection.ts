@@ -41,7 +41,7 @@ export function inspect(
   processes.decode = parts.network?.decode
   processes.grader = parts.grader ?? []
   processes.privateFieldsOf = privateFields()
-  processes.liveness = parts.checks.flatMap(({ name, fairPhase }) => (fairPhase === undefined ? [] : name))
+  processes.liveness = new Map(parts.checks.map(({ name, fairPhase }) => [name, fairPhase]))
   // The positions of calls do not apply to an excerpt.
   const states = traceAround === undefined ? window : undefined
   const isInWindow = (): boolean =>

@@ -1,5 +1,5 @@
 /** Splits the tasks of a search into batches. Each runs in a simulation of its own, so no result depends on which thread or shard runs which batch. */
-import { grouped } from '../../tools/report/causes/repeats.js'
+import { grouped } from '../../tools/report/values.js'
 import type { Task } from './choose/tasks.js'
 import { isWriter, type Visit, writesOf } from './walk.js'
 

@@ -1,6 +1,6 @@
 /** Suspects as plain data, which other threads can merge and confirm. */
 import type { MessageFormat } from '../../engine/trace/message-format.js'
-import { grouped } from '../../tools/report/causes/repeats.js'
+import { grouped } from '../../tools/report/values.js'
 import { WorkExperiment } from './background/work-experiment.js'
 import type { TestInput } from './confirm.js'
 import { acceptedIdsOf, causeOf, decisiveOf, findingOf, subjectOf } from './findings.js'

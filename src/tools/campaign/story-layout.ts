@@ -3,6 +3,8 @@ import { WriteStream } from 'node:tty'
 
 /** The column at which the text after a label begins. */
 export const INDENT = 12
+/** The table of steps begins below its label, because it needs the whole width. */
+export const TABLE_INDENT = 2
 
 /** Returns the maximum length of a trace line: the width of the terminal. */
 export function traceWidth(): number {
@@ -28,10 +30,24 @@ function widthOfRunner(): number | undefined {
 export interface Story {
   readonly race: readonly string[]
   readonly happened: readonly string[]
+  /** The caption of `happened`, if that is a table of steps. */
+  readonly stepCount?: string
   /** A likely cause that the steps show. */
   readonly hint?: readonly string[]
   /** How the run differs without each fault of a small plan. */
   readonly without?: readonly string[]
+}
+
+/** Returns the lines of a story with their headings. @param label - formats the left column */
+export function formatStory(story: Story, label: (heading: string) => string): string[] {
+  const { race, happened, stepCount, hint = [], without = [] } = story
+  const section = (heading: string, lines: readonly string[]): string[] =>
+    lines.map((line, index) => `${label(index === 0 ? heading : '')}${line}`)
+  const steps =
+    stepCount === undefined
+      ? section('happened', happened)
+      : [...section('happened', [stepCount]), ...happened.map((line) => ' '.repeat(TABLE_INDENT) + line)]
+  return [...section('race', race), ...steps, ...section('hint', hint), ...section('without', without)]
 }
 
 /** Says that a small plan is not minimal, because shrinking keeps some parts. */

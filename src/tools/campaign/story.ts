@@ -1,11 +1,13 @@
 import { run, type RunResult } from 'seedbed'
 import { type Failure, failureOf } from 'seedbed/search'
 import { GO_TEST, type GoTestDetails } from '../../engine/faults/kinds/settings.js'
+import { explain } from '../report/causes/explanation.js'
 import { turningPoints } from '../report/causes/turning-points.js'
-import { decisiveLines } from '../report/text/decisive-lines.js'
+import { countSteps } from '../report/text/decisive-lines.js'
 import { raceLines } from '../report/text/race-lines.js'
 import { repeatLines } from '../report/text/repeat-lines.js'
-import { INDENT, type Story, traceWidth } from './story-layout.js'
+import { stepTable } from '../report/text/step-table.js'
+import { INDENT, TABLE_INDENT, type Story, traceWidth } from './story-layout.js'
 
 /** A run that did not pass, as plain data that can be sent to another thread. */
 export interface Recorded {
@@ -26,12 +28,14 @@ export function recordOf(result: RunResult, width?: number): Recorded & { readon
 export function storyIn(result: RunResult, width = traceWidth(), most?: number): Story {
   const log = logOfGoTest(result)
   if (log !== undefined) return { race: [], happened: most === Infinity ? log.log : log.excerpt }
-  const options = { width: width - INDENT, ...(most !== undefined && { most }) }
-  const events = decisiveLines(result, { ...options, places: true })
-  const margin = events.reduce((least, line) => Math.min(least, line.search(/\S/)), Infinity)
-  const happened = events.map((line) => line.slice(margin))
+  const explanation = explain(result, { most })
   const hint = repeatLines(result)
-  return { race: raceLines(result, options), happened, ...(hint.length > 0 && { hint }) }
+  return {
+    race: raceLines(result, { width: width - INDENT }),
+    happened: explanation ? stepTable(explanation, result, width - TABLE_INDENT, true) : [],
+    ...(explanation && { stepCount: countSteps(explanation) }),
+    ...(hint.length > 0 && { hint }),
+  }
 }
 
 /** Adds to a story how the run differs without each fault. */

@@ -100,3 +100,14 @@ export function nearest<Thing>(
   const farthest = Float64Array.from(distances).sort()[most - 1]
   return things.filter((_, i) => distances[i] <= farthest).slice(0, most)
 }
+
+/** Groups items by a key. */
+export function grouped<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
+  const groups = new Map<K, T[]>()
+  for (const item of items) {
+    const key = keyOf(item)
+    if (groups.has(key)) groups.get(key)!.push(item)
+    else groups.set(key, [item])
+  }
+  return groups
+}

@@ -2,7 +2,7 @@ import type { RunResult } from 'seedbed'
 import { describePlan, type Failure, type Shrunk } from 'seedbed/search'
 import type { TraceEvent } from 'seedbed/trace'
 import { shown } from '../../engine/input/index.js'
-import { anotherBugLines, keptText, type Story } from '../campaign/story-layout.js'
+import { anotherBugLines, formatStory, keptText, type Story } from '../campaign/story-layout.js'
 import { storyIn } from '../campaign/story.js'
 import { messageContent, messageName } from '../report/messages.js'
 import { brief } from '../report/values.js'
@@ -59,11 +59,9 @@ export function failureMessage(details: FailureDetails): string {
         ...(shrunkMs === undefined ? [] : [`(${stoppedAfter(shrunkMs, file, command)})`]),
       ],
       note: shrunk?.mayBeAnotherBug && anotherBugLines(violation.check),
-      ...story,
-      replay: command,
-      file,
-      ...notes,
     }),
+    ...(story === undefined ? [] : formatStory(story, label)),
+    ...withHeadings({ replay: command, file, ...notes }),
   ].join('\n')
 }
 
@@ -74,9 +72,11 @@ function necessityOf({ faults, operations }: Failure['plan'], shrunk: FailureDet
   return isMinimal ? ['(without any one of these, this failure is gone)'] : []
 }
 
+const label = (heading: string): string => `  ${heading.padEnd(9)}`
+
 const withHeadings = (parts: Notes): string[] =>
   Object.entries(parts).flatMap(([heading, lines = []]) =>
-    [lines].flat().map((line, i) => `  ${(i === 0 ? heading : '').padEnd(9)}${line}`),
+    [lines].flat().map((line, i) => label(i === 0 ? heading : '') + line),
   )
 
 /** Returns the note about stopped shrinking. If `seedbed replay` can load the scenario, `seedbed shrink` can continue. */

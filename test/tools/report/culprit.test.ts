@@ -86,7 +86,7 @@ function resultOf({ worker = class {}, plan, traceAround, width: _, ...parts }: 
 
 async function listOf(given: Case): Promise<string> {
   const lines = decisiveLines(await resultOf(given), { width: given.width ?? 160 })
-  expect(lines.length).toBeLessThanOrEqual(40)
+  expect(lines.length).toBeLessThanOrEqual(42 * (given.width ? 2 : 1))
   for (const line of lines) expect(line.length).toBeLessThanOrEqual(given.width ?? 160)
   return lines.join('\n').replace(/ +/g, ' ')
 }
@@ -101,15 +101,15 @@ describe('the event list has the faults', () => {
     ]
     const list = await listOf({ faults, checks: [failsWith('the sum is wrong', true)] })
     expect(list.match(/fault: lose 10 %/g)).toHaveLength(5)
-    expect(list).toContain('600.000 ms worker crashed')
-    expect(list).toMatch(/650\.000 ms fault: pause worker/)
-    expect(list).toMatch(/800\.000 ms fault: crash worker/)
+    expect(list).toContain('600 worker crashed')
+    expect(list).toMatch(/650 fault: pause worker/)
+    expect(list).toMatch(/800 fault: crash worker/)
   })
 
   it('that lose and delay single messages', async () => {
     const plan = { delays: [{ link: 'c1>shop', n: 0, ms: 7 }], losses: [{ link: 'shop>c1', n: 0 }] }
     const list = await listOf({ plan, checks: [failsWith('the sum is wrong')] })
-    expect(list).toContain('22.000 ms shop ← c1 request order-7 (sent at 10 ms) ⇒ answers accepted (lost)')
+    expect(list).toContain('22 shop ← c1 request order-7 (sent at 10 ms) answers accepted (lost)')
   })
 
   it('of a shrunk plan, even if it needs many', async () => {
@@ -134,11 +134,10 @@ describe('the event list has the faults', () => {
 describe('the event list has the last errors of a node', () => {
   const repeated = Object.fromEntries([100, 200, 300].map((time) => [time, ['! cannot reach the queue']]))
 
-  it('with repeated lines folded', async () => {
+  it('although another node is far busier', async () => {
     const list = await listOf({ worker: logging(repeated) })
-    expect(list.match(/.*cannot reach.*/g)).toEqual([
-      ' 100.000 ms worker timer 100 ⇒ logs ! cannot reach the queue (3 times until 300 ms)',
-    ])
+    expect(list.match(/logs ! cannot reach the queue/g)).toHaveLength(3)
+    expect(list.match(/logs busy/g)!.length).toBeLessThan(4)
   })
 
   it('as one line for an error with its stack, and none for a warning of Node', async () => {
@@ -151,7 +150,7 @@ describe('the event list has the last errors of a node', () => {
     ]
     const warning = ['! (node:1002) VersionWarning: Node 20', '! will not be supported']
     const list = await listOf({ worker: logging({ 5: warning, 100: error }) })
-    expect(list).toContain("⇒ logs ! Error: no table (at orders.js:12) { code: '42P01' }")
+    expect(list).toContain("logs ! Error: no table (at orders.js:12) { code: '42P01' }")
     expect(list).not.toMatch(/Warning|supported/)
   })
 
@@ -174,18 +173,18 @@ describe('the event list has the last errors of a node', () => {
     const given = { worker, duration: 30_000, faults: [at(50).loss(0.1).lasting(5)], traceAround: [Infinity] }
     expect((await resultOf(given)).trace!.gaps[0].to).toBeGreaterThan(10_000)
     const list = await listOf(given)
-    expect(list).toContain('50.000 ms fault: lose 10 %')
-    expect(list).toMatch(/00\.000 ms worker logs ! cannot reach the queue/)
-    expect(list).toContain('400.000 ms worker logs gives up')
+    expect(list).toContain('50 fault: lose 10 %')
+    expect(list).toMatch(/00 worker logs ! cannot reach the queue/)
+    expect(list).toContain('400 worker logs gives up')
   })
 })
 
 describe('the event list shows', () => {
   it('the last events of a silent node that the check does not name', async () => {
     const list = await listOf({ worker: logging({ 100: ['consumer stopped'] }) })
-    expect(list).toContain('100.000 ms worker timer 100 ⇒ logs consumer stopped')
-    expect(list).toContain('worker last acted at 100 ms · has no timer set')
-    expect(await listOf({})).toContain('worker last acted at 0 ms · has no timer set')
+    expect(list).toContain('100 worker timer 100 logs consumer stopped')
+    expect(list).toContain('worker final state: last acted at 100 ms · has no timer set')
+    expect(await listOf({})).toContain('worker final state: last acted at 0 ms · has no timer set')
   })
 
   it('the only request of a plan if the check names nothing, and no client without requests', async () => {
@@ -205,26 +204,26 @@ describe('the event list shows', () => {
     }
     const list = await listOf({ worker: Worker as never, checks: [failsWith('the sum is wrong', true)] })
     expect(list).toMatch(
-      /worker started ⇒ logs no address of the queue is set\n.*worker stopped: exit with code 1/,
+      /worker started logs no address of the queue is set\n.*worker stopped: exit with code 1/,
     )
   })
 
   it('the restart of a process that has ended', async () => {
     const faults = [at(100).fault('exit', { node: 'worker' }).until(130)]
-    expect(await listOf({ faults })).toMatch(/worker stopped: .*130\.000 ms worker restarted/s)
+    expect(await listOf({ faults })).toMatch(/worker stopped: .*130 worker restarted/s)
   })
 
   it('SIGTERM, whether a process handles it or not', async () => {
     const faults = [at(100).fault('stop', { node: 'worker', grace: 50 })]
-    expect(await listOf({ faults })).toMatch(/100\.000 ms worker stopped: .*SIGTERM/)
+    expect(await listOf({ faults })).toMatch(/100 worker stopped: .*SIGTERM/)
     const list = await listOf({
       faults,
       worker: class {
         sigterm() {}
       },
     })
-    expect(list).toContain('100.000 ms worker gets SIGTERM')
-    expect(list).toContain('150.000 ms worker stopped: the end of its grace period')
+    expect(list).toContain('100 worker gets SIGTERM')
+    expect(list).toContain('150 worker stopped: the end of its grace period')
   })
 
   it('something even if nothing has happened', async () => {

@@ -59,15 +59,16 @@ describe('decisiveLines', () => {
     const result = await run(shop, { seed: 1, plan, trace: true })
     expect(decisiveLines(result)).toMatchInlineSnapshot(`
       [
-        "   200.000 ms  c1      asks: "c1-2" ⇒ sends request to shop",
-        "   202.000 ms          fault: partition payment -/> shop until 222 ms",
-        "   205.000 ms  shop    ← c1 request c1-2 ⇒ sends request to payment",
-        "   210.000 ms  payment ← shop request c1-2 ⇒ notes charged c1-2 · answers paid (lost: cut off)",
-        "   255.000 ms  shop    after 50 ms without a reply from payment ⇒ logs again, for no reply from payment within 50 ms · sends request to payment",
-        "   260.000 ms  payment ← shop request c1-2 ⇒ notes charged c1-2 · answers paid",
+        "   ms  node     trigger                                   change",
+        "  200  c1       asks: "c1-2"                              sends request to shop",
+        "  202           fault: partition payment -/> shop until 222 ms",
+        "  205  shop     ← c1 request c1-2                         sends request to payment",
+        "  210  payment  ← shop request c1-2                       notes charged c1-2 · answers paid (lost: cut off)",
+        "  255  shop     after 50 ms without a reply from payment  logs again, for no reply from payment within 50 ms · sends request to payment",
+        "✗ 260  payment  ← shop request c1-2                       notes charged c1-2 · answers paid",
       ]
     `)
-    expect(decisiveLines(result, { most: 3 })).toHaveLength(3)
+    expect(decisiveLines(result, { most: 3 })).toHaveLength(1 + 3)
   })
 
   it('reports nothing for a run in which nothing was violated, and asks for a trace', async () => {

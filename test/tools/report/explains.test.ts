@@ -12,14 +12,14 @@ import {
   type Scenario,
 } from 'seedbed'
 import { leadsToRecord } from 'seedbed/check'
-import { decisiveLines } from 'seedbed/report'
+import { rowTexts } from './table-text.js'
 
 const network = { latency: constant(5) }
 
 async function storyOf(of: Scenario, most?: number): Promise<string> {
   const result = await run(of, { seed: 1, trace: true, outsideModel: true })
   expect(result.verdict, result.undecided.join()).toBe('fail')
-  return decisiveLines(result, most === undefined ? {} : { most }).join('\n')
+  return rowTexts(result, most === undefined ? {} : { most }).join('\n')
 }
 
 /** Numbers are given when a row is begun; a reader goes on after the largest that it has seen. */
@@ -133,7 +133,7 @@ describe('the events that explain a violation', () => {
       'message {alive: false}, corrupted: sent as message {alive: true}',
     )
     expect(await storyOf(endsWith(isUp))).toMatch(
-      /receiver crashed, and lost a write that was not flushed: heard \{"alive":false\}$/,
+      /receiver crashed, and lost a write that was not flushed: heard \{alive: false\}$/,
     )
   })
 
@@ -164,7 +164,7 @@ describe('the events that explain a violation', () => {
     })
     const lines = (await storyOf(counting)).split('\n')
     expect(lines).toHaveLength(3)
-    expect(lines[0]).toMatch(/n1 timer tick ⇒ count 0 → 1 · logs counted \{"count":1\}$/)
+    expect(lines[0]).toMatch(/n1 timer tick count 0 → 1 · logs counted \{"count":1\}$/)
   })
 
   it('show what a clock said that a fault had changed', async () => {
@@ -248,8 +248,8 @@ describe('the events that explain a violation', () => {
       ],
     })
     const story = await storyOf(opens)
-    expect(story).toMatch(/415\.000 ms +guarded .*(\s+.*)?notes breaker \{event: admit, state: open\}/)
-    expect(story).toMatch(/435\.000 ms +guarded .*(\s+.*)?notes breaker \{event: reject, state: open\}/)
+    expect(story).toMatch(/415 410 guarded .*notes breaker \{event: admit, state: open\}/)
+    expect(story).toMatch(/435 430 guarded .*notes breaker \{event: reject, state: open\}/)
   })
 
   it('keep the short fields in which long messages differ, and list a short shrunk run whole', async () => {
@@ -287,7 +287,7 @@ describe('the events that explain a violation', () => {
       trace: true,
       plan: { faults: [], operations: [], calm: true },
     })
-    const story = decisiveLines(result).join('\n')
+    const story = rowTexts(result).join('\n')
     expect(story.match(/round: \d/g)).toEqual(['round: 7', 'round: 2'])
     expect(story.match(/← sender hello/g)).toHaveLength(20)
   })
@@ -317,7 +317,7 @@ describe('the events that explain a violation', () => {
         ),
       ],
     })
-    expect(await storyOf(daily)).toBe('1 d 02:00:04.005  daily timer day ⇒ days 0 → 1')
+    expect(await storyOf(daily)).toBe('✗ 1 d 02:00:04.005 daily timer day days 0 → 1')
   })
 
   it('show the promise that a node forgot in a crash', async () => {
@@ -371,7 +371,7 @@ describe('the events that explain a violation', () => {
       }),
       { seed: 1, trace: true },
     )
-    const story = decisiveLines(result).join('\n')
+    const story = rowTexts(result).join('\n')
     expect(story).toMatch(/ann +← desk promise \{slot: 7\}.*desk +crashed.*bob +← desk promise \{slot: 7\}/s)
   })
 })

@@ -1,20 +1,20 @@
 import { callers, callQuorum, Durable, ensure, run, scenario, services, Sessions } from 'seedbed'
 import { CircuitBreaker, standard } from 'seedbed/protocols/circuit-breaker'
 import { failure } from 'seedbed/protocols/service'
-import { decisiveLines } from 'seedbed/report'
+import { rowTexts } from './table-text.js'
 import { mutants, scenarios } from 'seedbed/scenarios'
 import { describe, expect, it } from 'vitest'
 import { changesOf } from '../../../src/tools/report/causes/changes.js'
 import { explain } from '../../../src/tools/report/causes/explanation.js'
+import { rowsOf } from '../../../src/tools/report/causes/rows.js'
 import { keptFailures } from '../../families/kept-failures.js'
-import { KnownValues } from '../../../src/tools/report/causes/known-values.js'
 
 const options = { seed: 0, trace: true, quiet: true, outsideModel: true }
-const textOf = (result, most) => decisiveLines(result, { width: 1000, ...(most && { most }) }).join('\n')
+const textOf = (result, most) => rowTexts(result, { ...(most && { most }) }).join('\n')
 
 /** Returns the listed arrivals whose sending is in no listed step. It follows the causes in the trace, not those of the steps. */
 function gapsIn(result) {
-  const { shown, trace } = explain(result)
+  const { shown, trace } = explain(result, { most: Infinity })
   const begins = new Set(shown.map(({ event }) => event.id))
   // The end of a wait has no cause. It follows the last event of its node.
   const before = ({ id, node, cause }) =>
@@ -34,7 +34,7 @@ function gapsIn(result) {
 // All of them take four minutes, so only the nightly workflow sets MUTANTS=all.
 describe('the failures of the mutants', { tags: ['long'] }, () => {
   it.each([...new Set(mutants.map(({ family }) => family))])(
-    'of %s list the sender of each listed message',
+    'of %s have the sender of each message among all steps, and otherwise its time',
     async (family) => {
       const failures = keptFailures(family).filter((_, i) => process.env.MUTANTS === 'all' || i % 8 === 0)
       for (const { mutant: name, seed, parameters, plan } of failures) {
@@ -42,6 +42,11 @@ describe('the failures of the mutants', { tags: ['long'] }, () => {
         const where = scenarios.find((one) => one.name === mutant.scenario)
         const result = await run(where, { ...options, seed, parameters, plan, mutant })
         expect.soft(gapsIn(result), name).toEqual([])
+        const explanation = explain(result)
+        const shown = new Set([...explanation.shown, ...(explanation.cycle?.steps ?? [])])
+        for (const { step, sentAt, trigger } of rowsOf(explanation, result.virtualMs))
+          if (step?.received?.sender && !shown.has(step.received.sender) && !trigger.includes('(sent at '))
+            expect.soft(sentAt, name).toBe(step.received.sentAt)
       }
     },
   )
@@ -78,7 +83,7 @@ const sweep = (polls) =>
 it.each([0, 100])('the step that decides on a reply is listed after %i idle rounds', async (polls) => {
   const result = await run(sweep(polls), options)
   const text = textOf(result)
-  expect(text).toMatch(/sweeper ← store reply \[draft\] ⇒ sends erase to store\n.*store +← sweeper erase/)
+  expect(text).toMatch(/sweeper ← store reply \[draft\] sends erase to store\n.*store +← sweeper erase/)
   expect(text.split('\n').length).toBeLessThan(10)
   expect(gapsIn(result)).toEqual([])
   const all = textOf(result, Infinity)
@@ -106,7 +111,7 @@ it('a Durable shows its value and not its answers, in a field and in a closure',
       }),
       options,
     )
-    expect(textOf(result)).toMatch(/⇒ stock 10 → 9 \(on disk\) · answers.*stock 9 → 8 \(on disk\)/s)
+    expect(textOf(result)).toMatch(/stock 10 → 9 \(on disk\) · answers.*stock 9 → 8 \(on disk\)/s)
     expect(textOf(result)).not.toMatch(/serial|executed|writes/)
   }
 })
@@ -144,43 +149,6 @@ it.each([
   expect(changesOf(from, to, 'window').map((one) => `${one.kind} ${String(one.to ?? one.from)}`)).toEqual(
     expected,
   )
-})
-
-it('a long list refers to what it has shown, and still shows what a change overwrites', async () => {
-  const entry = (term) => ({ term, command: `the command of term ${term}` })
-  const member = (env) => ({
-    log: [],
-    start: () => env.id === 'n1' && env.setTimer('lead', 10),
-    timeout() {
-      const term = this.log.length + 1
-      this.log = term > 18 ? [entry(0)] : [...this.log, entry(term)]
-      env.note(`round ${'x'.repeat(term)}`)
-      env.send('n2', { type: 'copy', leader: 'n1', epoch: 1, size: 'large', log: this.log })
-      env.setTimer('lead', 10)
-    },
-    receive({ log }) {
-      this.log = log.length === 1 && this.log.length > 1 ? [...log, 'stale'] : log
-      env.note(`copied ${'x'.repeat(log.length)}`)
-    },
-  })
-  const servers = { count: 2, process: member }
-  const checks = [ensure('fresh', ({ n2 }) => !n2.log.includes('stale'))]
-  const text = textOf(await run(scenario({ name: 'copies', servers, duration: 500, checks }), options))
-  expect(text).toMatch(/n2 ← n1 copy \{log: .*, …\} ⇒ log as at n1/)
-  expect(text.split('\n').at(-1)).toMatch(/⇒ log\[0…\] \[\{term: 1.* → \[\{term: 0/)
-})
-
-it('a long list does not refer to a value that has changed since', () => {
-  const [first, second] = ['a'.repeat(40), 'b'.repeat(40)]
-  const steps = [
-    ['n1', first],
-    ['n1', second],
-    ['n2', first],
-  ].map(([node, value], id) => ({ event: { id, node }, fields: { value } }))
-  const known = new KnownValues(steps)
-  const changes = [{ kind: 'set', path: 'value', to: first }]
-  known.shortened(steps[0], changes)
-  expect(known.shortened(steps[2], changes)[0].text).toBeUndefined()
 })
 
 it('a breaker shows how its state changes, and not its notes for checks', async () => {

@@ -10,7 +10,7 @@ import {
   scenario,
 } from 'seedbed'
 import type { Fault } from 'seedbed/faults'
-import { decisiveLines } from 'seedbed/report'
+import { rowTexts } from './table-text.js'
 import { turningPoints } from '../../../src/tools/report/causes/turning-points.js'
 
 type Message = { type: 'copy'; term: number; log: readonly string[] }
@@ -81,37 +81,40 @@ const shrunk: Plan = {
 }
 
 const traced = (plan: Plan, of = copying): Promise<RunResult> => run(of, { seed: 1, plan, trace: true })
-const linesOf = (result: RunResult): string[] =>
-  decisiveLines(result).map((line) => line.trim().replace(/ +/g, ' '))
 
 describe('the steps of a protocol', () => {
   it('say what reached a process, what changed, and what it sent', async () => {
-    expect(linesOf(await traced(shrunk))).toMatchInlineSnapshot(`
+    expect(rowTexts(await traced(shrunk))).toMatchInlineSnapshot(`
       [
-        "10.000 ms n1 timer lead ⇒ role follower → leader, term 0 → 1, log + entry of n1 · writes state · notes holds 1 · sends copy to n2 n3",
-        "15.500 ms n2 n3 ← n1 copy {term: 1, log: [entry of n1]} ⇒ term 0 → 1, log + entry of n1 · writes state · notes holds 1",
-        "20.000 ms fault: partition n1 | n3 until 60 ms",
-        "30.000 ms n1 timer copy ⇒ sends copy {term: 1, log: [entry of n1]} to n2 (to n3 lost: cut off) (again at 50 ms)",
-        "62.000 ms n3 crashed",
-        "64.000 ms n3 restarted ⇒ term 1 → 0, log − entry of n1",
-        "70.000 ms n1 timer copy ⇒ sends copy to n2 n3",
-        "75.500 ms n3 ← n1 copy {term: 1, log: [entry of n1]} ⇒ term 0 → 1, log + entry of n1 · writes state · notes holds 1",
-        "80.000 ms fault: hold back messages from n1 to n3 until 200 ms",
-        "90.000 ms n1 timer copy ⇒ sends copy to n2 n3",
-        "100.000 ms n2 timer lead ⇒ role follower → leader, term 1 → 2, log + entry of n2 · writes state · notes holds 2 · sends copy to n1 n3",
-        "105.500 ms n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} ⇒ role leader → follower, term 1 → 2, log + entry of n2 · writes state · notes holds 2",
-        "105.500 ms n3 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} ⇒ term 1 → 2, log + entry of n2 · writes state · notes holds 2",
-        "120.000 ms n2 timer copy ⇒ sends copy to n1 n3 (5 times until 200 ms)",
-        "125.500 ms n3 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} ⇒ no visible effect (4 times until 186 ms)",
-        "205.500 ms n3 ← n1 copy {term: 1, log: [entry of n1]} (sent at 90 ms) ⇒ term 2 → 1, log − entry of n2 · writes state · notes holds 1",
-        "17 of 34 steps are folded, 14 of them repetitions; "seedbed replay --all-steps" lists them",
+        "10 n1 timer lead role follower → leader, term 0 → 1, log + entry of n1 · writes state · notes holds 1 · sends copy to n2 n3",
+        "15.5 n2 ← n1 copy {term: 1, log: [entry of n1]} term 0 → 1, log + entry of n1 · writes state · notes holds 1 (also n3)",
+        "20 fault: partition n1 | n3 until 60 ms",
+        "30 n1 timer copy sends copy {term: 1, log: [entry of n1]} to n2 (to n3 lost: cut off)",
+        "50 n1 timer copy sends copy {term: 1, log: [entry of n1]} to n2 (to n3 lost: cut off)",
+        "62 n3 crashed",
+        "64 n3 restarted term 1 → 0, log − entry of n1",
+        "70 n1 timer copy sends copy to n2 n3",
+        "75.5 n3 ← n1 copy {term: 1, log: [entry of n1]} term 0 → 1, log + entry of n1 · writes state · notes holds 1",
+        "80 fault: hold back messages from n1 to n3 until 200 ms",
+        "90 n1 timer copy sends copy to n2 n3",
+        "95.5 n2 ← n1 copy {term: 1, log: [entry of n1]} no visible effect",
+        "100 n2 timer lead role follower → leader, term 1 → 2, log + entry of n2 · writes state · notes holds 2 · sends copy to n1 n3",
+        "105.5 n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} role leader → follower, term 1 → 2, log + entry of n2 · writes state · notes holds 2",
+        "105.5 n3 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} term 1 → 2, log + entry of n2 · writes state · notes holds 2",
+        "110 n1 timer copy no visible effect",
+        "160 n2 timer copy sends copy {term: 2, log: [entry of n1, entry of n2]} to n1 n3",
+        "180 n2 timer copy sends copy to n1 n3",
+        "185.5 n1 ← n2 copy {term: 2, log: [entry of n1, entry of n2]} no visible effect (also n3)",
+        "200 n2 timer copy sends copy {term: 2, log: [entry of n1, entry of n2]} to n1 n3",
+        "✗ 205.5 n3 ← n1 copy {term: 1, log: [entry of n1]} (sent at 90 ms) term 2 → 1, log − entry of n2 · writes state · notes holds 1",
+        "23 of 34 steps; replay with --all-steps to see all",
       ]
     `)
   })
 
   it('say when a message was sent that a fault held back on its way', async () => {
-    const lines = linesOf(await traced({ ...shrunk, faults: [{ ...late, underWay: true, at: 92 }] }))
-    expect(lines.join(' ')).toMatch(/n3 ← n1 copy .*\(sent at 90 ms\) ⇒ term 2 → 1/)
+    const lines = rowTexts(await traced({ ...shrunk, faults: [{ ...late, underWay: true, at: 92 }] }))
+    expect(lines.join(' ')).toMatch(/n3 ← n1 copy .*\(sent at 90 ms\) term 2 → 1/)
   })
 
   it('have one line for a command to all servers', async () => {
@@ -121,27 +124,23 @@ describe('the steps of a protocol', () => {
       at: 30,
       command: 'wait',
     }))
-    const lines = linesOf(await traced({ ...shrunk, faults: [...commands, late] }))
-    expect(lines.filter((line) => line.includes('wait'))).toEqual(['30.000 ms n1 n2 n3 gets wait'])
+    const lines = rowTexts(await traced({ ...shrunk, faults: [...commands, late] }))
+    expect(lines.filter((line) => line.includes('wait'))).toEqual(['30 n1 gets wait (also n2 n3)'])
   })
 
-  it('fold repeated rounds, count them, and list all of them on request', async () => {
+  it('have few of the repeated rounds, count the others, and list all of them on request', async () => {
     const result = await traced({ faults: [{ ...late, until: 900 }], operations: [], calm: true })
-    const [lines, all] = [linesOf(result), decisiveLines(result, { most: Infinity, width: 1_000 })]
-    expect(lines.filter((line) => line.includes('n2 timer copy'))).toEqual([
-      expect.stringMatching(/^120.000 ms n2 timer copy ⇒ .* \(\d\d times until \d+ ms\)$/),
-    ])
-    const [, folded, steps] = /^(\d+) of (\d+) steps are folded.*--all-steps/.exec(lines.at(-1)!)!.map(Number)
-    expect(folded).toBeGreaterThan(80)
-    // A broadcast with the same effect on two nodes has one line. The whole list also has the first starts.
-    const nodes = all.flatMap((line) =>
-      line.includes(' started') ? [] : (/ ms {2}((?:\w\d )*)/.exec(line)![1].trim() || 'none').split(' '),
-    )
-    expect(nodes).toHaveLength(steps)
+    const [lines, all] = [rowTexts(result), rowTexts(result, { most: Infinity })]
+    expect(lines.filter((line) => line.includes('n2 timer copy')).length).toBeLessThan(4)
+    const [, shown, steps] = /^(\d+) of (\d+) steps.*--all-steps/.exec(lines.at(-1)!)!.map(Number)
+    expect(steps - shown).toBeGreaterThan(80)
+    // A broadcast with the same effect on two nodes has one row. The whole list also has the first starts.
+    const rows = all.filter((line) => !line.includes(' started'))
+    expect(rows.length + rows.filter((line) => line.includes('(also ')).length).toBe(steps)
   })
 
   it('are the same if all messages and fields have other names', async () => {
-    const renamed = (lines: string[]) => lines.map((line) => /^\S+ ms (n\d )*/.exec(line)?.[0])
+    const renamed = (lines: string[]) => lines.map((line) => /^[✗\d. ]+(n\d)?/.exec(line)![0])
     class Obscure implements Process<{ type: string; a: number; b: readonly string[] }> {
       private readonly inner: Copier
       constructor(env: Env) {
@@ -163,7 +162,7 @@ describe('the steps of a protocol', () => {
     })
     const plan = { ...shrunk, faults: [cut, { ...late, until: 900 }] }
     const [one, other] = [await traced(plan), await traced(plan, obscure)].map((result) =>
-      renamed(decisiveLines(result, { width: 1_000 }).map((line) => line.trim())),
+      renamed(rowTexts(result, { width: 1_000 }).map((line) => line.trim())),
     )
     expect(other).toEqual(one)
   })
@@ -183,13 +182,12 @@ describe('the steps of a protocol', () => {
       name: 'n3-leads',
       monitor: () => ({ end: () => ({ verdict: 'fail', message: 'n3 has never led' }) }),
     }
-    const lines = linesOf(await traced(shrunk, scenario({ name: 'never', ...parts, checks: [never] })))
-    expect(lines.filter((line) => line.includes(' holds ') && line.startsWith('1000')))
-      .toMatchInlineSnapshot(`
+    const lines = rowTexts(await traced(shrunk, scenario({ name: 'never', ...parts, checks: [never] })))
+    expect(lines.filter((line) => line.includes('final state'))).toMatchInlineSnapshot(`
         [
-          "1000.000 ms n3 holds role: follower, term: 2, log: [entry of n1, entry of n2] · last changed at 206 ms · has no timer set",
-          "1000.000 ms n1 holds role: follower, term: 2, log: [entry of n1, entry of n2] · last changed at 106 ms · has no timer set",
-          "1000.000 ms n2 holds role: leader, term: 2, log: [entry of n1, entry of n2] · last changed at 100 ms · waits for the timer copy",
+          "1000 n3 final state: role: follower, term: 2, log: [entry of n1, entry of n2] · last changed at 206 ms · has no timer set",
+          "1000 n1 final state: role: follower, term: 2, log: [entry of n1, entry of n2] · last changed at 106 ms · has no timer set",
+          "1000 n2 final state: role: leader, term: 2, log: [entry of n1, entry of n2] · last changed at 100 ms · waits for the timer copy",
         ]
       `)
   })
@@ -209,9 +207,9 @@ describe('the steps of a protocol', () => {
       ],
     })
     const overrides = [{ stream: 'plan/core', n: 2, value: 0 }]
-    const lines = linesOf(await traced({ faults: [], operations: [], duration: 50, overrides }, fair))
+    const lines = rowTexts(await traced({ faults: [], operations: [], duration: 50, overrides }, fair))
     expect(lines.join('\n')).toMatch(
-      /^50.000 ms the faults end, but n\d cannot reach the other servers from now on$/m,
+      /^50 the faults end, but n\d cannot reach the other servers from now on$/m,
     )
   })
 
@@ -223,9 +221,9 @@ describe('the steps of a protocol', () => {
       until: i / 2 + 1,
     }))
     const result = await traced({ faults: [late, ...noise], operations: [] })
-    const lines = linesOf(result)
-    expect(lines.length).toBeLessThanOrEqual(40)
-    expect(lines.join('\n')).toContain('100.000 ms n2 timer lead ⇒ role follower → leader, term 1 → 2')
+    const lines = rowTexts(result)
+    expect(lines.length).toBeLessThanOrEqual(41)
+    expect(lines.join('\n')).toContain('100 n2 timer lead role follower → leader, term 1 → 2')
   })
 
   it('do not depend on a role that can only be read in a handler', async () => {

@@ -1,6 +1,6 @@
 import { at, callers, ensure, type Env, run, scenario, services } from 'seedbed'
 import type { FaultSource } from 'seedbed/faults'
-import { decisiveLines } from 'seedbed/report'
+import { rowTexts } from './table-text.js'
 import { describe, expect, it } from 'vitest'
 
 describe('an error of env that a process catches', () => {
@@ -37,7 +37,7 @@ describe('an error of env that a process catches', () => {
     const note = scenario({ name: 'note', servers: services({ note: Note }), faults, duration: 200, checks })
     const options = { seed: 1, outsideModel: true }
     const result = await run(note, { ...options, trace: true })
-    expect(decisiveLines(result, { width: 400 }).find((line) => line.includes('timer store'))).toContain(text)
+    expect(rowTexts(result).find((line) => line.includes('timer store'))).toContain(text)
     expect(result.digest).toBe((await run(note, options)).digest)
   })
 })
@@ -68,8 +68,8 @@ describe('the recurring turn of a failure of liveness', () => {
       duration: 100,
       checks: [],
     })
-    const lines = decisiveLines(await run(stuck, { seed: 1, trace: true }), { width: 400 }).join('\n')
-    return /such steps recur[^]*how it came to this/.exec(lines)![0]
+    const lines = rowTexts(await run(stuck, { seed: 1, trace: true })).join('\n')
+    return /these steps repeat[^]*/.exec(lines)![0]
   }
 
   it.each([90, 210, 2500])(

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { at, type Env, ensure, eventually, run, scenario } from 'seedbed'
-import { decisiveLines } from 'seedbed/report'
+import { at, type Env, ensure, eventually, leadsTo, run, scenario, settles, variant } from 'seedbed'
+import { rowTexts } from './table-text.js'
 import { turningPoints } from '../../../src/tools/report/causes/turning-points.js'
 
 /** Its servers have no visible state until n1 fails at its hundredth tick, unless it has got a message. */
@@ -29,11 +29,11 @@ const ticking = (onTick: (env: Env, tick: number) => void, faults: any = []) =>
   })
 const options = { seed: 0, trace: true, quiet: true }
 const storyOf = async (onTick: Parameters<typeof ticking>[0]) =>
-  decisiveLines(await run(ticking(onTick), options)).join('\n')
+  rowTexts(await run(ticking(onTick), options)).join('\n')
 
 it('a step shows its console output, which does not change the run', async () => {
   const talking = ({ id }: Env, tick: number) => tick === 7 && id === 'n1' && console.log('here', { tick })
-  expect(await storyOf(talking)).toMatch(/70\.000 ms +n1 timer tick ⇒ logs here \{ tick: 7 \}/)
+  expect(await storyOf(talking)).toMatch(/70 +n1 timer tick logs here \{ tick: 7 \}/)
   expect((await run(ticking(talking), options)).digest).toBe(
     (
       await run(
@@ -44,10 +44,10 @@ it('a step shows its console output, which does not change the run', async () =>
   )
 })
 
-it('log lines with other numbers are no repetitions, and a counter shows its last line', async () => {
+it('log lines with other numbers are no repetitions, and a counter shows its last lines', async () => {
   const two = await storyOf((env, tick) => (tick === 7 || tick === 8) && env.log(`reaches ${tick}`))
   expect(two).toMatch(/logs reaches 7\n.*logs reaches 8\n/s)
-  expect(await storyOf((env, tick) => env.log(`round ${tick}`))).toContain('last: logs round 99')
+  expect(await storyOf((env, tick) => env.log(`round ${tick}`))).toContain('logs round 99')
 })
 
 it('a run without a fault names a message that changes no field', async () => {
@@ -91,25 +91,38 @@ const stuck = scenario({
 })
 
 it('steps show private fields, the state that a closure offers, and their source lines', async () => {
-  const story = decisiveLines(await run(stuck, options), { places: true }).join('\n')
+  const story = rowTexts(await run(stuck, options), { places: true, most: Infinity }).join('\n')
   const line =
     readFileSync(import.meta.filename, 'utf8')
       .split('\n')
       .findIndex((text) => text.includes('++term')) + 1
-  expect(story).toMatch(new RegExp(`term 0 → 1 · sends ask .*\\[true-steps.test.ts:${line}\\]`))
+  expect(story).toMatch(new RegExp(`term 0 → 1 · sends ask .*:${line}$`, 'm'))
   expect(story).toContain('refusals (#seen + 1, #count 0 → 1)')
 })
 
-it('a failure of liveness begins with the final state and one turn of its cycle', async () => {
-  const lines = decisiveLines(await run(stuck, options), { width: 400 }).slice(0, 7)
+it.each([
+  ['eventually', eventually('elected', () => false, { within: 2000 })],
+  ['settles', settles('elected', ({ n1 }) => n1 === undefined, { within: 2000 })],
+  [
+    'leadsTo',
+    leadsTo(
+      'elected',
+      () => true,
+      () => false,
+      { within: 2000 },
+    ),
+  ],
+])('a failure of %s ends with one round of what repeats, and the final states', async (_, check) => {
+  const lines = rowTexts(await run(variant(stuck, { name: 'waits', checks: [check] }), options))
   const parts = [
-    'n1 holds term: ',
-    'n2 holds',
-    'one turn of 100 ms',
+    'these steps repeat every 100 ms',
     'n1 timer ask',
     'n2 ← n1 ask',
     'n1 ← n2 no',
-    'how it came to this',
+    'n1 final state: term: ',
+    'n2 final state',
+    'steps; replay with --all-steps',
   ]
-  expect(lines).toEqual(parts.map((part) => expect.stringContaining(part)))
+  expect(lines.slice(-parts.length)).toEqual(parts.map((part) => expect.stringContaining(part)))
+  expect(lines.join()).not.toContain('✗')
 })

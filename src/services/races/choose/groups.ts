@@ -1,4 +1,4 @@
-import { grouped } from '../../../tools/report/causes/repeats.js'
+import { grouped } from '../../../tools/report/values.js'
 import { identifiersIn } from '../judge/normalise.js'
 import { conflictsOf, meet } from '../judge/schedules.js'
 import type { HttpRequest } from '../../requests/index.js'

@@ -1,4 +1,4 @@
-import { grouped } from '../../../tools/report/causes/repeats.js'
+import { grouped } from '../../../tools/report/values.js'
 import { errorText } from '../../requests/index.js'
 import { isRequest, statusText } from '../trials/http.js'
 import type { RaceFinding, RaceOutcome, RaceRow, ShownAnswer } from '../result.js'

@@ -1,5 +1,5 @@
 import pc from 'picocolors'
-import { grouped } from '../../../tools/report/causes/repeats.js'
+import { grouped } from '../../../tools/report/values.js'
 import { counted } from '../../../tools/report/html/page.js'
 import { safeText, visible } from '../../../tools/report/text/safe-text.js'
 import { folded, widthOf } from '../../../tools/report/text/width.js'

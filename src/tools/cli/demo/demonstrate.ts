@@ -9,7 +9,7 @@ import { assertWritableFile, assertWritableFolder } from '../../files/write-whol
 import { packedFile } from '../../system/own-package.js'
 import { Exit } from '../exit-code.js'
 import { keepFailure } from '../files/keep-failures.js'
-import { label } from '../output/layout.js'
+import { label, storyLines } from '../output/layout.js'
 import { colour, print } from '../output/print.js'
 import { Progress } from '../output/progress.js'
 import { wrapped } from '../output/table.js'
@@ -71,7 +71,7 @@ export async function demonstrate({ report, out, open }: DemoArguments): Promise
     run(scenario, { seed, parameters, plan, mutant, trace: true })
   section('', inLines(failure.violation.message))
   section('plan', inLines(shrunkLine(small).replace(/;.*/, '')))
-  section('happened', storyIn(await traced(failure), WIDTH, STEPS).happened)
+  print(storyLines(storyIn(await traced(failure), WIDTH, STEPS)).join('\n'))
   section('in short', ['The old leader is cut off, misses the write, and answers with the old value.'])
 
   const isDrawn = await writeRunReport(report, { scenario, mutant }, failure)

@@ -56,7 +56,7 @@ export function replayCommand(done: (exit: Exit) => void): Command {
       'write it for another tool: .mmd for Mermaid, .log for ShiViz, .json for Perfetto; may be given several times',
       exportFile('--export'),
     )
-    .option('--all-steps', 'list every step that leads to the violation, without folding')
+    .option('--all-steps', 'list every step that leads to the violation')
     .option('--trace [n]', 'list the last events of the run (default: 60)', listed)
     .option('--json', 'print one JSON object')
     .addHelpText('after', help)

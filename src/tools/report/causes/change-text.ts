@@ -1,60 +1,60 @@
-import { plain } from '../values.js'
+import { grouped } from '../values.js'
 import { type Change, fieldOf } from './changes.js'
-import { grouped } from './repeats.js'
 
-/** The largest number of changes in one step, unless all are wanted. */
-export const MOST_CHANGES = 10
 /** The number of characters from which a common beginning of paths is written once. */
 const LONG_PREFIX = 6
-/** The number of characters by which two changes are compared. */
-const COMPARED = 240
 
-/** A change with a shorter description. */
-export interface Described extends Change {
-  /** It replaces the values, as in `→ now`. */
-  readonly text?: string
-  /** Whether the old value is left out, because there was none or it was one less. */
-  readonly isObvious?: true
+/** A text that describes changes, and the first of them. */
+export interface ChangeEntry {
+  readonly text: string
+  readonly first: Change
 }
 
-/** Lists changes. Fields that change in the same way share an entry, as in `commit/applied 1 → 2`, and so do the parts of one field. */
-export function changesText(
-  changes: readonly Described[],
+/** Describes changes. Fields that change in the same way share an entry, as in `commit/applied 1 → 2`, and so do the parts of one field. */
+export function describeChanges(
+  changes: readonly Change[],
   show: (value: unknown) => string,
   most: number,
-): string {
+): ChangeEntry[] {
   const shown = (value: unknown): string => (value === undefined ? 'none' : show(value))
   const parts = (value: unknown): string => (Array.isArray(value) ? shown(value).slice(1, -1) : shown(value))
-  const textOf = ({ kind, from, to, text, isObvious }: Described): string => {
-    if (text !== undefined) return text
-    if (kind === 'set') return `${isObvious ? '' : `${shown(from)} `}→ ${shown(to)}`
-    return kind === 'add' ? `+ ${parts(to)}` : `− ${parts(from)}`
+  const textOf = ({ kind, from, to }: Change): string => {
+    if (kind !== 'set') return kind === 'add' ? `+ ${parts(to)}` : `− ${parts(from)}`
+    const [before, after] = [shown(from), shown(to)]
+    // Shortening may hide the difference.
+    return `${before} → ${before === after ? 'a different value' : after}`
   }
-  const listed = (own: readonly Described[], skipped: number): string[] => {
-    const keyOf = (one: Described): unknown =>
-      one.text ??
-      (/[.[]/.test(one.path.slice(skipped)) && !one.isObvious
-        ? one
-        : plain([one.kind, one.from, one.to], COMPARED))
-    const nameOf = ({ path, index }: Change): string =>
-      `${path.slice(skipped)}${index === undefined ? '' : `[${index}…]`}`
-    return [...grouped(own, keyOf).values()].map((alike) =>
-      `${alike.map(nameOf).join('/')} ${textOf(alike[0])}`.trim(),
-    )
+  const listed = (own: readonly Change[], skipped: number): ChangeEntry[] => {
+    const keyOf = (one: Change): unknown =>
+      one.kind === 'set' && isSimple(one.from) && isSimple(one.to) && !/[.[]/.test(one.path.slice(skipped))
+        ? textOf(one)
+        : one
+    const nameOf = ({ path, index, from, to }: Change): string => {
+      const isSingle = [from, to].every((list) => !Array.isArray(list) || list.length === 1)
+      return `${path.slice(skipped)}${index === undefined ? '' : `[${index}${isSingle ? '' : '…'}]`}`
+    }
+    return [...grouped(own, keyOf).values()].map((alike) => ({
+      text: `${alike.map(nameOf).join('/')} ${textOf(alike[0])}`.trim(),
+      first: alike[0],
+    }))
   }
   const nested = [...grouped(changes, fieldOf).values()].filter(
     (own) => own.length > 1 && commonPrefix(own).length > LONG_PREFIX,
   )
   const others = changes.filter((change) => !nested.some((own) => own.includes(change)))
-  const texts = [
+  return [
     ...listed(others, 0),
     ...nested.map((own) => {
       const prefix = commonPrefix(own)
-      return `${prefix} (${atMost(listed(own, prefix.length + 1), most).join(', ')})`
+      const texts = listed(own, prefix.length + 1).map(({ text }) => text)
+      return { text: `${prefix} (${atMost(texts, most).join(', ')})`, first: own[0] }
     }),
   ]
-  return atMost(texts, most).join(', ')
 }
+
+/** Returns whether a value is never shortened, so that equal texts mean equal values. */
+const isSimple = (value: unknown): boolean =>
+  typeof value === 'string' ? value.length <= 12 : Object(value) !== value
 
 /** Returns the names with which all paths begin. */
 function commonPrefix(changes: readonly Change[]): string {

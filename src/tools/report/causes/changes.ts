@@ -1,5 +1,5 @@
 import { ON_DISK } from '../../../engine/kernel/shown-as.js'
-import { plain } from '../values.js'
+import { sameData } from '../../../engine/trace/same-data.js'
 
 /** A difference between two versions of a process's fields, or of a record. */
 export interface Change {
@@ -23,8 +23,6 @@ type Fields = Readonly<Record<string, unknown>>
 export const isRecord = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value)
 
-/** The number of characters by which two parts of a list are compared. */
-const COMPARED = 2_000
 /** The largest number of elements of a list whose changes are listed one by one. */
 const MOST_BY_INDEX = 3
 
@@ -36,7 +34,7 @@ export function changesOf(from: unknown, to: unknown, path = ''): Change[] {
     return ON_DISK in from && ON_DISK in to
       ? ofStored(from[ON_DISK], to[ON_DISK], path)
       : ofRecords(from, to, path)
-  return [{ path, kind: 'set', from, to }]
+  return sameData(from, to) ? [] : [{ path, kind: 'set', from, to }]
 }
 
 export const ofStored = (from: unknown, to: unknown, path: string): Change[] =>
@@ -62,14 +60,13 @@ function ofRecords(from: Fields, to: Fields, path: string): Change[] {
 
 /** Compares two lists without the elements that they share at their beginning and at their end. */
 function ofLists(from: readonly unknown[], to: readonly unknown[], path: string): Change[] {
-  const isSame = (a: unknown, b: unknown): boolean => a === b || plain(a, COMPARED) === plain(b, COMPARED)
   const shorter = Math.min(from.length, to.length)
   let first = 0
   let last = 0
-  while (first < shorter && isSame(from[first], to[first])) first++
-  while (first + last < shorter && isSame(from.at(-1 - last), to.at(-1 - last))) last++
+  while (first < shorter && sameData(from[first], to[first])) first++
+  while (first + last < shorter && sameData(from.at(-1 - last), to.at(-1 - last))) last++
   const [removed, added] = [from, to].map((list) => list.slice(first, list.length - last))
-  const left = removed.length > 1 && added.length > 0 ? slidBy(from, to, isSame) : 0
+  const left = removed.length > 1 && added.length > 0 ? slidBy(from, to) : 0
   if (left > 0)
     return [
       { path, kind: 'remove', from: from.slice(0, left) },
@@ -85,13 +82,9 @@ function ofLists(from: readonly unknown[], to: readonly unknown[], path: string)
 }
 
 /** Returns the number of elements that have left the beginning of a list while new ones have come at its end; 0 unless most have stayed. */
-function slidBy(
-  from: readonly unknown[],
-  to: readonly unknown[],
-  isSame: (a: unknown, b: unknown) => boolean,
-): number {
+function slidBy(from: readonly unknown[], to: readonly unknown[]): number {
   for (let left = 1; 2 * left <= from.length; left++)
-    if (to.length > from.length - left && from.every((part, i) => i < left || isSame(part, to[i - left])))
+    if (to.length > from.length - left && from.every((part, i) => i < left || sameData(part, to[i - left])))
       return left
   return 0
 }

@@ -1,4 +1,5 @@
-import { grouped, triggerOf } from './repeats.js'
+import { grouped } from '../values.js'
+import { triggerOf } from './step-kinds.js'
 import type { Step } from './steps.js'
 
 /** One turn of what a system repeats until the end of its run. */

@@ -2,37 +2,33 @@ import type { Violation } from '../../../checks/check/index.js'
 import { Excerpt, type Trace } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { momentsOf } from '../html/focus.js'
-import { Folding, type Limits } from './fold.js'
+import { stallOf } from '../html/stall.js'
+import { type Cycle, cycleOf } from './cycle.js'
 import { type Past, pastOf } from './past.js'
+import { selectSteps } from './select-steps.js'
+import { listSteps, type StepList } from './step-list.js'
 import { findSourceLines, type SourceLine } from './source-lines.js'
-import { type Message, type Step, Steps } from './steps.js'
+import { type Step, Steps } from './steps.js'
 import { wireOf, type Wire } from '../trace-reader.js'
 
 /** The steps that explain the violation of a run, and what is needed to describe them. */
-export interface Explanation {
+export interface Explanation extends StepList {
   readonly violation: Violation
   /** The trace to which the events of the steps refer. */
   readonly trace: Trace
   readonly wire: Wire
   readonly run: Steps
   readonly past: Past
-  readonly folding: Folding
-  /** The steps that get a row in a complete list. */
-  readonly listed: readonly Step[]
-  /** Returns whether a message has taken far longer than the others, or the plan has delayed it. */
-  readonly isLate: (message: Message) => boolean
   readonly lineOf: (step: Step) => SourceLine | undefined
   /** The steps to show, in the order of time. */
   readonly shown: readonly Step[]
   /** Whether every step and every effect is wanted. */
   readonly hasAll: boolean
-  /** Whether a check has waited in vain after the faults had ended. */
+  /** Whether the time limit of a liveness check has passed. */
   readonly isStuck: boolean
+  /** What a stuck system repeats. */
+  readonly cycle: Cycle | undefined
 }
-
-const DEFAULT_LIMITS: Limits = { whole: 32, most: 72, withSenders: 300 }
-/** The final state and the cycle explain most of a failure of liveness. */
-const LIMITS_IF_STUCK: Limits = { whole: 32, most: 32, withSenders: 300 }
 
 /** The largest number of events to read. In a longer trace, those near the violation are read. */
 const MOST_READ = 100_000
@@ -53,30 +49,42 @@ function wholeOf({ trace }: RunResult): Trace {
 /**
  * Explains the first violation of a run; returns undefined for a run without a violation.
  *
+ * @param options - `most` is the largest number of steps
  * @throws RangeError if the run has no trace
  */
-export function explain(result: RunResult, limits?: Limits): Explanation | undefined {
+export function explain(
+  result: RunResult,
+  { most }: { readonly most?: number | undefined } = {},
+): Explanation | undefined {
   wholeOf(result)
   const [violation] = result.violations
   if (violation === undefined) return undefined
   let analysis = analyses.get(result)
   if (analysis?.violation !== violation) analyses.set(result, (analysis = analysed(result, violation)))
-  const shown = analysis.folding.shown(limits ?? (analysis.isStuck ? LIMITS_IF_STUCK : DEFAULT_LIMITS))
-  return { ...analysis, shown, hasAll: limits?.most === Infinity }
+  const hasAll = most === Infinity
+  return { ...analysis, shown: hasAll ? analysis.complete : selectSteps(analysis, most), hasAll }
 }
 
-type Analysis = Omit<Explanation, 'shown' | 'hasAll'>
+export type Analysis = Omit<Explanation, 'shown' | 'hasAll'>
 
 /** The list of steps, the experiments and the pictures of a run all begin with the same analysis, which takes far longer than the run. */
 const analyses = new WeakMap<RunResult, Analysis>()
 
 function analysed(result: RunResult, violation: Violation): Analysis {
   const { trace, wire, run } = stepsOf(result)
-  const past = pastOf(run.all, result, violation)
-  const { liveness, fairPhase } = trace.processes
-  const isStuck = past.ends.length === 0 && fairPhase !== undefined && liveness.includes(violation.check)
-  const folding = new Folding(run, past, result.plan)
-  const isLate = (message: Message): boolean => folding.isLate(message)
-  const lineOf = findSourceLines(trace, run)
-  return { violation, trace, wire, run, past, folding, listed: folding.listed, isLate, lineOf, isStuck }
+  const isStuck = isOverdue(violation, trace)
+  const past = pastOf(run.all, result, violation, isStuck)
+  const list = listSteps(run, past, result.plan)
+  const end = violation.at ?? result.virtualMs
+  const cycle = isStuck
+    ? cycleOf(list.listed, trace.processes.fairPhase!.from, end, run.serverIds)
+    : undefined
+  return { violation, trace, wire, run, past, ...list, lineOf: findSourceLines(trace, run), isStuck, cycle }
+}
+
+/** A liveness check may also report a violation of safety, which it does before its time limit. */
+function isOverdue(violation: Violation, { processes: { liveness, fairPhase } }: Trace): boolean {
+  const within = liveness.get(violation.check)
+  if (within === undefined || fairPhase === undefined) return false
+  return stallOf(violation) !== undefined || (violation.at ?? Infinity) >= fairPhase.from + within
 }

@@ -17,12 +17,17 @@ export interface Past {
   readonly named: ReadonlySet<Step>
   /** The first steps of the operations that only test whether the system has recovered. */
   readonly probes: ReadonlySet<Step>
-  /** Whether the violation is that these got no answer. */
-  readonly isStall: boolean
+  /** The id of the last event that can have caused the violation. */
+  readonly lastEvent: number
 }
 
 /** Finds the causal past of a violation, or of the operations of its counterexample. */
-export function pastOf(all: readonly Step[], result: RunResult, violation: Violation): Past {
+export function pastOf(
+  all: readonly Step[],
+  result: RunResult,
+  violation: Violation,
+  isStuck: boolean,
+): Past {
   const { history, plan } = result
   const begins = new Map(
     all.flatMap((step) =>
@@ -34,7 +39,9 @@ export function pastOf(all: readonly Step[], result: RunResult, violation: Viola
       [...operations].flatMap(({ process, invoked }) => begins.get(`${nodeOf(process)} ${invoked}`) ?? []),
     )
   const judged = namedOperations(history, violation)
-  const ends = endsOf(all, violation, judged)
+  const last = endsOf(all, violation, judged)
+  // The step in which a time limit is noticed has not caused the violation.
+  const ends = isStuck ? [] : last
   // A story may read any node.
   const steps = new Set(ends.length === 0 || violation.check === 'story' ? all : ends)
   for (const { cause, previous } of steps) for (const step of [cause, previous]) if (step) steps.add(step)
@@ -43,8 +50,8 @@ export function pastOf(all: readonly Step[], result: RunResult, violation: Viola
   const chain = new Set(isGraded ? [...all.filter(({ received }) => received).slice(-4), ...ends] : ends)
   for (const { cause, event } of chain) if (cause && event.kind !== 'invoke') chain.add(cause)
   const named = stepsOf([...judged, ...unanswered(history, violation)])
-  const isStall = (stallOf(violation)?.waiting.length ?? 0) > 0
-  return { ends, steps, chain, named, probes: stepsOf(probesIn(history, plan)), isStall }
+  const lastEvent = last.at(-1)?.event.id ?? Infinity
+  return { ends, steps, chain, named, probes: stepsOf(probesIn(history, plan)), lastEvent }
 }
 
 function endsOf(all: readonly Step[], { at, node }: Violation, judged: readonly Operation[]): Step[] {

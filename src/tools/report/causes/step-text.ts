@@ -4,43 +4,41 @@ import { sentIn } from '../messages.js'
 import { keepingError } from '../text/log-text.js'
 import { Shortener } from '../text/shorten.js'
 import { eventText, faultText, lostText } from '../text/trace-lines.js'
-import { brief, plain } from '../values.js'
-import { atMost, changesText, type Described, MOST_CHANGES } from './change-text.js'
+import { brief, grouped, plain } from '../values.js'
+import { atMost, describeChanges } from './change-text.js'
 import { type Change, scalarsOf } from './changes.js'
 import type { Explanation } from './explanation.js'
-import { KnownValues } from './known-values.js'
-import { grouped } from './repeats.js'
+import { type Effect, joinEffects, Priority, priorityOf } from './effects.js'
+import { isNameless, kindOf } from './step-kinds.js'
+import { changesSomething } from './step-list.js'
 import type { Message, Step, Write } from './steps.js'
 import { storageLabelOf } from '../../../engine/kernel/storage-event.js'
 
-/** The usual number of characters of a value, and the number by which fields that differ between the lines may exceed it. */
-const OF_VALUE = 50
-const EXTRA = 110
-/** The usual number of characters of a value in a long list. */
-const OF_BRIEF_VALUE = 36
+/** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step. */
+export type Detail = 'compact' | 'usual' | 'all'
+
+/** The number of characters of a value, the number by which fields that differ between the rows may exceed it, and the numbers of effects. */
+const LIMITS = {
+  compact: { value: 20, extra: 8, changes: 3, effects: 4, logs: 2 },
+  usual: { value: 50, extra: 110, changes: 10, effects: 4, logs: 3 },
+  all: { value: 50, extra: 110, changes: Infinity, effects: Infinity, logs: Infinity },
+}
 /** The largest numbers of characters of a program's message and of a log line. */
 const OF_PROGRAM = 160
 const OF_ERROR = 240
-/** The largest numbers of messages and log lines in one step. */
-const MOST_SENT = 4
-const MOST_LOGS = 3
+const MAX_FRAMES = 8
 /** The number of values in the fields of a process with which a record is compared. */
 const MOST_COMPARED = 2_000
 
-type Context = Pick<Explanation, 'trace' | 'wire' | 'run'> & {
-  readonly folding: Pick<Explanation['folding'], 'isClock' | 'isLate'>
-  readonly past?: Explanation['past']
-}
-
-/** `brief` is for long lists: it refers to values that were shown before. `all` leaves out no effect of a step. */
-export type Detail = 'brief' | 'usual' | 'all'
+type Context = Pick<Explanation, 'trace' | 'wire' | 'run' | 'isClock' | 'isLate'> &
+  Partial<Pick<Explanation, 'past'>>
 
 /** Describes the steps of one list. A message is written once: where it arrives if that step is in the list, and else where it is sent. */
 export class StepTexts {
   private readonly shown: ReadonlySet<Step | undefined>
   private readonly times: readonly number[]
   private readonly shortener: Shortener
-  private readonly known: KnownValues | undefined
+  private readonly limits: (typeof LIMITS)[Detail]
   /** The connections from each program to each server. */
   private readonly connections = new Map<string, readonly (string | undefined)[]>()
 
@@ -50,7 +48,7 @@ export class StepTexts {
     private readonly detail: Detail = 'usual',
   ) {
     this.shown = new Set(steps)
-    this.known = detail === 'brief' ? new KnownValues(context.run.all) : undefined
+    this.limits = LIMITS[detail]
     this.times = steps.map(({ event }) => event.at)
     const requests = steps.filter(
       ({ event, received }) => context.run.servers.has(event.node) && received?.isOfProgram,
@@ -63,17 +61,11 @@ export class StepTexts {
         ...changes.flatMap(({ from, to }) => [from, to]),
         ...[...writes, ...results].map(({ payload }) => payload),
       ]),
+      detail === 'compact' ? 2 : Infinity,
     )
   }
 
-  /** Returns what reached the process, and then what it did: `← n1 vote {term: 2} ⇒ term 1 → 2 · sends voted to n1`. */
-  of(step: Step): string {
-    const isIgnored = step.received?.isOfProgram === false && step.changes.length + step.sent.length === 0
-    const effects =
-      this.effects(step) || (isIgnored && this.context.run.knowsFields ? 'no visible effect' : '')
-    return [this.trigger(step), effects].filter(Boolean).join(' ⇒ ')
-  }
-
+  /** Returns what has reached the process, such as `← n1 vote {term: 2}`. */
   trigger(step: Step): string {
     const { event, received } = step
     const { trace, wire } = this.context
@@ -92,21 +84,33 @@ export class StepTexts {
   }
 
   private arrival(step: Step, message: Message): string {
-    const { trace, wire, folding } = this.context
+    const { trace, wire, isLate } = this.context
     const { event } = step
-    const late = folding.isLate(message) ? ` (sent at ${rounded(message.sentAt)} ms)` : ''
+    const when = isLate(message) ? ` (sent at ${rounded(message.sentAt)} ms)` : ''
     const isDamaged = !message.isOfProgram && (sentIn(event, trace) ?? event.payload) !== event.payload
     const text = isDamaged ? eventText(event, trace, wire, { show: this.show }) : undefined
-    return `${text ?? `← ${this.sender(step)} ${this.difference(message) ?? this.message(message)}`}${late}`
+    return `${text ?? `← ${this.sender(step)} ${this.isSummarized(step) ? kindOf(message) : this.message(message)}`}${when}`
   }
 
-  /** Describes a message by its difference from the last one of its kind. */
-  private difference(message: Message): string | undefined {
-    // Replies to different requests share one name, so their difference would mislead.
-    const fields = message.isOfProgram || message.isAnswer ? undefined : this.known?.differenceOf(message)
-    if (fields === undefined) return undefined
-    const text = Object.keys(fields).length === 0 ? '{…}' : this.show(fields).replace(/(, …)?\}$/, ', …}')
-    return `${message.name} ${text}`
+  /** Returns whether a compact row has only the type of its message, because its changes show what matters of the content. */
+  private isSummarized(step: Step): boolean {
+    const message = step.received!
+    if (this.detail !== 'compact' || message.isOfProgram || this.isViolating(step)) return false
+    if (isNameless(kindOf(message)) || message.isAnswer) return false
+    const hasFields = Object.keys(this.context.run.lastFields.get(step.event.node!) ?? {}).length > 0
+    return !this.context.isLate(message) && (hasFields || changesSomething(step))
+  }
+
+  /** Returns the time at which a message was sent, unless its row says so or another row shows its sender. */
+  sendingTime({ received }: Step): number | undefined {
+    // The row of a program's request stands for its sending too.
+    if (received?.sender === undefined || received.isOfProgram || this.shown.has(received.sender))
+      return undefined
+    return this.context.isLate(received) ? undefined : received.sentAt
+  }
+
+  private isViolating(step: Step): boolean {
+    return this.context.past?.ends.includes(step) === true
   }
 
   /** Numbers the connection of a request, if the list has several from this program to this server: `app#2`. */
@@ -117,39 +121,48 @@ export class StepTexts {
   }
 
   effects(step: Step): string {
-    const { event, ends, refusals = [], logs } = step
-    const { isClock } = this.context.folding
+    return joinEffects(this.listEffects(step))
+  }
+
+  listEffects(step: Step): Effect[] {
+    const { event, ends, refusals = [], unknownHosts = [], logs } = step
+    const { isClock } = this.context
     // A client only stores and forgets its request when an operation begins and ends.
     const changes = event.kind === 'invoke' || ends !== undefined ? [] : step.changes
     const serious = logs.filter(({ severity }) => severity !== undefined)
-    const lines = new Set([...serious, ...logs].slice(0, this.limit(MOST_LOGS)))
-    const ordered = [...changes.filter((one) => !isClock(one)), ...changes.filter(isClock)]
-    const most = this.limit(MOST_SENT)
+    const lines = new Set([...serious, ...logs].slice(0, this.limits.logs))
+    const withPriority = (priority: Priority, texts: readonly string[]): Effect[] =>
+      atMost(texts, this.limits.effects).map((text) => ({ text, priority }))
+    const isOutcome = ends !== undefined || this.context.run.hosts.has(event.node)
     return [
-      this.changes(this.known?.shortened(step, ordered) ?? ordered),
-      ...atMost(this.writes(step), most),
-      ...atMost(refusals, most).map((text) => brief(text, OF_ERROR)),
-      ...atMost(this.results(step), most),
-      ...atMost(step.unknownHosts ?? [], most).map((host) => `finds no host "${brief(host, OF_VALUE)}"`),
-      ...logs.flatMap((log) =>
-        lines.has(log) ? [`logs ${keepingError(log.text, log.severity ? OF_ERROR : OF_PROGRAM)}`] : [],
+      ...this.changes([...changes.filter((one) => !isClock(one)), ...changes.filter(isClock)]),
+      ...withPriority(changes.length > 0 ? Priority.low : Priority.high, this.writes(step)),
+      ...withPriority(
+        Priority.required,
+        refusals.map((text) => brief(text, OF_ERROR)),
       ),
-      ...atMost(this.sent(step), most),
+      ...withPriority(isOutcome ? Priority.required : Priority.normal, this.results(step)),
+      ...withPriority(
+        Priority.required,
+        unknownHosts.map((host) => `finds no host "${brief(host)}"`),
+      ),
+      ...logs
+        .filter((log) => lines.has(log))
+        .map(({ text, severity }) => ({
+          text: `logs ${keepingError(text, severity ? OF_ERROR : OF_PROGRAM)}`,
+          priority: Priority.required,
+        })),
+      ...this.sent(step),
     ]
-      .filter(Boolean)
-      .join(' · ')
   }
 
   message({ name, content, isOfProgram }: Message): string {
-    if (isOfProgram) return withoutMiddle(brief(name, Infinity))
+    if (isOfProgram) return shortenFrames(brief(name, Infinity))
     const text = content === undefined ? '{}' : this.show(content)
     return text === '{}' ? name : `${name} ${text}`
   }
 
-  readonly show = (value: unknown): string =>
-    this.detail === 'brief'
-      ? this.shortener.show(value, OF_BRIEF_VALUE, EXTRA)
-      : this.shortener.show(value, OF_VALUE, EXTRA)
+  readonly show = (value: unknown): string => this.shortener.show(value, this.limits.value, this.limits.extra)
 
   /** Formats the fields of a process. Each gets an equal share of the characters that shorter ones leave. */
   state(fields: Readonly<Record<string, unknown>>, most: number): string {
@@ -159,44 +172,56 @@ export class StepTexts {
     return Object.entries(fields)
       .map(
         ([name, value]) =>
-          `${name}: ${this.shortener.show(value, Math.max(OF_VALUE, Math.min(most, share)), 0)}`,
+          `${name}: ${this.shortener.show(value, Math.max(this.limits.value, Math.min(most, share)), 0)}`,
       )
       .join(', ')
   }
 
   /** Lists changes. Those of a `Durable` come last, with `(on disk)`. */
-  changes(changes: readonly Described[]): string {
-    const [inMemory, onDisk] = [false, true].map((isOnDisk) =>
-      changesText(
-        changes.filter((one) => Boolean(one.isOnDisk) === isOnDisk),
-        this.show,
-        this.limit(MOST_CHANGES),
-      ),
-    )
-    return [inMemory, onDisk && `${onDisk} (on disk)`].filter(Boolean).join(' · ')
+  private changes(changes: readonly Change[]): Effect[] {
+    return [false, true].flatMap((isOnDisk) => {
+      const own = changes.filter((one) => Boolean(one.isOnDisk) === isOnDisk)
+      const entries = describeChanges(own, this.show, this.limits.changes)
+      const texts = atMost(
+        entries.map(({ text }) => text),
+        this.detail === 'usual' ? this.limits.changes : Infinity,
+      )
+      return texts.map((text, i) => ({
+        text,
+        priority: this.context.isClock(entries[i].first) ? Priority.low : priorityOf(entries[i].first),
+        group: isOnDisk ? 'disk' : 'memory',
+      }))
+    })
   }
 
-  private limit(most: number): number {
-    return this.detail === 'all' ? Infinity : most
+  private changesText(changes: readonly Change[]): string {
+    return joinEffects(this.changes(changes))
   }
 
   /** Describes the writes of a step. A `Durable` in a field needs no text, because the changes of the fields show it. */
   private writes(step: Step): string[] {
     const isInField = step.changes.some(({ isOnDisk }) => isOnDisk)
     const textOf = (write: Write): string => {
+      if (write.key !== undefined) return this.stored(write)
       if (!write.isDurable) return this.write(write, step)
       if (write.changes!.length === 0) return `writes ${write.file}`
       const isShown =
         isInField && write.changes!.every((one) => step.changes.some((other) => isSameChange(one, other)))
-      return isShown ? '' : this.changes(write.changes!)
+      return isShown ? '' : this.changesText(write.changes!)
     }
     return [...new Set(step.writes.map(textOf))].filter(Boolean)
   }
 
-  /** Describes notes and outcomes. A long list has only the first and the last of a series of notes. */
+  private stored({ key, payload, changes }: Write): string {
+    if (payload === undefined) return `deletes ${key}`
+    if (changes === undefined) return `stores ${key} = ${this.show(payload)}`
+    return changes.length === 0 ? `stores ${key} unchanged` : `stores ${this.changesText(changes)}`
+  }
+
+  /** Describes notes and outcomes. A compact row has only the first and the last of a series of notes. */
   private results(step: Step): string[] {
-    const kindOf = (event: TraceEvent): unknown =>
-      this.detail === 'brief' && event.kind === 'note'
+    const seriesOf = (event: TraceEvent): unknown =>
+      this.detail === 'compact' && event.kind === 'note'
         ? (event.payload as { readonly kind: string }).kind
         : event
     const { policyNotes } = this.context.run
@@ -206,7 +231,7 @@ export class StepTexts {
     const own = [
       ...grouped(
         step.results.filter((event) => !isOfPolicy(event)),
-        kindOf,
+        seriesOf,
       ),
     ].map(([kind, [first, ...others]]) => {
       if (others.length === 0) return this.result(first, step)
@@ -231,7 +256,7 @@ export class StepTexts {
       ofFields.length > 0 &&
       [...values].every((value) => value === undefined || value === null || held.has(value))
     if (isCopy || changes?.length === 0) return `writes ${file}`
-    return `writes ${file} ${changes === undefined ? this.show(payload) : `(${this.changes(changes)})`}`
+    return `writes ${file} ${changes === undefined ? this.show(payload) : `(${this.changesText(changes)})`}`
   }
 
   private result(event: TraceEvent, { received }: Step): string {
@@ -246,47 +271,75 @@ export class StepTexts {
     return this.times.some((other) => other > begin && other < at) ? ` at ${rounded(at)} ms` : ''
   }
 
-  /** Describes messages. A broadcast is one entry, with the receivers that lose it at the end. */
-  private sent(step: Step): string[] {
-    // In a long list, the content of a message matters only where it has an effect. A caller may keep a reply without any.
-    const isNamed = ({ isOfProgram, isAnswer }: Message): boolean =>
-      this.detail === 'brief' && !isOfProgram && !isAnswer && !this.context.past?.ends.includes(step)
-    const keyOf = (one: Message): string => `${one.name} ${isNamed(one) ? '' : plain(one.content, OF_ERROR)}`
+  /** Describes messages. A broadcast is one entry. */
+  private sent(step: Step): Effect[] {
+    const isCompact = this.detail === 'compact' && !this.isViolating(step)
+    // The content of a message matters only where it has an effect. A caller may keep a reply without any.
+    const isNamed = ({ isOfProgram, isAnswer }: Message): boolean => isCompact && !isOfProgram && !isAnswer
+    const keyOf = (one: Message): string =>
+      `${one.name} ${isNamed(one) ? kindOf(one) : plain(one.content, OF_ERROR)}`
     const unseen = step.sent.filter(
       ({ isOfProgram, isAnswer, receiver }) =>
-        // The request of a program has a line of its own, unless it is folded.
+        // The request of a program has a row of its own, unless it is omitted.
         !isOfProgram || receiver === undefined || (isAnswer && !this.shown.has(receiver)),
     )
-    return [...grouped(unseen, keyOf).values()].map((same) => {
+    const effects = [...grouped(unseen, keyOf).values()].map((same) => {
       const [first] = same
-      const text =
-        isNamed(first) || same.some(({ receiver }) => this.shown.has(receiver))
-          ? first.name
-          : this.message(first)
-      const fates = grouped(same, ({ arrival, sentAt }) =>
-        arrival?.kind === 'drop' ? ` (${lostText(arrival, this.timeAfter(sentAt, arrival.at))})` : '',
-      )
-      const [fate] = fates.keys()
-      // These texts of the wire are verbs.
-      if (first.isOfProgram && /^(?:connects|closes the connection)$/.test(text))
-        return `${text} to ${first.to}${fate}`
-      const waited = this.timeAfter(first.sender!.event.at, first.sentAt)
-      if (fates.size === 1 && first.isAnswer && first.to === first.sender?.event.peer)
-        return `answers${` ${text}`.replace(/^ reply\b/, '')}${waited}${fate}`
-      const [arrived, ...lost] = [...fates].sort(([a], [b]) => a.length - b.length)
-      const receivers = (own: readonly Message[]): string => [...new Set(own.map(({ to }) => to))].join(' ')
-      const others = lost.map(([why, own]) => ` (to ${receivers(own)} ${why.slice(2)}`)
-      return `sends ${text} to ${receivers(arrived[1])}${arrived[0]}${others.join('')}`
+      const isShown = same.some(({ receiver }) => this.shown.has(receiver))
+      const name = first.isOfProgram ? first.name : kindOf(first)
+      const isLost = same.every(({ arrival }) => arrival?.kind === 'drop')
+      return {
+        text: this.sending(same, isNamed(first) || isShown ? name : this.message(first), isCompact),
+        priority:
+          first.isOfProgram || (first.isAnswer && !isShown)
+            ? Priority.required
+            : isLost
+              ? Priority.high
+              : Priority.low,
+      }
     })
+    const texts = atMost(
+      effects.map(({ text }) => text),
+      this.limits.effects,
+    )
+    return texts.map((text, i) => ({ ...effects[i], text }))
+  }
+
+  /** Describes equal messages, with the receivers that lose them at the end. */
+  private sending(same: readonly Message[], text: string, isCompact: boolean): string {
+    const [first] = same
+    const fates = grouped(same, ({ arrival, sentAt }) => {
+      if (arrival?.kind !== 'drop') return ''
+      return isCompact && !first.isOfProgram
+        ? ' (lost)'
+        : ` (${lostText(arrival, this.timeAfter(sentAt, arrival.at))})`
+    })
+    const [fate] = fates.keys()
+    // These texts of the wire are verbs.
+    if (first.isOfProgram && /^(?:connects|closes the connection)$/.test(text))
+      return `${text} to ${first.to}${fate}`
+    const waited = this.timeAfter(first.sender!.event.at, first.sentAt)
+    if (fates.size === 1 && first.isAnswer && first.to === first.sender?.event.peer)
+      return `answers${` ${text}`.replace(/^ reply\b/, '')}${waited}${fate}`
+    const [arrived, ...lost] = [...fates].sort(([a], [b]) => a.length - b.length)
+    const receivers = (own: readonly Message[]): string => [...new Set(own.map(({ to }) => to))].join(' ')
+    const others = lost.map(([why, own]) => ` (to ${receivers(own)} ${why.slice(2)}`)
+    return `sends ${text} to ${receivers(arrived[1])}${arrived[0]}${others.join('')}`
   }
 }
 
 const isSameChange = (a: Change, b: Change): boolean =>
   b.isOnDisk === true && plain([a.kind, a.from, a.to], OF_ERROR) === plain([b.kind, b.from, b.to], OF_ERROR)
 
-/** Shortens the text of a program's message. Its end has the values of a statement or a script. */
-const withoutMiddle = (text: string): string =>
-  text.length <= OF_PROGRAM ? text : `${text.slice(0, OF_PROGRAM * 0.6)} … ${text.slice(-OF_PROGRAM * 0.4)}`
+/** Shortens each message of a program separately, because one chunk may have several. The end of a message has the values of a statement. */
+function shortenFrames(text: string): string {
+  if (text.length <= OF_PROGRAM) return text
+  const frames = atMost(text.split('; '), MAX_FRAMES)
+  const length = Math.max(OF_PROGRAM / frames.length, OF_PROGRAM / 2)
+  const shorten = (frame: string): string =>
+    frame.length <= length ? frame : `${frame.slice(0, length * 0.6)} … ${frame.slice(-length * 0.4)}`
+  return frames.map(shorten).join('; ')
+}
 
 const rounded = (ms: number): number => Number(ms.toFixed(3))
 

@@ -2,7 +2,7 @@ import { VALUE_BEFORE } from '../../../engine/kernel/shown-as.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import type { Snapshot } from '../../../engine/trace/process-log.js'
 import { isOfConnection, messageContent, messageName, sentIn } from '../messages.js'
-import { type Change, changesOf, ofStored } from './changes.js'
+import { type Change, changesOf, isRecord, ofStored } from './changes.js'
 import { LogEntries, type LogEntry } from './log-entries.js'
 import { PolicyNotes } from './policy-notes.js'
 import type { Wire } from '../trace-reader.js'
@@ -38,9 +38,11 @@ export interface Write {
   readonly operation: string
   readonly file: string
   readonly payload?: unknown
-  readonly changes?: readonly Change[]
+  readonly changes?: readonly Change[] | undefined
   /** Whether a `Durable` has written. Its changes are those of its value. */
   readonly isDurable?: true
+  /** The key, if a member has called `store.set` or `store.delete`. */
+  readonly key?: string
 }
 
 /** One call of a process: what reached it, what it changed, and what it sent. A fault is a step without a process. */
@@ -88,6 +90,13 @@ const SOON = 20
 /** The notes of SQL servers that repeat what their messages say, and those that only the checks of this package read. */
 const REDUNDANT_NOTE = /^seedbed\/|^(?:postgres|mysql)\/(?:statement|waits|committed)$/
 
+const MEMBER_STORE = 'store'
+
+const isStoreRecord = (record: unknown): record is { readonly key: string; readonly value?: unknown } =>
+  isRecord(record) &&
+  typeof record.key === 'string' &&
+  Object.keys(record).every((name) => name === 'key' || name === 'value')
+
 /** Divides the events of a run into steps. */
 export class Steps {
   /** The steps in the order of time. */
@@ -115,7 +124,7 @@ export class Steps {
   /** The arrival of the unanswered request of each connection. */
   private readonly requests = new Map<string, TraceEvent>()
   private readonly calls = new Map<string, Message>()
-  private readonly files = new Map<string, unknown>()
+  private readonly files = new Map<string | undefined, Map<string, unknown>>()
   /** The second files of `Durable`s, which hold only their answers. */
   private readonly internalFiles = new Set<string>()
   private readonly flushing = new Set<Step | undefined>()
@@ -164,6 +173,9 @@ export class Steps {
   private add(event: TraceEvent): void {
     if (this.trace.processes.grader.includes(event.node!))
       return void ((event.kind === 'deliver' || event.kind === 'drop') && this.arrive(event))
+    // After a lost write, the last recorded content is no longer that of the disk.
+    if (event.kind === 'crash' && (event.payload as { readonly lost?: unknown[] } | undefined)?.lost?.length)
+      this.files.delete(event.node)
     const cause = event.cause === undefined ? undefined : this.ofEvent[event.cause]
     const step = EFFECTS.has(event.kind) ? this.addEffect(event, cause) : this.begin(event, cause)
     this.ofEvent[event.id] = step
@@ -356,20 +368,26 @@ export class Steps {
       this.internalFiles.add(`${key}.answers`)
       return void step.writes.push({ ...write, payload, changes, isDurable: true })
     }
-    const before = this.files.get(key)
-    const content =
-      Array.isArray(write.payload) && write.payload.length === 1
-        ? (write.payload[0] as unknown)
-        : write.payload
-    const replaces = write.operation === 'replace'
-    this.files.set(key, replaces ? content : undefined)
-    if (!replaces) step.writes.push(write)
-    else
-      step.writes.push({
+    const isSingle = Array.isArray(write.payload) && write.payload.length === 1
+    const content = isSingle ? (write.payload as unknown[])[0] : write.payload
+    if (write.operation === 'append' && write.file === MEMBER_STORE && isStoreRecord(content))
+      return void step.writes.push({
         ...write,
-        payload: content,
-        ...(before !== undefined && { changes: changesOf(before, content) }),
+        key: content.key,
+        payload: content.value,
+        changes: this.replace(node, `${write.file} ${content.key}`, content.value, content.key),
       })
+    const replaces = write.operation === 'replace'
+    const changes = this.replace(node, write.file, replaces ? content : undefined)
+    step.writes.push(replaces ? { ...write, payload: content, changes } : write)
+  }
+
+  /** Records the new content of a file or key. Returns its differences from the old content; undefined if that is unknown. */
+  private replace(node: string | undefined, name: string, content: unknown, path = ''): Change[] | undefined {
+    if (!this.files.has(node)) this.files.set(node, new Map())
+    const before = this.files.get(node)!.get(name)
+    this.files.get(node)!.set(name, content)
+    return before === undefined ? undefined : changesOf(before, content, path)
   }
 
   private addChanges({ node, fields }: Snapshot): void {

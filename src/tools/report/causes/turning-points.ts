@@ -4,10 +4,10 @@ import type { Plan, run as runOnce, RunResult } from '../../../runs/run/index.js
 import type { Mutant, Scenario } from '../../../runs/scenario/index.js'
 import { sameViolation } from '../../../runs/search/shrink/same-violation.js'
 import { wrapped } from '../text/width.js'
-import { brief, plain } from '../values.js'
+import { brief, grouped, plain } from '../values.js'
 import type { Change } from './changes.js'
 import { explain, type Explanation, stepsOf } from './explanation.js'
-import { clockFields, grouped, kindOf } from './repeats.js'
+import { clockFields, kindOf } from './step-kinds.js'
 import { StepTexts } from './step-text.js'
 import type { Step, Steps } from './steps.js'
 
@@ -94,7 +94,7 @@ function otherVerdict({ violations }: RunResult, { violations: [own], plan }: Ru
 function parting(failing: Explanation, passing: RunResult): string {
   const other = stepsOf(passing)
   const isOtherClock = clockFields(other.run.all)
-  const isClock = (change: Change): boolean => failing.folding.isClock(change) || isOtherClock(change)
+  const isClock = (change: Change): boolean => failing.isClock(change) || isOtherClock(change)
   const end = failing.past.ends.at(-1)?.event.at ?? Infinity
   const firstAmong = (
     select: (steps: Steps) => Map<string | undefined, Effect[]>,
@@ -111,9 +111,8 @@ function parting(failing: Explanation, passing: RunResult): string {
   if (first === undefined)
     return 'until the time of the violation, the same kinds of messages arrive in the same order'
   const { step, isOnlyFailing, before } = first
-  const folding = { isClock, isLate: () => false }
   // The list of the failing run tells which fields are worth showing.
-  const texts = new StepTexts({ ...other, folding }, [...failing.shown, step])
+  const texts = new StepTexts({ ...other, isClock, isLate: () => false }, [...failing.shown, step])
   const when = `at ${Math.round(step.event.at)} ms`
   if (isOnlyFailing) return `${step.event.node} does not get ${arrivalText(step, texts)} ${when}`
   const order = before === undefined ? '' : `, before ${arrivalText(before, texts)}`

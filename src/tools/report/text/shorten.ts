@@ -1,11 +1,9 @@
-import { plain } from '../values.js'
+import { grouped, plain } from '../values.js'
 
 /** The text for omitted parts of a value. */
 const LEFT_OUT = '…'
 /** The largest number of characters of a string within a long value. */
 const LONGEST = 40
-/** An object with a longer text is written in full only once. */
-const SHORT = 50
 /** The largest number of scalars of one value that are read. A message may contain a whole database. */
 const MOST_READ = 300
 /** The largest number of them that are tried for a line. */
@@ -19,119 +17,72 @@ interface Leaf {
   readonly text: string
 }
 
-/** Formats the values of one list of lines, from the first line to the last, so that the differences between them stay visible. */
+/** The usual names of the field that contains the type of a message or record. */
+const TYPE_FIELDS = new Set(['type', 'kind', 'f', 'op', 'method', 'action'])
+
+/** Formats the values of one table, so that the differences between them stay visible. */
 export class Shortener {
   /** For each name of a field, its texts in each value that has it. */
   private readonly texts = new Map<string, Set<string>>()
-  /** The different objects in the values, by the names of their fields and then by their text. */
-  private readonly objects = new Map<string, Map<string, object>>()
-  /** The texts of the objects that earlier lines have shown. */
-  private readonly seen = new Set<string>()
 
-  /** @param values - all values of the lines */
-  constructor(values: readonly unknown[]) {
-    for (const value of values) {
-      const own = new Map<string, Set<string>>()
-      for (const { field, text } of leavesOf(value)) own.set(field, (own.get(field) ?? new Set()).add(text))
-      for (const [field, texts] of own)
-        this.texts.set(field, (this.texts.get(field) ?? new Set()).add([...texts].join()))
-      for (const [object] of objectsIn(value)) {
-        const alike = this.objects.get(shapeOf(object)) ?? new Map<string, object>()
-        this.objects.set(shapeOf(object), alike.set(textOf(object), object))
+  /**
+   * @param values - all values of the table
+   * @param maxTypeDepth - the number of levels within which the type of a value is kept
+   */
+  constructor(
+    values: readonly unknown[],
+    private readonly maxTypeDepth = Infinity,
+  ) {
+    for (const value of values)
+      for (const [field, own] of grouped(leavesOf(value), (leaf) => leaf.field)) {
+        const text = [...new Set(own.map((leaf) => leaf.text))].join()
+        this.texts.set(field, (this.texts.get(field) ?? new Set()).add(text))
       }
-    }
   }
 
   /**
-   * Formats a value on one line. An object that was shown before keeps only the fields that tell it from similar ones. Of a value that is still
-   * too long, the fields that differ between the lines come first, and outer fields before inner ones: `{view: 1, entries: [{key: k0, …}], …}`.
+   * Formats a value on one line. A long value keeps its type, then the fields that differ between the rows, and outer fields before inner
+   * ones: `{view: 1, entries: [{key: k0, …}], …}`.
    *
    * @param extra - the number of characters by which differing fields may exceed `most`
    */
   show(value: unknown, most: number, extra: number): string {
     if (!isContainer(value)) return plain(value, most + extra)
-    const needed = this.needed(value)
-    let kept = needed
-    if (written(value, needed).length > most) {
-      kept = []
-      const ranked = outerFirst(needed).sort((a, b) => Number(this.differs(b)) - Number(this.differs(a)))
-      for (const leaf of ranked.slice(0, MOST_TRIED)) {
-        const room = this.differs(leaf) ? most + extra : most
-        if (kept.length === 0 || written(value, [...kept, leaf]).length <= room) kept.push(leaf)
-      }
-    }
-    const missing = needed.filter((leaf) => this.differs(leaf) && !kept.includes(leaf))
-    for (const [object, path] of objectsIn(value))
-      if (!missing.some((leaf) => isWithin(leaf, path))) this.seen.add(textOf(object))
+    const leaves = leavesOf(value)
+    if (written(value, leaves).length <= most) return written(value, leaves)
+    const ranked = leaves.toSorted(
+      (a, b) => Number(this.differs(b)) - Number(this.differs(a)) || a.path.length - b.path.length,
+    )
+    const type = typeLeafOf(leaves.filter(({ path }) => path.length <= this.maxTypeDepth))
+    const kept = [type ?? ranked[0]]
+    for (const leaf of ranked.slice(0, MOST_TRIED))
+      if (written(value, [...kept, leaf]).length <= (this.differs(leaf) ? most + extra : most))
+        kept.push(leaf)
     return written(value, kept)
   }
 
-  /** An empty list counts as a difference, because other lines may show its elements under their own names. */
+  /** An empty list counts as a difference, because other rows may show its elements under their own names. */
   private differs({ field, text }: Leaf): boolean {
     return text === '[]' || (this.texts.get(field)?.size ?? 0) > 1
   }
-
-  /** Returns the leaves of a value, without most of those in objects that were shown before. */
-  private needed(value: object): Leaf[] {
-    let leaves = leavesOf(value)
-    const known: (readonly string[])[] = []
-    for (const [object, path] of objectsIn(value)) {
-      const text = textOf(object)
-      if (text.length <= SHORT || !this.seen.has(text) || known.some((outer) => isWithin({ path }, outer)))
-        continue
-      known.push(path)
-      const marks = new Set(this.marksOf(object).map((leaf) => [...path, ...leaf.path].join()))
-      leaves = leaves.filter((leaf) => !isWithin(leaf, path) || marks.has(leaf.path.join()))
-    }
-    return leaves.length > 0 ? leaves : leavesOf(value)
-  }
-
-  /** Returns leaves of an object that no other object with the same fields has. */
-  private marksOf(object: object): Leaf[] {
-    const text = textOf(object)
-    let rivals = [...(this.objects.get(shapeOf(object)) ?? [])].flatMap(([other, rival]) =>
-      other === text ? [] : [new Map(leavesOf(rival).map((leaf) => [leaf.path.join(), leaf.text]))],
-    )
-    const leaves = outerFirst(leavesOf(object))
-    const marks = leaves.filter((leaf) => {
-      const before = rivals.length
-      rivals = rivals.filter((rival) => rival.get(leaf.path.join()) === leaf.text)
-      return rivals.length < before
-    })
-    if (rivals.length > 0) return leaves
-    return marks.length > 0 ? marks : [leaves.find((leaf) => this.differs(leaf)) ?? leaves[0]]
-  }
 }
+
+const typeLeafOf = (leaves: readonly Leaf[]): Leaf | undefined =>
+  leaves
+    .filter(({ field, text }) => TYPE_FIELDS.has(field) && /^[a-z][\w./:-]{0,31}$/i.test(text))
+    .sort((a, b) => a.path.length - b.path.length)[0]
+
+/** Returns the type of a message that has it in another field than `type`, or within an envelope. */
+export const typeIn = (content: unknown): string | undefined => typeLeafOf(leavesOf(content))?.text
 
 const isContainer = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !ArrayBuffer.isView(value) && Object.keys(value).length > 0
-
-const shapeOf = (object: object): string => Object.keys(object).sort().join()
-const textOf = (object: object): string => plain(object, 2_000)
-
-const isWithin = ({ path }: Pick<Leaf, 'path'>, outer: readonly string[]): boolean =>
-  outer.every((name, i) => path[i] === name)
-
-const outerFirst = (leaves: readonly Leaf[]): Leaf[] =>
-  leaves.toSorted((a, b) => a.path.length - b.path.length)
 
 /** Returns the first and the last parts of a long list, and all parts of other containers. */
 function partsOf(container: object): [string, unknown][] {
   const parts = Object.entries(container).filter(([, part]) => part !== undefined)
   // The end of a log has changed last.
   return Array.isArray(container) && parts.length > 6 ? [parts[0], ...parts.slice(-3).reverse()] : parts
-}
-
-/** Returns the objects within a value that are no lists, outer ones first, each with its path. */
-function objectsIn(
-  value: unknown,
-  path: readonly string[] = [],
-  found: [object, readonly string[]][] = [],
-): [object, readonly string[]][] {
-  if (!isContainer(value) || found.length >= MOST_TRIED) return found
-  if (!Array.isArray(value)) found.push([value, path])
-  for (const [name, part] of partsOf(value)) objectsIn(part, [...path, name], found)
-  return found
 }
 
 function leavesOf(value: unknown, path: readonly string[] = [], field = '', found: Leaf[] = []): Leaf[] {

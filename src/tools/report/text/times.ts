@@ -19,6 +19,23 @@ export function timesUpTo(latest: number): (at: number) => string {
   }
 }
 
+/** Returns the title of a column of times, and the times. They have the same width, and are aligned at the decimal point. */
+export function timeColumn(times: readonly number[]): string[] {
+  const latest = times.reduce((last, at) => Math.max(last, at), 0)
+  const isLong = latest >= 10 * MINUTE
+  // A column has as few decimals as keep most of its times apart. Rounding down lets `--break` stop before a step.
+  const floored = (at: number, scale: number): number => Math.floor(at * scale + 1e-6) / scale
+  const scale =
+    [10, 100].find((one) => new Set(times.map((at) => floored(at, one))).size >= 0.8 * new Set(times).size) ??
+    1000
+  const texts = times.map((at) => (isLong ? timesUpTo(latest)(at).trim() : String(floored(at, scale))))
+  const parts = [isLong ? 'time' : 'ms', ...texts].map((text) => text.split(/(?=\.)/))
+  const [whole, fraction] = [0, 1].map((i) =>
+    parts.reduce((most, own) => Math.max(most, own[i]?.length ?? 0), 0),
+  )
+  return parts.map(([before, after = '']) => before.padStart(whole) + after.padEnd(fraction))
+}
+
 /** Formats a time of a run: `612.5 ms`. For a long run, the duration is added, as in `93784500 ms (1 d 02:03:04.500)`. */
 export function formatTime(at: number): string {
   return at < 10 * MINUTE ? `${at} ms` : `${at} ms (${timesUpTo(at)(at).trim()})`

@@ -86,7 +86,7 @@ export function eventText(
     case 'start':
       return payload === 1 ? 'started' : 'restarted'
     case 'crash':
-      return `crashed${lostWrites(payload)}`
+      return `crashed${lostWrites(payload, show)}`
     case 'exit':
       return `stopped: ${String(payload)}${payload === 'killed by SIGTERM' ? ', for which it has no handler' : ''}`
     case 'pause':
@@ -124,11 +124,11 @@ function outputText(outcome: string, output: unknown): string {
 }
 
 /** Describes the unflushed writes that were lost in a crash: the first one, and their number. */
-function lostWrites(crash: unknown): string {
+function lostWrites(crash: unknown, show: Show): string {
   const { lost = [] } = (crash ?? {}) as { readonly lost?: readonly LostWrite[] }
   if (lost.length === 0) return ''
   const [{ file, kind, record }] = lost
-  const what = kind === 'append' ? brief(record, 100) : `its last ${kind}`
+  const what = kind === 'append' ? show(record, 100) : `its last ${kind}`
   const more = lost.length === 1 ? 'a write that was' : `${lost.length} writes that were`
   return `, and lost ${more} not flushed: ${file} ${what}`
 }

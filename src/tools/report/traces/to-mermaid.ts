@@ -1,14 +1,13 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import type { Change } from '../causes/changes.js'
 import { explain, type Explanation } from '../causes/explanation.js'
-import { grouped } from '../causes/repeats.js'
 import { StepTexts } from '../causes/step-text.js'
 import type { Message, Step } from '../causes/steps.js'
 import { lostText } from '../text/trace-lines.js'
-import { brief, wellFormed } from '../values.js'
+import { brief, grouped, wellFormed } from '../values.js'
 
-/** The numbers of steps. Each may need an arrow and a note, and a diagram should fit on a page. */
-const LIMITS = { whole: 16, most: 20 }
+/** Each step may need an arrow and a note, and a diagram should fit on a page. */
+const MAX_STEPS = 20
 /** The largest numbers of characters in the text of an event, and of the violation. */
 const LONGEST = 70
 const LONGEST_VIOLATION = 200
@@ -30,7 +29,7 @@ const LONGEST_VIOLATION = 200
  * @public
  */
 export function toMermaid(result: RunResult): string {
-  const explanation = explain(result, LIMITS)
+  const explanation = explain(result, { most: MAX_STEPS })
   const nodes = explanation === undefined ? [] : nodesIn(explanation)
   const ids = new Map(nodes.map((node, i) => [node, `p${i + 1}`]))
   const all = nodes.length > 1 ? `p1,p${nodes.length}` : 'p1'
@@ -81,7 +80,8 @@ function stepLines(explanation: Explanation, idOf: (node: string | undefined) =>
     // A note is cut short, so changes to a word, such as a role, come first.
     const isWord = ({ to }: Change): number => Number(typeof to === 'string')
     const own = { ...step, sent: [], changes: changes.toSorted((a, b) => isWord(b) - isWord(a)) }
-    const note = received === undefined ? `${Math.round(event.at)} ms: ${texts.of(own)}` : texts.effects(own)
+    const trigger = received === undefined ? `${Math.round(event.at)} ms: ${texts.trigger(own)}` : ''
+    const note = [trigger, texts.effects(own)].filter(Boolean).join(' ⇒ ')
     const arrows = arrowsOf(step, explanation.shown).map(([message, ...others]) => {
       const { arrival, to } = message
       const text = label(texts.message(message))

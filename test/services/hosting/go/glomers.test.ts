@@ -55,7 +55,7 @@ describe.skipIf(!hasGo)('the solutions in examples/glomers', { timeout: COLD }, 
       plan: { faults: [], operations, calm: true, probes: false },
       trace: true,
     })
-    const atStore = decisiveLines(result).flatMap((line) => /lin-kv ← (n\d +\w+)/.exec(line)?.[1] ?? [])
+    const atStore = decisiveLines(result).flatMap((line) => /lin-kv +← (n\d +\w+)/.exec(line)?.[1] ?? [])
     expect(atStore).toEqual(['n0 read', 'n1 read', 'n0 write', 'n1 write'])
   })
 })

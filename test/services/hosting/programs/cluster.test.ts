@@ -262,7 +262,9 @@ it('steps show failed connections, datagrams, and what a decoder returns', async
       setTimeout(() => fail(), 100)
     }`)
   const decode = (bytes: Buffer) => (bytes[0] === 7 ? { vote: bytes[1] } : undefined)
-  const text = decisiveLines(await ran(cluster(file), { network: { decode } })).join('\n')
+  const text = decisiveLines(await ran(cluster(file), { network: { decode } }))
+    .join('\n')
+    .replace(/ +/g, ' ')
   for (const part of [
     'n2 ← n1 {vote: 42}',
     'n2 ← n1 {seq: 1}',

@@ -1,0 +1,48 @@
+import { grouped } from '../values.js'
+import type { Change } from './changes.js'
+
+/** If a row has no room for all effects of its step, it omits those of low priority first. */
+export const enum Priority {
+  required,
+  high,
+  normal,
+  low,
+}
+
+/** One thing that a step has done, such as `term 1 → 2` or `sends vote to n2`. */
+export interface Effect {
+  readonly text: string
+  readonly priority: Priority
+  /** Where a changed field is. Changes in the same place form one list. */
+  readonly group?: 'memory' | 'disk'
+}
+
+/** Prefers the changes that most often explain a violation: another role or state, lost or overwritten data, and a number that falls. */
+export function priorityOf({ kind, from, to, index, isOnDisk }: Change): Priority {
+  const isTransition = typeof from === 'string' && typeof to === 'string'
+  const losesData = (kind !== 'add' && index !== undefined) || (typeof to === 'number' && Number(from) > to)
+  return isTransition || losesData || isOnDisk ? Priority.high : Priority.normal
+}
+
+export function joinEffects(effects: readonly Effect[]): string {
+  return [...grouped(effects, (effect) => effect.group ?? effect)]
+    .map(([group, own]) => `${own.map(({ text }) => text).join(', ')}${group === 'disk' ? ' (on disk)' : ''}`)
+    .join(' · ')
+}
+
+/** Returns as many effects as fit, and counts the others, as in `term 1 → 2 (+3)`. It keeps the required ones, and one of the highest priority. */
+export function fitEffects(effects: readonly Effect[], width: number): string {
+  const textOf = (kept: readonly Effect[]): string => {
+    const omitted = effects.length - kept.length
+    return (
+      joinEffects(effects.filter((effect) => kept.includes(effect))) + (omitted > 0 ? ` (+${omitted})` : '')
+    )
+  }
+  if (textOf(effects).length <= width) return textOf(effects)
+  const ranked = effects.toSorted((a, b) => a.priority - b.priority)
+  const fits = (effect: Effect): boolean => textOf([effect]).length <= width
+  const kept = [ranked.find((one) => one.priority === ranked[0].priority && fits(one)) ?? ranked[0]]
+  for (const effect of ranked.filter((one) => one !== kept[0]))
+    if (effect.priority === Priority.required || textOf([...kept, effect]).length <= width) kept.push(effect)
+  return textOf(kept)
+}

@@ -1,0 +1,246 @@
+/** Selects the steps that a report shows: those that are near the violation, and those that are rare. */
+import { patternOf } from '../../../engine/trace/log-level.js'
+import { grouped, plain } from '../values.js'
+import { fieldOf } from './changes.js'
+import type { Analysis } from './explanation.js'
+import { greetingsIn, kindOf, triggerOf } from './step-kinds.js'
+import { changesSomething, hasEffect, hasError, SMALL_PLAN } from './step-list.js'
+import type { Step } from './steps.js'
+
+/** The default number of rows. The state of a program is not visible, so its shrunk failure needs more messages. */
+const MAX_ROWS = { processes: 40, programs: 72 }
+/** A run with at most this many steps is listed completely. */
+const SHORT_RUN = 32
+/** The largest number of nodes whose final state is shown. */
+export const MAX_STATES = 5
+/** The number of last changes that are shown of each stuck node. */
+const LAST_CHANGES = 3
+/** The largest number of steps of the message chain to a witness that are shown regardless of their cost. */
+const MAX_CHAIN = 8
+/** The largest numbers of selected steps that differ only in their time, and of those of one kind. */
+const MAX_REPEATS = 2
+const MAX_OF_KIND = 10
+const MAX_DISTANCE = 9
+
+/** Costs are measured in links between steps. */
+const COST = { doubling: 3, client: 2, noChange: 2, noEffect: 2, outsidePast: 2, clue: -4 }
+
+/** Returns the selected steps in the order of time. @param most - the largest number of steps */
+export function selectSteps(analysis: Analysis, most?: number): Step[] {
+  const { listed, run, past } = analysis
+  if (listed.length <= Math.min(most ?? Infinity, SHORT_RUN)) return [...listed]
+  const isListed = new Set(listed)
+  const links = new Links(run.all)
+  const witnesses = [...witnessesOf(analysis), ...(analysis.isStuck ? lastChangesOf(analysis) : [])]
+  // If the budget is small, each witness keeps its nearest causes.
+  const chains = witnesses
+    .flatMap((witness) => chainTo(witness, analysis).map((step, depth) => ({ step, depth })))
+    .sort((a, b) => a.depth - b.depth)
+    .map(({ step }) => step)
+  const landmarks = landmarksOf(analysis)
+  const required = [...past.ends, ...landmarks, ...chains]
+  // A restart leads to the steps whose changes it has lost.
+  const restarts = landmarks.filter(({ event }) => event.kind === 'start')
+  const distances = links.distancesFrom([...chains, ...restarts, ...(analysis.cycle?.steps ?? [])])
+  const lost = new Set(restarts.flatMap((step) => links.writersOf(step)))
+  const kinds = new Map(listed.map((step) => [step, signatureOf(step, analysis)]))
+  const alike = grouped(listed, (step) => kinds.get(step))
+  const rarityOf = (step: Step): number => {
+    const own = alike.get(kinds.get(step))!
+    // The first step of its kind shows when a behaviour began.
+    return (COST.doubling * Math.log2(own.length)) / (own[0] === step ? 2 : 1)
+  }
+  const costOf = (step: Step): number =>
+    (distances.get(step) ?? MAX_DISTANCE) +
+    rarityOf(step) +
+    surchargeOf(step, analysis) +
+    (lost.has(step) ? COST.clue : 0)
+  const cheapest = listed
+    .filter(relevanceIn(analysis))
+    .map((step) => ({ step, cost: costOf(step) }))
+    .sort((a, b) => a.cost - b.cost || b.step.event.id - a.step.event.id)
+  const budget = most ?? defaultBudgetOf(analysis)
+  const selected = new Set([...new Set(required.filter((step) => isListed.has(step)))].slice(0, budget))
+  const counts = new Map<string, number>()
+  const isWithin = (key: string, limit: number): boolean =>
+    counts.set(key, (counts.get(key) ?? 0) + 1).get(key)! <= limit
+  for (const { step } of cheapest) {
+    if (selected.size >= budget) break
+    if (selected.has(step) || !isWithin(repeatKeyOf(step, analysis), hasEffect(step) ? MAX_REPEATS : 1))
+      continue
+    // Each request of a program may have changed its data in another way.
+    const isRequest = run.hosts.has(step.event.node) && step.operation && analysis.isOperation(step.operation)
+    if (isRequest || isWithin(kinds.get(step)!, MAX_OF_KIND)) selected.add(step)
+  }
+  return listed.filter((step) => selected.has(step))
+}
+
+/** Leaves room for the rows that are no steps. */
+function defaultBudgetOf({ run, past, cycle, trace, isShrunk }: Analysis): number {
+  const states = past.ends.length === 0 ? Math.min(MAX_STATES, run.lastFields.size) : 0
+  const others = states + (cycle ? cycle.steps.length + 1 : 0) + (trace.processes.fairPhase ? 1 : 0)
+  return MAX_ROWS[run.hosts.size > 0 && isShrunk ? 'programs' : 'processes'] - others
+}
+
+/** Returns the steps that a reader expects in any case: faults, the operations of the violation, and restarts. */
+function landmarksOf({ listed, run, past, isFault, isOperation }: Analysis): Step[] {
+  const isNamed = (step: Step): boolean => past.named.has(step.ends ?? step)
+  const lifecycle = listed.filter(
+    ({ event }) => ['exit', 'start', 'resume', 'operate'].includes(event.kind) && event.payload !== 1,
+  )
+  return [
+    ...listed.filter(isFault),
+    ...listed.filter(isNamed).slice(-SMALL_PLAN / 2),
+    ...(lifecycle.length <= SMALL_PLAN ? lifecycle : []),
+    // Only its messages show what a program has done for an operation.
+    ...listed
+      .filter(({ event, operation }) => run.hosts.has(event.node) && past.named.has(operation!))
+      .slice(-SMALL_PLAN),
+    ...(run.hosts.size > 0 ? listed.filter(isOperation) : []),
+  ]
+}
+
+/** Returns the steps whose results the check has compared. */
+function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): Step[] {
+  const isServer = ({ event }: Step): boolean => run.serverIds.has(event.node)
+  const ofOperations = [...past.named]
+    .slice(-4)
+    .map(
+      (begin) =>
+        listed.find(({ ends, received }) => ends === begin && received) ??
+        listed.findLast((step) => step.operation === begin && isServer(step) && changesSomething(step)) ??
+        begin,
+    )
+  if (ofOperations.length > 0 || isStuck) return [...past.ends, ...ofOperations]
+  // A check often compares two nodes, and its message names their values.
+  const words = wordsOf(violation.message)
+  const score = ({ event, changes, results }: Step): number => {
+    const values = [...changes.map(({ to }) => to), ...results.map(({ payload }) => payload)]
+    return [...wordsOf(`${event.node} ${plain(values, 600)}`)].filter((word) => words.has(word)).length
+  }
+  const others = listed.filter(
+    (step) => isServer(step) && changesSomething(step) && step.event.node !== past.ends.at(-1)?.event.node,
+  )
+  const best = [...grouped(others, ({ event }) => event.node).values()].map((own) =>
+    own.map((step) => ({ step, score: score(step) })).reduce((a, b) => (b.score >= a.score ? b : a)),
+  )
+  best.sort((a, b) => b.score - a.score || b.step.event.id - a.step.event.id)
+  return [...past.ends, ...best.slice(0, past.ends.length > 0 ? 1 : 2).map(({ step }) => step)]
+}
+
+const wordsOf = (text: string): Set<string> => new Set(text.match(/[\p{L}\p{N}]+/gu))
+
+/** Returns for each server the last steps that gave a field the value that it has kept for the second half of the stall. */
+function lastChangesOf({ listed, run, trace, isClock }: Analysis): Step[] {
+  const middle = (trace.processes.fairPhase!.from + (listed.at(-1)?.event.at ?? 0)) / 2
+  const lastWriters = new Map<string, Step>()
+  for (const step of listed)
+    for (const change of run.serverIds.has(step.event.node) ? step.changes : [])
+      if (!isClock(change)) lastWriters.set(`${step.event.node} ${patternOf(change.path)}`, step)
+  const lasting = [...new Set(lastWriters.values())]
+    .filter(({ event }) => event.at <= middle)
+    .sort((a, b) => b.event.id - a.event.id)
+  const byNode = [...grouped(lasting, ({ event }) => event.node).values()]
+  return byNode.slice(0, MAX_STATES).flatMap((own) => own.slice(0, LAST_CHANGES))
+}
+
+/** Follows the messages that have led to a step back to a timer or a client. */
+function chainTo(last: Step, { run, isStuck }: Analysis): Step[] {
+  const chain = [last]
+  for (let step = last; chain.length < (isStuck ? 1 : MAX_CHAIN); step = step.cause) {
+    const { event, received, cause } = step
+    // A short timer usually stands for a wait for the disk.
+    const isWait =
+      cause !== undefined && event.at - cause.event.at < 5 && triggerOf(cause) !== triggerOf(step)
+    const continues = received !== undefined || isWait
+    if (!continues || step.cause?.event.node === undefined) break
+    if (step !== last && !run.serverIds.has(event.node)) break
+    chain.push(step.cause)
+  }
+  return chain
+}
+
+/** Links each step to its cause, to the receivers of its messages, and to the earlier steps of its node that it depends on. */
+class Links {
+  private readonly writers = new Map<Step, Step[]>()
+
+  constructor(all: readonly Step[]) {
+    const lastWriters = new Map<string, Step>()
+    for (const step of all) {
+      const keys = step.changes.map((one) =>
+        [one.path, fieldOf(one)].map((name) => `${step.event.node} ${name}`),
+      )
+      const own = keys.flatMap(([path, field]) => lastWriters.get(path) ?? lastWriters.get(field) ?? [])
+      if (own.length > 0) this.writers.set(step, own)
+      for (const key of keys.flat()) lastWriters.set(key, step)
+    }
+  }
+
+  /** Returns the last earlier steps that have changed the same fields. */
+  writersOf(step: Step): readonly Step[] {
+    return this.writers.get(step) ?? []
+  }
+
+  distancesFrom(steps: readonly Step[]): Map<Step, number> {
+    const distances = new Map(steps.map((step) => [step, 0]))
+    for (const [step, distance] of distances) {
+      if (distance + 1 >= MAX_DISTANCE) break
+      const linked = [step.cause, ...step.sent.map(({ receiver }) => receiver), ...this.writersOf(step)]
+      // Any step since the last change of a node may have decided not to change it.
+      for (let one = step.previous; one !== undefined && linked.length < 100; one = one.previous)
+        if (linked.push(one) && one.changes.length > 0) break
+      for (const one of linked) if (one !== undefined && !distances.has(one)) distances.set(one, distance + 1)
+    }
+    return distances
+  }
+}
+
+/** Returns a text that is equal for steps with the same trigger that change the same fields, and send and report the same kinds of things. */
+function signatureOf(step: Step, { isLate, isClock }: Analysis): string {
+  const { received, changes, results, logs, sent } = step
+  const parts = [
+    ...changes.flatMap((change) => (isClock(change) ? [] : fieldOf(change))),
+    ...results.map(({ kind, payload }) => (kind === 'note' ? patternOf(plain(payload, 80)) : kind)),
+    ...logs.map(({ text }) => patternOf(text)),
+    ...sent.map(kindOf),
+  ]
+  return `${triggerOf(step)} ${received !== undefined && isLate(received)} ${[...new Set(parts)].join()}`
+}
+
+/** Returns a text that is equal for the steps of one node that differ only in their time. */
+function repeatKeyOf(step: Step, { isClock }: Analysis): string {
+  const { event, received, changes, results, logs, sent, operation } = step
+  const effects = [
+    changes.filter((change) => !isClock(change)),
+    [...results, ...step.writes].map(({ payload }) => payload),
+    logs.map(({ text }) => text),
+    sent.map((message) => [kindOf(message), message.to, message.arrival?.kind]),
+  ]
+  const content = received?.content ?? (received ? undefined : event.payload)
+  return plain([event.node, event.peer, triggerOf(step), operation?.event.id, effects, content], 1_000)
+}
+
+function surchargeOf(step: Step, { run, past, isLate, isClock }: Analysis): number {
+  const { event, received, logs } = step
+  const isClue = hasError(step) || logs.some(({ severity }) => severity) || (received && isLate(received))
+  const changes = step.changes.filter((change) => !isClock(change))
+  // The state of a program is unknown, so any request may change it.
+  const mayChange = run.hosts.has(event.node) ? step.operation !== undefined : false
+  return (
+    (isClue ? COST.clue : 0) +
+    (run.serverIds.has(event.node) ? 0 : COST.client) +
+    (mayChange || changesSomething({ ...step, changes }) ? 0 : COST.noChange) +
+    (hasEffect(step) ? 0 : COST.noEffect) +
+    (past.steps.has(step) ? 0 : COST.outsidePast)
+  )
+}
+
+/** Returns a function that rejects the routine of programs: the greetings of connections, and the gossip among servers such as databases. */
+function relevanceIn({ listed, run: { servers } }: Analysis): (step: Step) => boolean {
+  const greetings = greetingsIn(listed)
+  return (step) => {
+    const { node, peer = node } = step.event
+    const isGossip = servers.has(node) && servers.has(peer) && !step.operation && !changesSomething(step)
+    return !isGossip && !greetings.has(step)
+  }
+}

@@ -1,0 +1,135 @@
+import type { Fault } from '../../../engine/faults/index.js'
+import type { Plan } from '../../../runs/run/index.js'
+import type { Change } from './changes.js'
+import type { Past } from './past.js'
+import { clockFields } from './step-kinds.js'
+import type { Message, Step, Steps } from './steps.js'
+
+/** The steps of a failed run from which a report selects. */
+export interface StepList {
+  /** The steps up to the violation, and the later ones of a small plan. Each received message has its sender among them. */
+  readonly complete: readonly Step[]
+  /** Those of them that need their own row. */
+  readonly listed: readonly Step[]
+  /** Returns whether a step is a fault of a small plan, or is affected by one of its delays or losses. */
+  readonly isFault: (step: Step) => boolean
+  /** Returns whether a step begins or ends an operation of a small plan, or one that the violation names. */
+  readonly isOperation: (step: Step) => boolean
+  /** Whether the plan is small. */
+  readonly isShrunk: boolean
+  readonly isClock: (change: Change) => boolean
+  /** Returns whether a message has taken far longer than the others, or the plan has delayed it. */
+  readonly isLate: (message: Message) => boolean
+}
+
+/** The largest number of faults, and of operations, in a plan that is listed completely. Shrinking leaves far fewer. */
+export const SMALL_PLAN = 20
+/** A message is late if it takes so many times as long as the median message, and at least `LATE_MS`. */
+const LATE_FACTOR = 8
+const LATE_MS = 10
+
+export function listSteps(run: Steps, past: Past, plan: Plan): StepList {
+  const { faults, operations, delays = [], losses = [] } = plan
+  const decided = delays.length + losses.length <= SMALL_PLAN ? [...delays, ...losses] : []
+  const planned = new Set(decided.map(({ link, n }) => `${link} ${n}`))
+  const isPlanned = ({ arrival }: Message): boolean =>
+    arrival !== undefined && planned.has(`${arrival.peer}>${arrival.node} ${arrival.n}`)
+  const isFault = ({ event, received, sent }: Step): boolean =>
+    ['fault', 'crash', 'pause'].includes(event.kind)
+      ? faults.length <= SMALL_PLAN
+      : (received !== undefined && isPlanned(received)) ||
+        sent.some((message) => message.arrival?.kind === 'drop' && isPlanned(message))
+  const isOperation = (step: Step): boolean => {
+    const begin = step.event.kind === 'invoke' ? step : step.ends
+    if (begin === undefined) return false
+    return past.named.has(begin) || (operations.length <= SMALL_PLAN && !past.probes.has(begin))
+  }
+  const steps = run.all.filter(
+    (step, i) =>
+      !isDuplicate(run.all, i) && (step.event.id <= past.lastEvent || isFault(step) || isOperation(step)),
+  )
+  const transits = steps.flatMap(({ received }) => (received ? [transitOf(received)] : []))
+  const lateAfter = Math.max(LATE_MS, LATE_FACTOR * transits.sort((a, b) => a - b)[transits.length >> 1])
+  const isLate = (message: Message): boolean => transitOf(message) > lateAfter || isPlanned(message)
+  const fatal = new Set(steps.map(({ event, previous }) => (event.kind === 'exit' ? previous : undefined)))
+  const needsRow = (step: Step): boolean => {
+    const { event, sent } = step
+    if (past.ends.includes(step) || hasError(step)) return true
+    const isHost = run.hosts.has(event.node)
+    // A program logs the same lines at its first start in every run. They matter only if it ends there.
+    if (event.kind === 'start' && event.payload === 1) return isHost ? fatal.has(step) : hasEffect(step)
+    if (changesSomething(step)) return true
+    if (isHost ? isIdle(step) : event.kind === 'wake' && sent.length === 0) return false
+    // A process may decide on a reply without changing a field.
+    return (!isHost && sent.length > 0) || !isInRowOfRequest(step, isLate)
+  }
+  const listed = steps.filter(needsRow)
+  const complete = withSenders(steps)
+  const isClock = clockFields(steps)
+  const isShrunk = Math.max(faults.length, operations.length) <= SMALL_PLAN
+  return {
+    complete,
+    listed: listed.length > 0 ? listed : steps,
+    isFault,
+    isOperation,
+    isShrunk,
+    isClock,
+    isLate,
+  }
+}
+
+/** An operation of the plan may end after the violation, so its answer may lack a sender. */
+function withSenders(steps: readonly Step[]): Step[] {
+  const closed = new Set(steps)
+  for (const { received } of closed) if (received?.sender) closed.add(received.sender)
+  return [...closed].sort((a, b) => a.event.id - b.event.id)
+}
+
+/** Returns whether a step only receives a reply, which the row of its request shows. */
+function isInRowOfRequest({ received, sent }: Step, isLate: StepList['isLate']): boolean {
+  if (received?.isAnswer !== true || received.sender === undefined || isLate(received)) return false
+  // The receivers of its messages show these.
+  return sent.every(
+    ({ receiver, isAnswer }) => receiver !== undefined && (!isAnswer || changesSomething(receiver)),
+  )
+}
+
+/** Returns whether a process gets an error from `env`, or a program gets only a part of a write or cannot connect. */
+export const hasError = ({ received, unknownHosts, refusals }: Step): boolean =>
+  refusals !== undefined ||
+  unknownHosts !== undefined ||
+  received?.isSplit === true ||
+  (received?.isOfProgram === true && received.name.startsWith('connection refused'))
+
+const transitOf = ({ arrival, sentAt }: Message): number => (arrival?.at ?? sentAt) - sentAt
+
+export const changesSomething = ({ changes, writes, results, logs }: Step): boolean =>
+  changes.length + writes.length + results.length + logs.length > 0
+
+export const hasEffect = (step: Step): boolean => changesSomething(step) || step.sent.length > 0
+
+/** Returns whether a program's timer only does background work that other steps show, or a connection is closed while no operation is under way. */
+function isIdle({ event, received, sent, open, operation }: Step): boolean {
+  const isClosing = open === 0 && sent.every((message) => message.isClosing)
+  if (event.kind !== 'timeout') return isClosing && received?.isClosing === true
+  const onlyAsks = operation === undefined && sent.every(({ receiver, isAnswer }) => receiver && !isAnswer)
+  return sent.length === 0 || isClosing || onlyAsks
+}
+
+/** Returns whether a step is the beginning or the end of a fault that another step shows. */
+function isDuplicate(steps: readonly Step[], index: number): boolean {
+  const { kind, payload } = steps[index].event
+  if (kind !== 'fault') return false
+  const fault = payload as Fault & { readonly ended?: Fault }
+  if (fault.ended !== undefined || fault.fault === 'operate') return true
+  if (fault.fault !== 'crash' && fault.fault !== 'kill' && fault.fault !== 'pause') return false
+  const waits = fault.fault === 'crash' && fault.afterEffects !== undefined
+  return steps
+    .slice(index + 1, waits ? undefined : index + 2)
+    .some(
+      ({ event }) =>
+        event.node === fault.node &&
+        event.kind === (fault.fault === 'pause' ? 'pause' : 'crash') &&
+        event.at <= (fault.until ?? Infinity),
+    )
+}

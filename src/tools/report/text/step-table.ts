@@ -1,0 +1,139 @@
+/** Lays out the rows of a failure in aligned columns: time, node, trigger, change and source line. */
+import type { RunResult } from '../../../runs/run/index.js'
+import { fitEffects } from '../causes/effects.js'
+import type { Explanation } from '../causes/explanation.js'
+import { type Row, rowsOf } from '../causes/rows.js'
+import { grouped } from '../values.js'
+import { localTimes, timeColumn, timesUpTo } from './times.js'
+import { widthOf, wrapped } from './width.js'
+
+const GAP = '  '
+const VIOLATING = '✗'
+const MIN_TRIGGER_WIDTH = 'trigger'.length
+/** The largest share of the trigger in the width that it shares with the change. */
+const MAX_TRIGGER_SHARE = 0.6
+
+interface Cells {
+  /** The whole trigger, and a shorter one for a narrow column. */
+  readonly trigger: readonly [usual: string, compact: string]
+  /** Returns the change for a width. It is longer if no more effects can be omitted. */
+  readonly change: (width: number) => string
+  readonly place: string
+}
+
+/** @param showsPlaces - whether the table has a column for source lines */
+export function stepTable(
+  explanation: Explanation,
+  result: RunResult,
+  width: number,
+  showsPlaces: boolean,
+): string[] {
+  const rows = rowsOf(explanation, result.virtualMs)
+  const file = showsPlaces ? mainFileOf(rows) : undefined
+  const cells = cellsOf(rows, explanation, result, file)
+  const [timeHead, ...times] = timeColumn(rows.map(({ at }) => at))
+  const nodeWidth = rows.reduce((most, { nodes }) => Math.max(most, widthOf(nodes[0] ?? '')), 'node'.length)
+  const sent = ['sent', ...rows.map(({ sentAt }) => (sentAt === undefined ? '' : String(Math.floor(sentAt))))]
+  const sentWidth = sent.slice(1).some(Boolean)
+    ? sent.reduce((most, text) => Math.max(most, text.length), 0)
+    : 0
+  const margin = (mark: string, time: string, sending: string, node = ''): string =>
+    `${mark} ${time}${GAP}${sentWidth > 0 ? sending.padStart(sentWidth) + GAP : ''}${pad(node, nodeWidth)}${GAP}`
+  const header = margin(' ', timeHead, sent[0], 'node')
+  const room = Math.max(width - header.length, 2 * MIN_TRIGGER_WIDTH)
+  const triggerWidth = bestTriggerWidth(cells, room)
+  const blocks = cells.map((one) => layOut(one, triggerWidth, room))
+  const titles = `${pad('trigger', triggerWidth)}${GAP}change`
+  // The source lines end at one column, directly after the longest row.
+  const end = cells.reduce(
+    (most, { place }, i) => Math.max(most, widthOf(blocks[i].at(-1)!) + reservedFor(place)),
+    Math.min(room, titles.length + reservedFor(file ?? '')),
+  )
+  const withPlace = (line: string, place = ''): string =>
+    place === '' ? line : `${pad(line + GAP, end - widthOf(place))}${place}`
+  const lines = rows.flatMap(({ isViolating, nodes }, i) =>
+    blocks[i].map((line, k) => {
+      const left =
+        k === 0
+          ? margin(isViolating ? VIOLATING : ' ', times[i], sent[i + 1], nodes[0])
+          : ' '.repeat(header.length)
+      return (left + withPlace(line, k === blocks[i].length - 1 ? cells[i].place : '')).trimEnd()
+    }),
+  )
+  return [header + withPlace(titles, file), ...lines]
+}
+
+/** Returns the file with the most source lines. The header names it, so its rows need only the number. */
+function mainFileOf(rows: readonly Row[]): string | undefined {
+  const files = grouped(
+    rows.flatMap(({ place }) => place ?? []),
+    ({ file }) => file,
+  )
+  return [...files].sort(([, a], [, b]) => b.length - a.length).at(0)?.[0]
+}
+
+function cellsOf(rows: readonly Row[], explanation: Explanation, result: RunResult, file?: string): Cells[] {
+  const compact = explanation.hasAll ? rows : rowsOf(explanation, result.virtualMs, true)
+  const events = rows.flatMap(({ step }) => step?.event ?? []).sort((a, b) => a.id - b.id)
+  const local = localTimes(explanation.trace, events, timesUpTo(events.at(-1)?.at ?? 0), result)
+  const clocks = new Map(events.map((event, i) => [event, local[i].trim()]))
+  return rows.map((row, i) => {
+    const { nodes, step, place } = row
+    const others = nodes.length > 1 ? `(also ${nodes.slice(1).join(' ')})` : ''
+    const suffix = [others, step && clocks.get(step.event)].map((text) => (text ? ` ${text}` : '')).join('')
+    const { change, effects = [] } = compact[i]
+    const isWhole = explanation.hasAll || row.isViolating || effects.length === 0
+    // A restart gets two lines for what it has lost.
+    const lines = step?.event.kind === 'start' ? 2 : 1
+    const shortened = (width: number): string => (isWhole ? change : fitEffects(effects, lines * width))
+    return {
+      trigger: [row.trigger, compact[i].trigger],
+      change: (width) =>
+        ((row.change + suffix).length <= width
+          ? row.change + suffix
+          : shortened(width - suffix.length) + suffix
+        ).trim(),
+      place:
+        file === undefined || place === undefined
+          ? ''
+          : `${place.file === file ? '' : place.file}:${place.line}`,
+    }
+  })
+}
+
+/** Returns the width of the trigger that needs the fewest lines, and of those the one that omits the least. */
+function bestTriggerWidth(all: readonly Cells[], room: number): number {
+  const sample = all.slice(-100)
+  const widths = new Set(sample.flatMap(({ trigger }) => trigger.map(widthOf)))
+  const costOf = (width: number): number =>
+    sample.reduce((sum, cells) => {
+      const [usual, compact] = cells.trigger.map(widthOf)
+      const change = cells.change(room - reservedFor(cells.place) - width - GAP.length)
+      const isMisaligned = change !== '' && compact > width
+      // The change says more than the content of a message.
+      const shown = change.length + (usual <= width ? (usual - compact) / 4 : 0)
+      return sum + layOut(cells, width, room).length + (isMisaligned ? 1 : 0) - shown / Math.min(room, 200)
+    }, 0)
+  const fitting = [...widths].filter(
+    (width) => width > MIN_TRIGGER_WIDTH && width <= MAX_TRIGGER_SHARE * room,
+  )
+  return [MIN_TRIGGER_WIDTH, ...fitting.sort((a, b) => a - b)]
+    .map((width) => ({ width, cost: costOf(width) }))
+    .reduce((a, b) => (b.cost < a.cost ? b : a)).width
+}
+
+/** Returns the lines of a row. No text is cut: a long trigger gets its own line, and a long change continues on the next one. */
+function layOut({ trigger, change, place }: Cells, triggerWidth: number, room: number): string[] {
+  const triggerWithin = (width: number): string => (widthOf(trigger[0]) <= width ? trigger[0] : trigger[1])
+  const rest = room - reservedFor(place)
+  const indent = triggerWidth + GAP.length
+  const text = change(rest - indent)
+  if (text === '') return wrapped('', triggerWithin(rest), rest)
+  const first = pad(triggerWithin(triggerWidth) + GAP, indent)
+  if (widthOf(first) === indent || widthOf(first + text) <= rest) return wrapped(first, text, rest)
+  return [...wrapped('', triggerWithin(room), room), ...wrapped(' '.repeat(indent), text, rest)]
+}
+
+const reservedFor = (place: string): number => (place === '' ? 0 : widthOf(place) + GAP.length)
+
+const pad = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)))
