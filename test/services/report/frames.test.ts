@@ -49,3 +49,15 @@ it('random bytes and plain text are not taken for messages', () => {
   expect(all.flatMap((bytes) => readFrames(Buffer.from(bytes).toString('latin1')) ?? [])).toEqual([])
   expect(readFrames('[1] this line of a log is no message\n')).toBeUndefined()
 })
+
+it('each frame has its own text, which begins with its kind', () => {
+  const sender = { id: 'x'.repeat(2_000) }
+  const bytes = [
+    { sender, kind: 'heartbeat' },
+    { sender, body: { count: 2, type: 'takeover' } },
+  ].map((message) => frames['a length of two bytes'](JSON.stringify(message)))
+  expect(readFrames(bytes.join(''))?.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/^\{kind: heartbeat, sender: /),
+    expect.stringMatching(/^\{body: \{type: takeover, count: 2\}, sender: /),
+  ])
+})

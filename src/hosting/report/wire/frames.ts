@@ -1,5 +1,6 @@
 /** Finds JSON and MessagePack in traffic of unknown format. A frame may begin with any short header, such as a length, a type or a checksum. */
 import { asText, type DecodedMessage } from '../../../engine/trace/message-format.js'
+import { isPlain } from '../../../engine/trace/process-log.js'
 import { plain } from '../../../tools/report/values.js'
 import { MessagePack } from './message-pack.js'
 
@@ -7,6 +8,25 @@ const LONGEST_HEADER = 16
 const LONGEST_TEXT = 1_000
 /** A run may end within a message, but a stream with more unread bytes than this share has another format. */
 const MOST_UNREAD = 0.1
+
+/** The usual names of the field with the kind of a message, from the most specific. */
+const KIND_FIELDS = ['type', 'kind', 'cmd', 'command', 'op', 'method', 'action', 'event', 'f']
+
+/** Formats a decoded message with its kind first, so that truncation keeps the kind. */
+export const formatFrame = (value: unknown): string => plain(withKindFirst(value, 2) ?? value, LONGEST_TEXT)
+
+/** Moves the field with the kind to the front. It may be inside an envelope, such as `{ to, body }`. Returns undefined if there is none. */
+function withKindFirst(value: unknown, depth: number): ReadonlyMap<string, unknown> | undefined {
+  if (depth === 0 || !isPlain(value) || Array.isArray(value)) return undefined
+  const fields = new Map(Object.entries(value as object) as [string, unknown][])
+  const name = KIND_FIELDS.find((one) => ['string', 'number'].includes(typeof fields.get(one)))
+  if (name !== undefined) return new Map([[name, fields.get(name)], ...fields])
+  for (const [field, part] of fields) {
+    const inner = withKindFirst(part, depth - 1)
+    if (inner !== undefined) return new Map([[field, part], ...fields]).set(field, inner)
+  }
+  return undefined
+}
 
 type Read = (bytes: string, at: number) => { readonly value: unknown; readonly to: number } | undefined
 
@@ -54,7 +74,7 @@ function frameAt(
       const found = from + header < bytes.length ? read(bytes, from + header) : undefined
       if (found === undefined) continue
       const words = /^\s*([a-z]{2}[ -~]*)$/i.exec(bytes.slice(from, from + header))?.[1] ?? ''
-      return { text: words + plain(found.value, LONGEST_TEXT), from, to: found.to, header }
+      return { text: words + formatFrame(found.value), from, to: found.to, header }
     } catch {
       // A byte of the header looks like the beginning of a value.
     }

@@ -9,8 +9,7 @@ import {
 import { startsHttp, transferred } from '../../../engine/trace/http-format.js'
 import { readHttpOrWebSocket } from './websocket-format.js'
 import { isDatagram } from '../../../tools/report/messages.js'
-import { plain } from '../../../tools/report/values.js'
-import { readFrames } from './frames.js'
+import { formatFrame, readFrames } from './frames.js'
 
 /** A numbered part of the data that is sent in one direction of a connection. */
 interface Segment {
@@ -189,7 +188,7 @@ export class Wire {
   private decoded(data: string): string | undefined {
     try {
       const value = this.trace.processes.decode?.(bufferOf(data))
-      return value === undefined || typeof value === 'string' ? value : plain(value, 1_000)
+      return value === undefined || typeof value === 'string' ? value : formatFrame(value)
     } catch (error) {
       return notDecoded(error) + asText(data)
     }
