@@ -98,7 +98,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () =>
     expect(green.text).toMatch(/Tests +1 passed/)
     expect(green.code).toBe(0)
     expect(green.text).toMatch(
-      /occurred again, and your code passes .* similar plans.*\.\s+This does not prove the fix\.\s+Commit .*\s+To test a fix deeply, once: /,
+      /passes [\d,]+ nearby runs \(its situation occurred again; no proof of a fix\)\. Commit its file\. Search deeper: .* --nearby/,
     )
     const { code, text } = await project.shell(quickReplayOf(found))
     expect(text).toContain('"linearizable" failed before; now all checks pass')

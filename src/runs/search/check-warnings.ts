@@ -16,18 +16,17 @@ export function checkWarnings(result: CampaignResult): string[] {
 const allOperations = ({ operations: { ok, fail, info, open } }: CampaignResult): number =>
   ok + fail + info + open
 
-/** Returns a text such as `93 % of 5,340 operations succeeded`. It is rounded down, so that 100 % means all. */
-export function successText(result: CampaignResult): string {
+/** Returns the percentage of operations that have succeeded, if there were any. It is rounded down, so that 100 means all. */
+export function successPercent(result: CampaignResult): number | undefined {
   const all = allOperations(result)
-  if (all === 0) return 'no operations of clients'
-  return `${Math.floor((100 * result.operations.ok) / all)} % of ${counted(all, 'operation')} succeeded`
+  return all === 0 ? undefined : Math.floor((100 * result.operations.ok) / all)
 }
 
 /** Returns warnings if few operations have succeeded, or none of one kind. If none at all has, a default state reports that. */
 function successWarnings(result: CampaignResult): string[] {
   const { ok } = result.operations
   if (result.failures.length > 0 || result.runs < ONE_ROUND || ok === 0) return []
-  const few = `only ${successText(result)}, so the checks had little to judge. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`
+  const few = `only ${successPercent(result)} % of ${counted(allOperations(result), 'operation')} succeeded, so the checks had little to judge. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`
   return [
     ...(ok < ENOUGH_SUCCESS * allOperations(result) ? [few] : []),
     ...Object.entries(result.requestKinds ?? {}).flatMap(([kind, [succeeded, sent]]) =>

@@ -1,21 +1,22 @@
 /** Says what a campaign that has passed has tried. */
 import type { CampaignResult } from 'seedbed/search'
-import { counted, describeTried, grouped } from '../../runs/run/further/tally.js'
+import { counted, grouped, type Tally } from '../../runs/run/further/tally.js'
 import { effectiveFaults } from '../../runs/scenario/default-checks.js'
 import { keptRuns } from '../../runs/search/campaign-result.js'
-import { ONE_ROUND, successText } from '../../runs/search/check-warnings.js'
+import { ONE_ROUND, successPercent } from '../../runs/search/check-warnings.js'
 
-/** Returns the line that a test prints. With a short name of the test, it fits into two lines of 100 columns. */
+/** Returns the line that a test prints. With a short test name, it has about 100 columns. `seedbed run` prints the details. */
 export function passLine(result: CampaignResult): string {
-  const { discarded, virtualMs, tried } = result
+  const { discarded, virtualMs, tried, runs, situations } = result
   const kept = keptRuns(result)
+  const successes = successPercent(result)
+  const isShallow = !tried && runs >= ONE_ROUND && situations !== undefined && situations.late > 0
   return [
     `no ${result.passed < kept ? 'new ' : ''}violation in ${counted(kept, 'run')}${discarded ? ` (${discarded} more discarded)` : ''}`,
     `${durationText(virtualMs)} simulated`,
-    ...(tried ? [] : [faultsText(result)]),
-    successText(result),
-    ...(result.replacesRecovers ? [`${result.replacesRecovers} replaces recovers`] : []),
-    tried ? describeTried(tried) : `depth: ${depthText(result)}`,
+    tried ? furtherFaultsText(tried) : faultsText(result),
+    ...(successes === undefined ? [] : [`${successes} % ops ok`]),
+    ...(isShallow ? ['try more seeds'] : []),
   ].join(' · ')
 }
 
@@ -27,7 +28,15 @@ function durationText(ms: number): string {
 
 function faultsText({ faults }: CampaignResult): string {
   const effective = effectiveFaults(faults)
-  return effective === 0 ? 'no fault had an effect' : `${counted(effective, 'fault')} had an effect`
+  return effective === 0 ? 'no fault had an effect' : counted(effective, 'fault')
+}
+
+function furtherFaultsText({ singles, listed, pairs, failedAssertions = 0 }: Tally): string {
+  return [
+    `${singles < listed ? `${grouped(singles)} of ` : ''}${counted(Math.max(singles, listed), 'further fault')}`,
+    ...(pairs > 0 ? [counted(pairs, 'pair')] : []),
+    ...(failedAssertions > 0 ? [counted(failedAssertions, 'failed assertion')] : []),
+  ].join(', ')
 }
 
 /** Says whether the last seeds still reached something new. */

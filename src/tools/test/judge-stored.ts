@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { run, type RunResult } from 'seedbed'
 import { type Failure, type Nearby, storedPlan } from 'seedbed/search'
+import { counted } from '../../runs/run/further/tally.js'
 import { answerOf, isOf, judgeFix, unlessTolerated } from '../campaign/judge-fix.js'
 import { type Outdated, outdatedLine } from '../campaign/outdated.js'
 import { replayCommand } from '../files/quoted.js'
@@ -16,7 +17,7 @@ const nameOf = (failure: Failure): string =>
   `the stored failure ${idOf(failure)} (${failure.violation.check}, seed ${failure.seed})`
 
 const warn = ({ test, failure }: Regression, text: string): void =>
-  console.warn(`seedbed: "${test}": ${nameOf(failure)}${text.startsWith('its ') ? ':' : ''} ${text}`)
+  console.warn(`seedbed: "${test}": ${nameOf(failure)} ${text}`)
 
 /**
  * Runs the stored failures of a test, and then similar plans.
@@ -159,21 +160,26 @@ function recordSearch(
   const { fix } = nearby
   const file = regressionsFile(files.testFile)
   const command = deepSearchCommand(file, line.failure)
-  // Each sentence gets a line, because together they have over 300 characters.
-  const answer = outdated
-    ? `is outdated: ${outdated.reason}`
-    : answerOf(nearby, line.failure).replaceAll(/\. (?=[A-Z])/g, '.\n  ')
+  const answer = outdated ? `is outdated: ${outdated.reason}` : summarizeSearch(nearby, line.failure)
   if (isDeep && fix !== undefined) {
     if (files.mark(line, outdated ? { retired: true } : { fixed: fix }))
       warn(line, `${answer}. This is recorded in ${file}`)
   } else if (outdated) warn(line, `${answer}.\n  To find its bug again, or to retire it: ${command}`)
   else if (fix === undefined || line.fixed === undefined) {
-    const recorded =
-      fix !== undefined && files.mark(line, { fixed: fix })
-        ? `Commit ${file}, so that later runs search only briefly.\n  `
-        : ''
-    warn(line, `${answer}.\n  ${recorded}To test a fix deeply, once: ${command}`)
+    const isRecorded = fix !== undefined && files.mark(line, { fixed: fix })
+    const advice = isRecorded ? 'Commit its file. Search deeper' : 'Search deeper'
+    console.warn(`seedbed: "${line.test}": the stored failure ${answer}. ${advice}: ${command}`)
   }
+}
+
+/** Returns the result of a search that has found no failure. `seedbed replay --nearby` prints the details. */
+function summarizeSearch(nearby: Nearby, failure: Failure): string {
+  const { answer, runs, missing = 0 } = nearby
+  if (answer === 'unchecked') return answerOf(nearby, failure)
+  const passes = `passes ${counted(runs, 'nearby run')}`
+  if (answer === 'no-longer-occurs')
+    return `${passes}, but "${failure.situation!.steps[missing].text}" no longer occurs, which may only hide the bug`
+  return `${passes} (${answer === 'survived' ? 'its situation occurred again; ' : ''}no proof of a fix)`
 }
 
 /** Runs the plan of a failure without the changes that earlier runs have made to shared objects. */

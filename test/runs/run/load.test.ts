@@ -20,7 +20,6 @@ import { judgeCampaign } from 'seedbed/campaign'
 import { recovers } from 'seedbed/check'
 import { runReport } from 'seedbed/report'
 import { replay } from 'seedbed/search'
-import { passLine } from '../../../src/tools/campaign/pass-line.js'
 
 const crash = at(300).crash('store').lasting(50)
 const request = ({ client, n, random }: any) =>
@@ -131,7 +130,7 @@ describe('recovers', () => {
       store(() => 1, { checks }),
       { seeds: 1 },
     )
-    expect(passLine(result)).toContain('served replaces recovers')
+    expect(result.replacesRecovers).toBe('served')
   })
 })
 

@@ -99,8 +99,8 @@ it.each([
 
 it('a test names the step that no longer occurs', async () => {
   keepRegression('pay.js', { test: 'paying', failure })
-  expect(await tested({ retries: 0 })).toContain(
-    'no longer occurs: the closest run lacks step 5 of 5, "bank gets a request from c1 again".\n  It passes',
+  expect(await tested({ retries: 0 })).toMatch(
+    /^[^\n]*"bank gets a request from c1 again" no longer occurs, which may only hide the bug\. Commit its file\. [^\n]* --nearby$/,
   )
   // The first search is recorded, so later tests are silent.
   expect(readRegressions('pay.js')[0].fixed).toBeDefined()
@@ -111,7 +111,7 @@ it('after a deep search, a fix costs few runs and no warning, and the bug is fou
   keepRegression('pay.js', { test: 'paying', failure })
   vi.stubEnv('SEEDBED_NEARBY', '1')
   expect(await tested({ remembers: 'disk' })).toMatch(
-    /occurred again, and your code passes "once" with \d+ further faults at \d+ steps( \(\d+ steps? skipped\))?, [\d,]+ pairs, .*\s+This does not prove the fix\. This is recorded/,
+    /passes [\d,]+ nearby runs \(its situation occurred again; no proof of a fix\)\. This is recorded/,
   )
   vi.unstubAllEnvs()
   const [{ fixed: fix }] = readRegressions('pay.js')
