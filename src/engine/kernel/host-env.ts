@@ -180,6 +180,8 @@ export interface HostEnv<M = any> extends Env<M> {
   readonly nodeDefaults: NodeDefaults | undefined
   /** Returns the time until all faults end, ms. @internal */
   faultsLeft(): number
+  /** Adds a call of a persisted store to the trace, if the run has one. It is no event. @internal */
+  $traceStorageCall?(describe: () => string, isWrite: boolean): void
   /** Returns how often a node has moved to another address. */
   movesOf(node: NodeId): number
   /** Gives this node another address, without a restart. @internal */

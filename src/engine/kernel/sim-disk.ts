@@ -115,7 +115,7 @@ export class SimDisk implements HostDisk {
   }
 
   private wrote(operation: string, file: string, hash: number, payload: unknown): void {
-    this.world.turn.onOutput?.()
+    this.world.turn.onOutput?.('write')
     this.world.turn.record(EventKind.write, this.node.index, NONE, mix(hashString(file), hash), {
       operation,
       file,

@@ -76,7 +76,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
       if (world.placesOfCalls && !isCallMessage(message)) receiver.callers.receive = new Error('sent')
       if (world.turn.kind === EventKind.invoke) node.firstRequest ??= new Error('sent')
     }
-    world.turn.onOutput?.()
+    world.turn.onOutput?.('send')
     world.traffic.send(node, receiver.index, this.released(message), hash)
     this.effect()
   }
@@ -231,6 +231,10 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
 
   faultsLeft(): number {
     return toMillis(Math.max(0, this.world.timers.faultsEnd - this.world.now))
+  }
+
+  $traceStorageCall(describe: () => string, isWrite: boolean): void {
+    this.world.turn.onStorageCall?.(describe, isWrite)
   }
 
   movesOf(node: NodeId): number {

@@ -46,7 +46,9 @@ export class Turn {
   /** The error that was last reported before it was thrown. */
   reported: Error | null = null
   /** Called from the code that sends or writes. */
-  onOutput: (() => void) | undefined
+  onOutput: ((kind: 'send' | 'write') => void) | undefined
+  /** Called from the code that uses a persisted store, whose events come later. */
+  onStorageCall: ((describe: () => string, isWrite: boolean) => void) | undefined
   /** Called when a process sets a timer, if a report needs its line. */
   onTimer: ((name: string, micros: number) => void) | undefined
   /** Called when a process gets an error from its environment, which it may catch. */

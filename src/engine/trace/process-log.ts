@@ -18,7 +18,11 @@ export interface Snapshot {
 export interface Call {
   /** The number of events that were recorded by then. If the call is an event, this is its id. */
   readonly position: number
+  /** The event that was being handled. */
+  readonly event: number
   readonly node: string
+  /** `write` changes stored data, `result` is a note or the end of an operation, and `other` is a timer, a read or a log line. */
+  readonly kind: 'write' | 'result' | 'send' | 'other'
   /** The description of a call that is no event, such as `sets the timer retry to 50 ms`. */
   readonly text?: string | undefined
   readonly stack: Error | undefined
@@ -68,14 +72,14 @@ export class ProcessLog {
   readonly lookups = new Map<number, { readonly node: string; readonly hosts: readonly string[] }>()
   /** The calls of `env` that have ended with an error, by the number of events that were recorded by then. */
   readonly refusals = new Map<number, (Refusal & { readonly node: string })[]>()
-  /** The source lines that have sent or written, by the event that was being handled. */
-  readonly lines = new Map<number, (() => string | undefined)[]>()
-  /** The last effects of handlers, for the page of a run. */
-  readonly calls: Call[] = []
+  /** The effects of handlers, with their stacks. A long run has only some of them. */
+  calls: Call[] = []
   /** The variables of processes that are closures, for the page of a run. */
   closures: ProcessLog | undefined
   /** The last assignments, if a second run has looked for them. */
   assignments: readonly FieldWrite[] | undefined
+  /** The stack of the error that is the first violation. The violation itself has no folders and columns. */
+  errorStack: string | undefined
   /** The calls that a story has made, each with the number of events that were recorded by then. */
   readonly story: { readonly position: number; readonly at: number; readonly text: () => string }[] = []
   /** The nodes of a lab's grader. */

@@ -1,17 +1,21 @@
 /** Lets a run with a trace record what a reader needs besides its events. */
-import { nearStack, usersLine } from '../../engine/kernel/guard/calling-line.js'
+import { nearStack } from '../../engine/kernel/guard/calling-line.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import { type SimNode, toMillis, type World } from '../../engine/kernel/index.js'
+import { STORAGE_EVENT } from '../../engine/kernel/storage-event.js'
 import type { Refusal } from '../../engine/kernel/turn.js'
 import type { Recorder, TraceEvent } from '../../engine/trace/index.js'
-import { isPlain, ProcessLog } from '../../engine/trace/process-log.js'
+import { type Call, isPlain, ProcessLog } from '../../engine/trace/process-log.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { privateFields, variablesOf } from './private-fields.js'
 import type { SimulationOptions } from './simulation-options.js'
 import { hostingOf } from './hosting.js'
 
-/** The number of sendings and writes whose lines are kept. Each costs a stack trace. */
-const MOST_LINES = 2_000
+/** The number of calls whose stacks every trace records. Later calls get one only within the window of `states`, or with `onStep`. */
+const FIRST_CALLS = 4_000
+
+/** The additional frames between the code of a member and the kernel. */
+const MEMBER_FRAMES = 14
 
 /** The least number of last calls whose stacks are kept for a page. */
 const MOST_CALLS = 10_000
@@ -24,7 +28,7 @@ const RESULTS = new Set<TraceEvent['kind']>(['note', 'log', 'complete'])
 const STEPS = new Set<TraceEvent['kind']>(['start', 'deliver', 'timeout', 'wake', 'invoke', 'operate'])
 
 /**
- * Within the window of `states`, it also records the lines of all effects and the variables of closures, which only a page shows.
+ * Within the window of `states`, it also records the variables of closures, which only a page shows.
  *
  * @returns the function to call after each step of a node
  */
@@ -46,50 +50,57 @@ export function inspect(
   const states = traceAround === undefined ? window : undefined
   const isInWindow = (): boolean =>
     states !== undefined && toMillis(world.now) >= states.from && toMillis(world.now) <= states.to
-  /** A program in a file writes and sends through Node's modules, far from its own line. */
-  const isIsolated = (): boolean => {
+  let stacksLeft = FIRST_CALLS
+  /** @param frames - the number of the caller's own frames, in addition to the usual ones */
+  const captureStack = (frames = 0): Error | undefined => {
     const host = turn.node?.lastEnv?.host
-    return Boolean(host) && !(host!.sharesModules && host!.sendsValues)
+    // A program in a file writes and sends through Node's modules, far from its own line.
+    if (turn.node === null || (host && !host.sharesModules)) return undefined
+    if (stacksLeft-- <= 0 && onStep === undefined && !isInWindow()) return undefined
+    return nearStack(1 + frames + (host ? MEMBER_FRAMES : 0))
   }
-  const isShown = (): boolean => isInWindow() && turn.node !== null && !isIsolated()
-  const keep = (stack: Error | undefined, text?: string): void => {
+  const keep = (kind: Call['kind'], stack: Error | undefined, text?: string): void => {
     const { calls } = processes
-    if (turn.node === null || traceAround !== undefined) return
-    if (calls.push({ position: recorder.events, node: turn.node.id, text, stack }) > 2 * MOST_CALLS)
-      calls.splice(0, MOST_CALLS)
+    const call = { position: recorder.events, event: turn.cause, node: turn.node!.id, kind, text, stack }
+    if (calls.push(call) > 2 * MOST_CALLS) calls.splice(0, MOST_CALLS)
   }
   const onLine = (text: string): void => {
     processes.print(turn.node?.id, recorder.events, text)
-    keep(isShown() ? nearStack() : undefined, `prints ${text}`)
+    if (turn.node !== null && traceAround === undefined) keep('other', captureStack(), `prints ${text}`)
   }
   if (silence !== undefined) silence.onLine = onLine
-  let linesLeft = MOST_LINES
-  const onOutput = (text?: string): void => {
-    if (isIsolated() || (linesLeft <= 0 && !isInWindow())) return
-    const stack = nearStack()
-    keep(stack, text)
-    if (linesLeft-- <= 0) return
-    const line = (): string | undefined => usersLine(stack)
-    if (!processes.lines.get(turn.cause)?.push(line)) processes.lines.set(turn.cause, [line])
+  const onOutput = (kind: Call['kind'], text?: string): void => {
+    const stack = captureStack()
+    if (stack) keep(kind, stack, text)
   }
   const onRefusal = (refusal: Refusal): void => {
-    if (turn.node === null || isIsolated()) return
-    onOutput(`${refusal.attempt} (refused: ${refusal.reason})`)
+    const host = turn.node?.lastEnv?.host
+    if (turn.node === null || (host && !(host.sharesModules && host.sendsValues))) return
+    onOutput('write', `${refusal.attempt} (refused: ${refusal.reason})`)
     processes.refused(turn.node.id, recorder.events, refusal)
   }
-  const onTimer = (name: string, micros: number): void => {
-    if (isShown()) keep(nearStack(1), `sets the timer ${name} to ${toMillis(micros)} ms`)
+  const onStorageCall = (describe: () => string, isWrite: boolean): void => {
+    const stack = captureStack()
+    if (stack) keep(isWrite ? 'write' : 'other', stack, `calls ${describe()}`)
   }
-  Object.assign(turn, { onOutput, onRefusal, onTimer })
+  const onTimer = (name: string, micros: number): void => {
+    const isHosted = Boolean(turn.node?.lastEnv?.host)
+    // A host also uses timers for its event loop and for the steps of storage calls.
+    if (isHosted && (micros === 0 || name.startsWith(STORAGE_EVENT))) return
+    const stack = captureStack(1)
+    if (stack)
+      keep('other', stack, `sets ${isHosted ? 'a timer' : `the timer ${name}`} to ${toMillis(micros)} ms`)
+  }
+  Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer })
   const onKept = (): void => {
-    if (onStep === undefined && !isInWindow()) return
     const event = trace.get(trace.length - 1)
     // The recorder has three frames of its own.
-    if (RESULTS.has(event.kind) && isShown()) keep(nearStack(3))
+    const stack = RESULTS.has(event.kind) && captureStack(3)
+    if (stack) keep(event.kind === 'log' ? 'other' : 'result', stack)
     if (onStep !== undefined && STEPS.has(event.kind))
       outsideHandlers(() => onStep(event, world.nodeNamed(event.node!).process))
   }
-  if (onStep !== undefined || states !== undefined) recorder.onKept = onKept
+  if (onStep !== undefined || traceAround === undefined) recorder.onKept = onKept
   let readsLeft = MOST_READS
   return function look(node) {
     processes.look(node, recorder.events)

@@ -3,6 +3,7 @@ import type { Examination } from './job.js'
 import type { Kept } from './kept.js'
 import { record } from './runs.js'
 import { traceWidth } from './story-layout.js'
+import { withAssignments } from './with-assignments.js'
 
 /** Runs the smallest plan of a failure again, and returns the failure with its story. */
 export async function explained(kept: Kept, { code, source }: Examination): Promise<Kept> {
@@ -12,7 +13,7 @@ export async function explained(kept: Kept, { code, source }: Examination): Prom
   // The runs of this thread may depend on those before them.
   const recorded =
     result.digest === digest
-      ? await record(result)
+      ? await record(await withAssignments(code, result))
       : (await source.runFirst([{ seed, parameters, plan, width: traceWidth() }]))[0]?.recorded
   const story = recorded?.story ?? { race: [], happened: [] }
   return kept.shrunk === undefined ? { ...kept, story } : { ...kept, shrunk: { ...kept.shrunk, story } }

@@ -8,6 +8,7 @@ import { record, unexplained } from './runs.js'
 import { failedBySharing } from './shared-state.js'
 import { explainsEarly } from './shrink-within.js'
 import { unlessEmpty } from './smoke-test.js'
+import { withAssignments } from './with-assignments.js'
 
 export interface JudgedRun {
   readonly result: RunResult
@@ -35,7 +36,9 @@ export async function judgeRun(job: Examination, run: RunResult): Promise<Judged
   const isShrunk = run.verdict === 'fail' && job.shrink !== 0
   found.look(
     summary,
-    isShrunk && !explainsEarly(job.code, job.shrinkFor) ? unexplained(run) : await record(run),
+    isShrunk && !explainsEarly(job.code, job.shrinkFor)
+      ? unexplained(run)
+      : await record(await withAssignments(job.code, run)),
   )
   const [{ operations: _, ...confirmed }] = await found.confirmed([summary])
   return { result: { ...run, ...confirmed }, kept: found.kept.get(run.seed) }

@@ -17,6 +17,7 @@ import type { Recorded } from './story.js'
 import type { RunCause } from './findings.js'
 import { type CostlyPackage, hooksOf } from './hooks.js'
 import type { Code } from './code.js'
+import { withAssignments } from './with-assignments.js'
 
 export interface SeedsTask {
   readonly seeds: readonly number[]
@@ -79,8 +80,10 @@ export async function recordSeed(
   seed: number,
   explains: boolean,
 ): Promise<Recorded | undefined> {
-  if (explains)
-    return record(await run(scenario, { ...options, seed, trace: true, quiet: true }).catch(cannotRun(seed)))
+  if (explains) {
+    const traced = await run(scenario, { ...options, seed, trace: true, quiet: true }).catch(cannotRun(seed))
+    return record(await withAssignments({ scenario, mutant: options.mutant }, traced))
+  }
   const result = await tracingRunner(scenario, options, true)(seed).catch(cannotRun(seed))
   return result.verdict === 'pass' ? undefined : unexplained(result)
 }

@@ -12,6 +12,7 @@ import {
 import { macrotask } from '../../engine/kernel/macrotask.js'
 import { hostingOf } from '../../runs/run/hosting.js'
 import type { Story } from './story-layout.js'
+import { withAssignments } from './with-assignments.js'
 
 /**
  * Returns the time that shrinking may take, ms. The rest of the time for a failure is for running the small plan in a new thread, which takes as long
@@ -138,6 +139,7 @@ export async function shrinkWithin(
     },
   })
   if (traced === null) return null
+  if (!limit.aborted) await withAssignments({ scenario, mutant }, traced.result)
   const story = storyIn(traced.result, width)
   if (limit.aborted) return described(traced, story)
   return described(traced, await withExperiments(story, traced.result, { scenario, mutant }, width))

@@ -1,8 +1,6 @@
 import { type Mutant, type Plan, run, type RunResult, type Scenario } from 'seedbed'
 import { focusOf, momentsOf } from 'seedbed/report'
-import { runInSteps } from 'seedbed/search'
-import { hostingOf } from '../../runs/run/hosting.js'
-import { addAssignments } from '../report/html/assignments.js'
+import { withAssignments } from './with-assignments.js'
 
 /** The input that determines a run. */
 export interface RunInput {
@@ -41,10 +39,7 @@ export async function withStates(
   const first = 'events' in input ? input : await run(scenario, options)
   if (first.events <= SHORT) {
     const result = await run(scenario, { ...options, states: { from: 0, to: Infinity }, trace: true })
-    // Programs have no fields.
-    if (!hostingOf(scenario.options(result.parameters)).isCostly)
-      await addAssignments(result, (onStep) => runInSteps(scenario, options, onStep))
-    return result
+    return withAssignments({ scenario, mutant }, result)
   }
   // The steps of a violation are those of the terminal only if they come from the same events.
   const fails = first.violations.length > 0

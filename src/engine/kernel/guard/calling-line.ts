@@ -60,11 +60,12 @@ export function usersFrames(call: Error): string[] {
   // In the bundle of a page, no path tells the user's code from ours.
   if (packageFolderOf(pathIn(here)) === undefined) return []
   const isOwn = ownFrames(here)
-  return frames.filter((frame) => !isOwn(frame) && !/node:|node_modules|<anonymous>\)|at async /.test(frame))
+  // Frames below the event loop only await the call. Vitest omits their prefix `async`.
+  const loop = frames.findIndex((frame) => /node:internal\/(?:timers|process\/task_queues):/.test(frame))
+  return frames
+    .slice(0, loop === -1 ? undefined : loop)
+    .filter((frame) => !isOwn(frame) && !/node:|node_modules|<anonymous>\)|at async /.test(frame))
 }
-
-/** Returns the user's innermost line in a stack of `nearStack`. */
-export const usersLine = (call: Error): string | undefined => lineOf(usersFrames(call)[0])
 
 /** Returns the function of Node that the frame at a position has called. Functions of this package may stand between them. */
 function callBefore(frames: readonly string[], position: number): string | undefined {

@@ -87,6 +87,7 @@ export class PersistedStore {
     }
     // Views and checks read the store directly.
     if (!isWrite && (site.isViewed || current()?.effects !== site.effects)) return original(...given)
+    site.effects.env.$traceStorageCall?.(() => labelOf(call), isWrite)
     if (this.options.ordered !== false || !call.isAsync) return this.start(call, original, isWrite)
     const delayed = { ...call, given: copyData(given) }
     return new Promise<void>((resolve) =>

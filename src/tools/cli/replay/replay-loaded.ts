@@ -2,6 +2,7 @@ import type { Violation } from 'seedbed'
 import { type Failure, replay, type Replay, replayOnce } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { outdatedLine } from '../../campaign/outdated.js'
+import { withAssignments } from '../../campaign/with-assignments.js'
 import { type Played, withStates } from '../../campaign/with-states.js'
 import { refused } from '../../files/bad-input.js'
 import { publicMessage, usesRecording } from '../../files/private-text.js'
@@ -98,8 +99,9 @@ export async function replayLoaded(
     printReplay(failure, again, withoutMutant, searches)
     if (trace === undefined && !hasSecrets) {
       const { storyIn, withExperiments } = await import('../../campaign/story.js')
-      const story = storyIn(result, undefined, options.allSteps === true ? Infinity : undefined)
       // Further runs would hit each breakpoint again.
+      if (!isDebugged() && result.verdict === 'fail') await withAssignments(played, result)
+      const story = storyIn(result, undefined, options.allSteps === true ? Infinity : undefined)
       for (const line of storyLines(isDebugged() ? story : await withExperiments(story, result, played)))
         print(line)
     }

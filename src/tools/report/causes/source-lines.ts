@@ -1,3 +1,6 @@
+/** Selects one line of the user's code for each step. Only observed stacks decide. */
+import { frameOf } from '../../../engine/input/index.js'
+import { usersFrames } from '../../../engine/kernel/guard/calling-line.js'
 import type { Trace } from '../../../engine/trace/index.js'
 import type { Step, Steps } from './steps.js'
 
@@ -8,14 +11,129 @@ export interface SourceLine {
   readonly line: number
 }
 
+/** The kinds of effects, from the one that says most about a step. */
+const PRIORITY = ['write', 'assignment', 'result', 'send', 'other'] as const
+
+interface Effect {
+  readonly kind: (typeof PRIORITY)[number]
+  readonly stack: Error
+  /** The id of the event that was being handled. */
+  readonly event: number
+}
+
+interface Frame {
+  /** The line of the stack trace. */
+  readonly text: string
+  /** The path, line and column. A callback may be on the line that registers it. */
+  readonly place: string
+}
+
+/** The steps of a sample that reach a place, and their kinds. */
+interface Usage {
+  readonly steps: Set<Step>
+  readonly kinds: Set<string>
+}
+
+/** The number of steps of each kind whose stacks are read to find shared lines. Formatting a stack with source maps is slow. */
+const SAMPLE_SIZE = 20
+
 /** Returns a function that finds the source line of a step. It returns undefined if no line was observed. */
 export function findSourceLines(trace: Trace, run: Steps): (step: Step) => SourceLine | undefined {
-  const lines = new Map<Step | undefined, () => string | undefined>()
-  if (trace.gaps.length === 0)
-    for (const [id, [first]] of trace.processes.lines)
-      if (!lines.has(run.stepOf(id))) lines.set(run.stepOf(id), first)
+  const findFrame = findSourceFrames(trace, run)
   return (step) => {
-    const [, file, line] = /^(.*):(\d+)$/.exec(lines.get(step)?.() ?? '') ?? []
-    return file === undefined ? undefined : { file, line: Number(line) }
+    const frame = frameOf(findFrame(step) ?? '')
+    return frame && { file: frame.path.slice(frame.path.lastIndexOf('/') + 1), line: Number(frame.line) }
   }
+}
+
+/**
+ * Returns a function that finds the stack frame of a step's source line: the innermost line that no other kind of step reaches. This skips
+ * wrappers such as `send`. If all lines are shared, it takes the one that the fewest kinds reach.
+ */
+export function findSourceFrames(trace: Trace, run: Steps): (step: Step) => string | undefined {
+  const effects = groupEffects(trace, run)
+  const parsed = new Map<Error, Frame[]>()
+  const framesOf = ({ stack }: Effect): Frame[] => {
+    if (!parsed.has(stack)) parsed.set(stack, parseFrames(stack))
+    return parsed.get(stack)!
+  }
+  let usages: ReadonlyMap<string, Usage> | undefined
+  const usageOf = ({ place }: Frame): Usage | undefined =>
+    (usages ??= sampleUsages(trace, effects, framesOf)).get(place)
+  return (step) => {
+    const own = (effects.get(step) ?? []).filter((effect) => framesOf(effect).length > 0)
+    const stacks = own.map(framesOf)
+    const candidates = own.map(({ kind }, i) => {
+      const frames = stacks[i].slice(kind !== 'assignment' && isInWrapper(stacks[i], stacks) ? 1 : 0)
+      const kinds = frames.map((frame) => new Set(usageOf(frame)?.kinds).add(kindOf(step)).size)
+      const fewest = Math.min(...kinds)
+      const frame = frames[kinds.indexOf(fewest)]
+      const rank = PRIORITY.indexOf(kind) + (fewest > 1 ? PRIORITY.length : 0)
+      // Of several assignments, the rarest wins. Of other effects, the last: general work, such as adopting a term, comes first.
+      return { frame, rank, order: kind === 'assignment' ? (usageOf(frame)?.steps.size ?? 0) : -i }
+    })
+    return candidates.sort((a, b) => a.rank - b.rank || a.order - b.order)[0]?.frame.text
+  }
+}
+
+function groupEffects({ gaps, processes }: Trace, run: Steps): Map<Step, Effect[]> {
+  const effects = new Map<Step, Effect[]>()
+  // The ids of events do not apply to an excerpt with gaps.
+  if (gaps.length > 0) return effects
+  const assignments = (processes.assignments ?? []).map((one) => ({ ...one, kind: 'assignment' as const }))
+  for (const { event, kind, stack } of [...processes.calls, ...assignments]) {
+    const step = run.stepOf(event)
+    if (step && stack && !effects.get(step)?.push({ kind, stack, event }))
+      effects.set(step, [{ kind, stack, event }])
+  }
+  return effects
+}
+
+function parseFrames(stack: Error): Frame[] {
+  return usersFrames(stack).flatMap((text) => {
+    const frame = frameOf(text)
+    return frame ? { text, place: frame.path + /:\d+:\d+(?=\)?$)/.exec(text)![0] } : []
+  })
+}
+
+function sampleUsages(
+  trace: Trace,
+  effects: ReadonlyMap<Step, readonly Effect[]>,
+  framesOf: (effect: Effect) => readonly Frame[],
+): Map<string, Usage> {
+  const usages = new Map<string, Usage>()
+  const sampled = new Map<string, number>()
+  for (const [step, own] of effects) {
+    // A step with another number of effects has taken another branch, which may be rare.
+    const group = `${kindOf(step)} ${own.length}`
+    sampled.set(group, (sampled.get(group) ?? 0) + 1)
+    if (sampled.get(group)! > SAMPLE_SIZE) continue
+    // A step includes the messages that its node sends to itself, but their handlers do not belong to its kind.
+    const direct = own.filter(({ event }) => event === step.event.id || trace.get(event).kind !== 'deliver')
+    for (const { place } of direct.flatMap(framesOf)) {
+      const { steps, kinds } = usages.get(place) ?? { steps: new Set<Step>(), kinds: new Set<string>() }
+      usages.set(place, { steps: steps.add(step), kinds: kinds.add(kindOf(step)) })
+    }
+  }
+  return usages
+}
+
+/** Returns the trigger of a step without its data. Numbers in the name of a timer are durations or ids. */
+function kindOf({ event, received }: Step): string {
+  if (received !== undefined) return received.isOfProgram ? 'data' : `message ${received.name}`
+  const timer = event.kind === 'timeout' ? String(event.payload).replace(/\(.*\)|[\d., ]+/gs, '') : ''
+  return `${event.kind} ${timer}`
+}
+
+/**
+ * Returns whether the innermost function of a stack has only this effect, and its caller also leads to other effects of the step. Such a
+ * function is a wrapper, even if only one kind of step uses it.
+ */
+function isInWrapper(frames: readonly Frame[], all: readonly (readonly Frame[])[]): boolean {
+  const isBelow =
+    (depth: number) =>
+    (other: readonly Frame[]): boolean =>
+      other[0].place !== frames[0].place &&
+      frames.slice(depth).every(({ place }, i, outer) => other.at(i - outer.length)?.place === place)
+  return frames.length > 1 && !all.some(isBelow(1)) && all.some(isBelow(2))
 }

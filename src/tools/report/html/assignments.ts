@@ -1,4 +1,5 @@
 import { nearStack } from '../../../engine/kernel/guard/calling-line.js'
+import { isHosted } from '../../../engine/kernel/member-state.js'
 import type { FieldWrite } from '../../../engine/trace/process-log.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import type { OnStep } from '../../../runs/run/simulation-options.js'
@@ -7,8 +8,8 @@ import type { OnStep } from '../../../runs/run/simulation-options.js'
 const MOST = 10_000
 
 /**
- * Adds to a trace the lines that have assigned the fields of processes. Setters find them, and code can notice setters. They are therefore
- * added in a second run, which counts only if it has the same digest.
+ * Adds to a trace the lines that have assigned the fields of processes and of members' instances. Setters find them, and code can notice
+ * setters. They are therefore added in a second run, which counts only if it has the same digest.
  *
  * @param repeat - runs the same plan with a trace and with this option
  */
@@ -17,6 +18,7 @@ export async function addAssignments(
   repeat: (onStep: OnStep) => Promise<RunResult>,
 ): Promise<void> {
   const writes: FieldWrite[] = []
+  const undo: (() => void)[] = []
   let event = 0
   let time = 0
   const watch = (process: object, field: string, first: unknown): void => {
@@ -27,16 +29,26 @@ export async function addAssignments(
       value = next
     }
     Object.defineProperty(process, field, { get: () => value, set })
+    undo.push(() => {
+      if (Object.getOwnPropertyDescriptor(process, field)?.set === set)
+        Reflect.defineProperty(process, field, { value, writable: true })
+    })
   }
   const again = await repeat(({ id, at }, process) => {
     ;[event, time] = [id, at]
+    const instance = Object(process && isHosted(process) ? process.exports : process) as object
     for (const [field, { value, writable, configurable }] of Object.entries(
-      Object.getOwnPropertyDescriptors(process ?? {}),
+      Object.getOwnPropertyDescriptors(instance),
     ))
-      if (writable && configurable && typeof value !== 'function') watch(process!, field, value)
+      if (writable && configurable && typeof value !== 'function') watch(instance, field, value)
   }).catch(() => undefined)
+  // An instance may outlive its run.
+  for (const restore of undo) restore()
   const trace = result.trace!
   // The result may come from a repetition with another load, which gets no `onStep`.
   const isSame = again?.digest === result.digest && event < trace.length && trace.get(event).at === time
-  if (isSame) trace.processes.assignments = writes
+  if (!isSame) return
+  trace.processes.assignments = writes
+  // The second run also has the stacks of the last calls of a long run.
+  trace.processes.calls = again.trace?.processes.calls ?? trace.processes.calls
 }

@@ -1,0 +1,69 @@
+import { readFileSync } from 'node:fs'
+import { run, scenario } from 'seedbed'
+import { cluster, type ClusterMember } from 'seedbed/node'
+import { expect, it } from 'vitest'
+import { frameOf } from '../../../src/engine/input/index.js'
+import { usersFrames } from '../../../src/engine/kernel/guard/calling-line.js'
+import { withAssignments } from '../../../src/tools/campaign/with-assignments.js'
+
+const source = readFileSync(import.meta.filename, 'utf8').split('\n')
+
+function codeOf(stack: Error): string | undefined {
+  const frame = frameOf(usersFrames(stack)[0] ?? '')
+  return frame && source[Number(frame.line) - 1].trim()
+}
+
+async function observe(start: (member: ClusterMember) => object, view?: (instance: any) => object) {
+  const of = scenario({
+    name: 'members',
+    servers: cluster(start, { count: 2, view }),
+    duration: 200,
+    checks: [],
+  })
+  const result = await withAssignments({ scenario: of }, await run(of, { seed: 0, trace: true }))
+  expect(result.digest).toBe((await run(of, { seed: 0 })).digest)
+  const { calls, assignments } = result.trace!.processes
+  return {
+    calls: new Set(calls.flatMap(({ kind, stack }) => (codeOf(stack!) ? `${kind}: ${codeOf(stack!)}` : []))),
+    assignments: new Set(assignments!.map(({ field, stack }) => `${field}: ${codeOf(stack)}`)),
+  }
+}
+
+it.each([undefined, ({ term }: { term: number }) => ({ epoch: term })])(
+  'records the calls and assignments of members, with the view %s',
+  async (view) => {
+    const { calls, assignments } = await observe(async (member) => {
+      const state = { term: 0 }
+      const database = await member.persist({ save: async (_: number) => {} }, ['save'])
+      const act = async () => {
+        state.term = 1
+        member.send(member.peers[0], 'hello')
+        member.store.set('term', 1)
+        member.note('acted')
+        void database.save(1)
+        void database.save(2)
+        await member.call(member.peers[0], 'vote')
+      }
+      member.onMessage(() => {})
+      member.onCall(() => true)
+      setTimeout(() => void act(), 50)
+      return state
+    }, view)
+    expect([...assignments]).toEqual(['term: state.term = 1'])
+    expect([...calls]).toEqual([
+      'other: setTimeout(() => void act(), 50)',
+      "send: member.send(member.peers[0], 'hello')",
+      "write: member.store.set('term', 1)",
+      "result: member.note('acted')",
+      'write: void database.save(1)',
+      'write: void database.save(2)',
+      "send: await member.call(member.peers[0], 'vote')",
+    ])
+  },
+)
+
+it('leaves no setters on an instance that outlives the run', async () => {
+  const shared = { term: 0 }
+  await observe(() => (setTimeout(() => {}, 10), shared))
+  expect(Object.getOwnPropertyDescriptor(shared, 'term')).toMatchObject({ value: 0, writable: true })
+})
