@@ -16,6 +16,10 @@ export class Origin {
     return thrownAt(this.#error)?.place
   }
 
+  get stack(): string | undefined {
+    return this.#error.stack
+  }
+
   get functions(): object[] {
     return this.#functions.filter((one) => typeof one === 'function')
   }

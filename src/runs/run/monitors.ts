@@ -53,6 +53,8 @@ type HookName = (typeof JUDGING_HOOKS)[number] | 'waits'
 /** Runs all checks of one run. The first violation ends the run. */
 export class Monitors {
   readonly violations: Violation[] = []
+  /** The stack of the first violation, if it is an error of the user's code. */
+  errorStack: string | undefined
   readonly undecided: string[] = []
   readonly reached = new Set<string>()
   /** The states that are recognised by notes which the processes need not write. */
@@ -238,6 +240,7 @@ export class Monitors {
     this.add(
       outsideHandlers(() => violationOfError(check, who, error, node)),
       node,
+      error,
     )
   }
 
@@ -247,7 +250,7 @@ export class Monitors {
     const inside = runningPackage(error)
     const where = inside === undefined ? at && `at ${at.place}` : `in ${inside}`
     const message = `${node.id} does not return from the loop${where === undefined ? '' : ` ${where}`}: ${error.message}`
-    this.add({ check: 'handlers-return', message, ...at }, node)
+    this.add({ check: 'handlers-return', message, ...at }, node, error)
   }
 
   missingHandler(error: MissingHandlerError, node: SimNode): void {
@@ -256,7 +259,10 @@ export class Monitors {
     this.add({ check: 'no-uncaught-errors', message, ...at }, node)
   }
 
-  add(violation: Violation, node?: SimNode): void {
+  add(violation: Violation, node?: SimNode, error?: unknown): void {
+    // `place` shows that the stack has been formatted already, so reading it runs no code of the host.
+    if (this.violations.length === 0 && violation.place !== undefined)
+      this.errorStack = (error as Error | undefined)?.stack
     const { check, message, ...thrown } = violation
     const at = toMillis(this.world.now)
     this.violations.push({ check, message, at, ...(node && { node: node.id }), ...thrown })
@@ -325,7 +331,7 @@ export class Monitors {
     outsideHandlers(() => {
       const when = ` (at ${toMillis(this.world.now)} ms${node === undefined ? '' : `, on ${node.id}`})`
       if (isWrongAnswer(error)) this.unusable ??= watcher.refusal(error, when)
-      this.add(violationOfCheck(watcher.name, error, node), node)
+      this.add(violationOfCheck(watcher.name, error, node), node, error)
     })
     this.drop((hook) => hook.watcher.name === watcher.name)
   }

@@ -203,7 +203,8 @@ export class Simulation implements WorldListener {
     const { hasRealServers, doubted } = realServersOf(this.world.nodes, this.monitors)
     const ofStory = this.story?.conclude()
     this.world.end()
-    const { reached, unusable } = this.monitors
+    const { reached, unusable, errorStack } = this.monitors
+    if (this.recorder.trace !== null) this.recorder.trace.processes.errorStack = errorStack
     // A forbidden call explains why a member has not started.
     const isExplained = !hasRealServers && this.monitors.violations[0]?.check === 'determinism'
     const { violations, undecided } = isExplained ? this.monitors : (doubted ?? this.monitors)

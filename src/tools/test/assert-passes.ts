@@ -153,8 +153,9 @@ export async function assertPasses(scenario: Scenario, given: AssertPassesOption
   // The runner has already shown its own error, and jest refuses calls of `console` after a test.
   if (limit.isLate) process.stderr.write(`seedbed: "${name}": ${message}\n`)
   const failure = Object.assign(new SimulationFailure(message), { verdict })
-  // Use the stack of the call, which contains the line of the test. The current stack does not.
-  failure.stack = `${failure.name}: ${message}\n${call.stack.split('\n').slice(1).join('\n')}`
+  // Runners show the code of the first frame. The line of the test follows, which the current stack lacks.
+  const ofTest = position.definition?.stack?.split('\n').slice(2) ?? call.stack.split('\n').slice(1)
+  failure.stack = [`${failure.name}: ${message}`, outcome.frame ?? [], ofTest].flat().join('\n')
   throw failure
 }
 
@@ -240,7 +241,7 @@ function outsideSandbox(
   given: AssertPassesOptions,
   { files, job }: TestContext,
 ): Promise<Outcome | undefined> {
-  const position = { ...given.position!, task: undefined, runner: files.runner() }
+  const position = { ...given.position!, task: undefined, definition: undefined, runner: files.runner() }
   const options = {
     ...given,
     file: files.testFile,
@@ -314,12 +315,9 @@ async function search(place: TestContext, { lines }: AssertPassesOptions): Promi
   for (const text of [judgement.result.offer, passes, ...known, unreached])
     if (text) console.log(`seedbed: "${files.test}": ${text}`)
   if (judgement.verdict === 'pass') return undefined
-  const { verdict, message } = await reportCampaign(judgement, place)
-  const isCut = judgement.ended === 'budget' && verdict === 'undecided'
-  return {
-    verdict,
-    message: isCut ? `${message}\n  For more time, set the option \`budget\`, in ms` : message,
-  }
+  const outcome = await reportCampaign(judgement, place)
+  if (judgement.ended !== 'budget' || outcome.verdict !== 'undecided') return outcome
+  return { ...outcome, message: `${outcome.message}\n  For more time, set the option \`budget\`, in ms` }
 }
 
 /** Returns the output of the option `lines`. A scenario that no module exports is loaded from the test file. */

@@ -38,6 +38,8 @@ export interface Position {
   readonly tests?: readonly string[]
   /** Present for `simTest`. */
   readonly task?: VitestTask
+  /** An error with the stack of the call of `simTest`. The stack of the running test lacks that line. */
+  readonly definition?: Error
   /** These two are present if the test has moved into a thread that cannot see its runner. */
   readonly current?: CurrentTest
   readonly runner?: TestRunner

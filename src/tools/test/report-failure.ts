@@ -1,4 +1,5 @@
 /** Displays what a campaign has found as the message and the files of a failing test. */
+import inspector from 'node:inspector'
 import { isInStory, isTypo } from './typos.js'
 import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
@@ -8,11 +9,13 @@ import { judgeRun } from '../campaign/judge-run.js'
 import type { Judgement } from '../campaign/judge.js'
 import type { Kept } from '../campaign/kept.js'
 import type { GivenJob } from '../campaign/options.js'
+import { withAssignments } from '../campaign/with-assignments.js'
 import { withStates } from '../campaign/with-states.js'
 import { quotedPath, replayCommand } from '../files/quoted.js'
 import type { Reference } from '../files/reference.js'
 import { isStored as hasLine, regressionsFile } from '../files/regressions.js'
 import { writeWhole } from '../files/write-whole.js'
+import { findCodeFrame } from './code-frame.js'
 import { failureMessage, type Notes } from './failure-message.js'
 import type { TestFiles } from './test-files.js'
 import { newFindings } from '../campaign/findings.js'
@@ -28,7 +31,10 @@ export interface TestContext {
 }
 
 /** The end of a test that has not passed. */
-export type Outcome = Pick<Reason, 'verdict' | 'message'>
+export interface Outcome extends Pick<Reason, 'verdict' | 'message'> {
+  /** The stack frame whose code the runner should show. */
+  readonly frame?: string | undefined
+}
 
 /** A call of `console` in the thread of a test. An empty one only asks whether the test may go on. */
 export interface Printed {
@@ -71,13 +77,17 @@ async function describe(
   notes: Notes,
 ): Promise<Outcome> {
   const [{ verdict }] = reasons
-  if (kept !== undefined) return { verdict, message: await keepAndDescribe(kept, place, notes) }
+  if (kept !== undefined) return { verdict, ...(await keepAndDescribe(kept, place, notes)) }
   place.files.withdraw()
   const head = `${place.job.code.scenario.name} ${verdict === 'fail' ? 'fails' : 'is undecided'}`
   return { verdict, message: [head, ...reasons.flatMap(({ message }) => message.split('\n'))].join('\n  ') }
 }
 
-async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Promise<string> {
+async function keepAndDescribe(
+  kept: Kept,
+  place: TestContext,
+  notes: Notes,
+): Promise<Omit<Outcome, 'verdict'>> {
   const { job, files } = place
   const { failure, story } = kept.shrunk ?? kept
   const { shrunk } = kept
@@ -89,7 +99,7 @@ async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Pr
   const file = files.write(failure, home)
   const command = commandOf(failure, { file, isStored, hasModule: home !== undefined }, place)
   const result = await repeated(failure, job)
-  return failureMessage({
+  const message = failureMessage({
     ...{ failure, result, story, file, command, shrunk, shrunkMs: shrunk?.stop?.afterMs },
     notes: {
       report: result && writePage(result, file, place),
@@ -101,6 +111,7 @@ async function keepAndDescribe(kept: Kept, place: TestContext, notes: Notes): Pr
       trouble: files.troubles,
     },
   })
+  return { message, frame: result && findCodeFrame(result, job.code.scenario) }
 }
 
 /** Returns the module for a failure file. A built-in scenario replays without its test too, and so must the scenario of an unknown runner. */
@@ -168,10 +179,13 @@ export async function reportReplay(
   if (!sameDigest)
     console.warn(`seedbed: the run of ${file} has changed, so a pass does not show that its bug is gone`)
   if (result.verdict === 'pass') return undefined
+  // A second run would hit each breakpoint again.
+  if (inspector.url() === undefined) await withAssignments(job.code, result)
   const again = { ...failure, ...(result.violations[0] && { violation: result.violations[0] }) }
   const command = rerun?.(file) ?? `run this test again with SEEDBED_REPLAY=${file}`
   return {
     verdict: result.verdict,
     message: failureMessage({ failure: again, result, file, command }),
+    frame: findCodeFrame(result, job.code.scenario),
   }
 }

@@ -140,29 +140,22 @@ async function runTest(
   checkedOptions('simTest', options, rules)
   const file = task.file.filepath
   const names = namesOf(task)
-  const position = { id: task.id, tests: testsIn(task.file), task }
+  const position = { id: task.id, tests: testsIn(task.file), task, definition }
   warnOfOrphans(task.file)
-  try {
-    // A plain `npx vitest` would lack the options that the file cannot store.
-    const rerun = (failure: string | undefined): string =>
-      describeRunner(currentTest(task), file, names.join(' '))?.partial
-        ? `run this test again${failure === undefined ? '' : ` with SEEDBED_REPLAY=${quotedPath(failure)}`}`
-        : vitestCommand(file, names, failure)
-    await assertPasses(scenario, {
-      ...options,
-      timeout: timeoutOf(options),
-      file,
-      name: names.join(' '),
-      rerun,
-      skip,
-      position,
-    })
-  } catch (error) {
-    // Use the stack of the definition, which contains the line of the test. The current stack does not.
-    if (error instanceof Error && error.name === 'SimulationFailure')
-      error.stack = `${error.name}: ${error.message}\n${(definition.stack ?? '').split('\n').slice(2).join('\n')}`
-    throw error
-  }
+  // A plain `npx vitest` would lack the options that the file cannot store.
+  const rerun = (failure: string | undefined): string =>
+    describeRunner(currentTest(task), file, names.join(' '))?.partial
+      ? `run this test again${failure === undefined ? '' : ` with SEEDBED_REPLAY=${quotedPath(failure)}`}`
+      : vitestCommand(file, names, failure)
+  await assertPasses(scenario, {
+    ...options,
+    timeout: timeoutOf(options),
+    file,
+    name: names.join(' '),
+    rerun,
+    skip,
+    position,
+  })
 }
 
 /** Returns the command that runs one test again. On Windows, no syntax sets a variable in every shell, so it relies on the stored failures, which run first. */

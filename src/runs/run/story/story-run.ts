@@ -214,11 +214,8 @@ export class StoryRun implements Controls {
     // Test runners colour their messages if they write to a terminal.
     // eslint-disable-next-line no-control-regex -- the codes of colours begin with this character
     const text = errorText(error).replace(/^Error: |\x1b\[[\d;]*m/g, '')
-    monitors.add({
-      check: 'story',
-      message: [withPlace(text, at), ...comparedValues(error), ...remarks].join('\n'),
-      ...at,
-    })
+    const message = [withPlace(text, at), ...comparedValues(error), ...remarks].join('\n')
+    monitors.add({ check: 'story', message, ...at }, undefined, error)
   }
 }
 

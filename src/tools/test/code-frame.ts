@@ -1,0 +1,34 @@
+/** Selects the line of the user's code that a test runner shows below a failure. */
+import type { RunResult, Scenario } from 'seedbed'
+import { frameOf, placeOf } from '../../engine/input/index.js'
+import { explain } from '../report/causes/explanation.js'
+import { findSourceFrames } from '../report/causes/source-lines.js'
+
+/**
+ * Returns the stack frame that threw the error of a violation, else that of the violating step, else that of the check's definition.
+ *
+ * @param result - a run with a trace
+ */
+export function findCodeFrame(result: RunResult, scenario: Scenario): string | undefined {
+  const explanation = explain(result)
+  if (explanation === undefined) return undefined
+  const { violation, trace, run, past } = explanation
+  const thrown = frameAt(violation.place, result.trace!.processes.errorStack)
+  if (thrown !== undefined) return thrown
+  const last = past.ends.at(-1)
+  // A check of the history fails at a client, which has only received the wrong response.
+  const steps = violation.at === undefined ? [last?.received?.sender, last] : [last]
+  const findFrame = findSourceFrames(trace, run)
+  const observed = steps.map((step) => step && findFrame(step)).find(Boolean)
+  const { origin } =
+    scenario.options(result.parameters).checks.find(({ name }) => name === violation.check) ?? {}
+  return observed ?? frameAt(origin?.place, origin?.stack)
+}
+
+/** Returns the frame of a stack that is at `file:line`. Runners need its folder and column. */
+function frameAt(place: string | undefined, stack = ''): string | undefined {
+  return stack.split('\n').find((text) => {
+    const frame = frameOf(text)
+    return frame !== undefined && placeOf(frame) === place
+  })
+}
