@@ -328,7 +328,7 @@ export class Judge {
     })
     const { regressions = [] } = this.knownFailures ?? {}
     reasons.unshift(...regressions)
-    const acceptedCounts = findings ? undefined : this.knownFailures?.countsIn(whole)
+    const acceptedCounts = findings ? undefined : this.knownFailures?.countsIn(whole, result.failed > 0)
     const smokeRun = result.failures.find(
       ({ digest, strategy }) => digest === result.smokeTest?.run?.digest && strategy === undefined,
     )

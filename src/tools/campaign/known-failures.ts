@@ -136,10 +136,15 @@ export class KnownFailures {
     }
   }
 
-  /** Returns the number of runs in which each id has occurred. */
-  countsIn(result: CampaignResult): Record<string, number> {
+  /**
+   * Returns the number of runs in which each id has occurred. A new failure ends runs and campaigns early, so the absence of an id
+   * then means nothing, and is left out.
+   */
+  countsIn(result: CampaignResult, hasNewFailure: boolean): Record<string, number> {
     return Object.fromEntries(
-      [...this.accepted.ids, ...this.seen].map((id) => [id, this.seedsOf(id, result).length]),
+      [...this.accepted.ids, ...this.seen]
+        .map((id) => [id, this.seedsOf(id, result).length] as const)
+        .filter(([, count]) => count > 0 || !hasNewFailure),
     )
   }
 

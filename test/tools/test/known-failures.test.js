@@ -1,4 +1,5 @@
 // @module-tag long
+import assert from 'node:assert'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -73,6 +74,13 @@ test('the summary says when it has disappeared', async () => {
   const log = vi.spyOn(console, 'log')
   await check(lock({ leads: () => false }))
   expect(log.mock.calls.join()).toContain('did not occur in 80 runs')
+})
+
+test('a campaign that a new failure ends does not say that the known one has disappeared', async () => {
+  const log = vi.spyOn(console, 'log')
+  const tested = lock({ leads: () => assert.fail('a new bug') })
+  await expect(check(tested)).rejects.toThrow('a new bug')
+  expect(log.mock.calls.join()).not.toContain('did not occur')
 })
 
 test('a new bug that occurs only after the known one is found, and replays without the file', async () => {
