@@ -1,6 +1,7 @@
 import { readingInvariant } from 'seedbed/protocols/view'
 import { logInvariant, serverOn, serversOf } from './server-on.js'
 import {
+  confirmedEntryAt,
   entryAt,
   lastIndexOf,
   type LogView,
@@ -158,7 +159,7 @@ export function committedBeyond(known: number, node: string, server: RaftView): 
   if (role !== 'leader' || last <= known) return NONE
   const committed: Committed[] = []
   for (let index = known + 1; index <= last; index++)
-    committed.push({ node, index, entry: entryAt(log, index), term, configuration })
+    committed.push({ node, index, entry: confirmedEntryAt(log, index), term, configuration })
   return committed
 }
 
@@ -172,7 +173,7 @@ export function lacking(id: string, leader: RaftView, committed: readonly Commit
   const { role, currentTerm, log } = leader
   if (role !== 'leader') return undefined
   for (const { index, entry, term } of committed) {
-    const own = entryAt(log, index)
+    const own = confirmedEntryAt(log, index)
     if (entry === undefined || term >= currentTerm || index <= log.snapshotIndex || sameEntry(entry, own))
       continue
     return (
@@ -241,7 +242,7 @@ export const stateMachineSafety = guarantee(
       own.lastApplied = Math.max(own.lastApplied, server.log.snapshotIndex)
       while (own.lastApplied < server.lastApplied) {
         const index = ++own.lastApplied
-        const entry = entryAt(server.log, index)
+        const entry = confirmedEntryAt(server.log, index)
         if (entry === undefined) return `${node.id} applied index ${index}, beyond the end of its log`
         const place = { node: node.id, index, entry }
         const found = appliedOther((applied[index - 1] ??= place), place)

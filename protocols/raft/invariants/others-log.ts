@@ -39,8 +39,11 @@ export class OthersLog implements LogView {
   /** The event of the node after which the copy was made. */
   private event = -1
   private rotation = 0
-  /** Whether the last update has skipped old entries. */
-  isSampled = false
+  /** The number of old entries that the last update has skipped. */
+  skipped = 0
+  /** The server's entries at the last update, and the position of the first one after a placeholder. */
+  private kept: readonly unknown[] = []
+  private first = 0
 
   /** @param process - the server; another object after a restart */
   constructor(
@@ -69,8 +72,9 @@ export class OthersLog implements LogView {
     this.snapshotIndex = index
     this.snapshotTerm = term
     const had = entries.length
-    let same = maySample ? this.countUnchanged(kept, first) : 0
-    this.isSampled = same > 0
+    this.kept = kept
+    this.first = first
+    let same = (this.skipped = maySample ? this.countUnchanged() : 0)
     for (let at = first + same; at < kept.length; at++) {
       const parts = this.parts(kept[at], index + at - first + 1)
       const before = entries[at - first]
@@ -81,14 +85,24 @@ export class OthersLog implements LogView {
     if (same < had) this.truncated = true
   }
 
+  confirm(index: number): void {
+    const position = index - this.snapshotIndex - 1
+    if (position >= 0 && position < this.skipped && !this.isUnchanged(position)) this.refresh()
+  }
+
   /** Returns the number of old entries that need no comparison now; 0 if a sample of them has changed. */
-  private countUnchanged(kept: readonly unknown[], first: number): number {
-    const { entries } = this
-    const count = Math.min(entries.length, kept.length - first) - WINDOW
-    const isKept = (i: number): boolean => isSame(entries[i], this.parts(kept[first + i], entries[i].index))
-    if (count <= WINDOW || !isKept(count - 1)) return 0
-    for (let n = 0; n < WINDOW; n++) if (!isKept((this.rotation = (this.rotation + 1) % count))) return 0
+  private countUnchanged(): number {
+    const count = Math.min(this.entries.length, this.kept.length - this.first) - WINDOW
+    if (count <= WINDOW || !this.isUnchanged(count - 1)) return 0
+    for (let n = 0; n < WINDOW; n++)
+      if (!this.isUnchanged((this.rotation = (this.rotation + 1) % count))) return 0
     return count
+  }
+
+  private isUnchanged(position: number): boolean {
+    const copy = this.entries[position]
+    const at = this.first + position
+    return at < this.kept.length && isSame(copy, this.parts(this.kept[at], copy.index))
   }
 
   /**

@@ -27,6 +27,8 @@ export interface LogView {
   readonly keepsEntries?: boolean
   /** Updates a log that is a copy. Undefined for a server's own log. */
   refresh?(): void
+  /** Updates a log that is a copy, if its entry at this index is out of date. */
+  confirm?(index: number): void
 }
 
 /**
@@ -46,6 +48,12 @@ export function lastIndexOf({ snapshotIndex, entries }: LogView): number {
 /** Returns the entry at an index; undefined beyond the end, and if a snapshot replaced it. */
 export function entryAt({ snapshotIndex, entries }: LogView, index: number): LogEntry | undefined {
   return entries[index - snapshotIndex - 1]
+}
+
+/** Does the same as `entryAt`, for a check that reads the entry only once. A copy of a long log may not have its last change yet. */
+export function confirmedEntryAt(log: LogView, index: number): LogEntry | undefined {
+  log.confirm?.(index)
+  return entryAt(log, index)
 }
 
 /** Returns whether two entries have the same term and an equal command. */

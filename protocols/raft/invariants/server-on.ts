@@ -82,7 +82,7 @@ class OthersServer implements RaftView {
 
   /** Compares the whole log, if only a sample was compared after the last event. */
   rereadLog(): void {
-    if (this.copy.isSampled) this.copy.refresh()
+    if (this.copy.skipped > 0) this.copy.refresh()
   }
 
   /** Whether entries of its log have ever been replaced or deleted. */

@@ -1,7 +1,7 @@
 import { at, callers, ensure, nemesis, run, scenario, settles } from 'seedbed'
 import { agreeOnMembers, reachesAll } from 'seedbed/check'
 import { cluster, deployment, memberClient, scaling } from 'seedbed/node'
-import { electionSafety, logMatching, stateMachineSafety } from 'seedbed/protocols/raft'
+import { electionSafety, leaderCompleteness, logMatching, stateMachineSafety } from 'seedbed/protocols/raft'
 import { judgeCampaign } from 'seedbed/campaign'
 import { describe, expect, test } from 'vitest'
 import timers from 'node:timers/promises'
@@ -347,3 +347,24 @@ test.each([100, 399])(
     }
   },
 )
+
+test.each([
+  ['leader-completeness', leaderCompleteness, { role: 'leader', term: 2 }],
+  ['state-machine-safety', stateMachineSafety, { lastApplied: 300 }],
+])('%s sees an old entry that changes in the event in which it is used', async (name, check, change) => {
+  for (const index of [3, 150]) {
+    const servers = cluster(({ id }) => {
+      const log = Array.from({ length: 300 }, (_, command) => ({ term: 1, command }))
+      const state = { role: 'follower', term: 1, log, commitIndex: 300, lastApplied: 0 }
+      if (id === 'n1') Object.assign(state, { role: 'leader', lastApplied: 300 })
+      if (id === 'n2')
+        setTimeout(() => {
+          log[index] = { term: 1, command: -1 }
+          Object.assign(state, change)
+        }, 100)
+      return state
+    })
+    const { violations } = await play(servers, [], { checks: [logMatching, check] })
+    expect(violations.map((one) => one.check)).toContain(name)
+  }
+})
