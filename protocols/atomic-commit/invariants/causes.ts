@@ -27,10 +27,10 @@ export class Electorate {
     this.noted.set(transaction, participants)
   }
 
-  show({ id }: NodeView, { votes, participants, everywhere }: CommitView): void {
+  show({ id }: NodeView, { votes, hasOnlyRead, participants, everywhere }: CommitView): void {
     if (this.unread.delete(id)) this.restarted.add(id)
     if (votes !== null) this.voters.add(id)
-    for (const vote of votes?.values() ?? []) this.someOnlyRead ||= vote === 'read-only'
+    this.someOnlyRead ||= hasOnlyRead
     if (participants !== null) this.listed = true
     for (const [transaction, ids] of participants ?? []) this.noted.set(transaction, ids)
     if (everywhere !== null && everywhere.length > 0) this.everywhere = everywhere

@@ -9,6 +9,8 @@ import { isHosted } from '../../common/views.js'
 export interface CommitView {
   /** Null for a server that never votes. */
   readonly votes: ReadonlyMap<string, Vote> | null
+  /** Whether it has voted `read-only` since its start. */
+  readonly hasOnlyRead: boolean
   readonly decisions: ReadonlyMap<string, Outcome>
   /**
    * The participants by transaction. Null if the server does not know them, or if all transactions have the same ones.
@@ -70,6 +72,8 @@ class TableCopy<V> {
   readonly values = new Map<string, V>()
   /** All changes so far. Each check remembers how many it has seen. */
   readonly changes: (readonly [transaction: string, value: V])[] = []
+  /** All values that the table has had. */
+  readonly seen = new Set<V>()
   /** The keys and values at the last read, alternating. */
   private readonly raw: unknown[] = []
 
@@ -107,6 +111,7 @@ class TableCopy<V> {
     if (value === undefined) throw this.invalid(transaction, given)
     if (this.values.get(transaction) !== value) this.changes.push([transaction, value])
     this.values.set(transaction, value)
+    this.seen.add(value)
   }
 }
 
@@ -148,6 +153,7 @@ function readServer(node: NodeView, process: object): ServerCopy {
   const votes = reader.read(node, process, 'votes') as object | null
   copy.view = {
     votes: votes && copy.votes.update(votes),
+    hasOnlyRead: copy.votes.seen.has('read-only'),
     decisions: copy.decisions.update(reader.read(node, process, 'decisions') as object),
     participants:
       participants && !isIds(participants)
