@@ -1,14 +1,14 @@
 // Measures each ready check on views with 300 and with 3,000 items. Three members add one item every 10 ms.
-//   npm run bench -- member-checks
+//   npm run bench -- member-checks [CHECK…]
 import { callers, type Check, run, scenario } from 'seedbed'
 import { agreeOnMembers, oneLeader, reachesAll } from 'seedbed/check'
-import { cluster, memberClient } from 'seedbed/node'
+import { cluster, type ClusterMember, memberClient } from 'seedbed/node'
 import { commitInvariants } from 'seedbed/protocols/atomic-commit'
 import { paxosInvariants } from 'seedbed/protocols/paxos'
 import { electionSafety, leaderCompleteness, logMatching, stateMachineSafety } from 'seedbed/protocols/raft'
 import { cpuSeconds } from '../cpu-seconds.js'
 
-const servers = cluster(({ id, members, send, onMessage }) => {
+function start({ id, members, send, onMessage }: ClusterMember, items: number): object {
   const state = {
     ...{
       role: id === 'n1' ? 'leader' : 'follower',
@@ -22,14 +22,15 @@ const servers = cluster(({ id, members, send, onMessage }) => {
     add: ({ n }: { n: number }) => members.forEach((to) => send(to, n)),
   }
   onMessage((n: number) => state.seen.add(n))
-  setInterval(() => {
+  const timer = setInterval(() => {
+    if (state.log.length > 0) state.decisions.set(state.log.length, 'commit')
+    if (state.log.length === items) return clearInterval(timer)
     const n = state.log.push({ term: 1, command: { put: state.log.length } })
     state.commitIndex = state.lastApplied = state.promised = n - 1
     state.votes.set(n, true)
-    if (n > 2) state.decisions.set(n - 2, 'commit')
   }, 10)
   return state
-})
+}
 
 const within = 100
 const CHECKS: Record<string, Check | readonly Check[]> = {
@@ -48,11 +49,12 @@ const CHECKS: Record<string, Check | readonly Check[]> = {
 }
 
 async function measure(name: string, items: number): Promise<number> {
+  const servers = cluster((member) => start(member, items))
   const clients = callers(memberClient(), { count: 1, request: ({ n }) => ({ f: 'add', n }) })
   const checks = [CHECKS[name]].flat()
   const begun = cpuSeconds()
   const { verdict, violations } = await run(
-    scenario({ name, servers, clients, duration: 10 * items, checks, defaultChecks: false }),
+    scenario({ name: 'checks', servers, clients, duration: 10 * items, checks, defaultChecks: false }),
     { seed: 0, strategy: 'random' },
   )
   if (verdict !== 'pass') throw new Error(`${name} has not passed: ${violations[0]?.message}`)
@@ -61,7 +63,7 @@ async function measure(name: string, items: number): Promise<number> {
 
 await measure('none', 3000)
 console.log('| check | CPU ms, 300 items | 3,000 items |\n|---|---|---|')
-for (const name of Object.keys(CHECKS)) {
+for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(CHECKS)) {
   await measure(name, 300)
   console.log(`| ${name} | ${await measure(name, 300)} | ${await measure(name, 3000)} |`)
 }
