@@ -69,7 +69,7 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
     expect(await title()).toMatch(/buyer receives quote from shop$/)
     expect(await page.innerText('#step .effects')).toContain('{amount: 110}')
     expect(await page.innerText('#step .differs')).toMatch(/offers\s+0 → 1/)
-    expect(await lines('guess')).toEqual([expect.stringMatching(/offers \+= 1\s*may change offers/)])
+    expect(await lines('assignment')).toEqual([])
 
     await page.getByRole('button', { name: 'sent by shop' }).press('Enter')
     expect(await title()).toBe('5000 ms · shop timer quote')

@@ -34,8 +34,6 @@ export interface InspectedStep {
   readonly earlier?: readonly StateChange[] | undefined
   /** The lines that have assigned fields. */
   readonly assignments: readonly (readonly [...place: Place, field: string])[]
-  /** The lines that may have changed a field in place or a variable, by their text. Without a field, the line may have handled the event. */
-  readonly guesses: readonly (readonly [...place: Place, field?: string])[]
 }
 
 export interface Inspected {

@@ -20,13 +20,6 @@ const SHORT = 140
 
 type Run = Pick<Explanation, 'trace' | 'wire' | 'run'> & Partial<Pick<Explanation, 'shown'>>
 
-const HANDLERS: Partial<Record<TraceEvent['kind'], string>> = {
-  start: 'start|constructor',
-  deliver: 'receive|serve',
-  timeout: 'timeout',
-  invoke: 'invoke',
-}
-
 /** Returns the data of the inspector. Of a long run, it has the steps nearest to a time, ms, and those that explain the violation. */
 export const inspected = (run: Run, moment: number, code: Code): Inspected =>
   new Inspection(run, moment, new Sources(code)).data()
@@ -121,13 +114,13 @@ class Inspection {
     const effects = step && this.effects.get(step)
     if (effects === undefined || effects.length > MOST_EFFECTS) return
     const effect = effects.length === MOST_EFFECTS ? { text: 'further effects are left out' } : effectOf()
-    if (effect) effects.push({ ...effect, places: stack && this.sources.placesOf(stack, step!.event.node!) })
+    if (effect) effects.push({ ...effect, places: stack && this.sources.placesOf(stack) })
   }
 
   private addAssignment(step: Step | undefined, { field, stack }: FieldWrite): void {
     if (step === undefined || !this.indexes.has(step)) return
     const own = this.assignments.get(step) ?? []
-    const place = own.length < MOST_EFFECTS && this.sources.placesOf(stack, step.event.node!).at(0)
+    const place = own.length < MOST_EFFECTS && this.sources.placesOf(stack).at(0)
     if (place) this.assignments.set(step, [...own, [...place, field]])
   }
 
@@ -187,33 +180,7 @@ class Inspection {
       cause: kind === 'invoke' ? undefined : this.indexes.get(received ? received.sender : cause),
       earlier: earlier.length === 0 ? undefined : indexed(earlier),
       assignments: this.assignments.get(step) ?? [],
-      guesses: this.guessesOf(step, kind === 'start' ? [] : changes),
     }
-  }
-
-  private guessesOf(step: Step, changes: ReturnType<typeof differences>): InspectedStep['guesses'] {
-    const { sources } = this
-    const { kind, node = '', payload } = step.event
-    const { fields = {} } = step
-    const assigned = this.assignments.get(step) ?? []
-    const near = [
-      ...this.effects.get(step)!.flatMap(({ places = [] }) => places),
-      ...assigned.map(([file, line]) => [file, line] as const),
-    ]
-    const name = step.received?.name ?? (typeof payload === 'string' ? payload : kind)
-    const handlers = HANDLERS[kind]
-    const heads = handlers && near.length === 0 ? sources.handlersOf(node, brief(name), handlers) : []
-    near.push(...heads)
-    const found = new Map<string, InspectedStep['guesses'][number]>()
-    for (const [path, text] of changes.slice(0, MOST_EFFECTS)) {
-      const [field] = path.split(/[.[]/)
-      if (assigned.some((one) => one[2] === field)) continue
-      // A setter would have seen an assignment to a public field.
-      const isWatched = this.context.trace.processes.assignments && field in fields && field[0] !== '#'
-      for (const place of sources.writersOf(node, path, text, near, Boolean(isWatched) && field !== path))
-        found.set(place.join(), [...place, field])
-    }
-    return [...found.values(), ...heads]
   }
 
   private valueOf(value: unknown, step: Step): number | undefined {

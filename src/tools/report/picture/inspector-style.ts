@@ -16,7 +16,7 @@ export const inspectorStyle = `
 .inspector .source h3 { position: sticky; top: 0; z-index: 1; padding: 2px 8px; border-bottom: 1px solid var(--line); background: var(--ground) }
 .inspector .source summary { padding: 3px 0 3px 46px; background: var(--ground); color: var(--soft) }
 .inspector .line { display: flex; border-left: 4px solid transparent; tab-size: 2 } .inspector .number { flex: none; width: 42px; padding-right: 10px; color: var(--soft); text-align: right; user-select: none }
-.inspector .line.effect { border-color: var(--accent); background: color-mix(in srgb, var(--accent) 12%, var(--card)) } .inspector .line.caller { border-color: var(--accent) } .inspector .line.assignment { border-color: var(--accent); background: var(--marked) } .inspector .line.guess { border-left: 4px dotted var(--soft) } .inspector .guess .code i { background: var(--marked); color: var(--ink) }
+.inspector .line.effect { border-color: var(--accent); background: color-mix(in srgb, var(--accent) 12%, var(--card)) } .inspector .line.caller { border-color: var(--accent) } .inspector .line.assignment { border-color: var(--accent); background: var(--marked) }
 .inspector :is(.effect, .assignment) .number { color: var(--ink) } .inspector .current .number { font-weight: bold; text-decoration: underline }
 .inspector .code i { display: inline-block; margin-left: 14px; padding: 0 6px; border-radius: 8px; background: var(--card); color: var(--accent); font: 11.5px/1.4 ui-sans-serif, system-ui, sans-serif; user-select: none }
 @media (max-width: 700px) { .inspector { grid-template: none / minmax(0, 1fr); height: auto !important } .inspector > [role=group] { max-height: 50vh } }

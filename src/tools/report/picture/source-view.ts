@@ -1,16 +1,16 @@
 import type { Inspected, InspectedStep, Place } from '../html/inspected-data.js'
 import { html, shortened } from './dom.js'
 
-/** The action of a step in a source line. All kinds but a guess are observed. */
+/** An observed action of a step in a source line. */
 interface Mark {
   readonly place: Place
-  readonly kind: 'assignment' | 'effect' | 'caller' | 'guess'
+  readonly kind: 'assignment' | 'effect' | 'caller'
   readonly text: string
   readonly field?: string | undefined
 }
 
 /** The numbers of lines that are shown before and after a marked line. */
-const AROUND = { assignment: [5, 2], effect: [5, 2], caller: [2, 1], guess: [2, 1] } as const
+const AROUND = { assignment: [5, 2], effect: [5, 2], caller: [2, 1] } as const
 
 /** Shows the lines of the user's files that belong to a step. The other lines are folded. */
 export class SourceView {
@@ -22,7 +22,7 @@ export class SourceView {
   ) {}
 
   /** @param path - the part of the state whose line is shown first */
-  show({ effects, assignments, guesses }: InspectedStep, path?: string): void {
+  show({ effects, assignments }: InspectedStep, path?: string): void {
     const { root, files } = this
     root.replaceChildren()
     this.rows.clear()
@@ -36,12 +36,6 @@ export class SourceView {
       ...effects.flatMap(({ text, places = [] }) =>
         places.map((place, i): Mark => ({ place, kind: i === 0 ? 'effect' : 'caller', text })),
       ),
-      ...guesses.map(([file, line, field]): Mark => ({
-        place: [file, line],
-        kind: 'guess',
-        text: field === undefined ? 'may handle it' : `may change ${field}`,
-        field,
-      })),
     ].filter(({ place }) => files[place[0]].text !== undefined)
     for (const file of new Set(marks.map(({ place }) => place[0])))
       this.showFile(
