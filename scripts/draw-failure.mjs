@@ -26,7 +26,7 @@ const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? 
 try {
   const page = await browser.newPage({ viewport: { width: WIDTH, height: 800 } })
   await page.goto(`file://${folder}/report.html`)
-  await page.addStyleTag({ content: 'main { padding: 0; max-width: none } .card { padding: 0; border: 0 }' })
+  await page.addStyleTag({ content: 'main, #picture { padding: 0 !important; border: 0 }' })
   await page.evaluate("dispatchEvent(new Event('resize'))")
   /** @type {{ svg: string, styles: string, height: number, title: string }} */
   const { svg, styles, height, title } = await page.evaluate(`(() => {
@@ -39,10 +39,11 @@ try {
       title: document.querySelector('.broken p').textContent,
     }
   })()`)
-  const style = `${styles.slice(styles.indexOf(':root'))} .ground { fill: var(--card) }`.replaceAll(
-    /\s+/g,
-    ' ',
-  )
+  const style =
+    `${styles.slice(styles.indexOf(':root'), styles.indexOf('.states {'))}${styles.slice(styles.indexOf('.notice {'), styles.indexOf('.steps {'))} .ground { fill: var(--card) }`.replaceAll(
+      /\s+/g,
+      ' ',
+    )
   const escaped = title.replaceAll('&', '&amp;').replaceAll('<', '&lt;')
   writeFileSync(
     `${root}docs/pictures/failure.svg`,

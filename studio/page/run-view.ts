@@ -4,7 +4,7 @@ import { stepsCard } from '../../src/tools/report/html/steps-card.js'
 import { grouped, html } from '../../src/tools/report/picture/dom.js'
 import { Moment } from '../../src/tools/report/picture/moment.js'
 import { Picture, type Picked } from '../../src/tools/report/picture/picture.js'
-import { linkRows } from '../../src/tools/report/picture/rows.js'
+import { onRowSelected } from '../../src/tools/report/picture/rows.js'
 import type { Ran } from '../engine/requests.js'
 
 export interface RunViewOptions {
@@ -53,6 +53,7 @@ export class RunView {
     const explained = html(root, 'div', 'explained')
     const card = html(explained, 'div', 'card')
     if (!compact) explained.insertAdjacentHTML('beforeend', stepsCard(story))
+    explained.querySelector('.toolbar')?.insertAdjacentHTML('beforebegin', '<div class="logs"></div>')
     const isShown = (type: string): boolean => !this.picture.hidden.has(type)
     this.moment = new Moment(details, story, {
       move: (at) => this.picture.select(at),
@@ -75,7 +76,13 @@ export class RunView {
       filter: () => this.moment.show(this.picture.at(), isShown),
     })
     this.moment.show(this.picture.at(), isShown)
-    linkRows(explained, this.picture)
+    const rows = [...explained.querySelectorAll<HTMLElement>('.list [data-at]')]
+    const first = rows.find((row) => Number(row.dataset.at) >= this.picture.window()[0])
+    explained.querySelector('.list')?.scrollTo(0, first?.offsetTop ?? 0)
+    onRowSelected(explained, (row) => {
+      this.picture.select(Number(row.dataset.at))
+      card.querySelector('.space-time')!.scrollIntoView({ behavior: 'smooth', block: 'nearest' })
+    })
   }
 
   /** Shows the details of this run, and not those of the other one. */

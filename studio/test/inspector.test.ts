@@ -51,12 +51,12 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
   let page: Page
   const problems: string[] = []
   const title = () => page.innerText('#step h2')
-  const lines = (kind: string) => page.locator(`#step .line.${kind} .code`).allInnerTexts()
+  const lines = (kind: string) => page.locator(`.source .line.${kind} .code`).allInnerTexts()
 
   beforeAll(async () => {
     const result = await withStates({ scenario: discounts }, await run(discounts, { seed: 0, quiet: true }))
     browser = await startBrowser()
-    page = await browser.newPage({ viewport: { width: 1280, height: 900 } })
+    page = await browser.newPage({ viewport: { width: 1440, height: 800 } })
     page.on('pageerror', ({ message }) => problems.push(message))
     await page.route('http://127.0.0.1/', (route) =>
       route.fulfill({ contentType: 'text/html', body: runReport(result) }),
@@ -85,9 +85,64 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
       expect.stringContaining('this.price += amount // </script><img src=x onerror=alert(1)>'),
     ])
     expect(await page.locator('img, .source b').count()).toBe(0)
-    expect(await page.innerText('.list [aria-current]')).toContain('← buyer discount')
+    expect(await page.innerText('.list [aria-current]')).toContain('discount')
     await page.getByRole('button', { name: 'undo jump' }).click()
     expect(await title()).toBe('5000 ms · shop timer quote')
+    expect(problems).toEqual([])
+  })
+
+  it('shows all panes and the marked line on one screen, and stacks them on a phone', async () => {
+    const pageSize = () => page.$eval('html', ({ scrollWidth, scrollHeight }) => [scrollWidth, scrollHeight])
+    expect(await pageSize()).toEqual([1440, 800])
+    for (const selector of ['.broken', '.list [aria-current]', '.space-time', '.fields', '.line.current']) {
+      const { y, height } = (await page.locator(selector).boundingBox())!
+      expect([selector, y >= 0 && height > 10 && y + height <= 800]).toEqual([selector, true])
+    }
+    expect(await page.locator('.line.current .keyword').first().innerText()).toBe('this')
+    await page.setViewportSize({ width: 390, height: 800 })
+    expect((await pageSize())[0]).toBe(390)
+    await page.setViewportSize({ width: 1440, height: 800 })
+  })
+
+  it('moves between steps with the arrow keys, within the rows that match the filter', async () => {
+    const rows = page.locator('.list [data-at]:visible')
+    await rows.last().click()
+    await page.keyboard.press('ArrowUp')
+    expect(await title()).toBe('5000 ms · shop timer quote')
+    await page.keyboard.press('ArrowDown')
+    expect(await title()).toMatch(/buyer receives quote from shop$/)
+
+    const count = await rows.count()
+    await page.getByLabel('Filter steps').fill('SHOP discount')
+    expect(await rows.allInnerTexts()).toSatisfy(
+      (texts: string[]) => texts.length > 0 && texts.every((text) => text.includes('discount')),
+    )
+    await page.keyboard.press('ArrowUp')
+    expect(await title()).toMatch(/shop receives discount from buyer$/)
+    await page.getByLabel('Filter steps').fill('no such text')
+    expect(await page.getByRole('status').innerText()).toBe(`0 of ${count} rows match.`)
+    await page.getByLabel('Filter steps').fill('')
+    expect(await rows.count()).toBe(count)
+  })
+
+  it('selects the same step after a reload, and still reads links with a time', async () => {
+    await page.getByLabel('all steps').check()
+    // Both nodes start at the same time.
+    for (const node of ['shop', 'buyer']) {
+      await page.locator('.list [data-at="0"] b:visible', { hasText: node }).click()
+      await page.reload()
+      expect(await title()).toMatch(`0 ms · ${node} `)
+      expect(await page.getByLabel('all steps').isChecked()).toBe(true)
+    }
+    await page.goto('http://127.0.0.1/#at=4990')
+    await expect.poll(title).toBe('5000 ms · shop timer quote')
+  })
+
+  it('shows one tab at a time, and returns to the source for a line', async () => {
+    await page.getByRole('button', { name: 'Plan' }).click()
+    expect([await page.isVisible('.plan'), await page.isVisible('.source')]).toEqual([true, false])
+    await page.locator('.to-source').first().click()
+    expect(await page.locator('.line.current:visible').innerText()).toContain('console.log(')
     expect(problems).toEqual([])
   })
 

@@ -99,7 +99,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     expect(await idle(page)).toMatch(/^Seed 22 fails: linearizable/)
     expect(await page.locator('#original .chain .band').getAttribute('d')).toMatch(/^M/)
     const last = page.locator('#original .steps .on-chain').last()
-    expect(await last.innerText()).toMatch(/c1\s+← n1 clientReply/)
+    expect(await last.innerText()).toMatch(/c1\s[^]*clientReply/)
     await change(page, /clientRequest · c1 → n1/, 'lose it')
     const changed = page.locator('#changed')
     expect(await changed.locator('> h2').innerText()).toMatch(/passed/)

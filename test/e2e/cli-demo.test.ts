@@ -18,6 +18,6 @@ it('finds a stale read of an isolated leader, and draws it', async () => {
   expect([lines.length <= 36, lines.slice(0, -1).filter(({ length }) => length > 100)]).toEqual([true, []])
   const replayed = await warm(['replay', /seedbed replay (\S+)/.exec(stdout)![1]], cwd)
   expect(replayed.stdout).toContain('reproduced: same digest, same violation')
-  expect(text(cwd, 'demo.html')).toMatch(/How it happened.*role candidate → leader.*class="on-chain"/)
+  expect(text(cwd, 'demo.html')).toMatch(/How it happened.*class="on-chain"/s)
   expect(code).toBe(0)
 })

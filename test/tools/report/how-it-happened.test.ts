@@ -14,8 +14,12 @@ import {
   type Scenario,
   variant,
 } from 'seedbed'
-import { decisiveLines, runReport } from 'seedbed/report'
-import { stepsOf, storyOf } from './story-of.js'
+import { runReport } from 'seedbed/report'
+import { explain } from '../../../src/tools/report/causes/explanation.js'
+import { rowsOf } from '../../../src/tools/report/causes/rows.js'
+import { escape } from '../../../src/tools/report/html/escape.js'
+import type { Inspected } from '../../../src/tools/report/html/inspected-data.js'
+import { allStepsOf, stepsOf, storyOf } from './story-of.js'
 
 type Message = { type: 'order' | 'charge' | 'charged' | 'ordered'; order: number }
 
@@ -129,24 +133,51 @@ const relay = (laps: number, faults: Fault[] = []) =>
     ],
   })
 
-const withoutTime = (line: string): string => line.replace(/^ *[\d.]+ m?s +/, '').replace(/ +/g, ' ')
-
 describe('"How it happened"', () => {
   it.each([chargesTwice, losesOrder, forgets, relay(100)])(
-    'has the rows of the terminal, and then the violation: $name',
+    'has the rows of the terminal: $name',
     async (of) => {
       const result = await traced(of)
-      const lines = decisiveLines(result, { width: Infinity, places: true })
+      const rows = rowsOf(explain(result)!, result.virtualMs)
       const html = runReport(result)
-      const folded = /\d+ of \d+ steps are folded/.exec(lines.at(-1)!)?.[0]
-      const steps = stepsOf(html)
-      expect(steps.slice(0, -1).map(withoutTime)).toEqual(
-        lines.slice(0, folded ? -1 : undefined).map(withoutTime),
+      expect(stepsOf(html)).toMatchObject(
+        rows.map(({ at, nodes, trigger, change }) => ({ at, nodes, trigger, change })),
       )
-      expect(steps.at(-1)).toMatch(`violation ${result.violations[0].check} `)
-      expect(storyOf(html).omitted).toBe(folded && `${folded}.`)
+      for (const { trigger, change } of rows)
+        for (const text of [trigger, change]) expect(html).toContain(escape(text))
     },
   )
+
+  it.each([
+    [100, /^$/],
+    [1_500, /^Long run: only 2,0\d\d steps/],
+  ])('has all steps with their senders, or says that some are missing: %i laps', async (laps, note) => {
+    const html = runReport(await traced(relay(laps)))
+    const { steps } = JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as Inspected
+    const all = allStepsOf(html)
+    const received = steps.filter(({ sentAt }) => sentAt !== undefined)
+    expect(all.note).toMatch(note)
+    expect(all.ids).toEqual(expect.arrayContaining(received.map(({ id }) => id)))
+    expect(received.every(({ cause }) => cause !== undefined)).toBe(all.note === '')
+  })
+
+  it('opens at the server step whose response reveals the violation to a client', async () => {
+    const wrong = variant(shop('answers', at(500).pause('shop').until(510)), {
+      name: 'wrong',
+      checks: [
+        {
+          name: 'no-orders',
+          monitor: () => ({
+            end: () => ({ verdict: 'fail', message: 'ordered', details: { operations: [0] } }),
+          }),
+        },
+      ],
+    })
+    const html = runReport(await traced(wrong))
+    const { steps } = JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as Inspected
+    const first = Number(/data-first-step="(\d+)"/.exec(html)![1])
+    expect(steps.find(({ id }) => id === first)).toMatchObject({ at: 25, node: 'shop' })
+  })
 
   it('marks and draws the chain from the order, through the wait for the timer, to the second charge', async () => {
     const html = runReport(await traced(chargesTwice))
@@ -158,7 +189,7 @@ describe('"How it happened"', () => {
       [115, 0, 115, 1, 120],
     ])
     expect(violation).toMatchObject({ at: 120, node: 'payments' })
-    expect(stepsOf(html, 'on-chain').map((row) => row.split(' ', 3).join(' '))).toEqual([
+    expect(stepsOf(html).flatMap((row) => (row.isOnChain ? `${row.at} ms ${row.nodes[0]}` : []))).toEqual([
       '10 ms c1',
       '15 ms shop',
       '115 ms shop',
@@ -228,7 +259,7 @@ describe('"How it happened"', () => {
     expect(result.virtualMs).toBeGreaterThan(40)
   })
 
-  it('stays short if the plan is dense, and the table of the plan is closed', async () => {
+  it('stays short if the plan is dense', async () => {
     const noise = Array.from({ length: 500 }, (_, i): Fault => ({
       fault: 'clog',
       from: ['n2'],
@@ -237,15 +268,14 @@ describe('"How it happened"', () => {
     }))
     const html = runReport(await traced(relay(200, noise)))
     expect(stepsOf(html).length).toBeLessThanOrEqual(73)
-    expect(html).toContain(
-      '<details class="card"><summary>500 faults</summary><p class="sub">These are the 300 nearest',
-    )
+    expect(html).toContain('<li>200 earlier faults</li>')
   })
 
   it('lists the faults and operations of a run without a violation', async () => {
     const html = runReport(await traced(shop('passes', at(500).crash('shop').until(510))))
     expect(html).toContain('<h2>What happened</h2>')
-    expect(stepsOf(html)).toEqual([
+    expect(allStepsOf(html).ids.length).toBeGreaterThan(5)
+    expect(stepsOf(html).map((row) => [row.at, 'ms', ...row.nodes, row.trigger].join(' '))).toEqual([
       '10 ms c1 {order: 7} → ok',
       '500 ms crash shop, until 510 ms',
       '510 ms shop restarted',

@@ -1,22 +1,16 @@
+import type { Story } from '../../../src/tools/report/html/story-data.js'
+
 /** The data of the picture in a report. */
 export function storyOf(html: string) {
-  return JSON.parse(/<script type="application\/json"[^>]*>([^<]*)</.exec(html)![1])
+  return JSON.parse(/<script type="application\/json" id="story">([^<]*)</.exec(html)![1])
 }
 
-/** The rows of "How it happened", as a reader sees them but without their numbers. */
-export function stepsOf(html: string, kind = ''): string[] {
-  const list = /<h2>(?:How it|What) happened<\/h2>(.*?)<\/table>/s.exec(html)![1]
-  return [...list.matchAll(/<tr [^>]*class="(.*?)">(.*?)<\/tr>/gs)]
-    .filter(([, classes]) => classes.includes(kind))
-    .map(([, , row]) =>
-      row
-        .replace(/<i .*?<\/i>|<.*?>/g, ' ')
-        .replace(/ +/g, ' ')
-        .trim()
-        .replaceAll('&lt;', '<')
-        .replaceAll('&gt;', '>')
-        .replaceAll('&quot;', '"')
-        .replaceAll('&#39;', "'")
-        .replaceAll('&amp;', '&'),
-    )
+/** The rows with which the table of steps opens. */
+export const stepsOf = (html: string): Story['steps'] => storyOf(html).steps
+
+/** The event ids of the rows of the switch "all steps", and the note above them. */
+export function allStepsOf(html: string): { ids: number[]; note: string } {
+  const [, note, rows] = /<tbody data-note="([^"]*)" hidden>(.*?)<\/tbody>/s.exec(html)!
+  const ids = [...rows.matchAll(/<tr [^>]*data-step="([\d ]+)"/g)].flatMap(([, own]) => own.split(' '))
+  return { ids: ids.map(Number), note }
 }

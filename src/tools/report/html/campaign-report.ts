@@ -2,6 +2,7 @@ import type { RunResult, RunVerdict } from '../../../runs/run/index.js'
 import type { Parameters } from '../../../runs/scenario/index.js'
 import type { CampaignResult, RunSummary } from '../../../runs/search/index.js'
 import { type Reason, reasonsOf, verdictOf } from '../../../runs/search/verdict.js'
+import { screenStyle } from '../picture/screen-style.js'
 import { brief } from '../values.js'
 import { escape } from './escape.js'
 import {
@@ -15,7 +16,7 @@ import {
   tile,
   verdictBadge,
 } from './page.js'
-import { runSection, runStyle, type RunReportOptions } from './run-report.js'
+import { runSection } from './run-report.js'
 
 const WIDTH = 1240
 const HEIGHT = 110
@@ -123,21 +124,27 @@ export function campaignReport({
       : runs === 1
         ? `seed ${grouped(from)}`
         : `seeds ${grouped(from)} to ${grouped(from + runs - 1)}`
-  // The story and the tables below show the failed runs.
+  // The story and the tables show the failed runs.
   const cards = reasons
     .filter(({ kind }) => kind !== 'violation' && kind !== 'outage')
     .map(
       ({ verdict, message }) =>
         `<div class="card broken"><b>${verdict === 'fail' ? 'never reached' : 'undecided'}</b><p>${escape(message)}</p></div>`,
     )
-  const body = `<h1>${escape(scenario)}${verdictBadge(verdict)}</h1>
-<p class="sub">${[escape(seeds), ...(mutant === undefined ? [] : [`with the mutant <b>${escape(mutant)}</b>`]), ...(set.length === 0 ? [] : [escape(set.join(' '))])].join(' · ')}</p>
-<div class="tiles">
+  const heading = `<h1>${escape(scenario)}${verdictBadge(verdict)}</h1>
+<p class="sub">${[escape(seeds), ...(mutant === undefined ? [] : [`with the mutant <b>${escape(mutant)}</b>`]), ...(set.length === 0 ? [] : [escape(set.join(' '))])].join(' · ')}</p>`
+  const options = {
+    source,
+    ...(command !== undefined && { command }),
+    ...(studio !== undefined && { studio }),
+  }
+  // These reasons may be the only cause of the verdict, so they come before the run.
+  const body = `${story === undefined ? heading + cards.join('') : runSection(story, heading + describeStory(story, result, shrunk) + cards.join(''), options)}
+<div class="tiles" id="campaign">
 ${tile(runs, runs === 1 ? 'run' : 'runs')}${tile(passed, 'passed')}${tile(failed, 'failed')}${tile(undecided, 'undecided')}
 ${tile(events, 'events')}${tile(`${grouped(virtualMs / 1000)} s`, 'virtual time')}${tile(operations.ok, 'operations answered')}
 </div>
-${cards.join('')}${causesTable(causes)}
-${story === undefined ? '' : storySection(story, shrunk, { source, ...(command !== undefined && { command }), ...(studio !== undefined && { studio }) })}
+${causesTable(causes)}
 <h2>Runs</h2>
 ${summaries.length === 0 ? '' : seedsChart(summaries)}
 <p class="sub">digest of all seeds in order <span class="digest">${escape(digests)}</span></p>
@@ -149,7 +156,7 @@ ${Object.keys(strategies).length < 2 ? '' : `<h2>Strategies</h2>${strategiesTabl
     `${scenario}, ${counted(runs, 'run')}`,
     body,
     story === undefined ? '' : script,
-    story && runStyle,
+    story && screenStyle,
   )
 }
 
@@ -182,12 +189,9 @@ function failuresTable({ failures }: CampaignResult): string {
   return `<h2>Failures</h2><div class="card"><table>${head}${rows.join('')}</table>${more}</div>`
 }
 
-function storySection(story: RunResult, shrunk = false, options: RunReportOptions = {}): string {
-  const first = shrunk
-    ? 'the first that failed, with only the faults and operations it needs'
-    : 'the first that failed'
-  const why = story.verdict === 'fail' ? first : 'the most eventful of them'
-  return `<h2>Seed ${story.seed}, ${why} ${verdictBadge(story.verdict)}</h2>
-<p class="sub">digest <span class="digest">${escape(story.digest)}</span></p>
-${runSection(story, options)}`
+/** Says which run of the campaign the first screen shows, and links to the totals below it. */
+function describeStory(story: RunResult, { runs, failed }: CampaignResult, shrunk = false): string {
+  const first = `the first that failed${shrunk ? ', shrunk' : ''}`
+  const why = story.verdict === 'fail' ? first : `the most eventful of them (${story.verdict})`
+  return `<a href="#campaign">${grouped(failed)} of ${counted(runs, 'run')} failed</a><p>Seed ${story.seed}, ${why}</p>`
 }

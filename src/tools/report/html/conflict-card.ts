@@ -3,7 +3,6 @@ import { scalarsOf } from '../causes/changes.js'
 import { plain } from '../values.js'
 import { escape } from './escape.js'
 import { time } from './numbers.js'
-import { leadsTo } from './steps-card.js'
 
 /** The largest number of notes that still make a conflict. */
 const MOST = 4
@@ -43,7 +42,7 @@ export function conflictCard({ run, violation }: Explanation): string {
   if (distinct.size < 2 || distinct.size > MOST) return ''
   const rows = [...distinct.values()].map(
     ({ event: { id, at, node }, name, data }) =>
-      `<tr ${leadsTo(at, at)} data-step="${id}"><td class="number">${time(at)}</td><td><b>${escape(node!)}</b> notes ${escape(`${name} ${plain(data, 200)}`)}</td></tr>`,
+      `<tr data-at="${at}" data-step="${id}" tabindex="0"><td class="number">${time(at)}</td><td><b>${escape(node!)}</b> notes ${escape(`${name} ${plain(data, 200)}`)}</td></tr>`,
   )
-  return `<div class="card broken" id="conflict"><table class="wide-last"><tr><th colspan="2">The notes that the violation names</th></tr>${rows.join('')}</table></div>`
+  return `<h3>The notes that the violation names</h3><table id="conflict" class="wide-last">${rows.join('')}</table>`
 }

@@ -14,21 +14,25 @@ export function eventfulSteps(story: Omit<Story, keyof Steps>): Steps {
   const all = [
     ...faults.map(({ from, to, text }) => ({
       at: from,
-      who: '',
-      text: to > from && to < end ? `${text}, until ${time(to)}` : text,
+      nodes: [],
+      trigger: to > from && to < end ? `${text}, until ${time(to)}` : text,
     })),
     ...marks
       .filter(({ kind, at, node }) => (kind === 'crash' && !isPlanned(at, nodes[node])) || kind === 'start')
-      .map(({ at, node, text }) => ({ at, who: nodes[node], text })),
+      .map(({ at, node, text }) => ({ at, nodes: [nodes[node]], trigger: text })),
     ...spans
       .filter(({ kind }) => kind === 'leads')
-      .map(({ from, node, text }) => ({ at: from, who: nodes[node], text: `becomes ${brief(text, 40)}` })),
+      .map(({ from, node, text }) => ({
+        at: from,
+        nodes: [nodes[node]],
+        trigger: `becomes ${brief(text, 40)}`,
+      })),
     ...operations
       .filter(({ probe }) => asked <= MOST_EVENTFUL && probe !== true)
       .map(({ from, to, node, text }) => ({
         at: from,
-        who: nodes[node] ?? '',
-        text: to === undefined ? `${text}, never answered` : text,
+        nodes: node < 0 ? [] : [nodes[node]],
+        trigger: to === undefined ? `${text}, never answered` : text,
       })),
   ]
   const steps = nearest(all, MOST_EVENTFUL, ({ at }) => Math.abs(at - moment)).toSorted((a, b) => a.at - b.at)

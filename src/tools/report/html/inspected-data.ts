@@ -28,6 +28,10 @@ export interface InspectedStep {
   readonly value?: number | undefined
   /** The step that has sent its message or set its timer. */
   readonly cause?: number | undefined
+  /** The time at which its message was sent, ms. */
+  readonly sentAt?: number | undefined
+  /** The source line that its row in the table of steps names. */
+  readonly line?: { readonly file: string; readonly line: number } | undefined
   readonly effects: readonly Effect[]
   readonly changes: readonly StateChange[]
   /** The changes by the omitted steps before it. */

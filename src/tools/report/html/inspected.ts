@@ -3,7 +3,7 @@ import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { Call, Fields, FieldWrite, ProcessLog } from '../../../engine/trace/process-log.js'
 import type { Explanation } from '../causes/explanation.js'
 import type { Message, Step, Write } from '../causes/steps.js'
-import { messageContent, messageName } from '../messages.js'
+import { isOfConnection, messageContent, messageName } from '../messages.js'
 import { logText } from '../text/log-text.js'
 import { eventText } from '../text/trace-lines.js'
 import { brief, nearest } from '../values.js'
@@ -11,18 +11,22 @@ import type { Effect, Inspected, InspectedStep, StateChange } from './inspected-
 import { type Code, Sources } from './sources.js'
 import { differences, wholeText } from './whole-values.js'
 
-/** The largest number of steps, besides those that explain a violation, and of effects in each. */
+/** The largest number of steps, besides those that explain a violation; of their senders; and of effects in each step. */
 const MOST_STEPS = 1_000
 const MOST_EFFECTS = 200
 /** The largest number of characters of all values. Beyond it, only the steps that explain a violation have whole values. */
 const MOST_CHARACTERS = 1_000_000
 const SHORT = 140
 
-type Run = Pick<Explanation, 'trace' | 'wire' | 'run'> & Partial<Pick<Explanation, 'shown'>>
+type Run = Pick<Explanation, 'trace' | 'wire' | 'run'> & Partial<Pick<Explanation, 'shown' | 'lineOf'>>
 
 /** Returns the data of the inspector. Of a long run, it has the steps nearest to a time, ms, and those that explain the violation. */
 export const inspected = (run: Run, moment: number, code: Code): Inspected =>
   new Inspection(run, moment, new Sources(code)).data()
+
+/** Returns whether an event of a host is a TCP segment, a message to itself, or a write without a line of the user's code. */
+const isInternalToHost = ({ kind, node, peer, payload }: TraceEvent, stack: Call['stack']): boolean =>
+  kind === 'send' ? isOfConnection(payload) || peer === node : kind === 'write' && stack === undefined
 
 class Inspection {
   private readonly all: readonly Step[]
@@ -46,7 +50,11 @@ class Inspection {
     this.all = run.all.filter(({ event }) => event.node !== undefined)
     this.decisive = new Set([...shown, ...shown.map(({ cause }) => cause)])
     const near = new Set(nearest(this.all, MOST_STEPS, ({ event }) => Math.abs(event.at - moment)))
-    const kept = this.all.filter((step) => near.has(step) || this.decisive.has(step))
+    const wanted = new Set([...this.decisive, ...near])
+    const limit = wanted.size + MOST_STEPS
+    // The loop also visits the senders that it adds, so a reader can follow messages back to a timer or a client.
+    for (const step of wanted) if (step?.received && wanted.size < limit) wanted.add(step.received.sender)
+    const kept = this.all.filter((step) => wanted.has(step))
     this.indexes = new Map(kept.map((step, index) => [step, index]))
     for (const step of kept) this.effects.set(step, [])
     for (const { sent } of kept) for (const one of sent) this.messages.set(one.arrival?.cause, one)
@@ -100,13 +108,13 @@ class Inspection {
       if (this.all[step]?.event.id === event.id) current.set(event.node, this.all[step++])
       const owner = current.get(event.node)
       for (; assignments[write]?.event === event.id; write++) this.addAssignment(owner, assignments[write])
-      if (!run.hosts.has(event.node) || !['send', 'write'].includes(event.kind))
+      if (!run.hosts.has(event.node) || !isInternalToHost(event, stack))
         this.add(owner, stack, () => this.effectOf(event, owner!))
     }
     catchUp(Infinity)
     // A program sends segments. Its step has them as whole messages.
     for (const one of this.effects.keys())
-      for (const message of run.hosts.has(one.event.node) ? one.sent : [])
+      for (const message of one.sent.filter(({ isOfProgram }) => isOfProgram))
         this.add(one, undefined, () => this.sending(one, message))
   }
 
@@ -178,6 +186,8 @@ class Inspection {
         ? this.indexOf(received.name, step)
         : this.valueOf(kind === 'invoke' ? event.payload : received?.content, step),
       cause: kind === 'invoke' ? undefined : this.indexes.get(received ? received.sender : cause),
+      sentAt: received?.sentAt,
+      line: this.context.lineOf?.(step),
       earlier: earlier.length === 0 ? undefined : indexed(earlier),
       assignments: this.assignments.get(step) ?? [],
     }

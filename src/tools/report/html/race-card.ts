@@ -12,7 +12,7 @@ export function raceCard(result: RunResult): string {
     const who = `${side === 0 ? '' : ' class="second"'} data-who="${escape(race.units[side].client)}"`
     const cell = `<td${who}><code>${escape(sql)}</code>${outcome === '' ? '' : `<br><span class="sub">→ ${escape(outcome)}</span>`}</td>`
     const cells = side === 0 ? `${cell}<td></td>` : `<td></td>${cell}`
-    return `<tr data-at="${at}" data-until="${at}" tabindex="0"><td class="number time">${time(at)}</td>${cells}</tr>`
+    return `<tr data-at="${at}" tabindex="0"><td class="number time">${time(at)}</td>${cells}</tr>`
   })
-  return `<h2>The race</h2><div class="card"><p>${escape(race.text)}</p><table class="race"><tr><th></th>${titles}</tr>${rows.join('')}</table></div>`
+  return `<p>${escape(race.text)}</p><table class="race"><tr><th></th>${titles}</tr>${rows.join('')}</table>`
 }

@@ -1,86 +1,101 @@
-import { describeEffect } from '../../../engine/faults/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { explain, stepsOf } from '../causes/explanation.js'
-import { inspectorStyle } from '../picture/inspector-style.js'
+import { describePlan } from '../../../runs/search/shrink/describe-plan.js'
+import { explain, type Explanation, stepsOf } from '../causes/explanation.js'
+import { screenStyle } from '../picture/screen-style.js'
 import { inspected } from './inspected.js'
+import type { Inspected } from './inspected-data.js'
 import { codeOnDisk } from './sources.js'
 import { conflictCard } from './conflict-card.js'
 import { escape } from './escape.js'
-import { counted, embedded, faultsTable, grouped, page, script, tile, time, verdictBadge } from './page.js'
+import { counted, embedded, faultsTable, grouped, page, script, time, verdictBadge } from './page.js'
 import { raceCard } from './race-card.js'
-import { leadsTo, stepsCard } from './steps-card.js'
+import { stepsCard } from './steps-card.js'
 import { storyOf } from './story.js'
 import type { Story } from './story-data.js'
-import { explained } from './story-steps.js'
+import { explained, listAllSteps } from './story-steps.js'
 import { successesCard } from './successes-card.js'
 import { viewsCard } from './views-card.js'
-import { nearest } from '../values.js'
 
-/** Returns the picture of one run, and its plan. The script of the page draws the picture. */
-export function runSection(result: RunResult, options: RunReportOptions = {}): string {
+/**
+ * Returns one screen with the violation, the steps, the diagram and the inspector of a run. The script of the page fills the last two.
+ *
+ * @param heading - the HTML with which the header begins
+ */
+export function runSection(result: RunResult, heading: string, options: RunReportOptions): string {
   const { command, around, studio, source = true } = options
   const story = storyOf(result, explained(result), around)
   const explanation = explain(result)
-  const steps = inspected(explanation ?? stepsOf(result), story.moment, codeOnDisk(source))
-  // The picture comes first, so that the violation is visible without scrolling.
-  return `${brokenCard(result)}
-${explanation ? conflictCard(explanation) : ''}
-${successesCard(result)}
-${raceCard(result)}
-${studio === undefined ? '' : studioLink(result, studio)}
-<div class="explained">
-<div id="picture" class="card"></div>
-${stepsCard(story)}
-<div id="step" class="card"></div>
-</div>
-${viewsCard(result)}
-<div id="moment"></div>
-<h2>Operations</h2>
-${operationsTable(story)}
-<h2>Faults planned</h2>
-${planTable(result, story)}
+  const context = explanation ?? stepsOf(result)
+  const data = inspected(context, story.moment, codeOnDisk(source))
+  const total = context.run.all.filter(({ event }) => event.node !== undefined).length
+  const isComplete = data.steps.length === total && context.trace.gaps.length === 0
+  const all = {
+    steps: explanation ? listAllSteps(result, data) : listInspectedSteps(data),
+    omitted: isComplete
+      ? ''
+      : `Long run: only ${grouped(data.steps.length)} steps, most near ${time(story.moment)}.`,
+  }
+  const first = explanation && around === undefined ? findAnsweringStep(explanation, story) : undefined
+  const panels = {
+    Source: '<div class="source"></div>',
+    Race: raceCard(result),
+    Violation: (explanation ? conflictCard(explanation) : '') + successesCard(result) + viewsCard(result),
+    Nodes: `<div class="logs"></div><div id="moment"${isComplete ? ' class="states-only"' : ''}></div>`,
+    Plan: planPanel(result),
+  }
+  return `<div class="screen" data-first-step="${first ?? ''}">
+<header>${heading}<p class="sub">digest <span class="digest">${escape(result.digest)}</span></p>${studio === undefined ? '' : studioLink(result, studio)}</header>
+${violationCard(result)}
+<div class="panes"><div>${stepsCard(story, all)}<div id="picture" class="card"></div></div>
+<div><div id="step" class="card"></div>${tabsCard(panels)}</div></div></div>
 ${embedded('story', { ...story, numbers: undefined, ...(command !== undefined && { command }) })}
-${embedded('inspected', steps)}`
+${embedded('inspected', data)}`
 }
 
-/** The style that `runSection` needs besides that of each page. The list of steps stays in view beside the picture and the inspector. */
-export const runStyle = `${inspectorStyle}
-#step { height: min(640px, 100vh - 24px); margin-top: 12px; scroll-margin: 12px } #step[hidden] { display: none }
-.list tr[aria-current] { background: color-mix(in srgb, var(--accent) 9%, transparent) } .list tr[aria-current] td.time { color: var(--ink) }
-@media (min-width: 1100px) { .explained .steps { grid-area: 1 / 2 / 3 } .explained .steps > div { position: sticky; inset: 12px 0 auto; max-height: calc(100vh - 24px) } }
-`
+/** Returns the rows of a run without a violation, which has no explanation. */
+const listInspectedSteps = ({ steps }: Inspected): Story['steps'] =>
+  steps.map(({ id, at, node, title, effects }) => ({
+    ...{ at, ids: [id], nodes: [node], trigger: title },
+    change: effects.map(({ text }) => text).join(' · '),
+  }))
 
-/** Rounds to a microsecond, the unit of virtual time. */
-const rounded = (at: number): number => Math.round(at * 1000) / 1000
+/** Returns the id of the server step whose response has shown the violation to a client. An error that the client throws is its own. */
+function findAnsweringStep({ run, violation }: Explanation, story: Story): number | undefined {
+  const { at, node } = story.violation!
+  if (node === undefined || run.serverIds.has(node) || violation.stack !== undefined) return undefined
+  const sender = run.all.findLast(({ event }) => event.node === node && event.at <= at)?.received?.sender
+  return run.serverIds.has(sender?.event.node) ? sender!.event.id : undefined
+}
 
-const MOST_OPERATIONS = 300
-
-function operationsTable({ operations, nodes, asked, moment }: Story): string {
-  if (operations.length === 0) return '<p class="sub">no client asked for anything</p>'
-  const shown = nearest(operations, MOST_OPERATIONS, ({ from, bad }) => (bad ? -1 : Math.abs(from - moment)))
-  const rows = shown.map(
-    ({ from, to, node, text, bad }) =>
-      `<tr ${leadsTo(from, to ?? from)}><td class="number">${rounded(from)}</td><td class="number">${to === undefined ? 'never' : rounded(to)}</td>` +
-      `<td>${escape(nodes[node] ?? '')}</td><td${bad ? ' class="never"' : ''}>${escape(text)}</td></tr>`,
+/** Returns a tab for each panel that has content. */
+function tabsCard(panels: Readonly<Record<string, string>>): string {
+  const filled = Object.entries(panels).filter(([, content]) => content !== '')
+  const buttons = filled.map(([name]) => `<button type="button">${name}</button>`)
+  const contents = filled.map(
+    ([name, content]) => `<div class="panel" role="group" aria-label="${name}" tabindex="0">${content}</div>`,
   )
-  const more =
-    shown.length === asked
-      ? ''
-      : `<p class="sub">These are the ${shown.length} nearest to ${time(moment)}; the picture has ${grouped(operations.length)}.</p>`
-  const head =
-    '<tr><th class="number">asked, ms</th><th class="number">answered</th><th>client</th><th>operation</th></tr>'
-  return `<details class="card"${operations.length > 40 ? '' : ' open'}><summary>${counted(asked, 'operation')}</summary>${more}<table class="wide-last">${head}${rows.join('')}</table></details>`
+  return `<div class="tabs card"><nav aria-label="Details">${buttons.join('')}</nav>${contents.join('')}</div>`
+}
+
+/** The maximum number of lines for each of faults, operations and decisions. */
+const MOST_PLAN_LINES = 300
+
+function planPanel({ plan, events, virtualMs, history, reached, faults }: RunResult): string {
+  const answered = history.filter(({ outcome }) => outcome === 'ok').length
+  const lines = describePlan(plan, { most: MOST_PLAN_LINES }).map((line) => `<li>${escape(line)}</li>`)
+  return `<p class="sub">${counted(events, 'event')} in ${time(virtualMs)} · ${grouped(answered)} of ${counted(history.length, 'operation')} answered · ${counted(reached.length, 'state')} reached</p>
+<ul class="plan">${lines.join('')}</ul>${Object.keys(faults).length === 0 ? '' : faultsTable(faults)}`
 }
 
 /** Returns a link that opens the run in the studio. The script of the page adds the run to the address. */
 function studioLink(result: RunResult, studio: string): string {
   const { scenario, mutant, seed, parameters, plan, digest } = result
   const subject = { scenario, seed, parameters, plan, ...(mutant !== undefined && { mutant }) }
-  return `<p class="sub"><a id="studio" href="${escape(studio)}">Change this run in the studio</a></p>${embedded('run', { digest, subject, changes: [] })}`
+  return `<a id="studio" href="${escape(studio)}">Change this run in the studio</a>${embedded('run', { digest, subject, changes: [] })}`
 }
 
-/** Returns the violation as a sentence. */
-function brokenCard({ violations, undecided }: RunResult): string {
+/** Returns the violations and the reasons why checks are undecided. */
+function violationCard({ violations, undecided }: RunResult): string {
   const broken = violations.map(({ check, message, at, node, stack, waiting }) => {
     const when =
       at === undefined
@@ -89,39 +104,15 @@ function brokenCard({ violations, undecided }: RunResult): string {
     const calls = [stack, waiting?.join('\n')]
       .map((text) => (text === undefined ? '' : `<pre class="sub">${escape(text)}</pre>`))
       .join('')
-    return `<div class="card broken"><b>${escape(check)}</b><p>${escape(message)}</p>${calls}<p class="sub">${escape(when)}</p></div>`
+    return `<div><b>${escape(check)}</b> <p>${escape(message)}</p> <span class="sub">${escape(when)}</span>${calls}</div>`
   })
-  const open = undecided.map(
-    (reason) => `<div class="card broken"><b>undecided</b><p>${escape(reason)}</p></div>`,
-  )
-  return [...broken, ...open].join('\n')
-}
-
-/** The largest number of faults in a table that is open at first, and in any table. */
-const MOST_FAULTS = { open: 40, listed: 300 }
-
-function planTable({ plan }: RunResult, { end, moment }: Story): string {
-  const inOrder = plan.faults.toSorted((a, b) => a.at - b.at)
-  const shown = nearest(inOrder, MOST_FAULTS.listed, ({ at }) => Math.abs(at - moment))
-  const rows = shown.map((fault) => {
-    const until = fault.until ?? end
-    return (
-      `<tr ${leadsTo(fault.at, Math.min(until, end))}><td class="number">${fault.at}</td>` +
-      `<td class="number">${fault.until ?? ''}</td><td>${escape(describeEffect(fault))}</td></tr>`
-    )
-  })
-  const head = '<tr><th class="number">at, ms</th><th class="number">until</th><th>fault</th></tr>'
-  const faults =
-    rows.length === 0
-      ? `<p class="sub">no faults${plan.storyEnd === undefined ? '' : ' besides those of the story'}</p>`
-      : `<table class="wide-last">${head}${rows.join('')}</table>`
-  const operations = `<p class="sub">${counted(plan.operations.length, 'operation')} of clients planned</p>`
-  if (inOrder.length <= MOST_FAULTS.open) return `<div class="card">${faults}${operations}</div>`
-  const more =
-    shown.length === inOrder.length
-      ? ''
-      : `<p class="sub">These are the ${shown.length} nearest to ${time(moment)}.</p>`
-  return `<details class="card"><summary>${counted(inOrder.length, 'fault')}</summary>${more}${faults}${operations}</details>`
+  const all = [
+    ...broken,
+    ...undecided.map((reason) => `<div><b>undecided</b> <p>${escape(reason)}</p></div>`),
+  ]
+  return all.length === 0
+    ? ''
+    : `<div class="card broken" role="group" aria-label="Violation" tabindex="0">${all.join('')}</div>`
 }
 
 /** Options of `runReport`. @public */
@@ -156,17 +147,8 @@ export interface RunReportOptions {
  * @public
  */
 export function runReport(result: RunResult, options: RunReportOptions = {}): string {
-  const { scenario, seed, mutant, verdict, digest, events, virtualMs, history, faults, reached } = result
+  const { scenario, seed, mutant, verdict } = result
   const title = `${scenario}, seed ${seed}`
-  const answered = history.filter(({ outcome }) => outcome === 'ok').length
-  const body = `<h1>${escape(title)}${verdictBadge(verdict)}</h1>
-<p class="sub">${mutant === undefined ? '' : `with the mutant <b>${escape(mutant)}</b> · `}digest <span class="digest">${escape(digest)}</span></p>
-${runSection(result, options)}
-<div class="tiles">
-${tile(events, 'events')}${tile(`${Math.round(virtualMs) / 1000} s`, 'virtual time')}
-${tile(answered, `of ${counted(history.length, 'operation')} answered`)}${tile(reached.length, reached.length === 1 ? 'state reached' : 'states reached')}
-</div>
-<h2>Faults</h2>
-${faultsTable(faults)}`
-  return page(title, body, script, runStyle)
+  const heading = `<h1>${escape(title)}${verdictBadge(verdict)}</h1>${mutant === undefined ? '' : `<p class="sub">with the mutant <b>${escape(mutant)}</b></p>`}`
+  return page(title, runSection(result, heading, options), script, screenStyle)
 }

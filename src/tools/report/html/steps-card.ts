@@ -1,35 +1,36 @@
-import { brief } from '../values.js'
 import { escape } from './escape.js'
-import { time } from './numbers.js'
-import type { Story } from './story-data.js'
+import type { Step, Story } from './story-data.js'
 
-/** Returns the steps that led to the violation, followed by the violation. */
-export function stepsCard({ steps, omitted, violation }: Story): string {
-  const rows = steps.map(({ at, who, text, number, isOnChain, id }) => {
-    const sign = number === undefined ? '' : `<i class="number">${number}</i>`
-    return row(at, `${sign}${time(at)} <b>${escape(who)}</b>`, text, isOnChain === true ? 'on-chain' : '', id)
-  })
-  if (violation !== undefined)
-    rows.push(
-      row(
-        violation.at,
-        `violation <b>${escape(violation.check)}</b>`,
-        brief(violation.message, 160),
-        'violated',
-      ),
-    )
-  if (rows.length === 0) return ''
-  const title = violation === undefined ? 'What happened' : 'How it happened'
-  const notes = [steps.some(({ isOnChain }) => isOnChain) && 'A bar marks the causal chain.', omitted].filter(
-    Boolean,
+const CONTROLS = `<input type="search" placeholder="Filter" aria-label="Filter steps"><label><input type="checkbox"> all steps</label>`
+const HEAD = `<thead><tr>${['ms', 'node', 'trigger', 'change', 'source'].map((name) => `<th>${name}</th>`).join('')}</tr></thead>`
+
+/**
+ * Returns the table of the steps that led to the violation.
+ *
+ * @param all - the rows for the switch "all steps". Without them, the table has no switch and no filter
+ */
+export function stepsCard(story: Story, all?: Pick<Story, 'steps' | 'omitted'>): string {
+  if (story.steps.length === 0 && all === undefined) return ''
+  const title = story.violation === undefined ? 'What happened' : 'How it happened'
+  const bodies = (all ? [story, all] : [story]).map(
+    ({ steps, omitted = '' }, i) =>
+      `<tbody data-note="${escape(omitted)}"${i === 0 ? '' : ' hidden'}>${steps.map(formatRow).join('')}</tbody>`,
   )
-  const rest = notes.length === 0 ? '' : `<p class="sub">${escape(notes.join(' '))}</p>`
-  return `<div class="steps"><div class="card"><div class="logs"></div><h2>${title}</h2><div class="list"><table>${rows.join('')}</table></div>${rest}</div></div>`
+  return `<div class="steps"><div class="card"><div class="toolbar"><h2>${title}</h2><span class="sub" role="status">${escape(story.omitted ?? '')}</span>${all ? CONTROLS : ''}</div>
+<div class="list"><table>${HEAD}${bodies.join('')}</table></div></div></div>`
 }
 
-const row = (at: number, head: string, text: string, kind: string, id?: number): string =>
-  `<tr ${leadsTo(at, at)}${id === undefined ? '' : ` data-step="${id}"`} class="${kind}"><td class="time">${head}</td><td>${escape(text)}</td></tr>`
-
-/** Returns the attributes of a row that shows its time in the picture. */
-export const leadsTo = (from: number, to: number): string =>
-  `data-at="${from}" data-until="${to}" tabindex="0"`
+function formatRow(step: Step): string {
+  const { at, nodes, trigger, change = '', source = '', ids = [], number, isOnChain, isViolating } = step
+  const classes = [isOnChain && 'on-chain', isViolating && 'violated'].filter(Boolean).join(' ')
+  const mark = isViolating ? '<i role="img" aria-label="violating step">✗</i>' : ''
+  const badge = number === undefined ? '' : `<i class="number">${number}</i>`
+  const names = nodes.map((node, i) => `<b data-step="${ids[i] ?? ''}">${escape(node)}</b>`).join(' ')
+  const cells = [
+    `<td class="time">${badge}${mark}${Math.round(at * 1000) / 1000}</td><td class="nodes">${names}</td>`,
+    `<td class="trigger"${change === '' ? ' colspan="2"' : ''}>${escape(trigger)}</td>`,
+    change === '' ? '' : `<td class="change"><div>${escape(change)}</div></td>`,
+    `<td class="place">${escape(source)}</td>`,
+  ]
+  return `<tr data-at="${at}" data-step="${ids.join(' ')}" tabindex="0" class="${classes}">${cells.join('')}</tr>`
+}

@@ -15,13 +15,16 @@ export type NoteLine = readonly [at: number, node: number, text: string]
 /** One step on the way to the violation, or an event of a run that passed. */
 export interface Step {
   readonly at: number
-  /** The names of its nodes. */
-  readonly who: string
-  readonly text: string
-  /** The id of its first event, if it is one step. */
-  readonly id?: number
+  readonly nodes: readonly string[]
+  readonly trigger: string
+  readonly change?: string
+  /** Its source line, such as `raft.ts:86`. */
+  readonly source?: string | undefined
+  /** For each node, the id of the first event of its step. A fault has one id and no node. Absent if the row is no step. */
+  readonly ids?: readonly number[] | undefined
+  readonly isViolating?: boolean | undefined
   /** Whether it leads directly to the violation. */
-  readonly isOnChain?: boolean
+  readonly isOnChain?: boolean | undefined
   /** Its number in the list and in the picture. Only the most important steps have one, and the following fields. */
   readonly number?: number
   /** The lane of its node. */

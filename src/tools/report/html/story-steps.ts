@@ -1,11 +1,12 @@
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { explain, type Explanation } from '../causes/explanation.js'
-import { rowsOf } from '../causes/rows.js'
+import { type Row, rowsOf } from '../causes/rows.js'
 import type { Step } from '../causes/steps.js'
 import { namedOperations } from '../operations.js'
 import type { Steps } from './eventful-steps.js'
 import { violatingOperations } from './focus.js'
+import type { Inspected } from './inspected-data.js'
 import { grouped } from './numbers.js'
 import { stallOf } from './stall.js'
 import type { ChainLink, Story } from './story-data.js'
@@ -54,35 +55,49 @@ function explainedSteps(
       .slice(-MOST_NUMBERED),
   ])
   const numbers = onLanes.filter((step) => numbered.has(step))
-  // One row stands for all receivers of a broadcast, and any of them may be on the chain.
-  const isOnChain = (step: Step, count: number): boolean =>
-    shown.slice(shown.indexOf(step), shown.indexOf(step) + (count || 1)).some((one) => onChain.has(one))
-  const steps = rows.map(({ at, nodes: who, trigger, change, step }) => {
-    const row = { at, who: who.join(' '), text: [trigger, change].filter(Boolean).join(' ⇒ ') }
-    if (step === undefined) return row
+  const steps = rows.map((row) => {
+    const { step } = row
+    if (step === undefined || !numbered.has(step)) return toTableRow(row, shown, onChain)
     const message = messageOf(step.received?.arrival)
-    const place = { node: nodes.indexOf(who[0]), ...(message !== undefined && { message }) }
-    return {
-      ...row,
-      id: step.event.id,
-      ...(isOnChain(step, who.length) && { isOnChain: true }),
-      ...(numbered.has(step) && { number: numbers.indexOf(step) + 1, ...place }),
-    }
+    const place = { node: nodes.indexOf(row.nodes[0]), ...(message !== undefined && { message }) }
+    return { ...toTableRow(row, shown, onChain), number: numbers.indexOf(step) + 1, ...place }
   })
   const chain = [...onChain].sort((a, b) => a.event.id - b.event.id).slice(-MOST_LINKS)
   const arrivals = [
     ...[...chain, ...numbers].map(({ received }) => received?.arrival),
     ...numbers.flatMap(lossesOf),
   ]
-  const folded = listed.length - shown.length
   return {
     steps,
-    ...(folded > 0 && {
-      omitted: `${grouped(folded)} of ${grouped(listed.length)} steps are folded.`,
+    ...(listed.length > shown.length && {
+      omitted: `${grouped(shown.length)} of ${grouped(listed.length)} steps are shown.`,
     }),
     chain: chain.flatMap((step) => linkTo(step, nodes)),
     decisive: [...new Set(arrivals.flatMap((arrival) => messageOf(arrival) ?? []))],
   }
+}
+
+/** Converts a row to plain data. One row stands for all receivers of a broadcast, and any of them may be on the chain. */
+function toTableRow(row: Row, shown: readonly Step[], chain: ReadonlySet<Step>): Story['steps'][number] {
+  const { at, nodes, trigger, change, place, isViolating, step } = row
+  const nextStepOf = (node: string): Step | undefined =>
+    shown.find(({ event }) => event.node === node && event.id > step!.event.id)
+  const steps = step && [step, ...nodes.slice(1).map((node) => nextStepOf(node) ?? step)]
+  return {
+    ...{ at, nodes, trigger, change, isViolating },
+    source: place && `${place.file}:${place.line}`,
+    ids: steps?.map(({ event }) => event.id),
+    isOnChain: steps?.some((one) => chain.has(one)),
+  }
+}
+
+/** Returns the rows of all steps of a failure that the inspector has, with the faults between them. */
+export function listAllSteps(result: RunResult, { steps }: Inspected): Story['steps'] {
+  const explanation = explain(result, { whole: Infinity, most: Infinity })!
+  const ids = new Set(steps.map(({ id }) => id))
+  const shown = explanation.shown.filter(({ event }) => event.node === undefined || ids.has(event.id))
+  const chain = chainOf(explanation)
+  return rowsOf({ ...explanation, shown }, result.virtualMs).map((row) => toTableRow(row, shown, chain))
 }
 
 /** Returns the causal chain. If the violation names one operation and has no step of its own, the chain leads to the end of that operation. */

@@ -4,7 +4,7 @@ import { time } from './page.js'
 
 /** The number of bars before and after the end of the faults, and the size of the plot in its own units. */
 const BARS = 30
-const WIDTH = 1200
+const WIDTH = 600
 const HEIGHT = 110
 
 /** Returns a plot of the successes over time if `recovers` has failed. Each half has its own scale, because the second is often far longer. */
@@ -42,7 +42,7 @@ export function successesCard({ violations, history, plan }: RunResult): string 
     ...[line(WIDTH / 2), label(WIDTH / 2, 1, 'middle', `faults end at ${time(from)}`)],
     ...[label(0, 1, 'start', '0'), label(WIDTH, 1, 'end', time(Math.round(until)))],
   ]
-  return `<div class="card" id="successes" style="margin-top: 16px"><b>Successes over time</b>
+  return `<div id="successes"><b>Successes over time</b>
 <p class="sub">Each bar shows the operations that ended in its time: green for those that succeeded, red for the others.</p>
 <svg viewBox="0 0 ${WIDTH} ${HEIGHT + 42}" width="100%" role="img" aria-label="The share of successes before, during and after the faults">${bars.join('')}${marks.join('')}</svg></div>`
 }

@@ -35,4 +35,4 @@ export function viewsCard(result: RunResult): string {
 }
 
 const card = (title: string, scene: Scene, names: readonly ViewName[]): string =>
-  `<h2>${title}</h2><div class="views">${drawViews(scene, names)}</div>`
+  `<h3>${title}</h3><div class="views">${drawViews(scene, names)}</div>`

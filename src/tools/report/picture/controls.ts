@@ -30,8 +30,8 @@ export const KEYS: Readonly<Record<string, Action>> = {
 
 export const HINTS = {
   mouse:
-    'Point at anything to read what it is; click to see that moment below. Drag to move, turn the wheel to zoom, or use the keys ← → + − 0.',
-  touch: 'Tap anything to read what it is, and to see that moment below.',
+    'Point at anything to read it, click to select it. Drag to move, scroll to zoom, or press ← → + − 0.',
+  touch: 'Tap anything to read and select it.',
 }
 
 /**

@@ -18,8 +18,8 @@ export function firstView(
   const { moment, focus, steps, operations, messages, violation, end } = story
   if (violation === undefined || moment > violation.at) return focus
   const named = operations.flatMap(({ bad, from }) => (bad ? [from] : []))
-  const listed = steps.flatMap(({ number, id, at }) =>
-    (scale.isEven ? number : id) === undefined ? [] : [at],
+  const listed = steps.flatMap(({ number, ids, at }) =>
+    (scale.isEven ? number : ids) === undefined ? [] : [at],
   )
   const least = Math.min(moment - 2.5, ...named.filter((at) => at <= moment && at >= focus[0]))
   const most = Math.max(120, scale.isEven ? width / 4 : width * 0.75)

@@ -1,4 +1,4 @@
-import type { Effect, Inspected, InspectedStep } from '../html/inspected-data.js'
+import type { Effect, Inspected, InspectedStep, Place } from '../html/inspected-data.js'
 import { html, ms } from './dom.js'
 import { SourceView } from './source-view.js'
 
@@ -24,11 +24,15 @@ export class Inspector {
   private readonly state: HTMLElement
   private readonly source: SourceView
 
-  /** @param onSelect - called when the reader goes to another step */
+  /**
+   * @param onSelect - called when the reader goes to another step
+   * @param sourceRoot - the element for the source code. Default: a new one in `root`
+   */
   constructor(
     root: HTMLElement,
     private readonly data: Inspected,
     private readonly onSelect: (step: InspectedStep) => void,
+    sourceRoot?: HTMLElement,
   ) {
     root.replaceChildren()
     root.classList.add('inspector')
@@ -39,7 +43,10 @@ export class Inspector {
     this.neighbours = [-1, 1].map((by) => button(head, '', () => this.go(this.neighbour(by))))
     this.events = pane(root, 'effects', 'message and effects of the step')
     this.state = pane(root, 'fields', 'state before and after the step')
-    this.source = new SourceView(pane(root, 'source', 'source code of the step'), data.files)
+    const source = Object.assign(sourceRoot ?? pane(root, 'source', 'source code of the step'), {
+      tabIndex: 0,
+    })
+    this.source = new SourceView(source, data.files)
   }
 
   /** @param path - the part of the state whose lines are shown first */
@@ -50,13 +57,31 @@ export class Inspector {
     this.title.textContent = `${ms(step.at)} · ${step.node} ${step.title}`
     this.back.hidden = this.trail.length === 0
     for (const [i, one] of this.neighbours.entries()) {
+      one.hidden = false
       one.textContent = i === 0 ? `‹ previous of ${step.node}` : 'next ›'
       one.ariaDisabled = String(this.neighbour(2 * i - 1) === undefined)
     }
     this.showEvents(step)
     this.showState(step)
-    this.source.show(step, path)
+    this.source.show(step, path, this.findNearbyLine(step))
     this.events.scrollTop = this.state.scrollTop = 0
+  }
+
+  /** Shows only a title, for an event without details. */
+  showTitle(text: string): void {
+    this.title.textContent = text
+    for (const one of [this.back, ...this.neighbours]) one.hidden = true
+    for (const one of [this.events, this.state, this.source.root]) one.replaceChildren()
+  }
+
+  /** Returns the outermost observed line of the node's nearest step that has one. */
+  private findNearbyLine({ node, id }: InspectedStep): Place | undefined {
+    const own = this.data.steps.filter((step) => step.node === node)
+    const nearestFirst = own.sort((a, b) => Math.abs(a.id - id) - Math.abs(b.id - id))
+    return nearestFirst
+      .flatMap(({ effects }) => effects)
+      .find(({ places }) => places?.length)
+      ?.places!.at(-1)
   }
 
   private go(index: number | undefined, path?: string): void {
@@ -84,11 +109,11 @@ export class Inspector {
     return link
   }
 
-  private showEvents({ title, value, cause, effects }: InspectedStep): void {
+  private showEvents({ value, cause, sentAt, effects }: InspectedStep): void {
     const { events, data } = this
     events.replaceChildren()
-    const isMessage = title.startsWith('receives')
-    if (value !== undefined || cause !== undefined) {
+    const isMessage = sentAt !== undefined
+    if (isMessage || (value ?? cause) !== undefined) {
       const heading = html(
         events,
         'h3',
@@ -98,7 +123,7 @@ export class Inspector {
       if (cause !== undefined) {
         const { node, at } = data.steps[cause]
         this.link(heading, `${isMessage ? 'sent by ' : ''}${node} at ${ms(at)}`, cause)
-      }
+      } else if (isMessage) heading.append(`sent at ${ms(sentAt)}, by a step that is not in this page`)
       const text = value === undefined ? undefined : data.texts[value]
       if (text !== undefined && text.split('\n').length > MOST_LINES) addValue(events, text)
       else if (text !== undefined) html(events, 'div', 'value', text)
@@ -113,7 +138,8 @@ export class Inspector {
     html(row, 'span', /^(prints|logs) /.test(text) ? 'printed' : '', `${text} `)
     if (receiver !== undefined) this.link(row, `arrives at ${ms(steps[receiver].at)}`, receiver)
     for (const place of places.slice(0, 1))
-      button(row, `${files[place[0]].name}:${place[1]}`, () => this.source.reveal(place)).className = 'link'
+      button(row, `${files[place[0]].name}:${place[1]}`, () => this.source.reveal(place)).className =
+        'link to-source'
     if (value !== undefined) addValue(row, texts[value])
   }
 

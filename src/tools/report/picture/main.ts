@@ -1,87 +1,122 @@
-// The script of a report. It draws the picture from the data in the page, and leads from table rows to their times.
-import type { Inspected, InspectedStep } from '../html/inspected-data.js'
+// The script of a report. It keeps the table of steps, the diagram, the inspector and the address on the same step.
+import type { Inspected } from '../html/inspected-data.js'
 import type { Story } from '../html/story-data.js'
 import { Inspector } from './inspector.js'
 import { type Shared, toHash } from './link.js'
 import { Moment } from './moment.js'
 import { Picture } from './picture.js'
-import { linkRows } from './rows.js'
+import { onRowSelected } from './rows.js'
+import { StepTable } from './step-table.js'
 
-const story = JSON.parse(document.getElementById('story')!.textContent) as Story
-const inspected = JSON.parse(document.getElementById('inspected')!.textContent) as Inspected
+const find = (selector: string): HTMLElement => document.querySelector(selector)!
+const story = JSON.parse(find('#story').textContent) as Story
+const inspected = JSON.parse(find('#inspected').textContent) as Inspected
 const { steps } = inspected
+const screen = find('.screen')
+const table = new StepTable(find('.steps'))
 const isShown = (type: string): boolean => !picture.hidden.has(type)
-const moment = new Moment(document.getElementById('moment')!, story, {
-  move: (at) => picture.select(at),
-  logs: document.querySelector('.logs'),
+const moment = new Moment(find('#moment'), story, {
+  move: (at) => select(findNearestStep(at), at),
+  logs: find('.logs'),
 })
-const picture = new Picture(document.getElementById('picture')!, story, {
-  select(at, message) {
-    moment.show(at, isShown, message)
-    // The address leads to the selected time.
-    history.replaceState(null, '', `#at=${at}`)
-  },
+const picture = new Picture(find('#picture'), story, {
+  // The rest of the diagram's pane is for its buttons, the overview, the axis and the faults.
+  lanesHeight: () => Math.min(innerHeight, find('.panes').clientHeight) * 0.52 - 180,
+  select: (at, message) => moment.show(at, isShown, message),
   pick({ at, node, messages: [message], isStep }) {
-    if (message === undefined || isStep) return inspect(nearestStep(at, node), false)
+    if (message === undefined || isStep) return select(findNearestStep(at, node), at)
     // A lost message leads to its sender.
     const [sent, from, to, arrived, , , lost] = message
-    inspect(
-      lost === undefined ? nearestStep(arrived, story.nodes[to]) : nearestStep(sent, story.nodes[from]),
-      false,
-    )
+    const [time, lane] = lost === undefined ? [arrived, to] : [sent, from]
+    select(findNearestStep(time, story.nodes[lane]), time)
+    moment.show(time, isShown, message)
   },
   filter: () => moment.show(picture.at(), isShown),
 })
-const panel = document.getElementById('step')!
-const inspector = new Inspector(panel, inspected, (step) => {
-  markRow(step)
-  picture.select(step.at, undefined, step.node)
-})
+const inspector = new Inspector(find('#step'), inspected, ({ id }) => markStep(id), find('.source'))
 
-/** Returns the index of the last of the steps that are nearest to a time. */
-function nearestStep(at: number, node?: string): number {
-  const distances = steps.map((step) =>
-    step.node === (node ?? step.node) ? Math.abs(step.at - at) : Infinity,
+/** Returns the id of the last of the steps that are nearest to a time. */
+function findNearestStep(at: number, node?: string): number | undefined {
+  const own = steps.filter((step) => step.node === (node ?? step.node))
+  const distances = own.map((step) => Math.abs(step.at - at))
+  return own.at(distances.lastIndexOf(Math.min(...distances)))?.id
+}
+
+/** Shows a step in the inspector and in all other panes. A row that is no step of a node, such as a fault, has no details. */
+function select(id: number | undefined, at?: number, row?: HTMLElement): void {
+  const index = steps.findIndex((step) => step.id === id)
+  if (index >= 0) inspector.show(index)
+  else inspector.showTitle(row?.querySelector('.trigger')?.textContent ?? 'No step is selected')
+  markStep(id, at, row)
+}
+
+/** Shows a step in the table, the diagram and the address. */
+function markStep(id: number | undefined, at?: number, row?: HTMLElement): void {
+  const step = steps.find((one) => one.id === id)
+  table.select(id, row)
+  picture.select(at ?? step?.at ?? story.moment, undefined, step?.node)
+  address = id === undefined ? `#at=${picture.at()}` : `#step=${id}`
+  if (hasStarted) writeAddress()
+}
+
+let address = ''
+let hasStarted = false
+const writeAddress = (): void =>
+  history.replaceState(null, '', address + (table.showsAll.checked ? '&all' : ''))
+table.showsAll.addEventListener('change', writeAddress)
+
+/** @param target - the clicked element. In a row with several nodes, each name selects the step of its node */
+function selectRow(row: HTMLElement, target = row): void {
+  const at = Number(row.dataset.at)
+  const own = Number.parseInt(target.dataset.step || row.dataset.step || '')
+  const node = row.querySelector('b')?.textContent
+  const isInTable = row.closest('.list') !== null
+  const id = Number.isNaN(own) ? (node || !isInTable ? findNearestStep(at, node) : undefined) : own
+  select(id, steps.some((step) => step.id === own) ? undefined : at, isInTable ? row : undefined)
+}
+
+/** Selects the step or the time that the address names, or else the step of the violation. */
+function readAddress(): void {
+  const parameters = new URLSearchParams(location.hash.slice(1))
+  const [id, time] = ['step', 'at'].map((name) => Number.parseFloat(parameters.get(name) ?? ''))
+  if (hasStarted && Number.isNaN(id) && Number.isNaN(time)) return
+  table.showsAll.checked = parameters.has('all') || story.steps.length === 0
+  if (steps.some((step) => step.id === id)) return select(id)
+  const row = document.querySelector<HTMLElement>(
+    `.list tbody:nth-of-type(${table.showsAll.checked ? 2 : 1}) tr[data-step~="${id}"]`,
   )
-  const least = Math.min(...distances)
-  return least === Infinity ? -1 : distances.lastIndexOf(least)
+  if (row) return selectRow(row)
+  if (Number.isNaN(time) && screen.dataset.firstStep) return select(Number(screen.dataset.firstStep))
+  const at = Number.isNaN(time) ? story.moment : Math.min(time, story.end)
+  select(findNearestStep(at, at === story.violation?.at ? story.violation.node : undefined), at)
 }
 
-function markRow({ id }: InspectedStep): void {
-  const list = document.querySelector('.steps .list')
-  list?.querySelector('[aria-current]')?.removeAttribute('aria-current')
-  const row = list?.querySelector<HTMLElement>(`[data-step="${id}"]`)
-  if (!list || !row) return
-  row.ariaCurrent = 'step'
-  const above = row.offsetTop - list.scrollTop
-  if (above < 0 || above + row.offsetHeight > list.clientHeight)
-    list.scrollTop = row.offsetTop - list.clientHeight / 3
+const tabs = [...screen.querySelectorAll('.tabs nav button')]
+function openTab(index: number): void {
+  for (const [i, panel] of screen.querySelectorAll('.panel').entries())
+    tabs[i].ariaPressed = String(panel.classList.toggle('open', i === index))
 }
-
-/** @param movesCursor - whether the picture goes to the time of the step */
-function inspect(index: number, movesCursor: boolean): void {
-  if (index < 0) return
-  inspector.show(index)
-  markRow(steps[index])
-  if (movesCursor) picture.select(steps[index].at, undefined, steps[index].node)
-}
-
-linkRows(document, picture, (row) => {
-  const index = steps.findIndex(({ id }) => String(id) === row.dataset.step)
-  const node = row.classList.contains('violated') ? story.violation?.node : undefined
-  inspect(index < 0 ? nearestStep(Number(row.dataset.at), node) : index, index >= 0)
-  if (index < 0) picture.scrollIntoView()
-  else panel.scrollIntoView({ block: 'nearest' })
-})
-
-const linked = /^#at=(\d+(?:\.\d+)?)$/.exec(location.hash)
-if (linked === null) moment.show(picture.at(), isShown)
-else picture.select(Math.min(Number(linked[1]), story.end))
-panel.hidden = steps.length === 0
-inspect(
-  nearestStep(picture.at(), picture.at() === story.violation?.at ? story.violation.node : undefined),
-  false,
+for (const [i, tab] of tabs.entries()) tab.addEventListener('click', () => openTab(i))
+find('#step').addEventListener(
+  'click',
+  ({ target }) => (target as Element).matches('.to-source') && openTab(0),
 )
+openTab(inspected.files.some(({ text }) => text !== undefined) ? 0 : 1)
+
+onRowSelected(screen, selectRow)
+addEventListener('keydown', (event) => {
+  const by = ({ ArrowUp: -1, ArrowDown: 1 } as const)[event.key]
+  const target = event.target as Element
+  // Elsewhere, the arrow keys scroll a pane or the page.
+  const isForTable = target.closest('.steps') ?? (scrollY === 0 && !target.closest('[role=group]'))
+  if (by === undefined || !isForTable || event.altKey || event.ctrlKey || event.metaKey) return
+  event.preventDefault()
+  const row = table.findNeighbour(by)
+  if (row) selectRow(row)
+})
+addEventListener('hashchange', readAddress)
+readAddress()
+hasStarted = true
 
 const studio = document.querySelector<HTMLAnchorElement>('a#studio')
 if (studio !== null) {

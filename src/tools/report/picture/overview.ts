@@ -2,7 +2,7 @@ import type { Story } from '../html/story-data.js'
 import { svg } from './dom.js'
 import { isOfMessages } from './notices.js'
 
-const LANE = 7
+const LANE = 4
 
 /** The small picture of the whole run, with a frame around the visible period. */
 export class Overview {
@@ -51,8 +51,8 @@ export class Overview {
       else bar(from, to, 0, height, 'cut')
     const asking = operations.filter(({ node }) => node >= 0)
     for (const { from, to = end, node, outcome } of asking)
-      bar(from, to, 6 + node * LANE, LANE - 2, `operation ${outcome}`)
-    for (const { from, to, node, kind } of spans) bar(from, to, 6 + node * LANE, LANE - 2, `span ${kind}`)
+      bar(from, to, 6 + node * LANE, LANE - 1, `operation ${outcome}`)
+    for (const { from, to, node, kind } of spans) bar(from, to, 6 + node * LANE, LANE - 1, `span ${kind}`)
     if (violation !== undefined) bar(violation.at, violation.at, 0, height, 'violation-bar')
     const first = asking.reduce((least, { node }) => Math.min(least, node), Infinity)
     const last = asking.reduce((most, { node }) => Math.max(most, node), 0)

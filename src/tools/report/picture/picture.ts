@@ -46,6 +46,8 @@ export interface PictureOptions extends Listeners {
   readonly mark?: { readonly at: number; readonly text: string }
   /** Whether lanes are low, so that two pictures fit on a screen. Default: false. */
   readonly compact?: boolean
+  /** Returns the height that all lanes should share, px. Default: they have a fixed height. */
+  readonly lanesHeight?: () => number
 }
 
 /** The number of pictures in the page, so that their ids differ. */
@@ -148,10 +150,6 @@ export class Picture {
     this.options.select?.(this.selected, message)
   }
 
-  scrollIntoView(): void {
-    this.main.scrollIntoView({ behavior: 'smooth', block: 'nearest' })
-  }
-
   private act(action: Action): void {
     if (action === 'left' || action === 'right') this.shift(action === 'left' ? -1 / 3 : 1 / 3)
     else if (action === 'in' || action === 'out') this.zoom(action === 'in' ? 0.5 : 2)
@@ -194,7 +192,8 @@ export class Picture {
 
   private draw(): void {
     const { main, story, from, to, left, scale, selected, options } = this
-    const lane = options.compact === true ? 30 : story.nodes.length > 4 ? 50 : 60
+    const usual = options.compact === true ? 30 : story.nodes.length > 4 ? 50 : 60
+    const lane = Math.max(26, Math.min(usual, (options.lanesHeight?.() ?? Infinity) / story.nodes.length))
     const size = { width: main.clientWidth || 1000, left, lane, scale }
     const isShown = (type: string): boolean => !this.hidden.has(type)
     const view = { from, to, selected, node: this.node, mark: options.mark, isShown }

@@ -1,5 +1,6 @@
 import type { Inspected, InspectedStep, Place } from '../html/inspected-data.js'
 import { html, shortened } from './dom.js'
+import { highlight, type Token } from './highlight.js'
 
 /** An observed action of a step in a source line. */
 interface Mark {
@@ -10,19 +11,24 @@ interface Mark {
 }
 
 /** The numbers of lines that are shown before and after a marked line. */
-const AROUND = { assignment: [5, 2], effect: [5, 2], caller: [2, 1] } as const
+const BEFORE = 12
+const AFTER = 8
 
 /** Shows the lines of the user's files that belong to a step. The other lines are folded. */
 export class SourceView {
   private readonly rows = new Map<string, HTMLElement>()
+  private readonly highlighted: Token[][][] = []
 
   constructor(
-    private readonly root: HTMLElement,
+    readonly root: HTMLElement,
     private readonly files: Inspected['files'],
   ) {}
 
-  /** @param path - the part of the state whose line is shown first */
-  show({ effects, assignments }: InspectedStep, path?: string): void {
+  /**
+   * @param path - the part of the state whose line is shown first
+   * @param nearby - a line of another step of the node. If this step has no lines, the code around it is shown without marks
+   */
+  show({ effects, assignments, line }: InspectedStep, path?: string, nearby?: Place): void {
     const { root, files } = this
     root.replaceChildren()
     this.rows.clear()
@@ -42,10 +48,23 @@ export class SourceView {
         file,
         marks.filter(({ place }) => place[0] === file),
       )
+    if (marks.length === 0) return this.showUnmarked(nearby)
+    const first =
+      marks.find(({ field }) => path && field === path.split(/[.[]/)[0]) ??
+      marks.find(({ place }) => files[place[0]].name === line?.file && place[1] === line.line)
+    this.reveal((first ?? marks[0]).place)
+  }
+
+  private showUnmarked(place: Place | undefined): void {
+    const { root, files } = this
     const hasSource = files.some(({ text }) => text !== undefined)
-    const none = hasSource ? 'No line of your code is known for this step.' : 'This page has no source code.'
-    if (marks.length === 0) return void html(root, 'p', '', none)
-    this.reveal(((path && marks.find(({ field }) => field === path.split(/[.[]/)[0])) || marks[0]).place)
+    const note = hasSource
+      ? 'No line of your code was observed in this step.'
+      : 'This page has no source code.'
+    if (place === undefined || files[place[0]].text === undefined) return void html(root, 'p', '', note)
+    this.showFile(place[0], [])
+    html(root.querySelector('h3')!, 'span', '', note)
+    root.scrollTop = (this.rows.get(place.join())?.offsetTop ?? 0) - root.clientHeight / 2
   }
 
   /** Scrolls to a marked line. The page itself stays where it is. */
@@ -61,11 +80,10 @@ export class SourceView {
     const { name, text } = this.files[file]
     const section = html(this.root, 'div')
     html(section, 'h3', '', name)
-    const lines = text!.trimEnd().split('\n')
+    const lines = (this.highlighted[file] ??= highlight(text!.trimEnd()))
     const isNear = (number: number): boolean =>
-      marks.some(
-        ({ place: [, line], kind }) => number >= line - AROUND[kind][0] && number <= line + AROUND[kind][1],
-      )
+      marks.length === 0 ||
+      marks.some(({ place: [, line] }) => number >= line - BEFORE && number <= line + AFTER)
     const addLine = (parent: Element, number: number): void => {
       const own = marks.filter(({ place }) => place[1] === number)
       const row = html(
@@ -74,10 +92,13 @@ export class SourceView {
         `line ${(own.find(({ kind }) => kind !== 'caller') ?? own.at(0))?.kind ?? ''}`,
       )
       html(row, 'span', 'number', String(number))
-      const code = html(row, 'span', 'code', lines[number - 1])
+      const code = html(row, 'span', 'code')
+      for (const [token, kind] of lines[number - 1])
+        if (kind === '') code.append(token)
+        else html(code, 'span', kind, token)
       const notes = new Set(own.flatMap((mark) => (mark.kind === 'caller' ? [] : mark.text)))
-      if (notes.size > 0) html(code, 'i', '', shortened([...notes].join(' · '), 90))
-      if (own.length > 0) this.rows.set(`${file},${number}`, row)
+      if (notes.size > 0) html(code, 'i', '', shortened([...notes].join(' · '), 70))
+      this.rows.set(`${file},${number}`, row)
     }
     for (let number = 1; number <= lines.length;) {
       const from = number

@@ -52,20 +52,25 @@ pre { white-space: pre-wrap; overflow-wrap: anywhere; max-height: 320px; overflo
 .operation.probe { fill-opacity: .1; stroke-opacity: .5 } svg .asked.bad { fill: var(--bad); font-size: 11px; font-weight: 650 }
 .step-number line { stroke: var(--ink) } .step-number rect { fill: var(--ink); stroke: var(--card) } svg .step-number text { fill: var(--card); font-size: 10px; font-weight: 700 }
 i.number { display: inline-block; min-width: 17px; padding: 0 5px; margin-right: 6px; border-radius: 8px; background: var(--ink); color: var(--card); font: 700 10.5px/16px ui-sans-serif, system-ui, sans-serif; text-align: center; }
-.steps .card { display: flex; flex-direction: column } .steps .list { position: relative; max-height: 70vh; overflow: auto } .list table, .list tbody { display: block }
-.steps .list { background: linear-gradient(var(--card) 50%, transparent) top / 100% 28px no-repeat local, linear-gradient(color-mix(in srgb, var(--ink) 25%, transparent), transparent) top / 100% 10px no-repeat }
-.list tr { display: block; padding: 4px 0 4px 8px; border-top: 1px solid var(--line); border-left: 4px solid transparent } .list tr:first-child { border-top: 0 }
-.list td, .list td.time { display: block; width: auto; border: 0; padding: 0; font-size: 13px; line-height: 1.4; overflow-wrap: anywhere } .list td.time { color: var(--soft); font-size: 12px }
-.list td b { margin-left: 4px; color: var(--ink); font-size: 13px } .steps .card > .sub { font-size: 12px } .steps :focus-visible { outline-offset: -2px }
-.list tr.on-chain { border-left-color: var(--chain) } .list tr.violated { border-left-color: var(--bad) } .steps .violated b, .steps .violated td + td { color: var(--bad) }
+.steps { container-type: inline-size; min-width: 0 } .steps .card { display: flex; flex-direction: column; padding: 0 } .steps .list { position: relative; max-height: 70vh; overflow: auto; scroll-padding-top: 24px }
+.toolbar { display: flex; flex-wrap: wrap; gap: 2px 12px; align-items: center; padding: 6px 10px; font-size: 13px } .toolbar h2 { margin: 0; font-size: 14px } .toolbar .sub { flex: 1 1 120px; margin: 0 }
+.list table { font-size: 12.5px; line-height: 1.4 } .list th { position: sticky; top: 0; z-index: 1; padding: 0 10px 2px 0; background: var(--card); box-shadow: 0 1px var(--line) } .list th:first-child { text-align: right }
+.list td { padding: 2px 10px 2px 0; overflow-wrap: anywhere } .list :is(td.time, .nodes, .place) { width: 1%; overflow-wrap: normal } .list .trigger:not([colspan]) { width: 30% }
+.list td.time { position: relative; padding-left: 36px; text-align: right; white-space: nowrap } .list .time i { margin-right: 4px; font-style: normal } .list .time .number { position: absolute; left: 8px } .list :is(.time, .place) { color: var(--soft) } .list :is(.nodes b, .place) { white-space: nowrap }
+.list .on-chain { box-shadow: inset 4px 0 var(--chain) } .list .violated { box-shadow: inset 4px 0 var(--bad); background: color-mix(in srgb, var(--bad) 9%, transparent) } .list .violated :is(.time, b) { color: light-dark(#b3261e, #ff9288); font-weight: bold }
+.list tr[aria-current] { background: color-mix(in srgb, var(--accent) 20%, transparent) } .list :is([aria-current], tr:hover):not(.violated) td, .list .violated .place { color: var(--ink) } .list .borrowed { font-style: italic } .steps :focus-visible { outline-offset: -2px }
+@container (max-width: 560px) {
+  .list thead, .list td:empty { display: none } .list table, .list tbody:not([hidden]) { display: block } .list tbody tr:not([hidden]) { display: flex; flex-wrap: wrap; gap: 0 8px; padding: 4px 8px 4px 10px; border-top: 1px solid var(--line) }
+  .list tbody tr td:is([class], .time) { width: auto; padding: 0; border: 0 } .list .time .number { position: static } .list td.time::after { content: ' ms' } .list .place { margin-left: auto } .list :is(.trigger, .change) { order: 1; flex: 1 0 100% } .list .change div::before { content: '⇒ ' }
+}
 .legend i.number { float: none; min-width: 0; width: auto; height: auto }
 .types summary { color: var(--soft); font-size: 13px; margin-bottom: 6px }
 .logs:empty { display: none } .logs { margin-bottom: 14px; font-size: 12px } .logs .view { padding: 0; border: 0 }
 .views { display: flex; flex-wrap: wrap; gap: 10px; align-items: start; font-size: 16px } .views .view { flex: 1 1 auto; min-width: 0 }
 .explained { display: grid; gap: 0 16px; margin-top: 16px }
-.steps h2 { margin: 0 0 6px } .picture .controls { gap: 6px 8px } .picture .shown { margin-left: 6px }
+.steps .logs { margin: 10px 10px 0; flex: none } .picture .controls { gap: 6px 8px } .picture .shown { margin-left: 6px }
 @media (min-width: 1100px) {
   .explained:has(.steps) { grid-template-columns: minmax(0, 1fr) 410px }
-  .steps { position: relative } .steps:has(tr:nth-child(9)) { min-height: 540px } .steps > div { position: absolute; inset: 0 } .steps .list { max-height: none }
+  .explained .steps { position: relative } .explained .steps:has(tr:nth-child(9)) { min-height: 540px } .explained .steps > div { position: absolute; inset: 0 } .steps .list { max-height: none }
 }
 `
