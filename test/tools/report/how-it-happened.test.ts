@@ -222,13 +222,13 @@ describe('"How it happened"', () => {
     { tags: 'long' },
     async () => {
       const result = await traced(relay(6_500))
-      const { steps, chain, missing, messages, violation } = storyOf(runReport(result))
+      const { steps, chain, missing, messages, decisive, violation } = storyOf(runReport(result))
       expect(missing).not.toEqual([])
       expect(chain).toHaveLength(1_000)
       expect(chain.at(-1)[4]).toBe(violation.at)
       const numbered = steps.filter((step: { number?: number }) => step.number !== undefined)
       expect(numbered.length).toBeLessThanOrEqual(20)
-      expect(messages[numbered.at(-1).message][3]).toBe(violation.at)
+      expect(decisive.map((index: number) => messages[index][3])).toContain(violation.at)
     },
   )
 

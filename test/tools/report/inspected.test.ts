@@ -66,7 +66,7 @@ it('discards the lines of assignments if a process notices the setters', async (
   expect([await assigned(Waiter), await assigned(Curious)]).toEqual([['answer'], []])
 })
 
-it('shows a committed entry that has been overwritten, and both notes that a violation names', async () => {
+it('shows a committed entry that has been overwritten', async () => {
   class Forgetful {
     value = 'first'
     constructor(private readonly env: Env) {}
@@ -93,7 +93,6 @@ it('shows a committed entry that has been overwritten, and both notes that a vio
   )
   const text = html.replaceAll(/<[^>]*>/g, ' ').replaceAll(/ +/g, ' ')
   expect(text).toContain('was first ✓ now second ✓')
-  expect(text).toContain('0 ms n1 notes applied [1, first] 20 ms n1 notes applied [1, second]')
 })
 
 it('moves the view of long logs to their first conflict', () => {

@@ -11,29 +11,26 @@ export function eventfulSteps(story: Omit<Story, keyof Steps>): Steps {
   const { nodes, faults, marks, spans, operations, end, asked, moment } = story
   const isPlanned = (at: number, node: string): boolean =>
     faults.some((fault) => fault.from === at && fault.nodes.includes(node) && /^crash/.test(fault.text))
+  const row = (at: number, lane: number, trigger: string) => ({
+    at,
+    nodes: lane < 0 ? [] : [nodes[lane]],
+    trigger,
+  })
   const all = [
-    ...faults.map(({ from, to, text }) => ({
-      at: from,
-      nodes: [],
-      trigger: to > from && to < end ? `${text}, until ${time(to)}` : text,
-    })),
+    ...faults.map(({ from, to, text }) =>
+      row(from, -1, to > from && to < end ? `${text}, until ${time(to)}` : text),
+    ),
     ...marks
       .filter(({ kind, at, node }) => (kind === 'crash' && !isPlanned(at, nodes[node])) || kind === 'start')
-      .map(({ at, node, text }) => ({ at, nodes: [nodes[node]], trigger: text })),
+      .map(({ at, node, text }) => row(at, node, text)),
     ...spans
       .filter(({ kind }) => kind === 'leads')
-      .map(({ from, node, text }) => ({
-        at: from,
-        nodes: [nodes[node]],
-        trigger: `becomes ${brief(text, 40)}`,
-      })),
+      .map(({ from, node, text }) => row(from, node, `becomes ${brief(text, 40)}`)),
     ...operations
       .filter(({ probe }) => asked <= MOST_EVENTFUL && probe !== true)
-      .map(({ from, to, node, text }) => ({
-        at: from,
-        nodes: node < 0 ? [] : [nodes[node]],
-        trigger: to === undefined ? `${text}, never answered` : text,
-      })),
+      .map(({ from, to, node, text }) =>
+        row(from, node, to === undefined ? `${text}, never answered` : text),
+      ),
   ]
   const steps = nearest(all, MOST_EVENTFUL, ({ at }) => Math.abs(at - moment)).toSorted((a, b) => a.at - b.at)
   const left = all.length - steps.length

@@ -5,7 +5,6 @@ import { screenStyle } from '../picture/screen-style.js'
 import { inspected } from './inspected.js'
 import type { Inspected } from './inspected-data.js'
 import { codeOnDisk } from './sources.js'
-import { conflictCard } from './conflict-card.js'
 import { escape } from './escape.js'
 import { counted, embedded, faultsTable, grouped, page, script, time, verdictBadge } from './page.js'
 import { raceCard } from './race-card.js'
@@ -39,7 +38,7 @@ export function runSection(result: RunResult, heading: string, options: RunRepor
   const panels = {
     Source: '<div class="source"></div>',
     Race: raceCard(result),
-    Violation: (explanation ? conflictCard(explanation) : '') + successesCard(result) + viewsCard(result),
+    Violation: successesCard(result) + viewsCard(result),
     Nodes: `<div class="logs"></div><div id="moment"${isComplete ? ' class="states-only"' : ''}></div>`,
     Plan: planPanel(result),
   }

@@ -25,12 +25,8 @@ export interface Step {
   readonly isViolating?: boolean | undefined
   /** Whether it leads directly to the violation. */
   readonly isOnChain?: boolean | undefined
-  /** Its number in the list and in the picture. Only the most important steps have one, and the following fields. */
+  /** Its number in the list and in the picture. Only the most important steps have one. */
   readonly number?: number
-  /** The lane of its node. */
-  readonly node?: number
-  /** The index in `messages` of the message that it receives. */
-  readonly message?: number
 }
 
 /** A link of the causal chain. It waits on one lane from `since` until `sent`, and then leads to another. The link of a timer only waits. */

@@ -55,13 +55,10 @@ function explainedSteps(
       .slice(-MOST_NUMBERED),
   ])
   const numbers = onLanes.filter((step) => numbered.has(step))
-  const steps = rows.map((row) => {
-    const { step } = row
-    if (step === undefined || !numbered.has(step)) return toTableRow(row, shown, onChain)
-    const message = messageOf(step.received?.arrival)
-    const place = { node: nodes.indexOf(row.nodes[0]), ...(message !== undefined && { message }) }
-    return { ...toTableRow(row, shown, onChain), number: numbers.indexOf(step) + 1, ...place }
-  })
+  const steps = rows.map((row) => ({
+    ...toTableRow(row, shown, onChain),
+    ...(numbered.has(row.step!) && { number: numbers.indexOf(row.step!) + 1 }),
+  }))
   const chain = [...onChain].sort((a, b) => a.event.id - b.event.id).slice(-MOST_LINKS)
   const arrivals = [
     ...[...chain, ...numbers].map(({ received }) => received?.arrival),

@@ -9,25 +9,23 @@ const PLACES = [0, -10, 10, -22, 22, -36, 36].flatMap((x) => [15, -15].map((y) =
 /** Reserves space for the numbers of the listed steps, and returns the function that draws them. A number without space is left out. */
 export function placeSteps(frame: Frame): () => void {
   const { story, root } = frame
-  const badges = story.steps
-    .toReversed()
-    .flatMap(({ at, node = -1, nodes, trigger, change = '', number }) => {
-      if (number === undefined || node < 0 || !frame.shows(at)) return []
-      const x = frame.x(at)
-      const y = frame.y(node)
-      const width = 9 + 6 * String(number).length
-      const place = PLACES.find(([dx, dy]) => frame.claim(x + dx - width / 2, y + dy, width))
-      if (place === undefined) return []
-      return (): void => {
-        const cx = x + place[0]
-        const cy = y + place[1]
-        const group = svg(root, 'g', { class: 'step-number', 'data-time': at })
-        svg(group, 'line', { x1: x, y1: y, x2: cx, y2: cy })
-        svg(group, 'rect', { x: cx - width / 2, y: cy - 7, width, height: 14, rx: 7 })
-        svg(group, 'text', { x: cx, y: cy + 3.5, 'text-anchor': 'middle' }, String(number))
-        frame.explain(group, `${number}. ${nodes.join(' ')} ${trigger}${change && ` ⇒ ${change}`}`)
-      }
-    })
+  const badges = story.steps.toReversed().flatMap(({ at, nodes, trigger, change = '', number }) => {
+    if (number === undefined || !story.nodes.includes(nodes[0]) || !frame.shows(at)) return []
+    const x = frame.x(at)
+    const y = frame.y(story.nodes.indexOf(nodes[0]))
+    const width = 9 + 6 * String(number).length
+    const place = PLACES.find(([dx, dy]) => frame.claim(x + dx - width / 2, y + dy, width))
+    if (place === undefined) return []
+    return (): void => {
+      const cx = x + place[0]
+      const cy = y + place[1]
+      const group = svg(root, 'g', { class: 'step-number', 'data-time': at })
+      svg(group, 'line', { x1: x, y1: y, x2: cx, y2: cy })
+      svg(group, 'rect', { x: cx - width / 2, y: cy - 7, width, height: 14, rx: 7 })
+      svg(group, 'text', { x: cx, y: cy + 3.5, 'text-anchor': 'middle' }, String(number))
+      frame.explain(group, `${number}. ${nodes.join(' ')} ${trigger}${change && ` ⇒ ${change}`}`)
+    }
+  })
   return () => badges.forEach((draw) => draw())
 }
 

@@ -28,12 +28,6 @@ export const KEYS: Readonly<Record<string, Action>> = {
   '0': 'all',
 }
 
-export const HINTS = {
-  mouse:
-    'Point at anything to read it, click to select it. Drag to move, scroll to zoom, or press ← → + − 0.',
-  touch: 'Tap anything to read and select it.',
-}
-
 /**
  * Adds the buttons above the picture, and returns the element for the visible period.
  *

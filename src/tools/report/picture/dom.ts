@@ -1,3 +1,5 @@
+export { grouped, time as ms } from '../html/numbers.js'
+
 const SVG = 'http://www.w3.org/2000/svg'
 
 type Attributes = Readonly<Record<string, string | number>>
@@ -28,18 +30,6 @@ export function html<Name extends keyof HTMLElementTagNameMap>(
   if (text !== undefined) element.textContent = text
   parent.appendChild(element)
   return element
-}
-
-/** Formats a time: to the microsecond, and from 10 s on to the millisecond, or with the precision of `step`, ms. */
-export function ms(value: number, step?: number): string {
-  if (value < 10_000) return `${Math.round(value * 1000) / 1000} ms`
-  const digits = step === undefined ? 3 : Math.min(6, Math.max(0, Math.ceil(3 - Math.log10(step))))
-  return `${(value / 1000).toFixed(digits)} s`
-}
-
-/** Formats a number with thousands separators. */
-export function grouped(value: number): string {
-  return String(value).replace(/\B(?=(\d{3})+$)/g, ',')
 }
 
 export function shortened(text: string, most: number): string {

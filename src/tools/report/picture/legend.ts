@@ -9,12 +9,7 @@ export function addLegend(
   const has = (kind: string): boolean => spans.some((span) => span.kind === kind)
   const ended = (...outcomes: string[]): boolean =>
     operations.some(({ outcome }) => outcomes.includes(outcome))
-  const entries: readonly [
-    isThere: boolean,
-    colour: string,
-    sign: '' | 'dot' | 'number' | '×',
-    meaning: string,
-  ][] = [
+  const entries: [isThere: boolean, colour: string, sign: '' | 'dot' | 'number' | '×', meaning: string][] = [
     [chain.length > 0, 'chain', '', 'causal chain'],
     [steps.some(({ number }) => number !== undefined), 'ink', 'number', 'step in the list'],
     [has('leads'), 'leads', '', 'leader'],
@@ -34,12 +29,8 @@ export function addLegend(
   for (const [isThere, colour, sign, meaning] of entries) {
     if (!isThere) continue
     const entry = html(legend, 'span')
-    const swatch = html(
-      entry,
-      'i',
-      sign === '×' ? 'sign' : sign,
-      sign === '×' ? sign : sign === 'number' ? '1' : '',
-    )
+    const text = sign === '×' ? sign : sign === 'number' ? '1' : ''
+    const swatch = html(entry, 'i', sign === '×' ? 'sign' : sign, text)
     if (sign === '' || sign === 'dot') swatch.style.background = `var(--${colour})`
     entry.append(meaning)
   }

@@ -12,6 +12,8 @@ const find = (selector: string): HTMLElement => document.querySelector(selector)
 const story = JSON.parse(find('#story').textContent) as Story
 const inspected = JSON.parse(find('#inspected').textContent) as Inspected
 const { steps } = inspected
+/** The address stays unchanged until the reader selects a step. */
+let hasStarted = false
 const screen = find('.screen')
 const table = new StepTable(find('.steps'))
 const isShown = (type: string): boolean => !picture.hidden.has(type)
@@ -55,15 +57,13 @@ function markStep(id: number | undefined, at?: number, row?: HTMLElement): void 
   const step = steps.find((one) => one.id === id)
   table.select(id, row)
   picture.select(at ?? step?.at ?? story.moment, undefined, step?.node)
-  address = id === undefined ? `#at=${picture.at()}` : `#step=${id}`
-  if (hasStarted) writeAddress()
+  if (hasStarted) writeAddress(id === undefined ? `#at=${picture.at()}` : `#step=${id}`)
 }
 
-let address = ''
-let hasStarted = false
-const writeAddress = (): void =>
-  history.replaceState(null, '', address + (table.showsAll.checked ? '&all' : ''))
-table.showsAll.addEventListener('change', writeAddress)
+function writeAddress(step = location.hash.replace('&all', '') || '#'): void {
+  history.replaceState(null, '', step + (table.showsAll.checked ? '&all' : ''))
+}
+table.showsAll.addEventListener('change', () => writeAddress())
 
 /** @param target - the clicked element. In a row with several nodes, each name selects the step of its node */
 function selectRow(row: HTMLElement, target = row): void {
@@ -82,9 +82,7 @@ function readAddress(): void {
   if (hasStarted && Number.isNaN(id) && Number.isNaN(time)) return
   table.showsAll.checked = parameters.has('all') || story.steps.length === 0
   if (steps.some((step) => step.id === id)) return select(id)
-  const row = document.querySelector<HTMLElement>(
-    `.list tbody:nth-of-type(${table.showsAll.checked ? 2 : 1}) tr[data-step~="${id}"]`,
-  )
+  const row = table.findRow(id)
   if (row) return selectRow(row)
   if (Number.isNaN(time) && screen.dataset.firstStep) return select(Number(screen.dataset.firstStep))
   const at = Number.isNaN(time) ? story.moment : Math.min(time, story.end)
@@ -97,10 +95,7 @@ function openTab(index: number): void {
     tabs[i].ariaPressed = String(panel.classList.toggle('open', i === index))
 }
 for (const [i, tab] of tabs.entries()) tab.addEventListener('click', () => openTab(i))
-find('#step').addEventListener(
-  'click',
-  ({ target }) => (target as Element).matches('.to-source') && openTab(0),
-)
+find('#step').onclick = ({ target }) => void ((target as Element).matches('.to-source') && openTab(0))
 openTab(inspected.files.some(({ text }) => text !== undefined) ? 0 : 1)
 
 onRowSelected(screen, selectRow)
@@ -120,6 +115,6 @@ hasStarted = true
 
 const studio = document.querySelector<HTMLAnchorElement>('a#studio')
 if (studio !== null) {
-  const run = JSON.parse(document.getElementById('run')!.textContent) as Omit<Shared, 'format'>
+  const run = JSON.parse(find('#run').textContent) as Omit<Shared, 'format'>
   void toHash(run).then((hash) => (studio.href += `#${hash}`))
 }

@@ -1,6 +1,6 @@
 import type { MessageLine } from '../html/story-events.js'
 import type { Story } from '../html/story-data.js'
-import { type Action, addControls, HINTS, KEYS } from './controls.js'
+import { type Action, addControls, KEYS } from './controls.js'
 import { html, svg } from './dom.js'
 import { onDrag } from './drag.js'
 import { firstView } from './first-view.js'
@@ -106,8 +106,13 @@ export class Picture {
     })
     this.notices = html(root, 'ul', 'missing')
     const detail = html(root, 'p', 'detail')
-    html(detail, 'span', 'mouse', HINTS.mouse)
-    html(detail, 'span', 'touch', HINTS.touch)
+    html(
+      detail,
+      'span',
+      'mouse',
+      'Point to read, click to select, drag to move, scroll to zoom. Keys: ← → + − 0',
+    )
+    html(detail, 'span', 'touch', 'Tap anything to read and select it.')
     addTypes(root, story.types, this.hidden, () => {
       this.draw()
       options.filter?.()

@@ -43,11 +43,7 @@ export class SourceView {
         places.map((place, i): Mark => ({ place, kind: i === 0 ? 'effect' : 'caller', text })),
       ),
     ].filter(({ place }) => files[place[0]].text !== undefined)
-    for (const file of new Set(marks.map(({ place }) => place[0])))
-      this.showFile(
-        file,
-        marks.filter(({ place }) => place[0] === file),
-      )
+    for (const file of new Set(marks.map(({ place }) => place[0]))) this.showFile(file, marks)
     if (marks.length === 0) return this.showUnmarked(nearby)
     const first =
       marks.find(({ field }) => path && field === path.split(/[.[]/)[0]) ??
@@ -58,9 +54,7 @@ export class SourceView {
   private showUnmarked(place: Place | undefined): void {
     const { root, files } = this
     const hasSource = files.some(({ text }) => text !== undefined)
-    const note = hasSource
-      ? 'No line of your code was observed in this step.'
-      : 'This page has no source code.'
+    const note = hasSource ? 'No line was observed in this step.' : 'This page has no source code.'
     if (place === undefined || files[place[0]].text === undefined) return void html(root, 'p', '', note)
     this.showFile(place[0], [])
     html(root.querySelector('h3')!, 'span', '', note)
@@ -76,7 +70,8 @@ export class SourceView {
     this.root.scrollTop = row.offsetTop - this.root.clientHeight / 2
   }
 
-  private showFile(file: number, marks: readonly Mark[]): void {
+  private showFile(file: number, all: readonly Mark[]): void {
+    const marks = all.filter(({ place }) => place[0] === file)
     const { name, text } = this.files[file]
     const section = html(this.root, 'div')
     html(section, 'h3', '', name)
@@ -86,11 +81,8 @@ export class SourceView {
       marks.some(({ place: [, line] }) => number >= line - BEFORE && number <= line + AFTER)
     const addLine = (parent: Element, number: number): void => {
       const own = marks.filter(({ place }) => place[1] === number)
-      const row = html(
-        parent,
-        'div',
-        `line ${(own.find(({ kind }) => kind !== 'caller') ?? own.at(0))?.kind ?? ''}`,
-      )
+      const strongest = own.find(({ kind }) => kind !== 'caller') ?? own.at(0)
+      const row = html(parent, 'div', `line ${strongest?.kind ?? ''}`)
       html(row, 'span', 'number', String(number))
       const code = html(row, 'span', 'code')
       for (const [token, kind] of lines[number - 1])
@@ -100,21 +92,19 @@ export class SourceView {
       if (notes.size > 0) html(code, 'i', '', shortened([...notes].join(' · '), 70))
       this.rows.set(`${file},${number}`, row)
     }
-    for (let number = 1; number <= lines.length;) {
+    const addFold = (from: number, to: number): void => {
+      const fold = html(section, 'details')
+      html(fold, 'summary', '', from === to ? `line ${from}` : `lines ${from} to ${to}`)
+      fold.ontoggle = () => {
+        fold.ontoggle = null
+        for (let one = from; one <= to; one++) addLine(fold, one)
+      }
+    }
+    for (let number = 1; number <= lines.length; number++) {
       const from = number
       while (number <= lines.length && !isNear(number)) number++
-      const to = number
-      if (to - from <= 2) {
-        for (let one = from; one <= Math.min(to, lines.length); one++) addLine(section, one)
-        number++
-        continue
-      }
-      const folded = html(section, 'details')
-      html(folded, 'summary', '', `lines ${from} to ${to - 1}`)
-      const unfold = (): void => {
-        for (let one = from; one < to; one++) addLine(folded, one)
-      }
-      folded.addEventListener('toggle', unfold, { once: true })
+      if (number > from) addFold(from, number - 1)
+      if (number <= lines.length) addLine(section, number)
     }
   }
 }

@@ -18,6 +18,11 @@ export class StepTable {
     root.addEventListener('input', () => this.select(this.id))
   }
 
+  /** Returns the row of a step in the selected or in the full table. Default: in the visible one. */
+  findRow(id: number | undefined, inAll = this.showsAll.checked): HTMLElement | null {
+    return this.bodies[Number(inAll)].querySelector(`tr[data-step~="${id}"]`)
+  }
+
   /** Returns the visible row before or after the current one. The current row itself may be filtered out. */
   findNeighbour(by: -1 | 1): HTMLElement | undefined {
     const rows = [...this.bodies[Number(this.showsAll.checked)].rows]
@@ -30,10 +35,9 @@ export class StepTable {
   select(id: number | undefined, row?: HTMLElement): void {
     const body = this.bodies[Number(this.showsAll.checked)]
     const hadFocus = this.list.contains(document.activeElement)
-    const findIn = (parent: Element): HTMLElement | null => parent.querySelector(`tr[data-step~="${id}"]`)
     this.id = id
     this.current?.removeAttribute('aria-current')
-    this.current = row ?? findIn(body) ?? this.borrow(findIn(this.bodies[1]))
+    this.current = row ?? this.findRow(id) ?? this.borrow(this.findRow(id, true))
     for (const old of this.list.querySelectorAll('.borrowed')) if (old !== this.current) old.remove()
     for (const one of this.bodies) one.hidden = one !== body
     this.applyFilter(body)
@@ -44,10 +48,8 @@ export class StepTable {
     const { scrollTop, clientHeight } = this.list
     // The margin keeps the neighbouring rows in view, and clears the sticky header.
     const margin = Math.min(60, clientHeight / 4)
-    this.list.scrollTop = Math.min(
-      offsetTop - margin,
-      Math.max(scrollTop, offsetTop + offsetHeight + margin - clientHeight),
-    )
+    const least = offsetTop + offsetHeight + margin - clientHeight
+    this.list.scrollTop = Math.min(offsetTop - margin, Math.max(scrollTop, least))
   }
 
   private borrow(original: HTMLElement | null): HTMLElement | undefined {
@@ -64,10 +66,7 @@ export class StepTable {
     const words = this.filter.value.toLowerCase().match(/\S+/g) ?? []
     const rows = [...body.rows]
     for (const row of rows) {
-      const text = [...row.cells]
-        .map((cell) => cell.textContent)
-        .join(' ')
-        .toLowerCase()
+      const text = Array.from(row.cells, (cell) => cell.textContent.toLowerCase()).join(' ')
       row.hidden = !words.every((word) => text.includes(word))
     }
     const matches = `${rows.filter(({ hidden }) => !hidden).length} of ${rows.length} rows match.`
