@@ -137,10 +137,8 @@ class Inspection {
     switch (kind) {
       case 'send': {
         const known = this.messages.get(id)
-        return this.sending(
-          step,
-          known ?? { name: messageName(payload), content: messageContent(payload), to: peer! },
-        )
+        const message = known ?? { name: messageName(payload), content: messageContent(payload), to: peer! }
+        return this.sending(step, message)
       }
       case 'write': {
         const { operation, file, payload: records } = payload as Write

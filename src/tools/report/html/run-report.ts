@@ -76,12 +76,10 @@ function tabsCard(panels: Readonly<Record<string, string>>): string {
   return `<div class="tabs card"><nav aria-label="Details">${buttons.join('')}</nav>${contents.join('')}</div>`
 }
 
-/** The maximum number of lines for each of faults, operations and decisions. */
-const MOST_PLAN_LINES = 300
-
+/** Returns the totals and the plan of a run, with at most 300 lines for each of faults, operations and decisions. */
 function planPanel({ plan, events, virtualMs, history, reached, faults }: RunResult): string {
   const answered = history.filter(({ outcome }) => outcome === 'ok').length
-  const lines = describePlan(plan, { most: MOST_PLAN_LINES }).map((line) => `<li>${escape(line)}</li>`)
+  const lines = describePlan(plan, { most: 300 }).map((line) => `<li>${escape(line)}</li>`)
   return `<p class="sub">${counted(events, 'event')} in ${time(virtualMs)} · ${grouped(answered)} of ${counted(history.length, 'operation')} answered · ${counted(reached.length, 'state')} reached</p>
 <ul class="plan">${lines.join('')}</ul>${Object.keys(faults).length === 0 ? '' : faultsTable(faults)}`
 }

@@ -27,11 +27,8 @@ export function viewsCard(result: RunResult): string {
   for (const { kind, payload } of result.trace ?? []) if (kind === 'fault') partitions.follow(payload)
   const servers = views.map((view) => ({ ...view, values: { role: view.role ?? '–', ...view.values } }))
   const scene = { servers, cuts: partitions.cuts }
-  return card(
-    'At the violation',
-    scene,
-    OF_MOMENT.filter((name) => hasView(scene, name)),
-  )
+  const names = OF_MOMENT.filter((name) => hasView(scene, name))
+  return card('At the violation', scene, names)
 }
 
 const card = (title: string, scene: Scene, names: readonly ViewName[]): string =>
