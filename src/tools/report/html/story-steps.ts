@@ -90,7 +90,7 @@ function toTableRow(row: Row, shown: readonly Step[], chain: ReadonlySet<Step>):
 
 /** Returns the rows of all steps of a failure that the inspector has, with the faults between them. */
 export function listAllSteps(result: RunResult, { steps }: Inspected): Story['steps'] {
-  const explanation = explain(result, { whole: Infinity, most: Infinity })!
+  const explanation = explain(result, { most: Infinity })!
   const ids = new Set(steps.map(({ id }) => id))
   const shown = explanation.shown.filter(({ event }) => event.node === undefined || ids.has(event.id))
   const chain = chainOf(explanation)
