@@ -1,4 +1,5 @@
 import { storyIn } from '../../src/tools/campaign/story.js'
+import { withAssignments } from '../../src/tools/campaign/with-assignments.js'
 import { explain } from '../../src/tools/report/causes/explanation.js'
 import { rowsOf } from '../../src/tools/report/causes/rows.js'
 import { type Entry, loadFailure, replay } from './failures.js'
@@ -24,7 +25,8 @@ export interface Measurement {
 
 /** @throws Error if the run does not fail */
 export async function measure(entry: Entry): Promise<Measurement> {
-  const result = await replay(loadFailure(entry), true)
+  const failure = loadFailure(entry)
+  const result = await withAssignments(failure, await replay(failure, true))
   const explanation = explain(result)
   if (explanation === undefined) throw new Error(`the stored run of ${entry.name} does not fail`)
   const rows = rowsOf(explanation, result.virtualMs).length
