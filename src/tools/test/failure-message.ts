@@ -60,7 +60,7 @@ export function failureMessage(details: FailureDetails): string {
       ],
       note: shrunk?.mayBeAnotherBug && anotherBugLines(violation.check),
     }),
-    ...(story === undefined ? [] : formatStory(story, label)),
+    ...storyLines(story),
     ...withHeadings({ replay: command, file, ...notes }),
   ].join('\n')
 }
@@ -73,6 +73,8 @@ function necessityOf({ faults, operations }: Failure['plan'], shrunk: FailureDet
 }
 
 const label = (heading: string): string => `  ${heading.padEnd(9)}`
+
+const storyLines = (story: Story | undefined): string[] => (story ? formatStory(story, label) : [])
 
 const withHeadings = (parts: Notes): string[] =>
   Object.entries(parts).flatMap(([heading, lines = []]) =>

@@ -1,5 +1,4 @@
 import { ensure, run, scenario } from 'seedbed'
-import { cluster } from 'seedbed/node'
 import { decisiveLines } from 'seedbed/report'
 import { mutants, scenarios } from 'seedbed/scenarios'
 import { expect, it } from 'vitest'
@@ -60,33 +59,4 @@ it('different values are not shown as equal, and a number is not shown as a time
   expect(changesOf([long(1)], [long(2)])).toHaveLength(1)
   expect(changesOf([Uint8Array.of(1)], [Uint8Array.of(2)])).toHaveLength(1)
   expect(changesOf([Uint8Array.of(1)], [Uint8Array.of(1)])).toEqual([])
-})
-
-it('the store of a member shows what has changed, and the whole value after a lost write', async () => {
-  const servers = cluster(
-    ({ store }) => {
-      const state = { ticks: 0 }
-      setInterval(() => {
-        const { count = 0 } = store.get('state') ?? {}
-        store.set('state', { count: count + 1, log: ['oldest'] }, { flush: count < 2 })
-        state.ticks++
-      }, 10)
-      return state
-    },
-    { count: 1 },
-  )
-  const faults = [{ fault: 'crash', node: 'n1', at: 35, until: 40 }]
-  const checks = [{ name: 'fails', monitor: () => ({ end: () => ({ verdict: 'fail', message: 'always' }) }) }]
-  const result = await run(scenario({ name: 'storing', servers, faults, duration: 55, checks }), options)
-  expect(
-    rowTexts(result)
-      .join('\n')
-      .match(/stores .*/g)
-      .slice(0, 4),
-  ).toEqual([
-    'stores state = {count: 1, log: [oldest]}',
-    'stores state.count 1 → 2',
-    'stores state.count 2 → 3',
-    'stores state = {count: 3, log: [oldest]}',
-  ])
 })

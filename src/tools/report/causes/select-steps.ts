@@ -1,8 +1,8 @@
 /** Selects the steps that a report shows: those that are near the violation, and those that are rare. */
 import { patternOf } from '../../../engine/trace/log-level.js'
 import { grouped, plain } from '../values.js'
+import type { Analysis } from './analysis.js'
 import { fieldOf } from './changes.js'
-import type { Analysis } from './explanation.js'
 import { greetingsIn, kindOf, triggerOf } from './step-kinds.js'
 import { changesSomething, hasEffect, hasError, SMALL_PLAN } from './step-list.js'
 import type { Step } from './steps.js'
@@ -27,52 +27,68 @@ const COST = { doubling: 3, client: 2, noChange: 2, noEffect: 2, outsidePast: 2,
 
 /** Returns the selected steps in the order of time. @param most - the largest number of steps */
 export function selectSteps(analysis: Analysis, most?: number): Step[] {
-  const { listed, run, past } = analysis
+  const { listed, past, isStuck, cycle } = analysis
   if (listed.length <= Math.min(most ?? Infinity, SHORT_RUN)) return [...listed]
-  const isListed = new Set(listed)
-  const links = new Links(run.all)
-  const witnesses = [...witnessesOf(analysis), ...(analysis.isStuck ? lastChangesOf(analysis) : [])]
+  const witnesses = [...witnessesOf(analysis), ...(isStuck ? lastChangesOf(analysis) : [])]
   // If the budget is small, each witness keeps its nearest causes.
   const chains = witnesses
     .flatMap((witness) => chainTo(witness, analysis).map((step, depth) => ({ step, depth })))
     .sort((a, b) => a.depth - b.depth)
     .map(({ step }) => step)
   const landmarks = landmarksOf(analysis)
-  const required = [...past.ends, ...landmarks, ...chains]
-  // A restart leads to the steps whose changes it has lost.
-  const restarts = landmarks.filter(({ event }) => event.kind === 'start')
-  const distances = links.distancesFrom([...chains, ...restarts, ...(analysis.cycle?.steps ?? [])])
-  const lost = new Set(restarts.flatMap((step) => links.writersOf(step)))
-  const kinds = new Map(listed.map((step) => [step, signatureOf(step, analysis)]))
-  const alike = grouped(listed, (step) => kinds.get(step))
-  const rarityOf = (step: Step): number => {
-    const own = alike.get(kinds.get(step))!
-    // The first step of its kind shows when a behaviour began.
-    return (COST.doubling * Math.log2(own.length)) / (own[0] === step ? 2 : 1)
-  }
-  const costOf = (step: Step): number =>
-    (distances.get(step) ?? MAX_DISTANCE) +
-    rarityOf(step) +
-    surchargeOf(step, analysis) +
-    (lost.has(step) ? COST.clue : 0)
-  const cheapest = listed
-    .filter(relevanceIn(analysis))
-    .map((step) => ({ step, cost: costOf(step) }))
-    .sort((a, b) => a.cost - b.cost || b.step.event.id - a.step.event.id)
+  const isListed = new Set(listed)
+  const required = new Set([...past.ends, ...landmarks, ...chains].filter((step) => isListed.has(step)))
   const budget = most ?? defaultBudgetOf(analysis)
-  const selected = new Set([...new Set(required.filter((step) => isListed.has(step)))].slice(0, budget))
+  const selected = new Set([...required].slice(0, budget))
+  const restarts = landmarks.filter(({ event }) => event.kind === 'start')
+  const ranked = rankSteps(analysis, [...chains, ...(cycle?.steps ?? [])], restarts)
+  fill(selected, ranked, budget, analysis)
+  return listed.filter((step) => selected.has(step))
+}
+
+interface Candidate {
+  readonly step: Step
+  readonly kind: string
+  readonly cost: number
+}
+
+/**
+ * Returns the candidates, the cheapest first.
+ *
+ * @param origins - the steps from which distances are counted
+ * @param restarts - further origins. The steps whose changes they have lost are clues
+ */
+function rankSteps(analysis: Analysis, origins: readonly Step[], restarts: readonly Step[]): Candidate[] {
+  const links = new Links(analysis.run.all)
+  const distances = links.distancesFrom([...origins, ...restarts])
+  const lost = new Set(restarts.flatMap((step) => links.writersOf(step)))
+  const isRelevant = relevanceIn(analysis)
+  const candidates = [...grouped(analysis.listed, (step) => signatureOf(step, analysis))].flatMap(
+    ([kind, alike]) =>
+      alike.filter(isRelevant).map((step) => {
+        // The first step of its kind shows when a behaviour began.
+        const frequency = (COST.doubling * Math.log2(alike.length)) / (step === alike[0] ? 2 : 1)
+        const surcharge = surchargeOf(step, analysis) + (lost.has(step) ? COST.clue : 0)
+        return { step, kind, cost: (distances.get(step) ?? MAX_DISTANCE) + frequency + surcharge }
+      }),
+  )
+  return candidates.sort((a, b) => a.cost - b.cost || b.step.event.id - a.step.event.id)
+}
+
+/** Adds candidates until the budget is used, but only a few that are alike. */
+function fill(selected: Set<Step>, ranked: readonly Candidate[], budget: number, analysis: Analysis): void {
   const counts = new Map<string, number>()
   const isWithin = (key: string, limit: number): boolean =>
     counts.set(key, (counts.get(key) ?? 0) + 1).get(key)! <= limit
-  for (const { step } of cheapest) {
-    if (selected.size >= budget) break
+  for (const { step, kind } of ranked) {
+    if (selected.size >= budget) return
     if (selected.has(step) || !isWithin(repeatKeyOf(step, analysis), hasEffect(step) ? MAX_REPEATS : 1))
       continue
     // Each request of a program may have changed its data in another way.
-    const isRequest = run.hosts.has(step.event.node) && step.operation && analysis.isOperation(step.operation)
-    if (isRequest || isWithin(kinds.get(step)!, MAX_OF_KIND)) selected.add(step)
+    const { event, operation } = step
+    const isRequest = analysis.run.hosts.has(event.node) && operation && analysis.isOperation(operation)
+    if (isRequest || isWithin(kind, MAX_OF_KIND)) selected.add(step)
   }
-  return listed.filter((step) => selected.has(step))
 }
 
 /** Leaves room for the rows that are no steps. */

@@ -1,0 +1,47 @@
+import type { Violation } from '../../../checks/check/index.js'
+import type { Trace } from '../../../engine/trace/index.js'
+import type { RunResult } from '../../../runs/run/index.js'
+import { stallOf } from '../html/stall.js'
+import type { Wire } from '../trace-reader.js'
+import { type Cycle, cycleOf } from './cycle.js'
+import { type Past, pastOf } from './past.js'
+import { findSourceLines, type SourceLine } from './source-lines.js'
+import { listSteps, type StepList } from './step-list.js'
+import type { Step, Steps } from './steps.js'
+
+/** The facts about a failed run that do not depend on the selection of its steps. */
+export interface Analysis extends StepList {
+  readonly violation: Violation
+  /** The trace to which the events of the steps refer. */
+  readonly trace: Trace
+  readonly wire: Wire
+  readonly run: Steps
+  readonly past: Past
+  readonly lineOf: (step: Step) => SourceLine | undefined
+  /** Whether the time limit of a liveness check has passed. */
+  readonly isStuck: boolean
+  /** What a stuck system repeats. */
+  readonly cycle: Cycle | undefined
+}
+
+export function analyze(
+  { trace, wire, run }: Pick<Analysis, 'trace' | 'wire' | 'run'>,
+  result: RunResult,
+  violation: Violation,
+): Analysis {
+  const isStuck = isOverdue(violation, trace)
+  const past = pastOf(run.all, result, violation, isStuck)
+  const list = listSteps(run, past, result.plan)
+  const end = violation.at ?? result.virtualMs
+  const cycle = isStuck
+    ? cycleOf(list.listed, trace.processes.fairPhase!.from, end, run.serverIds)
+    : undefined
+  return { violation, trace, wire, run, past, ...list, lineOf: findSourceLines(trace, run), isStuck, cycle }
+}
+
+/** A liveness check may also report a violation of safety, which it does before its time limit. */
+function isOverdue(violation: Violation, { processes: { liveness, fairPhase } }: Trace): boolean {
+  const within = liveness.get(violation.check)
+  if (within === undefined || fairPhase === undefined) return false
+  return stallOf(violation) !== undefined || (violation.at ?? Infinity) >= fairPhase.from + within
+}
