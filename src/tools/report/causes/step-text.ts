@@ -6,7 +6,7 @@ import { Shortener } from '../text/shorten.js'
 import { eventText, faultText, lostText } from '../text/trace-lines.js'
 import { brief, grouped, plain } from '../values.js'
 import { atMost, describeChanges } from './change-text.js'
-import { type Change, scalarsOf } from './changes.js'
+import { type Change, isRecord, scalarsOf } from './changes.js'
 import type { Explanation } from './explanation.js'
 import { type Effect, joinEffects, Priority, priorityOf } from './effects.js'
 import { isNameless, kindOf } from './step-kinds.js'
@@ -203,6 +203,8 @@ export class StepTexts {
     const isInField = step.changes.some(({ isOnDisk }) => isOnDisk)
     const textOf = (write: Write): string => {
       if (write.key !== undefined) return this.stored(write)
+      if (isRecordedCall(write.payload))
+        return `writes ${write.payload.method}(${this.show(write.payload.given).slice(1, -1)})`
       if (!write.isDurable) return this.write(write, step)
       if (write.changes!.length === 0) return `writes ${write.file}`
       const isShown =
@@ -327,6 +329,10 @@ export class StepTexts {
     return `sends ${text} to ${receivers(arrived[1])}${arrived[0]}${others.join('')}`
   }
 }
+
+/** Returns whether a record is a call of a member's persisted store. */
+const isRecordedCall = (record: unknown): record is { readonly method: string; readonly given: unknown[] } =>
+  isRecord(record) && typeof record.method === 'string' && Array.isArray(record.given)
 
 const isSameChange = (a: Change, b: Change): boolean =>
   b.isOnDisk === true && plain([a.kind, a.from, a.to], OF_ERROR) === plain([b.kind, b.from, b.to], OF_ERROR)

@@ -90,6 +90,8 @@ const SOON = 20
 /** The notes of SQL servers that repeat what their messages say, and those that only the checks of this package read. */
 const REDUNDANT_NOTE = /^seedbed\/|^(?:postgres|mysql)\/(?:statement|waits|committed)$/
 
+/** The names of the timer that starts the code of a member, and of the file of its `store`. */
+const MEMBER_START = 'to start'
 const MEMBER_STORE = 'store'
 
 const isStoreRecord = (record: unknown): record is { readonly key: string; readonly value?: unknown } =>
@@ -222,6 +224,7 @@ export class Steps {
     if (kind === 'deliver') return cause
     if (kind !== 'timeout' && kind !== 'wake') return undefined
     if (storageLabelOf(payload) !== undefined) return this.continuedByStorage(node, cause)
+    if (payload === MEMBER_START && cause?.event.kind === 'start') return cause
     // The timers of a server only take the time of its work.
     if (this.servers.has(node) || /^of 0 ms/.test(String(payload))) return cause
     if (this.hosts.has(node)) return /^of /.test(String(payload)) ? undefined : cause
