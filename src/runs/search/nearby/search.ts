@@ -230,12 +230,9 @@ class Search {
     if (only === 'fresh seeds') this.seeds = OWN_SEEDS
     if (only !== undefined) return this.spend(Infinity, [stages[only]])
     await this.spend(Infinity, [fresh], () => this.seeds === OWN_SEEDS)
-    // At equal CPU time, further faults find fewer bugs than fresh seeds. So only a deep search tries them.
-    if (!isDeep) {
-      const share = this.fix === undefined ? 1 / 3 : 0.75
-      const isDone = (): boolean =>
-        this.fix === undefined ? this.best?.missing === undefined : this.confirming >= CONFIRMING_RUNS
-      await this.spend(share * mostWork, [similar], isDone)
+    if (this.fix !== undefined) {
+      await this.spend(0.75 * mostWork, [similar], () => this.confirming >= CONFIRMING_RUNS)
+      // With so little work, further faults find fewer bugs than fresh seeds.
       return this.spend(Infinity, [similar, fresh])
     }
     const [stored] = first
@@ -244,7 +241,7 @@ class Search {
     await this.spend(mostWork / 6, [similar], () => this.best?.missing === undefined)
     if (!this.around.has(this.best!)) await this.spend(mostWork / 4, [singles(this.best)])
     const pairs = this.further([...this.around.keys()].at(-1), (faults) => faults.runPairs())
-    return this.spend(Infinity, [pairs, pairs, similar, fresh, fresh])
+    return this.spend(Infinity, isDeep ? [pairs, pairs, similar, fresh, fresh] : [similar, fresh, fresh])
   }
 
   /** Lets stages take turns, each with the same work, until they have done this much or the search is over. */
