@@ -88,6 +88,8 @@ export interface NearbyOptions {
 const QUICK_WORK = 2 * MOST_WORK
 /** The work of a test if the fix has had one, and the code has changed since. It takes about a second. */
 const RECORDED_WORK = MOST_WORK / 6
+/** The members of a cluster load modules and await their storage, so their runs take longer than their events suggest. */
+const MEMBER_WORK_FACTOR = 4
 /** The number of runs of the failure's own seed. They have all that shrinking has removed. */
 const OWN_SEEDS = 2
 /** The largest numbers of steps at which further faults are tried: until the end of the accident, and after it. */
@@ -356,7 +358,8 @@ class Search {
   /** @param countsAll - whether any violation counts. In a similar plan, other checks may need parts that shrinking has removed */
   private async judge(result: RunResult, countsAll: boolean): Promise<void> {
     const { confirms, onRun } = this.options
-    const work = workOf(result, this.isCostly)
+    const hasMembers = !this.isCostly && result.plan.nodeDefaults !== undefined
+    const work = workOf(result, this.isCostly) * (hasMembers ? MEMBER_WORK_FACTOR : 1)
     this.work += work
     this.runs++
     onRun?.(this.runs, Math.min(1, this.work / this.mostWork))
