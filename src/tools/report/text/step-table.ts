@@ -125,8 +125,9 @@ function bestTriggerWidth(all: readonly Cells[], room: number): number {
 /** Returns the lines of a row. No text is cut: a long trigger gets its own line, and a long change continues on the next one. */
 function layOut({ trigger, change, place }: Cells, triggerWidth: number, room: number): string[] {
   const triggerWithin = (width: number): string => (widthOf(trigger[0]) <= width ? trigger[0] : trigger[1])
-  const rest = room - reservedFor(place)
   const indent = triggerWidth + GAP.length
+  // In a very narrow terminal, a row rather exceeds the width than loses text.
+  const rest = Math.max(room - reservedFor(place), indent + MIN_TRIGGER_WIDTH)
   const text = change(rest - indent)
   if (text === '') return wrapped('', triggerWithin(rest), rest)
   const first = pad(triggerWithin(triggerWidth) + GAP, indent)
