@@ -29,7 +29,8 @@ it('explains one run of a campaign in which every seed fails', async () => {
   const { findings } = await judgeCampaign(shop, { seeds: 10, bail: false, workers: 1 })
   expect(findings[0].seeds).toHaveLength(10)
   expect(findings[0].happened!.join('\n')).toContain('sold 2 → 3')
-  expect(traced.size).toBe(1)
+  // The same run is repeated once for the lines of its assignments.
+  expect(traced.size).toBe(2)
 })
 
 it.each([8, 12, 20, 60])('explains its failure if it is interrupted at look number %i', async (last) => {
