@@ -75,6 +75,20 @@ const lateFurtherFaults = {
   },
 }
 
+/**
+ * Leaves out the orchestrator of clusters, which need Node.
+ *
+ * @type {import('esbuild').Plugin}
+ */
+const withoutClusters = {
+  name: 'without-clusters',
+  setup(bundler) {
+    bundler.onLoad({ filter: /runs[\\/]run[\\/]orchestrator\.ts$/ }, () => ({
+      contents: 'export const createOrchestrator = () => undefined',
+    }))
+  },
+}
+
 /** @type {import('esbuild').BuildOptions} */
 const shared = {
   bundle: true,
@@ -84,7 +98,7 @@ const shared = {
   tsconfig: `${root}studio/tsconfig.json`,
   define: { PICTURE_SCRIPT: '""', EDITOR: 'true' },
   loader: { '.css': 'text' },
-  plugins: [mnemonistPlugin, modules],
+  plugins: [mnemonistPlugin, modules, withoutClusters],
   logLevel: 'error',
 }
 

@@ -1,4 +1,4 @@
-import type { Fault, Injector } from '../../engine/faults/index.js'
+import type { Fault } from '../../engine/faults/index.js'
 import type { ClusterCommand, Site, Touch } from '../../engine/faults/kinds/site.js'
 import { absenceOf } from '../../engine/faults/most-down.js'
 import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
@@ -238,18 +238,14 @@ export class Orchestrator {
   }
 }
 
-/** Returns the orchestrator of a cluster, and lets it and the warm-up skip faults. Returns undefined for other servers. */
-export function orchestrate(
+/** Returns the orchestrator of a cluster; undefined for other servers. */
+export function createOrchestrator(
   site: Site,
   parts: ScenarioOptions,
-  injector: Injector,
-  warmUp: WarmUp | undefined,
+  warmUp?: WarmUp,
 ): Orchestrator | undefined {
   const roles = clusterOf(parts.servers.process)?.roles
-  const orchestrator = roles && new Orchestrator(site, parts, roles, warmUp)
-  const skips = (fault: Fault): boolean => Boolean(warmUp?.skips(fault) || orchestrator?.skips(fault))
-  injector.$skips = skips
-  return orchestrator
+  return roles && new Orchestrator(site, parts, roles, warmUp)
 }
 
 const hasStarted = ({ process }: SimNode): boolean =>

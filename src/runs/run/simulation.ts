@@ -51,8 +51,8 @@ import { StoryRun } from './story/story-run.js'
 import { ThrownErrors, unusedParts } from './run-result.js'
 import { hostingOf, type ProgramWatch } from './hosting.js'
 import type { Outcome } from './outcome.js'
-import { orchestrate, type Orchestrator } from './orchestrator.js'
-import { WarmUp } from './warm-up.js'
+import { createOrchestrator, type Orchestrator } from './orchestrator.js'
+import { skipsOf, WarmUp } from './warm-up.js'
 
 /** One run of a scenario: creates a world from a plan and a seed, runs it to its end, and judges it. */
 export class Simulation implements WorldListener {
@@ -140,7 +140,8 @@ export class Simulation implements WorldListener {
     const site = Object.assign(siteOf(this.world, network, disks), { duration: 0 })
     this.injector = new Injector(site, faultModel)
     const warmUp = WarmUp.of(parts)
-    this.orchestrator = orchestrate(site, parts, this.injector, warmUp)
+    this.orchestrator = createOrchestrator(site, parts, warmUp)
+    this.injector.$skips = skipsOf(warmUp, this.orchestrator)
     this.live = new LiveFaults(plan, parts, faults, this.world, this.injector)
     this.states =
       options.states &&

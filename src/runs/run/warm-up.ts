@@ -67,3 +67,9 @@ export class WarmUp {
     )
   }
 }
+
+/** Returns a function that skips a fault if one of these does. */
+export function skipsOf(...all: readonly (Pick<WarmUp, 'skips'> | undefined)[]): (fault: Fault) => boolean {
+  const skips = (fault: Fault): boolean => all.some((one) => one?.skips(fault))
+  return skips
+}

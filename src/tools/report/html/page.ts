@@ -47,7 +47,7 @@ table { border-collapse: collapse; width: 100%; font-size: 14px; font-variant-nu
 th { text-align: left; color: var(--soft); font-weight: 500; padding: 2px 10px 6px 0; white-space: nowrap }
 td { padding: 3px 10px 3px 0; border-top: 1px solid var(--line); vertical-align: top }
 td.number, th.number { text-align: right; white-space: nowrap }
-tr:first-child td { border-top: 0 } td.time { width: 110px } .wide-last td:last-child { width: 99%; overflow-wrap: anywhere } td.share { width: 130px; vertical-align: middle }
+tr:first-child td { border-top: 0 } td.time { width: 110px } td.share { width: 130px; vertical-align: middle }
 .meter { height: 7px; border-radius: 4px; background: var(--line); overflow: hidden }
 .meter i { display: block; height: 100%; background: var(--accent) }
 tr[data-at] { cursor: pointer } tr[data-at]:hover td { background: color-mix(in srgb, var(--accent) 9%, transparent) }
