@@ -163,8 +163,9 @@ describe('the event list has the last errors of a node', () => {
     })
     const others = Object.fromEntries(['a', 'b', 'c', 'd'].map((word, i) => [200 + i, [word]]))
     const list = await listOf({ worker: logging({ 100: [line], ...others }), width: 60 })
-    expect(list.replaceAll('\n', '')).toContain(
-      'logs error: job failed: the pool has no free connection left',
+    const unwrapped = (text: string) => text.replace(/\s/g, '')
+    expect(unwrapped(list)).toContain(
+      unwrapped('logs error: job failed: the pool has no free connection left'),
     )
   })
 
