@@ -140,8 +140,7 @@ export class Simulation implements WorldListener {
     const site = Object.assign(siteOf(this.world, network, disks), { duration: 0 })
     this.injector = new Injector(site, faultModel)
     const warmUp = WarmUp.of(parts)
-    this.orchestrator = createOrchestrator(site, parts, warmUp)
-    this.injector.$skips = skipsOf(warmUp, this.orchestrator)
+    this.injector.$skips = skipsOf(warmUp, (this.orchestrator = createOrchestrator(site, parts, warmUp)))
     this.live = new LiveFaults(plan, parts, faults, this.world, this.injector)
     this.states =
       options.states &&

@@ -94,6 +94,10 @@ const REDUNDANT_NOTE = /^seedbed\/|^(?:postgres|mysql)\/(?:statement|waits|commi
 const MEMBER_START = 'to start'
 const MEMBER_STORE = 'store'
 
+/** Returns whether a timer only continues a program, or starts the code of a member. */
+const isInternalTimer = (name: unknown, cause: Step | undefined): boolean =>
+  /^of 0 ms/.test(String(name)) || (name === MEMBER_START && cause?.event.kind === 'start')
+
 const isStoreRecord = (record: unknown): record is { readonly key: string; readonly value?: unknown } =>
   isRecord(record) &&
   typeof record.key === 'string' &&
@@ -224,9 +228,8 @@ export class Steps {
     if (kind === 'deliver') return cause
     if (kind !== 'timeout' && kind !== 'wake') return undefined
     if (storageLabelOf(payload) !== undefined) return this.continuedByStorage(node, cause)
-    if (payload === MEMBER_START && cause?.event.kind === 'start') return cause
     // The timers of a server only take the time of its work.
-    if (this.servers.has(node) || /^of 0 ms/.test(String(payload))) return cause
+    if (this.servers.has(node) || isInternalTimer(payload, cause)) return cause
     if (this.hosts.has(node)) return /^of /.test(String(payload)) ? undefined : cause
     const isNext = kind === 'wake' && this.last.get(node) === cause
     return isNext && (at === cause?.event.at || this.flushing.has(cause)) ? cause : undefined
