@@ -20,7 +20,7 @@ export interface Analysis extends StepList {
   readonly lineOf: (step: Step) => SourceLine | undefined
   /** Whether the time limit of a liveness check has passed. */
   readonly isStuck: boolean
-  /** What a stuck system repeats. */
+  /** One round of the steps that a stuck system repeats. */
   readonly cycle: Cycle | undefined
 }
 

@@ -16,9 +16,9 @@ export interface Row {
   readonly at: number
   /** Its node. Several nodes share a row if a broadcast has the same effect on them. A fault may have none. */
   readonly nodes: readonly string[]
-  /** What has reached the node, such as `← n2 vote`. A row that is no step of a node has its whole text here. */
+  /** The message or timer of the step, such as `← n2 vote`. For a row without a step, the whole text. */
   readonly trigger: string
-  /** What the node has done, such as `term 2 → 3 · sends voted to n2`. */
+  /** The effects of the step, such as `term 2 → 3 · sends voted to n2`. */
   readonly change: string
   /** The parts of `change`, if the row is a step. */
   readonly effects?: readonly Effect[]

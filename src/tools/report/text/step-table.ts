@@ -83,7 +83,7 @@ function cellsOf(rows: readonly Row[], explanation: Explanation, result: RunResu
     const suffix = [others, step && clocks.get(step.event)].map((text) => (text ? ` ${text}` : '')).join('')
     const { change, effects = [] } = compact[i]
     const isWhole = explanation.hasAll || row.isViolating || effects.length === 0
-    // A restart gets two lines for what it has lost.
+    // The state that a restart has lost may take two lines.
     const lines = step?.event.kind === 'start' ? 2 : 1
     const shortened = (width: number): string => (isWhole ? change : fitEffects(effects, lines * width))
     return {
