@@ -1,4 +1,4 @@
-export { InputError, shown, unknownWord } from './input-error.js'
+export { InputError, invalidValue, shown, unknownWord } from './input-error.js'
 export { refuseUnknownFields } from './input-error.js'
 export { nearest } from './input-error.js'
 export {
@@ -19,4 +19,4 @@ export { schemaError } from './schema-error.js'
 export { isObject } from './is-object.js'
 export { composeVariablesIn, interpolated, substituted } from './compose-variables.js'
 export { sameInCopies, sharedByCopies } from './copies.js'
-export { warn } from './warn.js'
+export { warn, withCode } from './warn.js'

@@ -38,6 +38,20 @@ export class InputError extends Error {
 }
 sameInCopies('InputError', InputError)
 
+/**
+ * Returns the error for an invalid or missing argument, such as `duration must be a positive number, but got "5s". Use seconds(5).`
+ *
+ * @param expected - the words after "must be"
+ * @param remedy - a complete sentence
+ */
+export function invalidValue(field: string, expected: string, found: unknown, remedy?: string): InputError {
+  const problem =
+    found === undefined
+      ? `is required, and must be ${expected}`
+      : `must be ${expected}, but got ${shown(found)}`
+  return new InputError(field, `${field} ${problem}.${remedy === undefined ? '' : ` ${remedy}`}`, '')
+}
+
 /** Returns an InputError for a word that is not allowed. */
 export function unknownWord(
   field: string,

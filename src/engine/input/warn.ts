@@ -3,3 +3,6 @@ export function warn(sentence: string): void {
   const host = globalThis as { readonly console?: { warn(text: string): void } }
   host.console?.warn(`seedbed: ${sentence}`)
 }
+
+/** Appends the stable code under which docs/reference/warnings.md explains a warning. */
+export const withCode = (code: string, message: string): string => `${message} [${code}]`
