@@ -257,7 +257,7 @@ const onlyWith = (participants: readonly string[]): Part => ({
 
 /** One participant confirms the decision. The other one has voted yes, and its messages are lost. */
 const tellsTheLastOne = (commit: boolean, restarts: boolean): Part => ({
-  rule: 'The coordinator repeats a commit or an abort until each participant that has voted yes confirms it, and answers an inquiry at once. This also holds after a restart.',
+  rule: 'The coordinator repeats a commit or an abort until each participant that has voted yes confirms it, and answers an inquiry at once. After a restart, it needs to repeat only commits.',
   ...once(
     async (talk) => {
       const transaction = new Coordinated(talk)
@@ -275,8 +275,10 @@ const tellsTheLastOne = (commit: boolean, restarts: boolean): Part => ({
       const listener = fromNow(talk)
       await answering(talk, done, () => listener.has({ type: 'decision', to }), 3 * PATIENCE)
       const when = `n1 ${commit ? 'commits' : 'aborts'}${restarts ? ' and restarts' : ''}, ${to}`
-      await transaction.decides(commit, `${when} confirms nothing for seconds`, { within: 0, listener, to })
-      // The decision has just been repeated, so the next one is an answer.
+      // With presumed abort, a restarted coordinator has no record of an abort.
+      if (commit || !restarts)
+        await transaction.decides(commit, `${when} confirms nothing for seconds`, { within: 0, listener, to })
+      // No repetition is due now, so the next decision is a response to the inquiry.
       await transaction.answers(to, commit, `${when} asks for the decision`, PROMPT)
     },
     { ...PATIENT, ...(restarts && { crash: 500 }) },
@@ -364,7 +366,7 @@ const coordinators: Property[] = [
   {
     name: 'remembers its decision',
     points: 13,
-    rule: 'The decision is on the disk before anybody knows it. A restarted coordinator sends it again.',
+    rule: 'A commit is on the disk before anybody knows it. A restarted coordinator sends it again.',
     test: [false, true].map((confirms) => ({
       test: conversation(async (talk) => {
         const transaction = new Coordinated(talk)
@@ -487,29 +489,25 @@ const eachIsAskedFor = (silence: number, restarts: boolean): Part => ({
   }, PATIENT),
 })
 
-const tellsAfterARestart = (commit: boolean): Part => ({
-  rule: 'A restarted coordinator sends its decision again to each participant that has not confirmed it, even if none asks.',
+const repeatsCommitAfterRestart: Part = {
+  rule: 'A restarted coordinator sends a commit again to each participant that has not confirmed it, even if none asks.',
   seeds: 1,
   test: conversation(async (talk) => {
     const transaction = new Coordinated(talk)
-    const untold = new Set([await transaction.votes()])
-    if (commit) untold.add(await transaction.nextAsked())
+    const untold = new Set([await transaction.votes(), await transaction.nextAsked()])
     await talk.crashDuring(async () => {
-      await transaction.votes(commit)
-      await transaction.decides(commit, 'all have voted')
+      await transaction.votes()
+      await transaction.decides(true, 'all have voted')
     })
-    if (!transaction.told().includes(commit)) return
+    if (!transaction.told().includes(true)) return
     const confirm = (sent: Sent) =>
       sent.type === 'decision' &&
-      sent.commit === commit &&
+      sent.commit === true &&
       (untold.delete(sent.to), { type: 'done', id: sent.id })
     if (!(await answering(talk, confirm, () => untold.size === 0, 2 * PATIENCE)))
-      talk.broken(
-        `n1 ${commit ? 'commits' : 'aborts'}, restarts, and does not tell ${[...untold][0]} again`,
-        'start',
-      )
+      talk.broken(`n1 commits, restarts, and does not tell ${[...untold][0]} again`, 'start')
   }, PATIENT),
-})
+}
 
 const confirmsAnyAbort = large(
   'A participant confirms each decision, also if it has voted no, or has never got the prepare.',
@@ -584,7 +582,7 @@ const coordinatesMany = large(
 const LATE_CRASH = 3000
 
 const resumesMany = large(
-  'A restarted coordinator sends each unconfirmed decision again, however many there are and however old they are.',
+  'A restarted coordinator sends each unconfirmed commit again, however many there are and however old they are.',
   async (talk) => {
     const ids = countdown(MANY + CROWD).map((n) => `t${n}`)
     const crowds = [['oldest'], ...crowdsOf(ids)]
@@ -717,7 +715,7 @@ const together: Property[] = [
     test: [
       ...[false, true].flatMap((restarts) => [earlyInquiry(true, restarts), earlyInquiry(false, restarts)]),
       lateVote,
-      ...[true, false].map(tellsAfterARestart),
+      repeatsCommitAfterRestart,
       tellsTheLastOne(true, true),
       tellsTheLastOne(false, true),
       confirmsAnyAbort,

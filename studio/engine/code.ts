@@ -40,6 +40,10 @@ const evaluate = (expression: string, file: string): unknown =>
   // oxlint-disable-next-line no-eval -- the editor runs the code of its user
   (0, eval)(`${expression}\n//# sourceURL=${encodeURI(file)}`)
 
+/** Returns whether stack traces name the files of evaluated code. Those of WebKit do not. */
+export const hasFileNamesInStacks = (): boolean =>
+  String(evaluate('new Error("probe").stack', 'stack-probe.ts')).includes('stack-probe.ts:')
+
 function plainModule(code: string, file: string): RunModule {
   const run = evaluate(`(function (module, exports, require) {(function () {${code}\n})()})`, file)
   return (module, require) => (run as (...given: unknown[]) => void)(module, module.exports, require)

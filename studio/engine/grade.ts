@@ -2,7 +2,7 @@
 import { judge, type Judgement, propertiesOf } from 'seedbed/lab'
 import { withAdvice } from '../../src/tools/lab/advice.js'
 import type { LabFiles } from '../../src/tools/lab/page-data.js'
-import { compileLab, type Solved } from './code.js'
+import { compileLab, hasFileNamesInStacks, type Solved } from './code.js'
 import { hideEngineFrames, lineIn, syntaxErrorOf } from './code-errors.js'
 import { outputOf } from './live/output.js'
 import type { CodeError, Grade } from './requests.js'
@@ -69,6 +69,7 @@ export async function gradeOf(files: LabFiles, name: string): Promise<Grade> {
     message,
     method,
     rule: property.rule,
+    isProvisional: verdict === 'pass' && !hasFileNamesInStacks(),
     hasRun: result !== undefined,
     line: lineIn(`${thrown} ${message}`, files),
     // The verdict stands even if that run fails.

@@ -64,6 +64,8 @@ export interface Grade {
   readonly message?: string | undefined
   readonly rule?: string
   readonly method?: string | undefined
+  /** Whether the command may fail this property, because the browser cannot attribute unhandled rejections to the solution. */
+  readonly isProvisional?: boolean
   /** Whether there is a run that shows the failure. */
   readonly hasRun?: boolean
   /** The line of the solution that has thrown an error. */

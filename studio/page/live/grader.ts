@@ -51,6 +51,10 @@ export class Grader {
     return this.properties.flatMap(({ name }) => (this.verdictOf(name) === undefined ? name : []))
   }
 
+  get isProvisional(): boolean {
+    return [...this.rows.values()].some((row) => row.isProvisional && !row.isOutdated)
+  }
+
   get score(): string {
     const sum = (counts: (verdict: Row['verdict']) => boolean): number =>
       this.properties.reduce(
@@ -58,7 +62,7 @@ export class Grader {
         0,
       )
     const open = sum((verdict) => verdict === undefined)
-    return `${sum((verdict) => verdict === 'pass')} of ${sum(() => true)} points${open > 0 ? `, ${open} not judged` : ''}`
+    return `${sum((verdict) => verdict === 'pass')} of ${sum(() => true)} points${open > 0 ? `, ${open} not judged` : ''}${this.isProvisional ? ' (provisional)' : ''}`
   }
 
   verdictOf(name: string): Row['verdict'] {

@@ -33,6 +33,12 @@ export function Sheet(props: Props): JSX.Element {
         <button onClick={() => goTo(error.line!)}>go to line {error.line}</button>
       )}
       {!isIdle && current !== 'loading' && <button onClick={() => grader.skip()}>skip this property</button>}
+      {grader.isProvisional && (
+        <p class="note">
+          This score is provisional. This browser cannot detect errors in async methods that your code does
+          not await, and they cost points in the final grading. To find them, use Chrome or Edge.
+        </p>
+      )}
       {isChanged && <p class="note">The code has changed since this grading.</p>}
       {isPartial && !isChanged && (
         <p class="note">

@@ -17,6 +17,7 @@ import { paxosRules } from '../../../labs/paxos/grader/rules.js'
 import { Raft as Snapshots } from '../../../labs/raft-snapshots/staff/raft.js'
 import { seedsOf } from '../../../src/tools/cli/lab/seeds.js'
 import { Server as OneByOne } from './fixtures/correct-one-by-one.js'
+import { Server as PresumedAbort } from './fixtures/correct-presumed-abort.js'
 import { Raft as Resends } from './fixtures/correct-resends.js'
 import { inBatches } from './fixtures/in-batches.js'
 import { Server as InquiryWhileOpen } from './fixtures/wrong-inquiry-while-open.js'
@@ -52,6 +53,7 @@ it.each([
 it.each([
   { lab: elections, server: Resends, style: 'repeats its requests for votes' },
   { lab: commit, server: OneByOne, style: 'asks one participant after the other' },
+  { lab: commit, server: PresumedAbort, style: 'uses presumed abort' },
 ])('a solution that $style loses nothing', async ({ lab, server }) => {
   expect(await lostBy(server, lab, 6)).toEqual([])
 })
