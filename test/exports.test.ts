@@ -102,25 +102,40 @@ describe('the public names of protocols and scenarios', () => {
   })
 
   it('include all that pages, examples and labs import', () => {
-    const imports = /import (?:type )?\{([^}]*)\} from '(seedbed\/(?:protocols|scenarios)[^']*)'/g
-    const hidden = filesForUsers().flatMap((file) =>
-      [...read(file).matchAll(imports)].flatMap(([, names, specifier]) =>
-        names
-          .split(',')
-          .map((name) => name.trim().replace(/^type | as .*/g, ''))
-          .filter((name) => name !== '' && !publicNames(specifier).includes(name))
-          .map((name) => `${file}: ${name} of ${specifier}`),
-      ),
+    const hidden = importsForUsers().filter(
+      ({ name, specifier }) =>
+        /^seedbed\/(protocols|scenarios)/.test(specifier) && !publicNames(specifier).includes(name),
     )
     expect(hidden).toEqual([])
   })
 })
+
+it('pages, examples and labs import no deprecated name', () => {
+  const isDeprecated = ({ name, specifier }: { name: string; specifier: string }) =>
+    exported.get(specifier)?.get(name)?.marks.includes('deprecated')
+  expect(isDeprecated({ name: 'kv', specifier: 'seedbed' })).toBe(true)
+  expect(importsForUsers().filter(isDeprecated)).toEqual([])
+})
+
+/** Returns each name that a page, an example or a lab imports from this package. */
+function importsForUsers() {
+  return filesForUsers().flatMap((file) =>
+    [...read(file).matchAll(/import (?:type )?\{([^}]*)\} from '(seedbed[^']*)'/g)].flatMap(
+      ([, names, specifier]) =>
+        names
+          .split(',')
+          .map((name) => ({ file, specifier, name: name.trim().replace(/^type | as .*/g, '') }))
+          .filter(({ name }) => name !== ''),
+    ),
+  )
+}
 
 /** Returns the pages, and the sources of examples and labs. */
 function filesForUsers(): string[] {
   const include = [
     'README.md',
     'docs/*.md',
+    'docs/api',
     'docs/tutorials',
     'docs/guides',
     'docs/explanations',

@@ -17,6 +17,7 @@ export function documents(): string[] {
     'ARCHITECTURE.md',
     'CONTRIBUTING.md',
     'CHANGELOG.md',
+    'SECURITY.md',
     'THIRD-PARTY-NOTICES.md',
     ...inFolders.filter((file) => isDocument.test(file)).sort(),
   ]

@@ -57,6 +57,8 @@ const raftWith = (flaw: string): string => `export class Raft {
   receive() {}
   read(key) { return this.lead().get(key) ?? null }
   write(key, value) { if (${flaw !== 'lost writes'}) this.lead().set(key, value) }
+  get({ key }) { return this.read(key) }
+  put({ key, value }) { return this.write(key, value) }
   lead() {
     if (this.role !== 'leader') throw new Error('not the leader')
     return this.values
@@ -65,12 +67,15 @@ const raftWith = (flaw: string): string => `export class Raft {
 
 it.each([
   ['README.md', 'two leaders', 'election-safety'],
+  ['README.md', 'lost writes', 'linearizable'],
   ['README.md', 'no flaw', 'pass'],
   ['docs/guides/clusters.md', 'two leaders', 'election-safety'],
   ['docs/guides/clusters.md', 'lost writes', 'linearizable'],
   ['docs/guides/clusters.md', 'no flaw', 'pass'],
 ])('%s: a cluster with %s: %s', async (page, flaw, outcome) => {
-  const edits = { 'nemesis()': '[]', ...(page !== 'README.md' && { '{ view:': '{ quorum: 3, view:' }) }
+  const [options, withQuorum] =
+    page === 'README.md' ? ['\n})\n', '\n}, { quorum: 3 })\n'] : ['{ view:', '{ quorum: 3, view:']
+  const edits = { 'nemesis()': '[]', [options]: withQuorum }
   const example = await exampleOf(page, 'electionSafety', { edits, files: { 'raft.js': raftWith(flaw) } })
   expect(await outcomeOf(example.default ?? example.tested[0], 2)).toBe(outcome)
 })

@@ -62,7 +62,7 @@ export class Grader {
         0,
       )
     const open = sum((verdict) => verdict === undefined)
-    return `${sum((verdict) => verdict === 'pass')} of ${sum(() => true)} points${open > 0 ? `, ${open} not judged` : ''}${this.isProvisional ? ' (provisional)' : ''}`
+    return `${sum((verdict) => verdict === 'pass')} of ${sum(() => true)} points${open > 0 ? `, ${open} not judged` : ''}`
   }
 
   verdictOf(name: string): Row['verdict'] {
