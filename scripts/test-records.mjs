@@ -26,9 +26,19 @@ export function writeRun(mode, files) {
   writeFileSync(`${RUNS}/${mode}.json`, JSON.stringify(files))
 }
 
+/** Replaces the progress report of the run in this mode. @param {string} mode @param {string[]} lines */
+export function writeProgress(mode, lines) {
+  mkdirSync(RUNS, { recursive: true })
+  writeFileSync(`${RUNS}/${mode}.txt`, lines.join('\n'))
+}
+
+/** Returns the last progress report in this mode, which remains if a timeout kills the run. @param {string} mode */
+export const readProgress = (mode) =>
+  existsSync(`${RUNS}/${mode}.txt`) ? readFileSync(`${RUNS}/${mode}.txt`, 'utf8') : ''
+
 /** Returns the last run of each mode. @returns {Record<string, FileRecord[] | undefined>} */
 export function readRuns() {
-  const names = existsSync(RUNS) ? readdirSync(RUNS) : []
+  const names = existsSync(RUNS) ? readdirSync(RUNS).filter((name) => name.endsWith('.json')) : []
   const read = (/** @type {string} */ name) =>
     /** @type {FileRecord[]} */ (JSON.parse(readFileSync(`${RUNS}/${name}`, 'utf8')))
   return Object.fromEntries(names.map((name) => [name.replace(/\.json$/, ''), read(name)]))

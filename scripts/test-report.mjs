@@ -3,12 +3,13 @@
 //   --store-times  writes test/cpu-seconds.txt instead. Files that did not run keep their times
 import { existsSync } from 'node:fs'
 import { root } from './entries.mjs'
-import { readRuns, readTimes, unlistedSkips, writeTimes } from './test-records.mjs'
+import { readProgress, readRuns, readTimes, unlistedSkips, writeTimes } from './test-records.mjs'
 
 const runs = readRuns()
 const { short, long } = runs
 if (short === undefined || long === undefined) {
   console.error('build/test-runs/ lacks a run of `npm test` or of `npm run test:long`.')
+  console.error(readProgress(short === undefined ? 'short' : 'long'))
   process.exit(1)
 }
 

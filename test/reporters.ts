@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import type { Reporter, TestCase, TestModule, TestSpecification, Vitest } from 'vitest/node'
 import { testsIn } from '../scripts/test-parts.mjs'
-import { type FileRecord, writeRun } from '../scripts/test-records.mjs'
+import { type FileRecord, writeProgress, writeRun } from '../scripts/test-records.mjs'
 import { partOf, pathOf } from './sequencer.js'
 
 /** The time after which a file counts as blocked, ms. The longest file takes about a minute. */
@@ -25,6 +25,8 @@ export class BlockedFilesReporter implements Reporter {
 export class RecordingReporter implements Reporter {
   private vitest!: Vitest
   private files: string[] = []
+  private readonly running = new Set<string>()
+  private ended: FileRecord[] = []
 
   onInit(vitest: Vitest): void {
     this.vitest = vitest
@@ -32,6 +34,25 @@ export class RecordingReporter implements Reporter {
 
   onTestRunStart(files: readonly TestSpecification[]): void {
     this.files = files.map(pathOf)
+    this.ended = []
+  }
+
+  onTestModuleQueued(module: TestModule): void {
+    this.running.add(pathOf(module))
+    this.saveProgress()
+  }
+
+  onTestModuleEnd(module: TestModule): void {
+    this.running.delete(pathOf(module))
+    this.ended.push(this.recordOf(module))
+    this.saveProgress()
+  }
+
+  private saveProgress(): void {
+    writeProgress(this.vitest.vite.config.mode, [
+      ...this.ended.flatMap(({ file, failed = [] }) => failed.map((text) => `failed: ${file} > ${text}`)),
+      `${this.ended.length} files had ended. Still running: ${[...this.running].join(', ') || 'none'}`,
+    ])
   }
 
   onTestRunEnd(modules: readonly TestModule[], errors: readonly { message: string }[]): void {
