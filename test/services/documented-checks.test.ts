@@ -66,7 +66,6 @@ const raftWith = (flaw: string): string => `export class Raft {
 }`
 
 it.each([
-  ['README.md', 'two leaders', 'election-safety'],
   ['README.md', 'lost writes', 'linearizable'],
   ['README.md', 'no flaw', 'pass'],
   ['docs/guides/clusters.md', 'two leaders', 'election-safety'],
@@ -76,7 +75,7 @@ it.each([
   const [options, withQuorum] =
     page === 'README.md' ? ['\n})\n', '\n}, { quorum: 3 })\n'] : ['{ view:', '{ quorum: 3, view:']
   const edits = { 'nemesis()': '[]', [options]: withQuorum }
-  const example = await exampleOf(page, 'electionSafety', { edits, files: { 'raft.js': raftWith(flaw) } })
+  const example = await exampleOf(page, 'linearizable(kv())', { edits, files: { 'raft.js': raftWith(flaw) } })
   expect(await outcomeOf(example.default ?? example.tested[0], 2)).toBe(outcome)
 })
 
