@@ -1,4 +1,4 @@
-import { InputError, sharedByCopies, shown } from '../input/index.js'
+import { invalidValue, sharedByCopies } from '../input/index.js'
 import type { Written } from './at.js'
 import type { FaultDefinition } from './custom/definition.js'
 import type { Fault } from './fault.js'
@@ -25,7 +25,7 @@ export function readFaults(
   nodes: NamedNodes & { readonly customFaults?: readonly FaultDefinition[] },
   duration: number,
 ): readonly Fault[] {
-  if (!Array.isArray(faults)) throw new InputError('faults', `${shown(faults)} is not a list of faults`)
+  if (!Array.isArray(faults)) throw invalidValue('faults', 'an array of faults', faults)
   refuseTooMany(faults, 'faults')
   // A fault may still name a group here. Its nodes are compared with those of its definition when the run begins.
   const customFaults = (nodes.customFaults ?? []).map(({ nodes: _, ...definition }) => definition)

@@ -74,7 +74,7 @@ export function choose({ nodes, spare = [] }: ChosenNames, site: NamedNodes): Ch
   if (servers.length + clients.length === 0)
     throw new InputError(
       'nemesis.spare',
-      `it spares every node that faults could strike (${[...chosen].join(', ')}); name fewer, or choose others in nemesis.nodes`,
+      `it spares every node that faults could target (${[...chosen].join(', ')}); name fewer, or choose others in nemesis.nodes`,
     )
   const reach = [...site.servers, ...site.clients].filter((id) => !spared.has(id))
   const everyServer = site.servers.every((id) => chosen.has(id) || spared.has(id))

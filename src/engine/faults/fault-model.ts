@@ -1,4 +1,4 @@
-import { InputError, nearest, shown, unknownWord } from '../input/index.js'
+import { InputError, invalidValue, nearest, unknownWord } from '../input/index.js'
 import { isDefinition } from './custom/definition.js'
 import { faultFamilies, faultKinds, recordOf, type Fault, type FaultFamily, type FaultKind } from './fault.js'
 import { driftsTooMuch } from './kinds/clocks.js'
@@ -64,7 +64,7 @@ export function onlyFaults(...included: readonly (FaultKind | FaultFamily)[]): F
  * @throws InputError for an unknown name
  */
 export function kindsNamed(field: string, names: readonly string[]): ReadonlySet<FaultKind> {
-  if (!Array.isArray(names)) throw new InputError(field, `${shown(names)} is not a list of faults`)
+  if (!Array.isArray(names)) throw invalidValue(field, 'an array of fault names, such as ["crash"]', names)
   return new Set(
     (names as readonly string[]).flatMap((name, i): readonly FaultKind[] => {
       if (isDefinition(name))
@@ -88,36 +88,33 @@ const LIMITS = ['mostDown', 'mostDrift']
 export function validateFaultModel(field: string, model: unknown): void {
   const { survives, mostDown, mostDrift, isRecovering } = (model ?? {}) as Partial<FaultModel>
   if (!Array.isArray(survives))
-    throw new InputError(
-      field,
-      `${shown(model)} is not a fault model, as everyFaultBut(…) and onlyFaults(…) make it`,
-    )
+    throw invalidValue(field, 'a fault model', model, 'Create one with everyFaultBut(…) or onlyFaults(…).')
   for (const [i, kind] of survives.entries())
     if (!faultKinds.includes(kind as FaultKind))
       throw unknownWord(`${field}.survives[${i}]`, kind, faultKinds, 'a kind of fault')
   if (mostDown !== undefined) validateMostDown(`${field}.mostDown`, mostDown)
   if (mostDrift !== undefined && !(typeof mostDrift === 'number' && mostDrift > 0 && mostDrift < 1))
-    throw new InputError(
+    throw invalidValue(
       `${field}.mostDrift`,
-      `found ${shown(mostDrift)}; expected a number above 0 and below 1, such as 0.01 for 1 %. For exact clocks, leave "clock-drift" out of the model`,
+      'a number above 0 and below 1, such as 0.01 for 1 %',
+      mostDrift,
+      'For exact clocks, leave "clock-drift" out of the model.',
     )
   for (const name of Object.keys(model as object))
     if (!LIMITS.includes(name) && nearest(name, LIMITS) !== undefined)
       throw unknownWord(field, name, LIMITS, 'a limit of a fault model')
   if (isRecovering !== undefined && typeof isRecovering !== 'function')
-    throw new InputError(
+    throw invalidValue(
       `${field}.isRecovering`,
-      `${shown(isRecovering)} is not a function, such as (server) => server.status === 'recovering'`,
+      "a function, such as (server) => server.status === 'recovering'",
+      isRecovering,
     )
 }
 
 /** @throws InputError if `mostDown` is not a number of servers */
 export function validateMostDown(field: string, mostDown: unknown): void {
   if (!(Number.isInteger(mostDown) && (mostDown as number) >= 0))
-    throw new InputError(
-      field,
-      `${shown(mostDown)} is not a number of servers; expected a whole number, 0 or more`,
-    )
+    throw invalidValue(field, 'a non-negative integer', mostDown)
 }
 
 /**
@@ -173,9 +170,11 @@ export function refuseOutsideModel(
     )
   const fast = faults.findIndex((fault) => driftsTooMuch(fault, model.mostDrift))
   if (fast >= 0)
-    throw new InputError(
+    throw invalidValue(
       `faults[${fast}].rate`,
-      `found ${shown((faults[fast] as { rate?: number }).rate)}; the fault model of this scenario allows rates within ${model.mostDrift} of 1 (mostDrift)`,
+      `within ${model.mostDrift} of 1`,
+      (faults[fast] as { rate?: number }).rate,
+      "Change the rate, or raise mostDrift in the scenario's faultModel.",
     )
   const tooMany = mostDown === undefined ? undefined : tooManyDown(faults, mostDown, servers)
   if (tooMany === undefined) return

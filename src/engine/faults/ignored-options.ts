@@ -1,5 +1,5 @@
 /** Finds the options of a `nemesis()` that cannot take effect in a scenario. They are no errors, because a variant may have another model or fewer nodes. */
-import { shown } from '../input/index.js'
+import { shown, withCode } from '../input/index.js'
 import { RandomStreams } from '../kernel/index.js'
 import { isDefinition } from './custom/definition.js'
 import { type FaultKind, hasField, recordOf } from './fault.js'
@@ -20,7 +20,12 @@ export function ignoredByNemesis(options: NemesisOptions, site: Site): string[] 
   return [
     ...only
       .filter((entry) => !isDrawn(entry, options, site))
-      .map((entry) => `nemesis.only: ${nameOf(entry)} is never drawn, ${whyNotDrawn(entry, options, site)}`),
+      .map((entry) =>
+        withCode(
+          'fault-never-drawn',
+          `nemesis.only: ${nameOf(entry)} is never drawn, ${whyNotDrawn(entry, options, site)}`,
+        ),
+      ),
     ...ignoredNodes(options, site),
     ...ignoredRestart(options, site),
   ]
@@ -40,7 +45,7 @@ function isDrawn(entry: Entry, options: NemesisOptions, site: Site): boolean {
 }
 
 function whyNotDrawn(entry: Entry, options: NemesisOptions, site: Site): string {
-  const noNodes = 'because it can strike none of the chosen nodes. Check `nodes` and `spare`, or remove it'
+  const noNodes = 'because it applies to none of the chosen nodes. Check `nodes` and `spare`, or remove it'
   if (isDefinition(entry)) return noNodes
   const named = [...kindsNamed('nemesis.only', [entry])]
   const kinds = named.filter((kind) => site.model.survives.includes(kind))
@@ -60,7 +65,12 @@ function ignoredNodes({ nodes = [], spare = [] }: NemesisOptions, site: Site): s
     ids.length > 0 && ids.every((id) => spared.includes(id))
   return nodes
     .filter((name) => isSpared(nodesNamed(name, site)))
-    .map((name) => `nemesis.nodes: no fault strikes ${shown(name)}, because nemesis.spare includes it`)
+    .map((name) =>
+      withCode(
+        'target-spared',
+        `nemesis.nodes: no fault targets ${shown(name)}, because nemesis.spare includes it`,
+      ),
+    )
 }
 
 function ignoredRestart(options: NemesisOptions, { model }: Site): string[] {
@@ -72,6 +82,9 @@ function ignoredRestart(options: NemesisOptions, { model }: Site): string[] {
   return kinds.some(restarts)
     ? []
     : [
-        'nemesis.restartAfter has no effect, because this nemesis draws no fault that takes it, such as "crash"',
+        withCode(
+          'restart-after-unused',
+          'nemesis.restartAfter has no effect, because this nemesis draws no fault that takes it, such as "crash"',
+        ),
       ]
 }

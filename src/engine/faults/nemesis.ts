@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown, sharedByCopies } from '../input/index.js'
+import { InputError, invalidValue, refuseUnknownFields, sharedByCopies, shown } from '../input/index.js'
 import type { RandomStream } from '../kernel/index.js'
 import { drawCustomFaults, withNodeIds } from './custom/custom-fault.js'
 import { definitionOf, type FaultDefinition, isDefinition } from './custom/definition.js'
@@ -277,23 +277,23 @@ function validateOptions(options: NemesisOptions): void {
   const { most = DEFAULT_MOST, nodes = [], spare = [], mostDown, restartAfter } = options
   const { after = 0 } = options
   if (typeof after !== 'function' && !(Number.isFinite(after) && after >= 0))
-    throw new InputError(
+    throw invalidValue(
       'nemesis.after',
-      `found ${shown(after)}; expected a number of ms, or a function of the members' views`,
+      "a non-negative number of milliseconds, or a predicate on the servers' states",
+      after,
     )
-  if (!(most >= 0)) throw new InputError('nemesis.most', `${shown(most)} is not a number of faults`)
+  if (!(most >= 0)) throw invalidValue('nemesis.most', 'a non-negative number of faults', most)
   if (mostDown !== undefined) validateMostDown('nemesis.mostDown', mostDown)
   if (restartAfter !== undefined && !(Number.isFinite(restartAfter) && restartAfter >= 0))
-    throw new InputError(
+    throw invalidValue(
       'nemesis.restartAfter',
-      `${shown(restartAfter)} is not a number of ms, 0 or more; for crashes without a restart choose the fault "kill" in nemesis.only`,
+      'a non-negative number of milliseconds',
+      restartAfter,
+      'For crashes without a restart, list the fault "kill" in nemesis.only.',
     )
   for (const [option, names] of Object.entries({ nodes, spare }))
     if (!Array.isArray(names) || (names.length === 0 && options.nodes === names))
-      throw new InputError(
-        `nemesis.${option}`,
-        `${shown(names)} is not a list of nodes, such as ["n1", "client"]`,
-      )
+      throw invalidValue(`nemesis.${option}`, 'an array of node names, such as ["n1", "client"]', names)
   for (const [i, name] of spare.entries())
     if (nodes.includes(name))
       throw new InputError(

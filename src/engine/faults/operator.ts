@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../input/index.js'
+import { invalidValue, refuseUnknownFields } from '../input/index.js'
 import type { Fault } from './fault.js'
 import { withIds } from './named-nodes.js'
 import type { Nemesis, NemesisSite } from './nemesis.js'
@@ -43,10 +43,7 @@ export function operator(options: OperatorOptions): Nemesis {
   const { every, gives } = options
   const [least, most] = Array.isArray(every) ? (every as readonly number[]) : []
   if (!(least > 0 && most >= least))
-    throw new InputError(
-      'operator.every',
-      `${shown(every)} is not the least and the most time, such as [500, 2000]`,
-    )
+    throw invalidValue('operator.every', '[min, max] in milliseconds, such as [500, 2000]', every)
   const draw: Nemesis = (site) => {
     const { random, duration } = site
     const commands: Fault[] = []

@@ -1,4 +1,4 @@
-import { InputError } from '../input/index.js'
+import { formatCount, InputError } from '../input/index.js'
 
 /** The largest number of faults in a plan. */
 const MOST_FAULTS = 500_000
@@ -7,8 +7,6 @@ const MOST_AT_ONCE = 10_000
 
 /** Kinds that are over as soon as they have struck. */
 const MOMENTARY: ReadonlySet<unknown> = new Set(['operate', 'setting', 'reset-connections', 'clock-jump'])
-
-const counted = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ',')
 
 /**
  * Rejects a plan with too many faults. It reads unvalidated data, so that a huge plan is rejected quickly.
@@ -20,7 +18,7 @@ export function refuseTooMany(faults: readonly unknown[], field: string): void {
   if (faults.length > MOST_FAULTS)
     throw new InputError(
       field,
-      `found ${counted(faults.length)} faults; a plan may have at most ${counted(MOST_FAULTS)}`,
+      `found ${formatCount(faults.length)} faults; a plan may have at most ${formatCount(MOST_FAULTS)}`,
     )
   const spans = faults.map(spanOf)
   const begins = Float64Array.from(spans, ([from]) => from).sort()
@@ -35,7 +33,7 @@ export function refuseTooMany(faults: readonly unknown[], field: string): void {
   if (most > MOST_AT_ONCE)
     throw new InputError(
       field,
-      `${counted(most)} faults overlap at ${at} ms; at most ${counted(MOST_AT_ONCE)} may last at the same time`,
+      `${formatCount(most)} faults overlap at ${at} ms; at most ${formatCount(MOST_AT_ONCE)} may last at the same time`,
     )
 }
 

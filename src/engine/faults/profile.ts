@@ -1,4 +1,4 @@
-import { InputError } from '../input/index.js'
+import { invalidValue } from '../input/index.js'
 import type { RandomStream } from '../kernel/index.js'
 import { faultFamilies, recordOf, type FaultFamily, type FaultKind } from './fault.js'
 import { logUniform } from './kinds/kind.js'
@@ -79,6 +79,6 @@ export function evenProfile(
 /** @throws InputError for an infinite limit, with which drawing the faults would not end */
 function drawCount(random: RandomStream, kinds: readonly FaultKind[], most: number): number {
   if (most === Infinity && kinds.length > 0)
-    throw new InputError('nemesis.most', 'found Infinity; expected a finite number of faults, 0 or more')
+    throw invalidValue('nemesis.most', 'a finite number of faults', most)
   return Math.round(logUniform(random, 1, most))
 }

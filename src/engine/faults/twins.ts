@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../input/index.js'
+import { invalidValue, refuseUnknownFields } from '../input/index.js'
 import { drawTwins } from './kinds/twins.js'
 import type { Nemesis } from './nemesis.js'
 
@@ -30,12 +30,8 @@ export function twins(options: TwinsOptions): Nemesis {
   const { every, most = 1 } = options
   const [least, longest] = Array.isArray(every) ? (every as readonly number[]) : []
   if (!(Number.isInteger(least) && least > 0 && Number.isInteger(longest) && longest >= least))
-    throw new InputError(
-      'twins.every',
-      `${shown(every)} is not the least and the most time in whole ms, such as [50, 500]`,
-    )
-  if (!(Number.isInteger(most) && most >= 0))
-    throw new InputError('twins.most', `${shown(most)} is not a whole number of servers, 0 or more`)
+    throw invalidValue('twins.every', '[min, max] in whole milliseconds, such as [50, 500]', every)
+  if (!(Number.isInteger(most) && most >= 0)) throw invalidValue('twins.most', 'a non-negative integer', most)
   // Its faults must not be copied to the plan of another seed, because more servers could then have a twin.
   return ({ random, servers, duration }) =>
     random

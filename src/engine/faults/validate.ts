@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { InputError, schemaError, shown, unknownWord } from '../input/index.js'
+import { InputError, invalidValue, isObject, schemaError, shown, unknownWord } from '../input/index.js'
 import { validateCustomFault } from './custom/custom-fault.js'
 import type { FaultDefinition } from './custom/definition.js'
 import { plannedKinds, recordOf, type Fault, type FaultKind } from './fault.js'
@@ -32,7 +32,7 @@ export interface PlanBounds {
  * @public
  */
 export function validateFaults(data: unknown, bounds: PlanBounds, field = 'faults'): readonly Fault[] {
-  if (!Array.isArray(data)) throw new InputError(field, `${shown(data)} is not a list of faults`)
+  if (!Array.isArray(data)) throw invalidValue(field, 'an array of faults', data)
   refuseTooMany(data, field)
   return data.map((item, index) => validateFault(item, bounds, `${field}[${index}]`))
 }
@@ -121,10 +121,6 @@ export function normalized(fault: Fault, bounds: PlanBounds): Fault {
 
 const copyOfList = (list: readonly unknown[]): unknown[] =>
   list.map((item) => (Array.isArray(item) ? copyOfList(item) : item))
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null
-}
 
 /** Returns whether the times and the nodes of a fault are within the bounds. */
 const fits = (fault: Fault, bounds: PlanBounds): boolean =>

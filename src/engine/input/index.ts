@@ -1,6 +1,7 @@
-export { InputError, invalidValue, shown, unknownWord } from './input-error.js'
+export { InputError, invalidArgument, invalidValue, shown, unknownWord } from './input-error.js'
 export { refuseUnknownFields } from './input-error.js'
 export { nearest } from './input-error.js'
+export { formatCount } from './format-count.js'
 export {
   keepLaterFrames,
   runningPackage,

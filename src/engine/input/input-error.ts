@@ -1,10 +1,12 @@
 import { distance } from 'fastest-levenshtein'
 import { sameInCopies } from './copies.js'
-import { isUint8Array } from './any-realm.js'
+import { isNativePromise, isUint8Array } from './any-realm.js'
+import { findSynonym } from './synonyms.js'
 
 /**
  * Returns the allowed word that is most similar to an unknown one. Returns undefined if none is similar enough: at most two fifths of the
- * letters may differ (two swapped letters count twice), or one word must begin with the other.
+ * letters may differ (two swapped letters count twice), or one word must begin with the other. It ignores synonyms, because callers also
+ * use it to decide whether a name is a typo.
  */
 export function nearest(word: string, allowed: readonly string[]): string | undefined {
   let best: string | undefined
@@ -30,7 +32,7 @@ export class InputError extends Error {
     /** The field, such as `faults[2].node` or `--seed`. */
     readonly field: string,
     problem: string,
-    /** The place that the message begins with. Default: the field. */
+    /** The prefix of the message. Default: the field. */
     place = field,
   ) {
     super(place === '' ? problem : `${place}: ${problem}`)
@@ -48,18 +50,40 @@ export function invalidValue(field: string, expected: string, found: unknown, re
   const problem =
     found === undefined
       ? `is required, and must be ${expected}`
-      : `must be ${expected}, but got ${shown(found)}`
+      : `must be ${expected}, but got ${describeValue(found)}`
   return new InputError(field, `${field} ${problem}.${remedy === undefined ? '' : ` ${remedy}`}`, '')
 }
 
-/** Returns an InputError for a word that is not allowed. */
+/** Like `invalidValue`, for a positional argument: `callers: options must be an object, but got 5.` The error's field is `functionName`. */
+export function invalidArgument(
+  functionName: string,
+  ...details: Parameters<typeof invalidValue>
+): InputError {
+  return new InputError(functionName, invalidValue(...details).message)
+}
+
+/** Formats an invalid value. Functions, classes and promises are described by their kind, because their source or JSON would not help. */
+function describeValue(value: unknown): string {
+  if (isNativePromise(value)) return 'a promise'
+  if (typeof value !== 'function') return shown(value)
+  return /^class[\s{]/.test(asText(value)) ? 'a class' : 'a function'
+}
+
+/** Returns the allowed word that the user probably meant. A synonym takes precedence, except over a typo of one letter. */
+function suggestWord(word: string, allowed: readonly string[]): string | undefined {
+  const similar = nearest(word, allowed)
+  const isTypo = similar !== undefined && distance(word.toLowerCase(), similar.toLowerCase()) <= 1
+  return isTypo ? similar : (findSynonym(word, allowed) ?? similar)
+}
+
+/** Returns an InputError for a word that is not allowed. It suggests an allowed word with a similar spelling or the same meaning. */
 export function unknownWord(
   field: string,
   found: unknown,
   allowed: readonly string[],
   what = 'a valid value',
 ): InputError {
-  const near = typeof found === 'string' ? nearest(found, allowed) : undefined
+  const near = typeof found === 'string' ? suggestWord(found, allowed) : undefined
   const hint = near === undefined ? '' : `; did you mean "${near}"?`
   const problem = `${shown(found)} is not ${what}${hint} (allowed: ${listed(allowed, near === undefined ? 50 : 16)})`
   return new InputError(field, problem, withoutLast(field, found))
@@ -112,7 +136,9 @@ export function refuseUnknownFields(
   known: Readonly<Record<string, true>>,
 ): void {
   if (typeof options !== 'object' || options === null)
-    throw new InputError(place, `${shown(options)} is not an object of options`)
+    throw place.includes('.')
+      ? invalidValue(place, 'an object', options)
+      : invalidArgument(place, 'options', 'an object', options)
   for (const key of Object.keys(options)) {
     if (Object.hasOwn(known, key)) continue
     throw unknownWord(`${place}.${key}`, key, Object.keys(known), `an option of ${place}`)

@@ -77,8 +77,8 @@ class Scanner {
     this.at++
     do this.skip(IN_STRING)
     while (this.skip(ESCAPE))
-    if (this.text[this.at] === '\\') throw this.error('a backslash in a text must be written twice')
-    if (this.text[this.at] !== '"') this.fail('the closing double quote of a text')
+    if (this.text[this.at] === '\\') throw this.error('a backslash in a string must be written twice')
+    if (this.text[this.at] !== '"') this.fail('the closing double quote of a string')
     this.at++
   }
 
@@ -99,7 +99,7 @@ class Scanner {
     const rest = this.text.slice(this.at, this.at + 20)
     if (rest === '') throw this.error(`it is not whole JSON: the file ends here; expected ${expected}`)
     if (/^(?:\/\/|\/\*|#)/.test(rest)) throw this.error('JSON allows no comments; remove this one')
-    if (rest.startsWith('<<<<<<<')) throw this.error('this is a conflict of a merge; resolve it')
+    if (rest.startsWith('<<<<<<<')) throw this.error('this is a merge conflict; resolve it')
     const [word] = /^[^\s,]+|^./su.exec(rest)!
     const isInvisible = /^[\p{Z}\p{C}]/u.test(word)
     const code = `the character U+${word.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`

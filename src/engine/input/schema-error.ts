@@ -1,7 +1,7 @@
 import type { BaseIssue } from 'valibot'
-import { InputError, shown, unknownWord } from './input-error.js'
+import { type InputError, invalidArgument, invalidValue, unknownWord } from './input-error.js'
 
-/** The parts of a schema of valibot that describe its structure. */
+/** The properties of a valibot schema that describe its structure. */
 interface Shape {
   readonly message?: unknown
   readonly entries?: Readonly<Record<string, Shape>>
@@ -15,7 +15,7 @@ interface Shape {
 
 /** How errors name the parts of a value. */
 export interface Naming {
-  /** The place of the whole value, such as `plan.faults[2]`. */
+  /** The path of the whole value, such as `plan.faults[2]`. */
   readonly field: string
   /** The name of the whole value, such as `a plan`. */
   readonly whole: string
@@ -23,17 +23,20 @@ export interface Naming {
   readonly parts?: Readonly<Record<string, string>>
 }
 
-/** Returns the error for an issue of a schema: the field, what was found, and what is allowed at that level. */
+/** Converts a valibot issue to an InputError. Each message in the schema must fit after "must be". */
 export function schemaError(schema: object, issue: BaseIssue<unknown>, naming: Naming): InputError {
   const { path = [] } = issue
   const keys = path.map(({ key }) => key as string | number)
   const placeOf = (parts: readonly (string | number)[]): string =>
     [naming.field, ...parts].filter((part) => part !== '').join('.')
+  const invalid = (parts: typeof keys, expected: string, found: unknown): InputError =>
+    placeOf(parts) === ''
+      ? invalidArgument('', 'the content', expected, found)
+      : invalidValue(placeOf(parts), expected, found)
   const last = path.at(-1)
   if (last?.origin !== 'key') {
     const isObject = issue.type === 'strict_object' || issue.type === 'object'
-    const found = issue.input === undefined ? 'it is missing' : `found ${shown(issue.input)}`
-    return new InputError(placeOf(keys), `${found}; expected ${isObject ? 'an object' : issue.message}`)
+    return invalid(keys, isObject ? 'an object' : issue.message, issue.input)
   }
   const parent = path.reduce<Shape | undefined>((shape, { input, key }, i) => {
     const chosen = shape && optionFor(shape, input)
@@ -48,11 +51,10 @@ export function schemaError(schema: object, issue: BaseIssue<unknown>, naming: N
     const what = name === undefined ? naming.whole : (naming.parts?.[name] ?? `"${name}"`)
     return unknownWord(placeOf([...outer, unknown]), unknown, Object.keys(entries), `a field of ${what}`)
   }
-  if (Array.isArray(last.input))
-    return new InputError(placeOf(outer), `found ${shown(last.input)}; expected an object`)
+  if (Array.isArray(last.input)) return invalid(outer, 'an object', last.input)
   const { message, entries: inner } = entries[String(last.key)] ?? {}
   const expected = typeof message === 'string' ? message : inner === undefined ? 'a value' : 'an object'
-  return new InputError(placeOf(keys), `it is missing; expected ${expected}`)
+  return invalid(keys, expected, undefined)
 }
 
 /** Returns the schema that applies to a value, without optional and alternative parts. */

@@ -2,6 +2,7 @@ import exponentialQuantile from '@stdlib/stats-base-dists-exponential-quantile'
 import lognormalQuantile from '@stdlib/stats-base-dists-lognormal-quantile'
 import normalQuantile from '@stdlib/stats-base-dists-normal-quantile'
 import paretoQuantile from '@stdlib/stats-base-dists-pareto-type1-quantile'
+import { invalidArgument } from '../input/index.js'
 import { type Micros, toMicros } from '../kernel/index.js'
 
 /**
@@ -86,30 +87,28 @@ export type Latency =
 
 /** Always the same latency. @public */
 export function constant(ms: number): Latency {
-  refuseUnless(ms >= 0 && ms < Infinity, `constant(${ms}): a latency is a number of ms from 0 on`)
+  assertAtLeast('constant', 'ms', ms, 0)
   return { model: 'constant', ms }
 }
 
 /** A uniform distribution from low to high ms. @public */
 export function uniform(low: number, high: number): Latency {
-  refuseUnless(low >= 0 && high >= low && high < Infinity, `uniform(${low}, ${high}): not 0 ≤ low ≤ high`)
+  assertAtLeast('uniform', 'low', low, 0)
+  assertAtLeast('uniform', 'high', high, low)
   return { model: 'uniform', low, high }
 }
 
 /** A normal distribution, cut off at 0. @public */
 export function normal(mean: number, deviation: number): Latency {
-  refuseUnless(Math.abs(mean) < Infinity, `normal(${mean}, …): the mean is not a number of ms`)
-  refuseUnless(deviation > 0 && deviation < Infinity, `normal(…, ${deviation}): the deviation is not above 0`)
+  if (!(Math.abs(mean) < Infinity)) throw createRangeError('normal', 'mean', 'a finite number', mean)
+  assertPositive('normal', 'deviation', deviation)
   return { model: 'normal', mean, deviation }
 }
 
 /** An exponential distribution with the given mean, plus `least`. @public */
 export function exponential(mean: number, least = 0): Latency {
-  refuseUnless(mean > 0 && mean < Infinity, `exponential(${mean}): the mean is not above 0`)
-  refuseUnless(
-    least >= 0 && least < Infinity,
-    `exponential(…, ${least}): the least latency is not a number of ms from 0 on`,
-  )
+  assertPositive('exponential', 'mean', mean)
+  assertAtLeast('exponential', 'least', least, 0)
   return { model: 'exponential', mean, least }
 }
 
@@ -117,26 +116,35 @@ export function exponential(mean: number, least = 0): Latency {
  * A lognormal distribution. Half of the messages are faster than the median; `sigma` is the standard deviation of the logarithm. @public
  */
 export function lognormal(median: number, sigma: number): Latency {
-  refuseUnless(median > 0 && median < Infinity, `lognormal(${median}, …): the median is not above 0`)
-  refuseUnless(sigma > 0 && sigma < Infinity, `lognormal(…, ${sigma}): sigma is not above 0`)
+  assertPositive('lognormal', 'median', median)
+  assertPositive('lognormal', 'sigma', sigma)
   return { model: 'lognormal', median, sigma }
 }
 
 /** A Pareto distribution with the minimum `least`. The smaller the shape, the heavier its tail. @public */
 export function pareto(least: number, shape: number): Latency {
-  refuseUnless(least > 0 && least < Infinity, `pareto(${least}, …): the least latency is not above 0`)
-  refuseUnless(shape > 0 && shape < Infinity, `pareto(…, ${shape}): the shape is not above 0`)
+  assertPositive('pareto', 'least', least)
+  assertPositive('pareto', 'shape', shape)
   return { model: 'pareto', least, shape }
 }
 
 /** One of the measured values, each with the same probability. @public */
 export function empirical(samples: readonly number[]): Latency {
-  refuseUnless(samples.length > 0, 'an empirical latency needs at least one sample')
-  for (const ms of samples)
-    refuseUnless(ms >= 0 && ms < Infinity, `empirical: ${ms} is not a number of ms from 0 on`)
+  if (!(samples.length > 0)) throw createRangeError('empirical', 'samples', 'a non-empty array', samples)
+  for (const ms of samples) assertAtLeast('empirical', 'each sample', ms, 0)
   return { model: 'empirical', samples: [...samples].sort((a, b) => a - b) }
 }
 
-function refuseUnless(allowed: boolean, problem: string): void {
-  if (!allowed) throw new RangeError(problem)
+function assertAtLeast(model: string, argument: string, ms: number, min: number): void {
+  if (!(ms >= min && ms < Infinity))
+    throw createRangeError(model, argument, `a finite number of milliseconds, ${min} or more`, ms)
+}
+
+function assertPositive(model: string, argument: string, value: number): void {
+  if (!(value > 0 && value < Infinity))
+    throw createRangeError(model, argument, 'a finite positive number', value)
+}
+
+function createRangeError(...details: Parameters<typeof invalidArgument>): RangeError {
+  return new RangeError(invalidArgument(...details).message)
 }

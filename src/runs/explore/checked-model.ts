@@ -1,7 +1,7 @@
 /** Checks the form of a model, and reads the answers of its functions. */
 import { assertFunction, dataOf, truthOf, asInputError, WrongAnswer } from '../../checks/check/answers.js'
 import { Texts } from '../../checks/check/texts.js'
-import { InputError, isObject, shown, unknownWord, warn } from '../../engine/input/index.js'
+import { invalidValue, isObject, shown, unknownWord, warn, withCode } from '../../engine/input/index.js'
 import type { Model, Property } from './model.js'
 import type { Origin } from '../../checks/check/origin.js'
 
@@ -18,11 +18,11 @@ export function checkedProperties<State>(
   origin?: Origin,
 ): Property<State>[] {
   if (!Array.isArray(properties as unknown))
-    throw new InputError('properties', `found ${shown(properties)}; expected a list of { name, kind, holds }`)
+    throw invalidValue('properties', 'an array of { name, kind, holds }', properties)
   return properties.map((property, i) => {
     const field = `properties[${i}]`
     if (!isObject(property) || typeof property.name !== 'string')
-      throw new InputError(field, `found ${shown(property)}; expected { name, kind, holds }`)
+      throw invalidValue(field, 'an object with { name, kind, holds }', property)
     const { name, kind = 'always' } = property
     if (!KINDS.includes(kind)) throw unknownWord(`${field}.kind`, kind, KINDS, 'a kind of property')
     assertFunction(`${field}.holds`, Reflect.get(property, 'holds'), '(state) => state.count < 3')
@@ -38,7 +38,10 @@ export function checkedProperties<State>(
           if (kind === 'always' && isSentence(answer, texts, state)) return false
           if (!hasWarned)
             warn(
-              `the property ${name} has returned the text ${shown(answer)}, which counts as true. Return true or false`,
+              withCode(
+                'property-returns-string',
+                `the property ${name} returned the string ${shown(answer)}, which counts as true. Return true or false`,
+              ),
             )
           hasWarned = true
         }
@@ -64,15 +67,21 @@ export function reading<T>(who: string, read: () => T, origin?: Origin): T {
   }
 }
 
+const METHOD_EXAMPLES = {
+  initial: '() => [state]',
+  successors: '(state, visit) => visit(action, next)',
+  key: '(state) => JSON.stringify(state)',
+}
+
 /** Returns the initial states. @throws InputError if the model lacks a function, or has no state */
 export function initialStates<State>(model: Model<State, any>): readonly State[] {
-  for (const method of ['initial', 'successors', 'key'])
-    assertFunction(`model.${method}`, Reflect.get(model, method), 'that of the model in the guide to explore')
+  for (const [method, example] of Object.entries(METHOD_EXAMPLES))
+    assertFunction(`model.${method}`, Reflect.get(model, method), example)
   return reading(`initial of the model ${model.name}`, () => {
     const given: unknown = model.initial()
     const states =
       typeof given === 'object' && Symbol.iterator in Object(given) ? [...(given as State[])] : []
-    if (states.length === 0) throw new WrongAnswer(given, 'a list of one or more states')
+    if (states.length === 0) throw new WrongAnswer(given, 'a non-empty array of states')
     return states
   })
 }

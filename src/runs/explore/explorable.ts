@@ -1,4 +1,4 @@
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, unknownWord } from '../../engine/input/index.js'
 import type { Model } from './model.js'
 
 /** An integer parameter of a model, such as the number of acceptors. @public */
@@ -73,7 +73,7 @@ export function explorable<const Name extends string = never>(
 ): Explorable {
   const { name, summary = '', variants = [] } = definition
   if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9-]*$/.test(name))
-    throw new InputError('name', `${shown(name)} is not a name for a model (small letters, digits, hyphens)`)
+    throw invalidValue('name', 'a string of lowercase letters, digits and hyphens, such as "my-model"', name)
   const parameters = definition.parameters ?? ({} as Record<Name, SizeParameter>)
   return { name, summary, parameters, variants, model: definition.model }
 }
@@ -118,5 +118,5 @@ function unknownParameter({ name, parameters }: Explorable, key: string): InputE
 function within(key: string, value: unknown, { least, most }: SizeParameter): number {
   const size = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
   if (typeof size === 'number' && Number.isInteger(size) && size >= least && size <= most) return size
-  throw new InputError(key, `${shown(value)} is not a whole number from ${least} to ${most}`)
+  throw invalidValue(key, `an integer from ${least} to ${most}`, value)
 }

@@ -1,5 +1,5 @@
 import Queue from 'mnemonist/queue.js'
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
 import { checkedProperties, initialStates, visitSuccessors } from './checked-model.js'
 import type {
   Counterexample,
@@ -284,20 +284,22 @@ function check<State, Action>(model: Model<State, Action>, options: ExploreOptio
   if (typeof stopAt !== 'object' && !STOPS.includes(stopAt))
     throw unknownWord('stopAt', stopAt, [...STOPS, '{ property }'])
   for (const [name, bound] of Object.entries({ depth, states }))
-    if (bound !== undefined && !(bound >= 1))
-      throw new InputError(name, `${shown(bound)} is not a whole number from 1`)
+    if (bound !== undefined && !(bound >= 1)) throw invalidValue(name, 'a positive integer', bound)
   if (symmetry && model.canonical === undefined)
     throw new InputError(
       'symmetry',
-      `the model "${model.name}" says of no states that they differ only in names`,
+      `the model "${model.name}" declares no symmetry. Add canonical(state) to it, or pass interchangeable to worldModel.`,
     )
   if (reduction && model.independent === undefined)
     throw new InputError(
       'reduction',
-      `the model "${model.name}" says of no actions that they are independent`,
+      `the model "${model.name}" declares no independent actions. Add independent(one, other) to it.`,
     )
   if (reduction && depth !== undefined)
-    throw new InputError('reduction', 'with a bound on depth, states would be lost: give either of the two')
+    throw new InputError(
+      'reduction',
+      'cannot be combined with a depth limit, because states would be missed. Remove one of the two.',
+    )
   const names = model.properties.map(({ name }) => name)
   if (typeof stopAt === 'object' && !names.includes(stopAt.property))
     throw unknownWord('stopAt.property', stopAt.property, names, `a property of "${model.name}"`)

@@ -33,7 +33,7 @@ export function pathTo<State, Action>(
   }
   if (initial === undefined || state === undefined)
     throw new TypeError(
-      `the model "${model.name}" gives other successors when it is asked again, or several canonical states for one`,
+      `the model "${model.name}" is not deterministic: successors and canonical must return the same result each time for the same state`,
     )
   return { initial, path }
 }

@@ -1,3 +1,4 @@
+import { invalidValue } from '../../engine/input/index.js'
 import type { StateKey } from './model.js'
 
 /** All known keys, numbered from 0 in the order of their insertion. */
@@ -26,7 +27,9 @@ export class NumberTable implements KeyTable<number> {
 
   add(key: number): number {
     if (!Number.isSafeInteger(key))
-      throw new TypeError(`the key of a state is ${key}: a number is whole, and at most 2^53 - 1`)
+      throw new TypeError(
+        invalidValue('the key of a state', 'a safe integer if the first key is a number', key).message,
+      )
     const slot = this.slotOf(key)
     const held = this.slots[slot]
     if (held !== EMPTY) return -held
@@ -95,7 +98,12 @@ export class TextTable implements KeyTable<string> {
   add(key: string): number {
     if (typeof key !== 'string')
       throw new TypeError(
-        `the key of a state is ${String(key)}, and that of others is text: keys are of one type`,
+        invalidValue(
+          'the key of a state',
+          'a string',
+          key,
+          'Return only strings or only integers from key(state).',
+        ).message,
       )
     const held = this.find(key)
     if (held >= 0) return ~held

@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
 import { RandomStreams, type RandomStream } from '../../engine/kernel/index.js'
 import { checkedProperties, initialStates, visitSuccessors } from './checked-model.js'
 import type { Counterexample, Model, Property, Step } from './model.js'
@@ -47,8 +47,7 @@ export function walk<State, Action>(model: Model<State, Action>, options: WalkOp
   const { seed, walks: most = 1000, steps: longest = 100, property } = options
   const judged = judgedProperties(model, property)
   for (const [name, value] of Object.entries({ walks: most, steps: longest }))
-    if (!Number.isInteger(value) || value < 1)
-      throw new InputError(name, `${shown(value)} is not a whole number from 1`)
+    if (!Number.isInteger(value) || value < 1) throw invalidValue(name, 'a positive integer', value)
   const streams = new RandomStreams(seed)
   let steps = 0
   for (let walks = 1; walks <= most; walks++) {

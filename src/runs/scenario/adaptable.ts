@@ -1,4 +1,4 @@
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidArgument, invalidValue, unknownWord } from '../../engine/input/index.js'
 import { createProcess, type Env, type ProcessFactory } from '../../engine/kernel/index.js'
 
 type Make = (options?: any, classes?: any) => ProcessFactory
@@ -103,14 +103,20 @@ function together(present: unknown, classes: unknown): unknown {
 /** Rejects a class under an unknown name, because it would never run. */
 function checkClasses(maker: string, classes: unknown, names: readonly string[] | undefined): void {
   if (names === undefined) {
-    if (typeof classes !== 'function') throw new InputError(maker, `${shown(classes)} is not a class`)
+    if (typeof classes !== 'function')
+      throw invalidArgument(maker, 'the argument of with()', 'a class', classes)
     return
   }
   if (typeof classes !== 'object' || classes === null)
-    throw new InputError(maker, `${shown(classes)} is not an object of classes (${names.join(', ')})`)
+    throw invalidArgument(
+      maker,
+      'the argument of with()',
+      `an object of classes (${names.join(', ')})`,
+      classes,
+    )
   for (const [name, found] of Object.entries(classes)) {
     if (!names.includes(name)) throw unknownWord(maker, name, names, 'the name of a class')
     if (found !== undefined && typeof found !== 'function')
-      throw new InputError(`${maker}.${name}`, `${shown(found)} is not a class`)
+      throw invalidValue(`${maker}.${name}`, 'a class', found)
   }
 }

@@ -1,5 +1,5 @@
 import { WITHOUT_STATE } from '../../checks/check/invariant.js'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, invalidArgument, invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
 import {
   CallTimeoutError,
   RemoteError,
@@ -119,26 +119,25 @@ export function callers(server: Target, options: CallersOptions | WithWorkload):
     typeof server !== 'function' &&
     (servers.length === 0 || servers.some((one) => typeof one !== 'string'))
   )
-    throw new InputError(
+    throw invalidArgument(
       'callers',
-      `${shown(server)} is neither the name of a server, nor a list of names, nor a process that calls`,
+      'the first argument',
+      'a server name, an array of server names, or a client process',
+      server,
     )
   const workload = workloadIn(options)
   if (!(timeout > 0 && timeout < Infinity))
-    throw new InputError('callers.timeout', `${shown(timeout)} is not a number of ms above 0`)
+    throw invalidValue('callers.timeout', 'a positive number of milliseconds', timeout)
   if (!(pauseAfterError >= 0 && pauseAfterError < Infinity))
-    throw new InputError(
-      'callers.pauseAfterError',
-      `${shown(pauseAfterError)} is not a number of ms from 0 on`,
-    )
+    throw invalidValue('callers.pauseAfterError', 'a non-negative number of milliseconds', pauseAfterError)
   if (!Number.isInteger(retries) || retries < 0)
-    throw new InputError('callers.retries', `${shown(retries)} is not a whole number from 0 on`)
+    throw invalidValue('callers.retries', 'a non-negative integer', retries)
   if (prepare !== undefined && typeof prepare !== 'function')
-    throw new InputError('callers.prepare', `${shown(prepare)} is not a function that returns a request`)
+    throw invalidValue('callers.prepare', 'a function that returns a request', prepare)
   if (prepare !== undefined && typeof server === 'function')
     throw new InputError(
       'callers.prepare',
-      'cannot be used with a process, which can remember its answers itself',
+      'cannot be used with a process. Let the process store earlier responses itself.',
     )
   const settings = { timeout, pauseAfterError, retries }
   const caller = (env: ClientEnv): Caller =>

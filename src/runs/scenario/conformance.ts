@@ -1,5 +1,5 @@
 import type { Check, Sometimes } from '../../checks/check/index.js'
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, shown, unknownWord } from '../../engine/input/index.js'
 import type { ScenarioOptions } from './options.js'
 import { READS } from './other-layout.js'
 
@@ -61,12 +61,15 @@ export function changed<T extends Check | Sometimes>(original: T, fields: Partia
 function validateChoice(field: string, choice: unknown, checks: readonly Check[]): void {
   if (choice === undefined || typeof choice === 'boolean') return
   if (!Array.isArray(choice))
-    throw new InputError(field, `${shown(choice)} is not true, false or a list of names of conformance rules`)
+    throw invalidValue(field, 'true, false or an array of conformance rule names', choice)
   const rules = checks.filter(isRule).map(({ name }) => name)
   for (const name of choice as string[]) {
     if (rules.includes(name)) continue
     if (checks.some((check) => check.name === name))
-      throw new InputError(field, `${shown(name)} is a guarantee, which judges without a request`)
+      throw new InputError(
+        field,
+        `${shown(name)} is a guarantee, which is always checked. List only conformance rules here.`,
+      )
     if (rules.length === 0)
       throw new InputError(field, `found ${shown(name)}, but the scenario has no conformance rules`)
     throw unknownWord(field, name, rules, 'a conformance rule of the scenario')

@@ -1,4 +1,4 @@
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, unknownWord } from '../../engine/input/index.js'
 import { clientIds, serverIds } from './node-ids.js'
 import type { ScenarioOptions } from './options.js'
 
@@ -11,15 +11,15 @@ export function validateGroups(field: string, parts: ScenarioOptions): void {
   const { groups } = parts.servers
   if (groups === undefined) return
   if (typeof groups !== 'object' || groups === null)
-    throw new InputError(
-      field,
-      `${shown(groups)} is not an object of names and nodes, such as { payment: "n3" }`,
-    )
+    throw invalidValue(field, 'an object that maps group names to nodes, such as { payment: "n3" }', groups)
   const servers = serverIds(parts)
   const taken = ['server', 'client', ...servers, ...clientIds(parts)]
   for (const [name, nodes] of Object.entries(groups)) {
     if (taken.includes(name))
-      throw new InputError(`${field}.${name}`, `"${name}" already stands for nodes; take another name`)
+      throw new InputError(
+        `${field}.${name}`,
+        `"${name}" is already the name of a node or role. Choose another name.`,
+      )
     for (const id of [nodes].flat())
       if (!servers.includes(id)) throw unknownWord(`${field}.${name}`, id, servers, 'a server')
   }

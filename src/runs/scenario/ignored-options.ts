@@ -1,3 +1,4 @@
+import { withCode } from '../../engine/input/index.js'
 import { sourcesOf } from '../../engine/faults/combine.js'
 import { ignoredByNemesis } from '../../engine/faults/ignored-options.js'
 import { defaultFaultModel } from '../../engine/faults/index.js'
@@ -21,7 +22,10 @@ function ignoredByStory({ story }: ScenarioOptions): string[] {
   )
   if (kinds.length === 0) return []
   return [
-    `faults: the story runs without the scenario's hand-written ${[...new Set(kinds)].join(', ')}. Begin such a fault with sim.inject, let it follow with handOver, or remove it with variant`,
+    withCode(
+      'story-ignores-faults',
+      `faults: the story runs without the scenario's hand-written ${[...new Set(kinds)].join(', ')}. Begin such a fault with sim.inject, let it follow with handOver, or remove it with variant`,
+    ),
   ]
 }
 
@@ -29,6 +33,9 @@ function ignoredByStory({ story }: ScenarioOptions): string[] {
 function ignoredQuorum({ servers: { quorum = 0, count } }: ScenarioOptions): string[] {
   if (quorum <= count) return []
   return [
-    `servers.quorum: ${quorum} exceeds the number of servers, so it counts as ${count}; expected a whole number from 1 to ${count}`,
+    withCode(
+      'quorum-too-large',
+      `servers.quorum: ${quorum} exceeds the number of servers, so it counts as ${count}. Use an integer from 1 to ${count}`,
+    ),
   ]
 }

@@ -1,6 +1,6 @@
 import type { FaultDefinition, NamedNodes, PlanBounds } from '../../engine/faults/index.js'
 import { withNodeIds } from '../../engine/faults/custom/custom-fault.js'
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue } from '../../engine/input/index.js'
 import type { ScenarioOptions } from './options.js'
 
 /** Returns the names of the servers. Default: n1, n2, … @public */
@@ -23,10 +23,7 @@ export function withCrowd(parts: ScenarioOptions, crowd = 0): ScenarioOptions {
   const { clients } = parts
   if (clients === undefined) throw new InputError('plan.crowd', 'the scenario has no clients')
   if (!(Number.isInteger(crowd) && crowd > 0 && crowd <= MOST_IN_CROWD))
-    throw new InputError(
-      'plan.crowd',
-      `found ${shown(crowd)}; expected a whole number of clients from 0 to ${MOST_IN_CROWD}`,
-    )
+    throw invalidValue('plan.crowd', `an integer from 0 to ${MOST_IN_CROWD}`, crowd)
   return { ...parts, clients: { ...clients, count: clients.count + crowd } }
 }
 

@@ -1,5 +1,5 @@
 /** Makes a workload from a function that returns one request. */
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import { withFurtherRequests, type Workload } from './workload.js'
 
@@ -51,12 +51,11 @@ export function checkedWorkload(
   ...[request, { requests = 20, load = 'steady', keepsTimes = false } = {}]: Parameters<typeof workloadOf>
 ): Workload {
   if (typeof request !== 'function')
-    throw new InputError(`${field}.request`, `${shown(request)} is not a function that makes a request`)
+    throw invalidValue(`${field}.request`, 'a function that returns a request', request)
   if (!Number.isInteger(requests) || requests < 0)
-    throw new InputError(`${field}.requests`, `${shown(requests)} is not a whole number from 0 on`)
+    throw invalidValue(`${field}.requests`, 'a non-negative integer', requests)
   if (!Object.hasOwn(loads, load)) throw unknownWord(`${field}.load`, load, Object.keys(loads), 'a load')
-  if (typeof keepsTimes !== 'boolean')
-    throw new InputError(`${field}.keepsTimes`, `found ${shown(keepsTimes)}; expected true or false`)
+  if (typeof keepsTimes !== 'boolean') throw invalidValue(`${field}.keepsTimes`, 'true or false', keepsTimes)
   // Each further probe is a new request. Otherwise the client would have sent the same request twice.
   const probe: Workload['probe'] = ({ client, random, asked = 0 }) =>
     request({ client, n: requests + 1 + asked, random })

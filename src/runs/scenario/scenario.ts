@@ -1,6 +1,14 @@
 import { withOrigin } from './origin.js'
 import { assertFunction } from '../../checks/check/answers.js'
-import { InputError, isObject, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import {
+  InputError,
+  invalidArgument,
+  invalidValue,
+  isObject,
+  refuseUnknownFields,
+  shown,
+  unknownWord,
+} from '../../engine/input/index.js'
 import { withChosenRules } from './conformance.js'
 import { withDefaultChecks } from './default-checks.js'
 import { withSettledFaults } from './settled-faults.js'
@@ -102,23 +110,30 @@ export function scenario<const P extends Parameters>(
 ): Scenario
 export function scenario(definition: PlainScenario | ParametricScenario<Parameters>): Scenario {
   if (!isObject(definition as unknown))
-    throw new InputError(
+    throw invalidArgument(
       'scenario',
-      `found ${shown(definition)}; expected { name, servers, duration, checks }`,
+      'the definition',
+      'an object with { name, servers, duration, checks }',
+      definition,
     )
   const { name, summary = '' } = definition
   const origin = new Origin()
   checkName(name)
   if ('build' in definition) {
-    refuseUnknownFields(name, definition, fieldsOfParametric)
     const { parameters = {}, build, shrinks, choices } = definition
-    assertFunction(`${name}.build`, build, '(parameters) => ({ servers, duration, checks })')
+    const constraints = prefixErrors(name, () => {
+      refuseUnknownFields(name, definition, fieldsOfParametric)
+      assertFunction(`${name}.build`, build, '(parameters) => ({ servers, duration, checks })')
+      return {
+        ...(shrinks && { shrinks: leastValues(shrinks, parameters, name) }),
+        ...(choices && { choices: checkedChoices(choices, parameters, name) }),
+      }
+    })
     return withOrigin<Scenario>({
       name,
       summary,
       parameters,
-      ...(shrinks && { shrinks: leastValues(shrinks, parameters, name) }),
-      ...(choices && { choices: checkedChoices(choices, parameters, name) }),
+      ...constraints,
       options: (given) => checked({ ...build({ ...parameters, ...given }), origin }, name),
     })
   }
@@ -129,8 +144,11 @@ export function scenario(definition: PlainScenario | ParametricScenario<Paramete
 /** @throws InputError if the value is not a scenario */
 export function checkScenario(found: unknown, field = 'scenario'): asserts found is Scenario {
   if (isScenario(found)) return
-  const what = found instanceof Promise ? 'a promise without await' : shown(found)
-  throw new InputError(field, `${what} is not a scenario; create one with scenario({ … })`)
+  const remedy = found instanceof Promise ? 'Add await.' : undefined
+  const expected = 'the return value of scenario({ … })'
+  throw field === 'story' || field === 'variant'
+    ? invalidArgument(field, 'the first argument', expected, found, remedy)
+    : invalidValue(field, expected, found, remedy)
 }
 
 export function isScenario(value: unknown): value is Scenario {
@@ -141,9 +159,10 @@ export function isScenario(value: unknown): value is Scenario {
 /** @throws InputError unless it is a name for a scenario */
 export function checkName(name: unknown): void {
   if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9-]*$/.test(name)) {
-    throw new InputError(
+    throw invalidValue(
       'name',
-      `${shown(name)} is not a name for a scenario (small letters, digits, hyphens)`,
+      'a string of lowercase letters, digits and hyphens, such as "my-scenario"',
+      name,
     )
   }
 }
@@ -187,7 +206,7 @@ function converted(
     return Number(value)
   }
   if (typeof byDefault === 'boolean' && (value === 'true' || value === 'false')) return value === 'true'
-  throw new InputError(key, `${shown(value)} is not a ${typeof byDefault} (default: ${byDefault})`)
+  throw invalidValue(key, `a ${typeof byDefault}`, value, `Its default is ${shown(byDefault)}.`)
 }
 
 function leastValues(
@@ -199,10 +218,10 @@ function leastValues(
   for (const [key, value] of Object.entries(shrinks)) {
     const field = `${name}.shrinks.${key}`
     const numbers = Object.keys(parameters).filter((other) => typeof parameters[other] === 'number')
-    if (!numbers.includes(key)) throw unknownWord(field, key, numbers, `a number among the parameters`)
+    if (!numbers.includes(key)) throw unknownWord(field, key, numbers, 'a numeric parameter')
     const most = parameters[key] as number
     if (!(Number.isInteger(value) && value! >= 1 && value! <= most))
-      throw new InputError(field, `${shown(value)} is not a whole number from 1 to its default, ${most}`)
+      throw invalidValue(field, `an integer from 1 to the parameter's default, ${most}`, value)
     least[key] = value!
   }
   return least
@@ -218,7 +237,7 @@ function checkedChoices(
     const field = `${name}.choices.${key}`
     if (!Object.hasOwn(parameters, key)) throw unknownWord(field, key, Object.keys(parameters), 'a parameter')
     if (!values?.includes(parameters[key]))
-      throw new InputError(field, `${shown(values)} has not the default, ${shown(parameters[key])}`)
+      throw invalidValue(field, `an array that includes the default, ${shown(parameters[key])}`, values)
     found[key] = values
   }
   return found
@@ -229,6 +248,19 @@ function checked(
   name: string,
   named?: Readonly<Record<string, true>>,
 ): ScenarioOptions {
-  validateParts(parts, name, named)
-  return withDefaultChecks(withChosenRules(withSettledFaults(parts), `${name}.conformance`))
+  return prefixErrors(name, () => {
+    validateParts(parts, name, named)
+    return withDefaultChecks(withChosenRules(withSettledFaults(parts), `${name}.conformance`))
+  })
+}
+
+/** Calls `validate`, and rewrites its errors from `x.duration …` to `scenario "x": duration …`. Their `field` keeps the full path. */
+function prefixErrors<T>(name: string, validate: () => T): T {
+  try {
+    return validate()
+  } catch (error) {
+    const prefix = new RegExp(`^${name}(\\.|: )`)
+    if (!(error instanceof InputError && prefix.test(error.message))) throw error
+    throw new InputError(error.field, error.message.replace(prefix, ''), `scenario "${name}"`)
+  }
 }

@@ -1,4 +1,4 @@
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, unknownWord } from '../../engine/input/index.js'
 import {
   createProcess,
   hosting,
@@ -85,10 +85,7 @@ interface ByName {
 function byName(processes: Services): ProcessFactory & ByName {
   for (const [name, process] of Object.entries(processes))
     if (typeof process !== 'function')
-      throw new InputError(
-        `services.${name}`,
-        `${shown(process)} is not a process: a class or a function that makes one`,
-      )
+      throw invalidValue(`services.${name}`, 'a class, or a function that creates a process', process)
   const process = Object.assign((env: Env) => createProcess(processes[env.id], env), { processes })
   const all = Object.values(processes)
   if (all.some(isHosting)) hosting(process, plugInOf(all))

@@ -1,6 +1,6 @@
 import { assertFunction } from '../../checks/check/answers.js'
 import { settingsIn } from '../../engine/faults/combine.js'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
 import type { ScenarioOptions } from './options.js'
 import { withOrigin } from './origin.js'
 import { checkScenario, checkName, type Scenario } from './scenario.js'
@@ -50,12 +50,8 @@ export function story<P, N, C>(
   const { name = scenario.name, handOver = false, furtherFaults = 0 } = options
   if (name !== scenario.name) checkName(name)
   if (typeof handOver !== 'boolean' && !(typeof handOver === 'number' && handOver > 0 && handOver < Infinity))
-    throw new InputError(
-      'handOver',
-      `found ${shown(handOver)}; expected true, false or a number of ms above 0`,
-    )
-  if (![0, 1, 2].includes(furtherFaults))
-    throw new InputError('furtherFaults', `found ${shown(furtherFaults)}; expected 0, 1 or 2`)
+    throw invalidValue('handOver', 'true, false or a positive number of milliseconds', handOver)
+  if (![0, 1, 2].includes(furtherFaults)) throw invalidValue('furtherFaults', '0, 1 or 2', furtherFaults)
   // With fewer nodes, a story could fail at the same line for another reason.
   const { shrinks: _, ...rest } = scenario
   return withOrigin<Scenario>({
@@ -66,7 +62,7 @@ export function story<P, N, C>(
       if (parts.story !== undefined)
         throw new InputError(
           'story',
-          `"${scenario.name}" already has one; call both functions from one story`,
+          `"${scenario.name}" already has a story; call both functions from one story`,
         )
       const after = handOver === false ? withoutPlan(parts) : searched(parts, handOver)
       const { faults, clients, duration } = parts

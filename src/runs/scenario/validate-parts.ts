@@ -3,7 +3,14 @@ import type { Check, Sometimes } from '../../checks/check/index.js'
 import { validateFaultModel } from '../../engine/faults/index.js'
 import { withNodeIds } from '../../engine/faults/custom/custom-fault.js'
 import { isDefinition, validateDefinitions } from '../../engine/faults/custom/definition.js'
-import { InputError, isObject, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import {
+  InputError,
+  invalidValue,
+  isObject,
+  refuseUnknownFields,
+  shown,
+  unknownWord,
+} from '../../engine/input/index.js'
 import type { Limits } from '../../engine/kernel/index.js'
 import { validateGroups } from './groups.js'
 import { faultNames } from './node-ids.js'
@@ -72,7 +79,7 @@ export function validateParts(
   refuseUnknownFields(name, parts, { ...fields, ...named })
   const { servers, clients, network, duration, checks, sometimes = [], faultModel, limits } = parts
   if (typeof servers !== 'object' || servers === null)
-    throw new InputError(field('servers'), 'a scenario needs servers: { count, process }')
+    throw invalidValue(field('servers'), 'an object with { count, process }', servers)
   refuseUnknownFields(field('servers'), servers, fieldsOfServers)
   count(field('servers.count'), servers.count)
   factory(field('servers.process'), servers.process)
@@ -90,9 +97,9 @@ export function validateParts(
   if (limits !== undefined) validateLimits(field('limits'), limits)
   if (network !== undefined) validateNetwork(field('network'), network)
   if (faultModel !== undefined) validateFaultModel(field('faultModel'), faultModel)
-  if (!(typeof duration === 'number' && duration > 0 && duration < Infinity))
-    throw new InputError(field('duration'), `${shown(duration)} is not a number of ms above 0`)
-  if (parts.startDate?.length === 0) throw new InputError(field('startDate'), 'the list contains no date')
+  validateDuration(field('duration'), duration)
+  if (parts.startDate?.length === 0)
+    throw invalidValue(field('startDate'), 'a date or a non-empty array of dates', parts.startDate)
   for (const date of [parts.startDate ?? []].flat()) validateDate(field('startDate'), date)
   watchers(field('checks'), checks, 'check')
   watchers(field('sometimes'), sometimes, 'state')
@@ -100,13 +107,27 @@ export function validateParts(
   if (needing !== undefined)
     throw new InputError(
       field('checks'),
-      `${needing.name} judges what clients did, and the scenario has no clients: it would look at nothing`,
+      `${needing.name} checks the operations of clients, but the scenario has no clients. Add clients, or remove the check.`,
     )
+}
+
+function validateDuration(field: string, duration: unknown): void {
+  if (typeof duration === 'number' && duration > 0 && duration < Infinity) return
+  const remedy = typeof duration === 'string' ? suggestDuration(duration) : undefined
+  throw invalidValue(field, 'a positive number of milliseconds', duration, remedy)
+}
+
+/** Returns the remedy for a duration that was written as a string, such as "5s" or "2 min". */
+function suggestDuration(text: string): string | undefined {
+  const match = /^(\d+(?:\.\d+)?) ?(?:(s|sec|seconds?)|(m|min|minutes?)|ms)?$/.exec(text)
+  if (match === null) return undefined
+  const [, amount, seconds, minutes] = match
+  return `Use ${seconds ? `seconds(${amount})` : minutes ? `minutes(${amount})` : amount}.`
 }
 
 function validateWorkload(field: string, workload: unknown): void {
   if (typeof (workload as Partial<Workload> | undefined)?.draw !== 'function')
-    throw new InputError(field, `found ${shown(workload)}; expected a workload, such as kvWorkload()`)
+    throw invalidValue(field, 'a workload, such as kvWorkload()', workload)
 }
 
 /** Checks the parts that a run would silently take for their defaults. */
@@ -120,10 +141,10 @@ function validateSwitches(name: string, parts: ScenarioOptions): void {
     'network.checksums': checksums,
   }))
     if (value !== undefined && typeof value !== 'boolean')
-      throw new InputError(`${name}.${path}`, `found ${shown(value)}; expected true or false`)
+      throw invalidValue(`${name}.${path}`, 'true or false', value)
   const { quorum = 1 } = servers
   if (!(Number.isInteger(quorum) && quorum >= 1))
-    throw new InputError(`${name}.servers.quorum`, `${shown(quorum)} is not a whole number from 1 on`)
+    throw invalidValue(`${name}.servers.quorum`, 'a positive integer', quorum)
   if (disk !== undefined) refuseUnknownFields(`${name}.disk`, disk, { flush: true })
   if (
     faults !== undefined &&
@@ -131,24 +152,18 @@ function validateSwitches(name: string, parts: ScenarioOptions): void {
     !Array.isArray(faults) &&
     !(isObject(faults) && 'fault' in faults)
   )
-    throw new InputError(
-      `${name}.faults`,
-      `found ${shown(faults)}; expected nemesis(…), a fault, or a list of them`,
-    )
+    throw invalidValue(`${name}.faults`, 'nemesis(…), a fault, or an array of them', faults)
 }
 
 function validateNetwork(field: string, network: NonNullable<ScenarioOptions['network']>): void {
   refuseUnknownFields(field, network, fieldsOfNetwork)
   const { splitWrites = true, decode, maxMessageBytes: bytes = 1 } = network
   if (!(Number.isInteger(bytes) && bytes >= 1))
-    throw new InputError(
-      `${field}.maxMessageBytes`,
-      `found ${shown(bytes)}; expected a whole number from 1 on`,
-    )
+    throw invalidValue(`${field}.maxMessageBytes`, 'a positive integer', bytes)
   if (typeof splitWrites !== 'boolean')
-    throw new InputError(`${field}.splitWrites`, `found ${shown(splitWrites)}; expected true or false`)
+    throw invalidValue(`${field}.splitWrites`, 'true or false', splitWrites)
   if (decode !== undefined && typeof decode !== 'function')
-    throw new InputError(`${field}.decode`, `found ${shown(decode)}; expected a function`)
+    throw invalidValue(`${field}.decode`, 'a function', decode)
 }
 
 /** @throws InputError if a definition of a fault is invalid, names an unknown node, or is listed in `faults` */
@@ -168,7 +183,7 @@ function validateCustomFaults(name: string, parts: ScenarioOptions): void {
 /** @throws InputError if a value is not a date */
 export function validateDate(field: string, date: unknown): void {
   if (typeof date !== 'string' || !DATE.test(date))
-    throw new InputError(field, `${shown(date)} is not a date, such as "2030-03-31T00:30Z"`)
+    throw invalidValue(field, 'an ISO 8601 date, such as "2030-03-31T00:30Z"', date)
 }
 
 /** An ISO 8601 date, perhaps with a time. */
@@ -180,55 +195,61 @@ function validateLimits(field: string, limits: Partial<Limits>): void {
   refuseUnknownFields(field, limits, { events: true, pending: true, virtualMs: true, steps: true })
   for (const [name, most] of Object.entries(limits))
     if (most !== undefined && !(typeof most === 'number' && most > 0))
-      throw new InputError(`${field}.${name}`, `${shown(most)} is not a number above 0`)
+      throw invalidValue(`${field}.${name}`, 'a positive number', most)
 }
 
 function count(field: string, value: unknown): void {
   if (!(Number.isInteger(value) && (value as number) >= 1 && (value as number) <= 1000))
-    throw new InputError(field, `${shown(value)} is not a whole number from 1 to 1000`)
+    throw invalidValue(field, 'an integer from 1 to 1000', value)
 }
 
 /** Checks names of servers. Plans and the command line use `>` and `/` as separators, and clients are named c1, c2, … */
 function names(field: string, given: readonly unknown[], count: number): void {
   if (!Array.isArray(given) || given.length !== count)
-    throw new InputError(field, `${shown(given)} is not a list of ${count} names, one for each server`)
+    throw invalidValue(field, `an array of ${count} names, one for each server`, given)
   for (const [i, name] of given.entries()) {
     if (typeof name !== 'string' || !/^[A-Za-z][\w.-]*$/.test(name))
-      throw new InputError(
-        `${field}[${i}]`,
-        `${shown(name)} is not a name: a letter, then letters, digits, "-", "_" or "."`,
-      )
+      throw invalidValue(`${field}[${i}]`, 'a letter followed by letters, digits, "-", "_" or "."', name)
     if (/^c\d+$/.test(name)) throw new InputError(`${field}[${i}]`, `${shown(name)} is the name of a client`)
-    if (given.indexOf(name) < i) throw new InputError(`${field}[${i}]`, `${shown(name)} is there twice`)
+    if (given.indexOf(name) < i) throw new InputError(`${field}[${i}]`, `${shown(name)} is listed twice`)
   }
 }
 
 function factory(field: string, value: unknown): void {
   if (typeof value !== 'function')
-    throw new InputError(field, `${shown(value)} is not a process: a class or a function that makes one`)
+    throw invalidValue(field, 'a class, or a function that creates a process', value)
 }
 
 const made = {
-  check: 'a check, as invariant(…), never(…) or linearizable(…) returns it',
-  state: 'a state to be reached, as sometimes(…) returns it',
+  check: 'a check, such as invariant(…), never(…) or linearizable(…)',
+  state: 'the return value of sometimes(…)',
 }
 
 /** @throws InputError for a value that is not a check, usually a function that was not called or a list that was not spread */
 function watchers(field: string, list: unknown, what: keyof typeof made): void {
-  if (!Array.isArray(list)) throw new InputError(field, `${shown(list)} is not a list of ${what}s`)
+  if (list === undefined)
+    throw new InputError(field, `${field} is required. Pass an array, or [] for the default checks.`, '')
+  if (!Array.isArray(list)) throw invalidValue(field, `an array of ${what}s`, list)
   for (const [i, one] of (list as unknown[]).entries()) {
     const { name, monitor } = (one ?? {}) as Partial<Check | Sometimes>
     const place = `${field}[${i}]`
     if (Array.isArray(one))
-      throw new InputError(place, `found a list; take its items one by one: ...${what}s`)
-    if (typeof one === 'function' && typeof monitor !== 'function') {
-      const called = one.name === '' ? 'it' : one.name
-      throw new InputError(place, `found the function ${called}; expected what it returns: ${called}(…)`)
-    }
-    if (typeof name !== 'string' || typeof monitor !== 'function')
-      throw new InputError(place, `found ${shown(one)}; expected ${made[what]}`)
+      throw new InputError(place, `${place} is a nested array. Spread it: [...${what}s].`, '')
+    if (typeof one === 'function' && typeof monitor !== 'function')
+      throw createPlainFunctionError(place, one.name, what)
+    if (typeof name !== 'string' || typeof monitor !== 'function') throw invalidValue(place, made[what], one)
     validateFields(place, one as Check & Sometimes, what)
   }
+}
+
+/** A named function may also be a factory, such as `linearizable`, that the user forgot to call. */
+function createPlainFunctionError(field: string, name: string, what: keyof typeof made): InputError {
+  const wrapped = `${what === 'check' ? 'ensure' : 'sometimes'}('name', ${name || 'fn'})`
+  const remedy =
+    name === ''
+      ? `Wrap it: ${wrapped}.`
+      : `If it creates a ${what}, call it: ${name}(…). Otherwise wrap it: ${wrapped}.`
+  return new InputError(field, `${field} is a plain function. ${remedy}`, '')
 }
 
 const KINDS = ['guarantee', 'conformance']
@@ -242,11 +263,11 @@ function validateFields(place: string, one: Check & Sometimes, what: keyof typeo
       `${name} is a ${isState ? 'state: list it in sometimes' : 'check: list it in checks'}`,
     )
   if (typeof alteredData !== 'boolean')
-    throw new InputError(`${place}.alteredData`, `found ${shown(alteredData)}; expected true or false`)
+    throw invalidValue(`${place}.alteredData`, 'true or false', alteredData)
   if (kind !== undefined && !KINDS.includes(kind))
     throw unknownWord(`${place}.kind`, kind, KINDS, 'a kind of check')
   if (!(typeof fairPhase === 'number' && fairPhase >= 0))
-    throw new InputError(`${place}.fairPhase`, `${shown(fairPhase)} is not a number of ms, 0 or more`)
+    throw invalidValue(`${place}.fairPhase`, 'a non-negative number of milliseconds', fairPhase)
   if (reaches !== undefined) watchers(`${place}.reaches`, reaches, 'state')
   // A check may be its own monitor.
   const misplaced = JUDGING_HOOKS.find((hook) => typeof Reflect.get(one, hook) === 'function')
@@ -259,6 +280,5 @@ function validateFields(place: string, one: Check & Sometimes, what: keyof typeo
 
 function validateHooks(field: string, { beforeRequest = [] }: ScenarioOptions): void {
   for (const hook of [beforeRequest].flat())
-    if (typeof hook !== 'function')
-      throw new InputError(field, `found ${shown(hook)}; expected a function, or a list of functions`)
+    if (typeof hook !== 'function') throw invalidValue(field, 'a function or an array of functions', hook)
 }

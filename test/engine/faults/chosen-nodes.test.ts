@@ -71,10 +71,13 @@ describe('a nemesis with chosen nodes', () => {
     ],
     [
       { nodes: ['n3'], spare: ['payment'] },
-      'nemesis.spare: it spares every node that faults could strike (n3)',
+      'nemesis.spare: it spares every node that faults could target (n3)',
     ],
-    [{ nodes: [] }, 'nemesis.nodes: [] is not a list of nodes, such as ["n1", "client"]'],
-    [{ spare: 'n1' as never }, 'nemesis.spare: "n1" is not a list of nodes'],
+    [{ nodes: [] }, 'nemesis.nodes must be an array of node names, such as ["n1", "client"], but got []'],
+    [
+      { spare: 'n1' as never },
+      'nemesis.spare must be an array of node names, such as ["n1", "client"], but got "n1"',
+    ],
   ]
   it.each(wrong)('refuses %j', (options, message) => {
     expect(() => drawn(options)).toThrow(message)
@@ -168,8 +171,10 @@ describe('faults of chosen nodes in whole runs', () => {
     const grouped = (groups: object) => () =>
       scenario({ name: 'grouped', ...smallOptions, servers: { ...smallOptions.servers, groups } as never })
     expect(grouped({ payment: 'n7' })).toThrow(
-      'grouped.servers.groups.payment: "n7" is not a server; did you mean "n1"? (allowed: n1, n2, n3)',
+      'scenario "grouped": servers.groups.payment: "n7" is not a server; did you mean "n1"? (allowed: n1, n2, n3)',
     )
-    expect(grouped({ c1: 'n1' })).toThrow('grouped.servers.groups.c1: "c1" already stands for nodes')
+    expect(grouped({ c1: 'n1' })).toThrow(
+      'scenario "grouped": servers.groups.c1: "c1" is already the name of a node',
+    )
   })
 })

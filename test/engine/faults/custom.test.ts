@@ -258,10 +258,10 @@ describe('a failure with a custom fault', () => {
       '"kind":"evicts"',
       'plan.faults[2].kind: "evicts" is not among the customFaults of this scenario (it has evict, freeze, cpu-steal)',
     ],
-    ['"keys":41', '"keys":51', 'plan.faults[2].fields.keys: found 51; expected a whole number from 1 to 50'],
-    ['"keys":41,', '', 'plan.faults[2].fields.keys: it is missing'],
+    ['"keys":41', '"keys":51', 'plan.faults[2].fields.keys must be an integer from 1 to 50, but got 51'],
+    ['"keys":41,', '', 'plan.faults[2].fields.keys is required'],
     ['"keys":41', '"key":41', '"key" is not a field of the fault "evict"; did you mean "keys"?'],
-    ['"newest"', '"any"', 'found "any"; expected one of "oldest", "newest"'],
+    ['"newest"', '"any"', 'must be one of "oldest", "newest", but got "any"'],
     ['"at":333,"fault"', '"at":333,"until":400,"fault"', '"evict" has no duration'],
     [
       '"custom","kind":"evict"',
@@ -279,18 +279,18 @@ describe('a mistake in a definition', () => {
   it.each([
     [{ kind: 'crash', inject }, '"crash" is the name of a built-in kind'],
     [{ kind: 'links', inject }, '"links" is the name of a built-in kind or family'],
-    [{ kind: 'Evict', inject }, 'defineFault.kind: "Evict" is not a name'],
+    [{ kind: 'Evict', inject }, 'defineFault.kind must be a string of lowercase letters'],
     [{ kind: 'a' }, '"a" would do nothing'],
     [{ kind: 'a', end: inject }, 'it undoes `inject`, which is missing'],
     [{ kind: 'a', injct: inject }, 'did you mean "inject"?'],
-    [{ kind: 'a', inject, describe: () => 'a' }, 'is not a line of text'],
+    [{ kind: 'a', inject, describe: () => 'a' }, 'must be a single-line string, but got a function'],
     [{ kind: 'a', inject, describe: 'lose {keys}' }, '"keys" is not a field of this fault'],
-    [{ kind: 'a', inject, fields: { keys: 3 } }, 'defineFault.fields.keys: found 3; expected a range'],
-    [{ kind: 'a', inject, fields: { keys: { min: 2, max: 1 } } }, 'is not a range'],
-    [{ kind: 'a', inject, fields: { share: { min: 0, max: 0.5 } } }, 'a range of fractions needs one'],
-    [{ kind: 'a', inject, fields: { keys: [] } }, 'is not a list of one or more'],
-    [{ kind: 'a', inject, fields: { node: [1] } }, '"node" is not a name for a field'],
-    [{ kind: 'a', inject, most: 0 }, 'defineFault.most: 0 is not a whole number from 1'],
+    [{ kind: 'a', inject, fields: { keys: 3 } }, 'defineFault.fields.keys must be a range, such as'],
+    [{ kind: 'a', inject, fields: { keys: { min: 2, max: 1 } } }, 'with min <= max'],
+    [{ kind: 'a', inject, fields: { share: { min: 0, max: 0.5 } } }, 'share.step is required'],
+    [{ kind: 'a', inject, fields: { keys: [] } }, 'must be a non-empty array'],
+    [{ kind: 'a', inject, fields: { node: [1] } }, 'none of node, at, until, but got "node"'],
+    [{ kind: 'a', inject, most: 0 }, 'defineFault.most must be an integer from 1 to 1000, but got 0'],
   ])('%j is refused', (definition, message) => {
     expect(() => defineFault(definition as FaultDefinition)).toThrow(message)
   })
@@ -306,7 +306,7 @@ describe('a mistake in a definition', () => {
       '(it has none)',
     )
     await expect(alone({ ...freeze, nodes: ['n2'] })).rejects.toThrow(
-      '"n1" is not a node that "freeze" can strike',
+      '"n1" is not a node that "freeze" can target',
     )
   })
 
@@ -330,7 +330,7 @@ describe('a mistake in a definition', () => {
   it.each<[NonNullable<FaultDefinition['causes']>, string]>([
     [({ node }) => [at(0).slow(node, ++calls)], 'two calls for the same fault returned different faults'],
     [() => JSON.parse('{') as never, 'wrong.causes: it threw SyntaxError'],
-    [({ node }) => at(0).pause(node) as never, 'expected a list of faults'],
+    [({ node }) => at(0).pause(node) as never, 'the return value must be an array of faults'],
     [() => [at(0).pause('n9')], '"n9" is not a node of this run'],
     [({ node }) => [at(0).kill(node)], 'a custom fault cannot cause "kill"'],
     [({ node }) => [at(0).crash(node)], 'mostDown cannot count'],

@@ -229,7 +229,7 @@ describe('a server that is recovering', () => {
 
   it('must be given as a function', () => {
     expect(() => voters({ faultModel: { ...oneDown, isRecovering: 'status' as never } })).toThrow(
-      'isRecovering: "status" is not a function',
+      'isRecovering must be a function',
     )
   })
 })

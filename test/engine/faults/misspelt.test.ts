@@ -13,9 +13,9 @@ const wrong: [given: () => unknown, message: string][] = [
   [() => everyFaultBut('disk' as never), 'did you mean "disks"?'],
   [() => scenario({ ...idle, fautls: nemesis() } as never), 'did you mean "faults"?'],
   [() => scenario({ ...idle, faultModel: { survives: ['crashs'] } } as never), 'did you mean "crash"?'],
-  [() => scenario({ ...idle, checks: [undefined] } as never), 'idle.checks[0]: found nothing'],
-  [() => scenario({ ...idle, checks: [linearizable] } as never), 'expected what it returns: linearizable(…)'],
-  [() => scenario({ ...idle, checks: [[]] } as never), 'idle.checks[0]: found a list'],
+  [() => scenario({ ...idle, checks: [undefined] } as never), 'scenario "idle": checks[0] is required'],
+  [() => scenario({ ...idle, checks: [linearizable] } as never), 'call it: linearizable(…)'],
+  [() => scenario({ ...idle, checks: [[]] } as never), 'scenario "idle": checks[0] is a nested array'],
   [() => linearizable(kv as never), 'found the function kv'],
   [() => linearizable(kv(), { step: 5 } as never), 'did you mean "steps"?'],
 ]

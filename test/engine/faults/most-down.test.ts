@@ -107,11 +107,11 @@ describe('at most so many servers are down at once', () => {
   })
 
   it.each([-1, 1.5, '2'])('refuses %j', (mostDown) => {
-    const expected = 'is not a number of servers; expected a whole number, 0 or more'
-    expect(() => nemesis({ mostDown } as never)).toThrow(
-      `nemesis.mostDown: ${JSON.stringify(mostDown)} ${expected}`,
-    )
+    const expected = `must be a non-negative integer, but got ${JSON.stringify(mostDown)}`
+    expect(() => nemesis({ mostDown } as never)).toThrow(`nemesis.mostDown ${expected}`)
     const faultModel = { survives: [], mostDown } as never
-    expect(() => scenario({ name: 'odd', ...five, faultModel })).toThrow(`odd.faultModel.mostDown`)
+    expect(() => scenario({ name: 'odd', ...five, faultModel })).toThrow(
+      `scenario "odd": faultModel.mostDown ${expected}`,
+    )
   })
 })

@@ -43,7 +43,9 @@ it('keeps all strategies and overlapping drifts to the bound, and uses most of i
 it('refuses a plan beyond the bound', async () => {
   const plan = { faults: [at(1).fault('clock-drift', { node: 'n1', rate: 1.02 }).until(9)], operations: [] }
   const of = withClocks({ mostDrift: 0.01 })
-  await expect(run(of, { seed: 1, plan })).rejects.toThrow('faults[0].rate: found 1.02')
+  await expect(run(of, { seed: 1, plan })).rejects.toThrow(
+    'faults[0].rate must be within 0.01 of 1, but got 1.02',
+  )
   expect((await run(of, { seed: 1, plan, outsideModel: true })).outsideModel).toEqual(['clock-drift'])
 })
 

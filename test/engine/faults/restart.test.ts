@@ -85,11 +85,11 @@ describe('a crash with a restart', () => {
 
   it.each([-1, Infinity, 'never'])('refuses a restart after %j ms', (restartAfter) => {
     expect(() => nemesis({ restartAfter } as never)).toThrow(
-      'is not a number of ms, 0 or more; for crashes without a restart',
+      /must be a non-negative number of milliseconds.* For crashes without a restart/,
     )
     const faults = [at(5).crash('n1', { restartAfter } as never)]
     const odd = scenario({ name: 'odd', ...smallOptions, faults })
-    return expect(run(odd, { seed: 1 })).rejects.toThrow('faults[0].restartAfter: found ')
+    return expect(run(odd, { seed: 1 })).rejects.toThrow('faults[0].restartAfter must be ')
   })
 })
 

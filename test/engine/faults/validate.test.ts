@@ -40,7 +40,9 @@ describe('a plan of faults', () => {
 
   it('is refused unless it is a list', () => {
     for (const data of [{}, 'crash', null, undefined])
-      expect(() => validateFaults(data, bounds)).toThrow(/^faults: .* is not a list of faults$/)
+      expect(() => validateFaults(data, bounds)).toThrow(
+        /^faults (is required, and )?must be an array of faults/,
+      )
   })
 
   it('names every kind when it knows none', () => {
@@ -54,9 +56,12 @@ describe('a plan of faults', () => {
     [{ at: 1 }, 'faults[0].fault: nothing is not a fault'],
     [{ ...node, fault: 'crush' }, 'did you mean "crash"?'],
     [{ ...node, fault: 'clock-dirft', rate: 1 }, 'did you mean "clock-drift"?'],
-    [{ fault: 'crash', node: 'n1' }, 'faults[0].at: it is missing; expected'],
-    [{ ...node, fault: 'crash', at: -1 }, 'faults[0].at: found -1; expected a number of ms, 0 or more'],
-    [{ ...node, fault: 'crash', at: '1' }, 'faults[0].at: found "1"; expected a number of ms'],
+    [{ fault: 'crash', node: 'n1' }, 'faults[0].at is required, and must be'],
+    [
+      { ...node, fault: 'crash', at: -1 },
+      'faults[0].at must be a non-negative number of milliseconds, but got -1',
+    ],
+    [{ ...node, fault: 'crash', at: '1' }, 'faults[0].at must be a number of milliseconds, but got "1"'],
     [
       { ...node, fault: 'crash', at: 10_001 },
       'faults[0].at: 10001 ms is after the end of the run, at 10000 ms',
@@ -66,44 +71,50 @@ describe('a plan of faults', () => {
       "faults[0].until: 1 ms is not after the fault's beginning, at 1 ms",
     ],
     [{ ...node, fault: 'crash', until: 0.5 }, 'faults[0].until: 0.5 ms is not after'],
-    [{ at: 1, fault: 'crash' }, 'faults[0].node: it is missing; expected'],
+    [{ at: 1, fault: 'crash' }, 'faults[0].node is required, and must be'],
     [
       { at: 1, fault: 'crash', node: 'n4' },
       'faults[0].node: "n4" is not a node of this run; did you mean "n1"? (allowed: n1, n2, n3, c1)',
     ],
-    [{ at: 1, fault: 'crash', node: ['n1'] }, 'faults[0].node: found ["n1"]; expected the name of a node'],
+    [{ at: 1, fault: 'crash', node: ['n1'] }, 'faults[0].node must be the name of a node, but got ["n1"]'],
     [
       { ...node, fault: 'crash', afterEffects: 0 },
-      'faults[0].afterEffects: found 0; expected a whole number, 1 or more',
+      'faults[0].afterEffects must be a positive integer, but got 0',
     ],
     [
       { ...node, fault: 'crash', afterEffects: 1.5 },
-      'faults[0].afterEffects: found 1.5; expected a whole number',
+      'faults[0].afterEffects must be a positive integer, but got 1.5',
     ],
     [
       { ...node, fault: 'crash', aftereffects: 1 },
       'faults[0]: "aftereffects" is not a field of the fault "crash"; did you mean "afterEffects"? (allowed: fault, at, until, node, afterEffects, restartAfter)',
     ],
     [{ ...node, fault: 'pause', by: 3 }, '"by" is not a field of the fault "pause"'],
-    [{ ...node, fault: 'slow' }, 'faults[0].by: it is missing'],
-    [{ ...node, fault: 'slow', by: -3 }, 'faults[0].by: found -3; expected a number of ms, 0 or more'],
-    [{ ...node, fault: 'flap', up: 0, down: 3 }, 'faults[0].up: found 0; expected a number above 0'],
-    [{ ...node, fault: 'clock-drift', rate: 0 }, 'faults[0].rate: found 0; expected a number above 0'],
+    [{ ...node, fault: 'slow' }, 'faults[0].by is required'],
+    [
+      { ...node, fault: 'slow', by: -3 },
+      'faults[0].by must be a non-negative number of milliseconds, but got -3',
+    ],
+    [{ ...node, fault: 'flap', up: 0, down: 3 }, 'faults[0].up must be a positive number, but got 0'],
+    [{ ...node, fault: 'clock-drift', rate: 0 }, 'faults[0].rate must be a positive number, but got 0'],
     [
       { ...node, fault: 'clock-jump', by: Infinity },
-      'faults[0].by: found Infinity; expected a finite number of ms',
+      'faults[0].by must be a finite number of milliseconds, but got Infinity',
     ],
     [
       { ...node, fault: 'clock-strobe', by: 5, every: 0 },
-      'faults[0].every: found 0; expected a number above 0',
+      'faults[0].every must be a positive number, but got 0',
     ],
-    [{ ...node, fault: 'replay', rate: 2 }, 'faults[0].rate: found 2; expected a probability from 0 to 1'],
-    [{ at: 1, fault: 'loss', rate: 1.01 }, 'faults[0].rate: found 1.01; expected a probability from 0 to 1'],
-    [{ at: 1, fault: 'loss', rate: NaN }, 'faults[0].rate: found NaN; expected a probability'],
-    [{ at: 1, fault: 'loss', rate: 0.5, from: 'n1' }, 'faults[0].from: found "n1"; expected a list of nodes'],
+    [{ ...node, fault: 'replay', rate: 2 }, 'faults[0].rate must be a probability from 0 to 1, but got 2'],
+    [{ at: 1, fault: 'loss', rate: 1.01 }, 'faults[0].rate must be a probability from 0 to 1, but got 1.01'],
+    [{ at: 1, fault: 'loss', rate: NaN }, 'faults[0].rate must be a probability, but got NaN'],
+    [
+      { at: 1, fault: 'loss', rate: 0.5, from: 'n1' },
+      'faults[0].from must be an array of node names, but got "n1"',
+    ],
     [
       { at: 1, fault: 'loss', rate: 0.5, from: [] },
-      'faults[0].from: found []; expected a list of at least one node',
+      'faults[0].from must be a non-empty array of node names, but got []',
     ],
     [
       { at: 1, fault: 'loss', rate: 0.5, to: ['n1', 'nn'] },
@@ -111,26 +122,26 @@ describe('a plan of faults', () => {
     ],
     [
       { at: 1, fault: 'bandwidth', bytesPerSecond: 0 },
-      'faults[0].bytesPerSecond: found 0; expected a number above 0',
+      'faults[0].bytesPerSecond must be a positive number, but got 0',
     ],
-    [{ at: 1, fault: 'reorder', rate: 0.5 }, 'faults[0].by: it is missing'],
-    [{ at: 1, fault: 'latency', extra: 5 }, 'faults[0].extra: found 5'],
+    [{ at: 1, fault: 'reorder', rate: 0.5 }, 'faults[0].by is required'],
+    [{ at: 1, fault: 'latency', extra: 5 }, 'faults[0].extra must be a latency'],
     [
       { at: 1, fault: 'latency', extra: { model: 'gauss' } },
       'a latency: constant, uniform, normal, exponential, lognormal, pareto or empirical',
     ],
-    [{ at: 1, fault: 'latency', extra: { model: 'uniform', low: 1 } }, 'faults[0].extra.high: it is missing'],
+    [{ at: 1, fault: 'latency', extra: { model: 'uniform', low: 1 } }, 'faults[0].extra.high is required'],
     [
       { at: 1, fault: 'latency', extra: { model: 'empirical', samples: [] } },
-      'faults[0].extra.samples: found []; expected at least one sample',
+      'faults[0].extra.samples must be a non-empty array of numbers, but got []',
     ],
     [
       { at: 1, fault: 'rule', rule: { action: 'explode' } },
-      'faults[0].rule.action: found "explode"; expected one of deliver, delay, drop, hold',
+      'faults[0].rule.action must be one of deliver, delay, drop, hold, but got "explode"',
     ],
     [
       { at: 1, fault: 'rule', rule: { action: 'drop', nth: 0 } },
-      'faults[0].rule.nth: found 0; expected a whole number, 1 or more',
+      'faults[0].rule.nth must be a positive integer, but got 0',
     ],
     [
       { at: 1, fault: 'rule', rule: { action: 'drop', from: 'n8' } },
@@ -138,15 +149,15 @@ describe('a plan of faults', () => {
     ],
     [
       { at: 1, fault: 'partition', shape: 'halfs', groups: [['n1'], ['n2']] },
-      'faults[0].shape: found "halfs"; expected one of halves, majority-minority',
+      'faults[0].shape must be one of halves, majority-minority',
     ],
     [
       { at: 1, fault: 'partition', shape: 'halves', groups: [['n1']] },
-      'faults[0].groups: found [["n1"]]; expected at least two groups of nodes',
+      'faults[0].groups must be an array of at least two groups of nodes, but got [["n1"]]',
     ],
     [
       { at: 1, fault: 'partition', shape: 'halves', groups: [['n1'], []] },
-      'faults[0].groups.1: found []; expected a list of at least one node',
+      'faults[0].groups.1 must be a non-empty array of node names, but got []',
     ],
     [
       { at: 1, fault: 'partition', shape: 'halves', groups: [['n1'], ['n2', 'x']] },
@@ -164,7 +175,7 @@ describe('a plan of faults', () => {
   it('requires what each kind needs', () => {
     for (const kind of faultKinds) {
       if (kind === 'clog') continue
-      expect(() => read({ at: 1, fault: kind })).toThrow(/^faults\[0\]\.[a-zA-Z]+: it is missing; expected /)
+      expect(() => read({ at: 1, fault: kind })).toThrow(/^faults\[0\]\.[a-zA-Z]+ is required, and must be /)
     }
   })
 })

@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { InputError } from 'seedbed'
-import { nearest, shown, unknownWord } from '../../../src/engine/input/index.js'
+import {
+  invalidValue,
+  nearest,
+  refuseUnknownFields,
+  shown,
+  unknownWord,
+} from '../../../src/engine/input/index.js'
 
 describe('the most similar word', () => {
   const words = ['crash', 'clock-drift', 'partition', 'pause', 'loss']
@@ -41,5 +47,42 @@ describe('an error about invalid input', () => {
     ['x'.repeat(100), `"${'x'.repeat(56)}...`],
   ])('shows %s on one short line', (value, text) => {
     expect(shown(value)).toBe(text)
+  })
+})
+
+describe('a synonym', () => {
+  it.each([
+    ['delay', ['replay', 'latency'], 'latency'],
+    ['kill', ['pause', 'crash'], 'crash'],
+    ['nodes', ['name', 'servers'], 'servers'],
+    ['invariants', ['clients', 'checks'], 'checks'],
+    ['numRuns', ['seed', 'seeds'], 'seeds'],
+    ['--num-runs', ['--seed', '--seeds'], '--seeds'],
+    ['delay', ['latency', 'delays'], 'delays'],
+  ])('"%s" among %j suggests "%s"', (word, allowed, suggestion) => {
+    expect(unknownWord('x', word, allowed).message).toContain(`did you mean "${suggestion}"?`)
+  })
+
+  it('is not suggested unless it is allowed', () => {
+    expect(unknownWord('x', 'kill', ['pause']).message).not.toContain('did you mean')
+  })
+
+  it('does not count as a typo', () => {
+    expect(nearest('nodes', ['servers'])).toBeUndefined()
+  })
+})
+
+describe('an invalid value', () => {
+  it.each([
+    ['a function', () => 1],
+    ['a class', class Server {}],
+    ['a promise', Promise.resolve()],
+    ['{"a":1}', { a: 1 }],
+  ])('is described as %s', (text, value) => {
+    expect(invalidValue('x', 'a string', value).message).toBe(`x must be a string, but got ${text}.`)
+  })
+
+  it('in place of options names the function', () => {
+    expect(() => refuseUnknownFields('callers', undefined, {})).toThrow('callers: options is required')
   })
 })

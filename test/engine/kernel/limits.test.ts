@@ -144,7 +144,7 @@ describe('limits', () => {
   it('are refused where they are none', async () => {
     await expect(verdict(forever, { event: 5 } as object)).rejects.toThrow('did you mean "events"?')
     await expect(verdict(forever, { events: -1 })).rejects.toThrow(
-      'limited.limits.events: -1 is not a number above 0',
+      'scenario "limited": limits.events must be a positive number, but got -1',
     )
   })
 

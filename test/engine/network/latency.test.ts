@@ -105,18 +105,18 @@ describe('latency models', () => {
   })
 
   it.each([
-    [() => constant(-1), 'constant(-1)'],
-    [() => uniform(10, 1), 'uniform(10, 1): not 0 ≤ low ≤ high'],
-    [() => uniform(-5, 5), 'uniform(-5, 5)'],
-    [() => uniform(NaN, 5), 'uniform(NaN, 5)'],
-    [() => normal(5, 0), 'the deviation is not above 0'],
-    [() => exponential(0), 'the mean is not above 0'],
-    [() => exponential(1, -1), 'the least latency is not a number of ms from 0 on'],
-    [() => lognormal(0, 1), 'the median is not above 0'],
-    [() => lognormal(1, 0), 'sigma is not above 0'],
-    [() => pareto(1, Infinity), 'the shape is not above 0'],
-    [() => empirical([]), 'an empirical latency needs at least one sample'],
-    [() => empirical([1, -2]), 'empirical: -2 is not a number of ms from 0 on'],
+    [() => constant(-1), 'constant: ms must be a finite number of milliseconds, 0 or more, but got -1'],
+    [() => uniform(10, 1), 'high must be a finite number of milliseconds, 10 or more, but got 1'],
+    [() => uniform(-5, 5), 'low must be a finite number of milliseconds, 0 or more, but got -5'],
+    [() => uniform(NaN, 5), 'low must be a finite number of milliseconds, 0 or more, but got NaN'],
+    [() => normal(5, 0), 'deviation must be a finite positive number'],
+    [() => exponential(0), 'mean must be a finite positive number'],
+    [() => exponential(1, -1), 'least must be a finite number of milliseconds, 0 or more'],
+    [() => lognormal(0, 1), 'median must be a finite positive number'],
+    [() => lognormal(1, 0), 'sigma must be a finite positive number'],
+    [() => pareto(1, Infinity), 'shape must be a finite positive number'],
+    [() => empirical([]), 'empirical: samples must be a non-empty array'],
+    [() => empirical([1, -2]), 'each sample must be a finite number of milliseconds, 0 or more, but got -2'],
   ])('refuse the impossible: %s', (make, message) => {
     expect(make).toThrow(RangeError)
     expect(make).toThrow(message)

@@ -30,6 +30,6 @@ describe('maxMessageBytes', () => {
   })
 
   it.each([0, 1.5, '10', null])('must not be %j', (bytes) => {
-    expect(() => sending(bytes)).toThrow(/network\.maxMessageBytes.*expected a whole number from 1 on/)
+    expect(() => sending(bytes)).toThrow(/network\.maxMessageBytes must be a positive integer/)
   })
 })

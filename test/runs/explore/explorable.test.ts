@@ -32,7 +32,7 @@ describe('models by name', () => {
   it('refuse what they cannot be built with', () => {
     expect(() => buildModel(twoPhaseSpec, { m: 3 })).toThrow(/"m" is not a parameter of "two-phase-spec"/)
     for (const n of [1, 10, 2.5, '', 'three', '-2', null])
-      expect(() => buildModel(twoPhaseSpec, { n })).toThrow(/n: .* is not a whole number from 2 to 9/)
+      expect(() => buildModel(twoPhaseSpec, { n })).toThrow(/n must be an integer from 2 to 9/)
     expect(() => buildModel(twoPhaseCrashes, {}, 'vote-not-force')).toThrow(
       /did you mean "vote-not-forced"\?/,
     )
@@ -40,7 +40,7 @@ describe('models by name', () => {
       /variant: the model "tcommit-spec" has no variants/,
     )
     const model = () => twoPhaseSpec.model({ n: 3 })
-    expect(() => explorable({ name: 'No name', model })).toThrow(/"No name" is not a name for a model/)
+    expect(() => explorable({ name: 'No name', model })).toThrow(/name must be .*, but got "No name"/)
     expect(() => buildModel(explorable({ name: 'bare', model }), { n: 3 })).toThrow(
       /has no parameters to set/,
     )

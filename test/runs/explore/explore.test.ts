@@ -154,21 +154,27 @@ describe('explore', () => {
 
   it('refuses options that make no sense for a model', () => {
     const refused = (options: ExploreOptions) => () => explore(counting, options)
-    expect(refused({ symmetry: true })).toThrow(/symmetry: the model "counting" says of no states/)
-    expect(refused({ reduction: true })).toThrow(/reduction: the model "counting" says of no actions/)
-    expect(refused({ depth: 0 })).toThrow(/depth: 0 is not a whole number from 1/)
+    expect(refused({ symmetry: true })).toThrow(/symmetry: the model "counting" declares no symmetry/)
+    expect(refused({ reduction: true })).toThrow(
+      /reduction: the model "counting" declares no independent actions/,
+    )
+    expect(refused({ depth: 0 })).toThrow(/depth must be a positive integer, but got 0/)
     expect(refused({ stopAt: { property: 'below-sven' } })).toThrow(/did you mean "below-seven"\?/)
     expect(() => explore(randomRules(1), { reduction: true, depth: 3 })).toThrow(
-      /reduction: with a bound on depth/,
+      /reduction: cannot be combined with a depth limit/,
     )
   })
 
   it('refuses keys that would confuse states', () => {
     for (const key of [0.5, NaN, 2 ** 60])
-      expect(() => explore({ ...counting, key: (n) => (n === 2 ? key : n) })).toThrow(/the key of a state is/)
-    expect(() => explore({ ...counting, key: (n) => (n === 2 ? 'two' : n) })).toThrow(/the key of a state is/)
+      expect(() => explore({ ...counting, key: (n) => (n === 2 ? key : n) })).toThrow(
+        /the key of a state must be a safe integer/,
+      )
+    expect(() => explore({ ...counting, key: (n) => (n === 2 ? 'two' : n) })).toThrow(
+      /the key of a state must be a safe integer/,
+    )
     expect(() => explore({ ...counting, key: (n) => (n === 2 ? 2 : `n${n}`) })).toThrow(
-      /keys are of one type/,
+      /only strings or only integers/,
     )
   })
 })

@@ -76,7 +76,7 @@ describe('a model', () => {
   })
 
   it.each([
-    [{ initial: () => [] }, 'expected a list of one or more states'],
+    [{ initial: () => [] }, 'a non-empty array of states'],
     [{ successors: (state) => [state] }, 'expected a call of visit'],
     [{ successors: async () => {} }, 'returned a promise'],
     [{ successors: (state, visit) => (state.seen.add(1), visit('add', state)) }, 'has changed the state'],

@@ -46,6 +46,6 @@ describe('random walks, and shrinking', () => {
   it('refuse a property that the model does not have', () => {
     const { model } = buildModel(twoPhaseSpec)
     expect(() => walk(model, { seed: 1, property: 'agrement' })).toThrow(/did you mean "agreement"\?/)
-    expect(() => walk(model, { seed: 1, walks: 0 })).toThrow(/walks: 0 is not a whole number from 1/)
+    expect(() => walk(model, { seed: 1, walks: 0 })).toThrow(/walks must be a positive integer, but got 0/)
   })
 })

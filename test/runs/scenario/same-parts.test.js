@@ -62,11 +62,11 @@ it.each([false, true])('story and variant may come in either order, with handOve
 const check = always('true', () => true)
 
 it.each([
-  [{ checks: check }, 'is not a list of checks'],
-  [{ checks: null }, 'is not a list of checks'],
-  [{ checks: [[check]] }, 'found a list'],
-  [{ checks: [recovers] }, 'found the function recovers'],
-  [{ checks: [undefined] }, 'found nothing'],
+  [{ checks: check }, 'must be an array of checks'],
+  [{ checks: null }, 'must be an array of checks'],
+  [{ checks: [[check]] }, 'is a nested array'],
+  [{ checks: [recovers] }, 'call it: recovers(…)'],
+  [{ checks: [undefined] }, 'checks[0] is required'],
   [{ checks: choices.sometimes[1] }, 'a sale is a state: list it in sometimes'],
   [{ sometimes: [check] }, 'true is a check: list it in checks'],
   [{ checks: [{ ...check, kind: 'conformence' }] }, 'did you mean "conformance"?'],
@@ -74,22 +74,25 @@ it.each([
     { checks: [{ name: 'mine', monitor: () => ({}), end: () => 'wrong' }] },
     'move it into the object that monitor returns',
   ],
-  [{ faults: 'crash' }, 'expected nemesis(…), a fault, or a list of them'],
-  [{ faults: null }, 'expected nemesis(…), a fault, or a list of them'],
+  [{ faults: 'crash' }, 'must be nemesis(…), a fault, or an array of them'],
+  [{ faults: null }, 'must be nemesis(…), a fault, or an array of them'],
 ])('scenario and variant refuse the same part: %#', (part, message) => {
   expect(() => scenario({ ...parts, checks: [], ...part })).toThrow(message)
   expect(() => variant(scenario({ ...parts, checks: [] }), part).options({})).toThrow(message)
 })
 
 it.each([
-  [() => variant(parts, {}), 'is not a scenario'],
-  [() => story(parts, async () => {}), 'is not a scenario'],
-  [() => variant(scenario({ ...parts, checks: [] }), { name: '../up' }), 'is not a name for a scenario'],
+  [() => variant(parts, {}), 'the first argument must be the return value of scenario('],
+  [() => story(parts, async () => {}), 'the first argument must be the return value of scenario('],
+  [
+    () => variant(scenario({ ...parts, checks: [] }), { name: '../up' }),
+    'name must be a string of lowercase letters',
+  ],
   [
     () => variant(scenario({ ...parts, checks: [] }), { workload: () => [] }).options({}),
-    'expected a workload',
+    'must be a workload',
   ],
-  [() => scenario({ ...parts, checks: [], defaultChecks: 'false' }), 'expected true or false'],
+  [() => scenario({ ...parts, checks: [], defaultChecks: 'false' }), 'must be true or false'],
   [() => scenario({ ...parts, checks: [], disk: { flsuh: 1 } }), 'did you mean "flush"?'],
 ])('an invalid part is refused: %#', (make, message) => {
   expect(make).toThrow(message)

@@ -1,5 +1,4 @@
-import { isNativePromise } from '../../input/any-realm.js'
-import { InputError, shown, thrownAt, withPlace } from '../../input/index.js'
+import { InputError, invalidArgument, thrownAt, withPlace } from '../../input/index.js'
 import { type Fault, recordOf } from '../fault.js'
 import type { CustomFault } from '../kinds/custom.js'
 import { type NamedNodes, namesOfNodes, withIds } from '../named-nodes.js'
@@ -55,10 +54,11 @@ function resultOf(field: string, causes: () => unknown): readonly unknown[] {
     throw new InputError(field, withPlace(`it threw ${String(error)}`, thrownAt(error)))
   }
   if (Array.isArray(result)) return result
-  const found = isNativePromise(result) ? 'a promise' : shown(result)
-  throw new InputError(
+  throw invalidArgument(
     field,
-    `it returned ${found}; expected a list of faults, such as [at(0).slow(node, 5)]`,
+    'the return value',
+    'an array of faults, such as [at(0).slow(node, 5)]',
+    result,
   )
 }
 

@@ -1,4 +1,4 @@
-import { InputError, shown, unknownWord } from '../../input/index.js'
+import { InputError, invalidValue, unknownWord } from '../../input/index.js'
 import type { NodeId, RandomStream } from '../../kernel/index.js'
 import type { CustomFault } from '../kinds/custom.js'
 import { logUniform } from '../kinds/kind.js'
@@ -41,7 +41,7 @@ export function validateCustomFault(
   const { kind, node, at, until, fields = {} } = fault
   const definition = definitionOf(`${field}.kind`, kind, definitions)
   if (definition.nodes?.includes(node) === false)
-    throw unknownWord(`${field}.node`, node, definition.nodes, `a node that "${kind}" can strike`)
+    throw unknownWord(`${field}.node`, node, definition.nodes, `a node that "${kind}" can target`)
   if (until !== undefined && !lasts(definition))
     throw new InputError(
       `${field}.until`,
@@ -56,9 +56,7 @@ export function validateCustomFault(
     throw unknownWord(`${field}.fields.${unknown}`, unknown, names, `a field of the fault "${kind}"`)
   for (const [name, allowed] of entries) {
     const expected = expectedInsteadOf(fields[name], allowed)
-    const found = fields[name] === undefined ? 'it is missing' : `found ${shown(fields[name])}`
-    if (expected !== undefined)
-      throw new InputError(`${field}.fields.${name}`, `${found}; expected ${expected}`)
+    if (expected !== undefined) throw invalidValue(`${field}.fields.${name}`, expected, fields[name])
   }
   const ordered = Object.fromEntries(names.map((name) => [name, fields[name]]))
   return { at, ...(until !== undefined && { until }), ...dataOf(definition, node, ordered) }

@@ -1,4 +1,11 @@
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../input/index.js'
+import {
+  InputError,
+  invalidArgument,
+  invalidValue,
+  refuseUnknownFields,
+  shown,
+  unknownWord,
+} from '../../input/index.js'
 import type { Env, NodeId } from '../../kernel/index.js'
 import { type Fault, faultFamilies, plannedKinds } from '../fault.js'
 import { type FieldValue, placeholdersOf } from '../kinds/custom.js'
@@ -128,17 +135,11 @@ export function definitionOf(
 /** @throws InputError if a value is not a list of valid definitions with different names */
 export function validateDefinitions(field: string, definitions: unknown): void {
   if (!Array.isArray(definitions))
-    throw new InputError(
-      field,
-      `${shown(definitions)} is not a list of faults, as defineFault(…) returns them`,
-    )
+    throw invalidValue(field, 'an array of definitions from defineFault(…)', definitions)
   const kinds = new Set<string>()
   for (const [i, definition] of (definitions as unknown[]).entries()) {
     if (!isDefinition(definition) || 'fault' in definition)
-      throw new InputError(
-        `${field}[${i}]`,
-        `found ${shown(definition)}; expected what defineFault(…) returns`,
-      )
+      throw invalidValue(`${field}[${i}]`, 'a definition from defineFault(…)', definition)
     validateDefinition(`${field}[${i}]`, definition)
     if (kinds.has(definition.kind))
       throw new InputError(`${field}[${i}]`, `two definitions have the kind "${definition.kind}"`)
@@ -153,19 +154,24 @@ function validateDefinition(place: string, definition: FaultDefinition): void {
     throw new InputError(`${place}.${field}`, problem)
   }
   if (typeof kind !== 'string' || !/^[a-z][a-z0-9-]*$/.test(kind))
-    refuse('kind', `${shown(kind)} is not a name of small letters, digits and hyphens, such as "evict-cache"`)
+    throw invalidValue(
+      `${place}.kind`,
+      'a string of lowercase letters, digits and hyphens, such as "evict-cache"',
+      kind,
+    )
   if ((plannedKinds as readonly string[]).includes(kind) || Object.hasOwn(faultFamilies, kind))
     refuse('kind', `"${kind}" is the name of a built-in kind or family of faults; choose another name`)
   for (const [name, value] of Object.entries({ inject, end, causes }))
-    if (value !== undefined && typeof value !== 'function') refuse(name, `${shown(value)} is not a function`)
+    if (value !== undefined && typeof value !== 'function')
+      throw invalidValue(`${place}.${name}`, 'a function', value)
   if (inject === undefined && end !== undefined) refuse('end', 'it undoes `inject`, which is missing')
   if (inject === undefined && causes === undefined)
     refuse('inject', `"${kind}" would do nothing: it needs \`inject\`, \`causes\`, or both`)
   const isList = Array.isArray(nodes) && nodes.length > 0 && nodes.every((name) => typeof name === 'string')
   if (nodes !== undefined && !isList)
-    refuse('nodes', `${shown(nodes)} is not a list of nodes, such as ["cache"]`)
+    throw invalidValue(`${place}.nodes`, 'a non-empty array of node names, such as ["cache"]', nodes)
   if (!(Number.isInteger(most) && most >= 1 && most <= MOST_IN_A_RUN))
-    refuse('most', `${shown(most)} is not a whole number from 1 to ${MOST_IN_A_RUN}`)
+    throw invalidValue(`${place}.most`, `an integer from 1 to ${MOST_IN_A_RUN}`, most)
   validateFields(place, definition)
   validateText(`${place}.describe`, definition)
 }
@@ -176,15 +182,14 @@ const RESERVED: readonly string[] = ['node', 'at', 'until']
 function validateFields(place: string, definition: FaultDefinition): void {
   const { fields = {} } = definition as { readonly fields?: unknown }
   if (typeof fields !== 'object' || fields === null || Array.isArray(fields))
-    throw new InputError(
-      `${place}.fields`,
-      `${shown(fields)} is not an object of fields, such as { keys: { min: 1, max: 10 } }`,
-    )
+    throw invalidValue(`${place}.fields`, 'an object, such as { keys: { min: 1, max: 10 } }', fields)
   for (const [name, field] of fieldEntries(definition)) {
     if (!/^[A-Za-z]\w*$/.test(name) || RESERVED.includes(name))
-      throw new InputError(
+      throw invalidArgument(
         `${place}.fields`,
-        `${shown(name)} is not a name for a field: a letter, then letters and digits, and none of ${RESERVED.join(', ')}`,
+        'a field name',
+        `a letter followed by letters and digits, and none of ${RESERVED.join(', ')}`,
+        name,
       )
     validateField(`${place}.fields.${name}`, field)
   }
@@ -194,9 +199,11 @@ function validateText(field: string, definition: FaultDefinition): void {
   const { describe } = definition
   if (describe === undefined) return
   if (typeof describe !== 'string' || !/^[^\r\n]+$/.test(describe))
-    throw new InputError(
+    throw invalidValue(
       field,
-      `${shown(describe)} is not a line of text, such as "evict {keys} keys at {node}"; failure files store it`,
+      'a single-line string',
+      describe,
+      'Use a template, such as "evict {keys} keys at {node}".',
     )
   const names = ['node', ...fieldEntries(definition).map(([name]) => name)]
   const unknown = placeholdersOf(describe).find((name) => !names.includes(name))

@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../../input/index.js'
+import { invalidValue, refuseUnknownFields, shown } from '../../input/index.js'
 import type { RandomStream } from '../../kernel/index.js'
 import type { FieldValue } from '../kinds/custom.js'
 
@@ -21,24 +21,23 @@ export function validateField(place: string, field: FaultField): void {
     typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
   if (isList(field)) {
     if (field.length > 0 && field.every(isValue)) return
-    throw new InputError(place, `${shown(field)} is not a list of one or more strings, numbers or booleans`)
+    throw invalidValue(place, 'a non-empty array of strings, numbers or booleans', field)
   }
   if (typeof field !== 'object' || field === null)
-    throw new InputError(
-      place,
-      `found ${shown(field)}; expected a range, such as { min: 1, max: 10 }, or a list, such as ["a", "b"]`,
-    )
+    throw invalidValue(place, 'a range, such as { min: 1, max: 10 }, or an array, such as ["a", "b"]', field)
   refuseUnknownFields(place, field, { min: true, max: true, step: true })
   const { min, max, step } = field
   if (!(Number.isFinite(min) && Number.isFinite(max) && min <= max))
-    throw new InputError(
-      place,
-      `${shown(field)} is not a range: min and max are numbers, and min is not larger`,
-    )
+    throw invalidValue(place, 'a range of finite numbers with min <= max', field)
   if (step === undefined && !(Number.isInteger(min) && Number.isInteger(max)))
-    throw new InputError(`${place}.step`, 'it is missing; a range of fractions needs one, such as 0.1')
+    throw invalidValue(
+      `${place}.step`,
+      'a positive number, such as 0.1',
+      step,
+      'Only a range of integers can omit it.',
+    )
   if (step !== undefined && !(Number.isFinite(step) && step > 0 && Number.isSafeInteger(lastIndex(field))))
-    throw new InputError(`${place}.step`, `${shown(step)} is not a number above 0 that divides the range`)
+    throw invalidValue(`${place}.step`, 'a positive number that divides the range', step)
 }
 
 /** Returns what a field allows, for an error message; undefined if it allows this value. */
@@ -48,7 +47,7 @@ export function expectedInsteadOf(value: unknown, field: FaultField): string | u
   const { min, max, step } = field
   const isNumber = step === undefined ? Number.isInteger(value) : typeof value === 'number'
   if (isNumber && (value as number) >= min && (value as number) <= max) return undefined
-  return `a ${step === undefined ? 'whole ' : ''}number from ${min} to ${max}`
+  return `${step === undefined ? 'an integer' : 'a number'} from ${min} to ${max}`
 }
 
 /** Draws a value. All are equally likely. */

@@ -25,7 +25,7 @@ export const custom: FaultRecord<CustomFault> = {
     ...onNode,
     kind: v.string('the kind of one of the customFaults of the scenario'),
     fields: v.optional(v.record(v.string(), v.unknown(), 'an object with the values of the fields')),
-    text: v.optional(v.string('a line of text')),
+    text: v.optional(v.string('a string')),
   },
   describe({ kind, node, fields = {}, text }) {
     const values = new Map(Object.entries({ ...fields, node }))

@@ -110,15 +110,15 @@ export type FaultRecords<F extends { readonly fault: string }> = {
 // Fields
 
 export const time = v.pipe(
-  v.number('a number of ms'),
-  v.finite('a finite number of ms'),
-  v.minValue(0, 'a number of ms, 0 or more'),
+  v.number('a number of milliseconds'),
+  v.finite('a finite number of milliseconds'),
+  v.minValue(0, 'a non-negative number of milliseconds'),
 )
-export const ms = v.pipe(v.number('a number of ms'), v.finite('a finite number of ms'))
+export const ms = v.pipe(v.number('a number of milliseconds'), v.finite('a finite number of milliseconds'))
 export const positive = v.pipe(
   v.number('a number'),
   v.finite('a finite number'),
-  v.gtValue(0, 'a number above 0'),
+  v.gtValue(0, 'a positive number'),
 )
 export const rate = v.pipe(
   v.number('a probability'),
@@ -126,12 +126,15 @@ export const rate = v.pipe(
   v.maxValue(1, 'a probability from 0 to 1'),
 )
 export const whole = v.pipe(
-  v.number('a whole number'),
-  v.integer('a whole number'),
-  v.minValue(1, 'a whole number, 1 or more'),
+  v.number('a positive integer'),
+  v.integer('a positive integer'),
+  v.minValue(1, 'a positive integer'),
 )
 export const nodeId = v.pipe(v.string('the name of a node'), v.nonEmpty('the name of a node'))
-export const nodeIds = v.pipe(v.array(nodeId, 'a list of nodes'), v.nonEmpty('a list of at least one node'))
+export const nodeIds = v.pipe(
+  v.array(nodeId, 'an array of node names'),
+  v.nonEmpty('a non-empty array of node names'),
+)
 export const span = { at: time, until: v.optional(time) }
 export const onNode = { ...span, node: nodeId }
 

@@ -15,7 +15,7 @@ export const latency = v.variant(
     v.strictObject({ model: v.literal('pareto'), least: positive, shape: positive }),
     v.strictObject({
       model: v.literal('empirical'),
-      samples: v.pipe(v.array(time), v.nonEmpty('at least one sample')),
+      samples: v.pipe(v.array(time, 'an array of numbers'), v.nonEmpty('a non-empty array of numbers')),
     }),
   ],
   'a latency: constant, uniform, normal, exponential, lognormal, pareto or empirical',

@@ -37,8 +37,8 @@ export const partition: FaultRecord<PartitionFault> = {
     ...span,
     shape: v.picklist(partitionShapes, `one of ${partitionShapes.join(', ')}`),
     groups: v.pipe(
-      v.array(nodeIds, 'a list of groups of nodes'),
-      v.minLength(2, 'at least two groups of nodes'),
+      v.array(nodeIds, 'an array of groups of nodes'),
+      v.minLength(2, 'an array of at least two groups of nodes'),
     ),
     oneWay: v.optional(v.boolean('true or false')),
     flap: v.optional(positive),

@@ -13,10 +13,10 @@ export interface TwinsFault extends OnNode {
   readonly groups: readonly [first: readonly string[], second: readonly string[]]
 }
 
-const group = v.array(nodeId, 'a list of nodes')
+const group = v.array(nodeId, 'an array of node names')
 
 export const twins: FaultRecord<TwinsFault> = {
-  fields: { ...onNode, groups: v.tuple([group, group], 'two lists of nodes') },
+  fields: { ...onNode, groups: v.tuple([group, group], 'two arrays of node names') },
   describe({ node, groups: [first, second] }) {
     const sides = [first, second].map((ids) => (ids.length === 0 ? '-' : ids.join(' ')))
     const split = first.length + second.length === 0 ? '' : `: ${sides.join(' | ')}`

@@ -1,3 +1,4 @@
+import { withCode } from '../../input/index.js'
 import { type Batch, inTurns } from '../macrotask.js'
 import { atLine, caller, NondeterminismError } from './calling-line.js'
 import { enterStory, outsideHandlers, ownsBatches, present } from './context.js'
@@ -72,7 +73,10 @@ export class StoryGuard implements WatchedStory {
     this.hasReadClock = true
     const where = atLine(outsideHandlers(caller).line)
     this.listener.doubt(
-      `the story called ${call}${where}. If a step depends on the real clock, the run cannot be replayed: read sim.now, or measure outside the story`,
+      withCode(
+        'story-reads-real-clock',
+        `the story called ${call}${where}. If a step depends on the real clock, the run cannot be replayed: read sim.now, or measure outside the story`,
+      ),
     )
   }
 

@@ -124,7 +124,7 @@ export class ExploredEnv implements ClientEnv {
     if (this.world.now === undefined)
       return this.refuse(
         step,
-        'it reads its clock, and no time passes where every order of events is tried; say what the clock shows with the option "now"',
+        'it reads its clock, but no time passes in an exploration; set a fixed time with the option "now"',
       )
     return this.world.now
   }
@@ -172,7 +172,7 @@ export class ExploredEnv implements ClientEnv {
   call<R>(): Promise<R> {
     return this.refuse(
       this.step(),
-      'it makes a call; send a message instead (env.send), and take the answer in receive',
+      'it makes a call; send a message instead (env.send), and handle the response in receive',
     )
   }
 
@@ -195,8 +195,7 @@ export class ExploredEnv implements ClientEnv {
   private refuseRandom(step: Step, stream: string): never {
     return this.refuse(
       step,
-      `it draws from its random stream "${stream}"; name the numbers in [0, 1) that a draw may come to with the option "random", ` +
-        `one if it does not matter which`,
+      `it draws from its random stream "${stream}"; list the values in [0, 1) to explore in the option "random", such as [0.5]`,
     )
   }
 

@@ -25,7 +25,8 @@ export function linearizableWorld<S, I, O>(model: Model<S, I, O>): WorldProperty
       let holds = judged.get(history)
       if (holds === undefined) {
         const { verdict } = checkLinearizability(withEmptyAnswers(history, model) as never, model)
-        if (verdict === 'unknown') throw new Error('linearizability: no answer within the steps allowed')
+        if (verdict === 'unknown')
+          throw new Error('linearizability: the search reached its step limit. Explore fewer operations.')
         judged.set(history, (holds = verdict === 'ok'))
       }
       return holds

@@ -173,7 +173,7 @@ export class LocalSteps {
     // The error texts of the engines for access to a private field. They occur because the object was copied field by field.
     const hidden = error instanceof TypeError && /private (member|field|name|method)/i.test(text)
     if (hidden)
-      throw new PlainStyleError(site.id, `a private field is out of sight (${text}); ${PLAIN_STATE}`)
+      throw new PlainStyleError(site.id, `a private field cannot be copied (${text}); ${PLAIN_STATE}`)
     return withHint(withPlace(text, thrownAt(error)), error, false)
   }
 

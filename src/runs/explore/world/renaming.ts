@@ -207,7 +207,7 @@ function check({ sites }: WorldSpace, groups: readonly (readonly NodeId[])[], be
   if (betweenEffects)
     throw new InputError(
       field,
-      'where a crash may strike between two effects, the order of sends tells servers apart: set betweenEffects to false',
+      'with crashes between effects, the order of sends makes the servers distinguishable: set betweenEffects to false',
     )
   const ways = groups.reduce((product, { length }) => product * factorial(length), 1)
   if (ways > MOST)

@@ -199,5 +199,5 @@ export class Snapshots {
 }
 
 function readOnly(): never {
-  throw new TypeError('this is the state of a process at one moment: look at it, and leave it as it is')
+  throw new TypeError('this snapshot of a process is read-only. Copy the Map or Set before you change it.')
 }

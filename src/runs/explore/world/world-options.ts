@@ -1,4 +1,10 @@
-import { InputError, nearest, refuseUnknownFields, shown, unknownWord } from '../../../engine/input/index.js'
+import {
+  InputError,
+  invalidValue,
+  nearest,
+  refuseUnknownFields,
+  unknownWord,
+} from '../../../engine/input/index.js'
 import type { ClientFactory, NodeId, ProcessFactory } from '../../../engine/kernel/index.js'
 import type { Ghosts, WorldProperty, WorldView } from './world-state.js'
 import type { TimerLimits } from './local-steps.js'
@@ -75,11 +81,11 @@ export function checkWorldOptions(options: WorldModelOptions): void {
   checkWords(options)
   const { servers, budgets = {}, random = [], timing, network } = options
   if (!(Number.isInteger(servers.count) && servers.count > 0))
-    throw new InputError('servers.count', `${shown(servers.count)} is not a whole number from 1 on`)
+    throw invalidValue('servers.count', 'a positive integer', servers.count)
   if (timing === 'synchronous' && network === 'set')
     throw new InputError(
       'timing',
-      `"synchronous" goes with the network "multiset": in a set, messages never arrive for good`,
+      `"synchronous" requires the network "multiset", because messages stay in flight forever in a "set"`,
     )
   const { loss, duplication, crashes, timers = {} } = budgets
   checkCounts('budgets', { loss, duplication, crashes })
@@ -91,11 +97,7 @@ export function checkWorldOptions(options: WorldModelOptions): void {
     }
   }
   random.forEach((number, i) => {
-    if (!(number >= 0 && number < 1))
-      throw new InputError(
-        `random[${i}]`,
-        `${shown(number)} is not a number from 0 up to, but not including, 1`,
-      )
+    if (!(number >= 0 && number < 1)) throw invalidValue(`random[${i}]`, 'a number in [0, 1)', number)
   })
 }
 
@@ -140,7 +142,7 @@ function checkWords(options: WorldModelOptions): void {
 function checkCounts(field: string, counts: Readonly<Record<string, number | undefined>>): void {
   for (const [name, count] of Object.entries(counts))
     if (count !== undefined && !(Number.isInteger(count) && count >= 0))
-      throw new InputError(`${field}.${name}`, `${shown(count)} is not a whole number from 0 on`)
+      throw invalidValue(`${field}.${name}`, 'a non-negative integer', count)
 }
 
 /** The indexes of the world's budgets in `WorldState.spent`. */

@@ -56,6 +56,9 @@ export function callQuorum<R>(
   request: unknown,
   options: QuorumOptions<R>,
 ): Promise<R[]> {
+  // These errors become violations, and stored failures are identified by their text. So they cannot use `invalidValue`.
+  if (typeof options !== 'object' || options === null)
+    throw new InputError('callQuorum', `${shown(options)} is not an object of options`)
   refuseUnknownFields('callQuorum', options, { timeout: true, need: true, counts: true, id: true })
   const { timeout, id, need = Math.floor(nodes.length / 2) + 1 } = options
   const counts = options.counts ?? ((): boolean => true)

@@ -31,7 +31,7 @@ describe('a process that is not in the plain style is refused, by node and field
           if (++this.#count > 1) this.env.log('again')
         }
       },
-      /^n2 cannot be explored: a private field is out of sight \(.*#count/,
+      /^n2 cannot be explored: a private field cannot be copied \(.*#count/,
     ],
     [
       'closures',
@@ -84,7 +84,7 @@ describe('a process that is not in the plain style is refused, by node and field
           this.env.random('jitter').next()
         }
       },
-      /it draws from its random stream "jitter"; name the numbers .* with the option "random"/,
+      /it draws from its random stream "jitter"; list the values .* in the option "random"/,
     ],
     [
       'the clock',
@@ -196,7 +196,7 @@ describe('nothing is shared between states', () => {
         ],
       })
     expect(holds(({ list }) => list.push('x'))).toThrow(TypeError)
-    expect(holds(({ seen }) => seen.add('x'))).toThrow(/look at it, and leave it as it is/)
+    expect(holds(({ seen }) => seen.add('x'))).toThrow(/snapshot of a process is read-only/)
     expect(holds(({ list, seen }) => void [...list, ...seen])).not.toThrow()
   })
 

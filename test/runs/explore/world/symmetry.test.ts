@@ -110,7 +110,7 @@ describe('interchangeable servers', () => {
       }),
     ).toThrow(/^interchangeable: "n2" is named twice/)
     expect(() => gossip({ budgets: { crashes: 1, betweenEffects: true } })).toThrow(
-      /^interchangeable: where a crash may strike between two effects, the order of sends tells servers apart/,
+      /^interchangeable: with crashes between effects, the order of sends makes the servers distinguishable/,
     )
   })
 })

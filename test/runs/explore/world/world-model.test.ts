@@ -226,12 +226,16 @@ describe('a world as a model', () => {
       }
       return 'accepted'
     }
-    expect(field({ budgets: { crashes: -1 } })).toBe('budgets.crashes: -1 is not a whole number from 0 on')
-    expect(field({ budgets: { timers: { tick: { total: 0.5 } } } })).toMatch(
-      /^budgets\.timers\.tick\.total: 0\.5/,
+    expect(field({ budgets: { crashes: -1 } })).toBe(
+      'budgets.crashes must be a non-negative integer, but got -1.',
     )
-    expect(field({ servers: { count: 0, process: Ticker } })).toMatch(/^servers\.count: 0 /)
-    expect(field({ timing: 'synchronous', network: 'set' })).toMatch(/^timing: "synchronous" goes with/)
-    expect(field({ random: [1] })).toMatch(/^random\[0\]: 1 is not a number from 0 up to/)
+    expect(field({ budgets: { timers: { tick: { total: 0.5 } } } })).toMatch(
+      /^budgets\.timers\.tick\.total must be .* got 0\.5/,
+    )
+    expect(field({ servers: { count: 0, process: Ticker } })).toMatch(/^servers\.count must be .* got 0/)
+    expect(field({ timing: 'synchronous', network: 'set' })).toMatch(
+      /^timing: "synchronous" requires the network/,
+    )
+    expect(field({ random: [1] })).toMatch(/^random\[0\] must be a number in \[0, 1\), but got 1/)
   })
 })
