@@ -6,15 +6,15 @@ import type { Fault, FaultKind } from './fault.js'
 type Timed = Pick<Fault, 'at' | 'until'>
 export type Unspanned<K extends FaultKind> = Omit<Extract<Fault, { fault: K }>, 'at' | 'until' | 'fault'>
 
-/** A fault of a hand-written plan: plain data, with methods that set its end. Without an end it lasts as long as faults strike. @public */
+/** A fault in a hand-written plan: plain data, with methods that set its end. By default, it lasts until fault injection ends. @public */
 export type Written = Omit<Fault, 'until'> & {
   /** Ends the fault at a time, ms. */
   until(ms: number): Fault
-  /** Ends the fault this many ms after its beginning. */
+  /** Ends the fault this many ms after its start. */
   lasting(ms: number): Fault
 }
 
-/** Limits a fault of links to messages from some nodes or to some nodes. Default: all links. */
+/** Limits a link fault to messages from some nodes or to some nodes. Default: all links. */
 export interface Direction {
   readonly from?: readonly string[]
   readonly to?: readonly string[]
@@ -41,7 +41,7 @@ export class FaultsAt {
     return this.write('crash', { node, ...options })
   }
 
-  /** Crashes a node for good: it stays down until the run has ended. */
+  /** Crashes a node permanently: it stays down until the run has ended. */
   kill(node: string): Written {
     return this.write('kill', { node })
   }
@@ -115,7 +115,7 @@ export class FaultsAt {
 }
 
 /**
- * Begins a fault of a hand-written plan, at a time in ms.
+ * Creates a fault for a hand-written plan. The fault starts at the given virtual time, in ms.
  *
  * @example
  * ```ts

@@ -18,11 +18,11 @@ interface Disturbed {
   readonly ends: Map<string, (now: Micros) => void>
 }
 
-/** Computes the wall clocks of nodes in a finished run from its clock faults. Call all methods in the order of time. @internal */
+/** Reconstructs the nodes' wall clocks from the clock faults of a finished run. Call all methods in chronological order. @internal */
 export class ClockReplay {
   private readonly nodes = new Map<string, Disturbed>()
 
-  /** Begins a fault at a time, ms. Faults of other families have no effect. */
+  /** Starts a clock fault at a time, ms. Ignores all other faults. */
   begin(fault: Fault, at: number): void {
     if (!isOfClock(fault)) return
     const now = toMicros(at)
@@ -67,7 +67,7 @@ function flicker({ clock, strobes }: Disturbed, fault: ClockFault & { fault: 'cl
   }
 }
 
-/** Applies the jumps of strobes up to now. Two jumps cancel each other out. */
+/** Applies the jumps of `clock-strobe` faults up to now. Two consecutive jumps cancel each other out. */
 function settle({ clock, strobes }: Disturbed, now: Micros): void {
   for (const strobe of strobes) {
     const shifted = Math.floor((now - strobe.from) / strobe.every) % 2 === 0 ? strobe.by : 0

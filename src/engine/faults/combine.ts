@@ -9,14 +9,14 @@ import type { Nemesis } from './nemesis.js'
 import { refuseTooMany } from './plan-limits.js'
 import { validateFault } from './validate.js'
 
-/** An entry in the list of a scenario's faults. @public */
+/** An entry in a scenario's `faults`: a nemesis (random fault generator) or a hand-written fault. @public */
 export type FaultSource = Nemesis | Fault | Written
 
 /**
- * Reads hand-written faults. They may refer to nodes by the names of groups and roles.
+ * Validates hand-written faults, and resolves their group and role names to node ids.
  *
  * @param nodes - the nodes of the run, and the kinds of faults that its scenario defines
- * @param duration - the time during which faults may strike, ms
+ * @param duration - the time during which faults are injected, ms
  * @throws InputError naming the field, what was found, and what is allowed
  * @public
  */
@@ -27,7 +27,7 @@ export function readFaults(
 ): readonly Fault[] {
   if (!Array.isArray(faults)) throw invalidValue('faults', 'an array of faults', faults)
   refuseTooMany(faults, 'faults')
-  // A fault may still name a group here. Its nodes are compared with those of its definition when the run begins.
+  // A fault may still name a group here. Its nodes are validated against the definition's `nodes` when the run begins.
   const customFaults = (nodes.customFaults ?? []).map(({ nodes: _, ...definition }) => definition)
   const bounds = { nodes: namesOfNodes(nodes), duration, customFaults }
   const read = faults.flatMap((fault: unknown, i) =>
@@ -36,7 +36,7 @@ export function readFaults(
   return withIds(read, nodes)
 }
 
-/** Returns faults without the methods that `at` gives them. A nemesis of a user may return such faults. */
+/** Strips the methods that `at` adds to faults. A user-defined nemesis may return such faults. */
 export function asData(faults: readonly Fault[]): readonly Fault[] {
   return faults.map((fault) => (typeof fault.until === 'function' ? { ...fault } : fault))
 }
@@ -48,13 +48,13 @@ export function sourcesOf(faults: FaultSource | readonly FaultSource[] = []): Fa
   return [faults].flat().flatMap((one) => combined.get(one)?.flatMap((part) => sourcesOf(part)) ?? one)
 }
 
-/** Returns the settings that a scenario lists in its faults. */
+/** Returns the `setting` entries in a scenario's `faults`. */
 export const settingsIn = (faults?: FaultSource | readonly FaultSource[]): SettingFault[] =>
   sourcesOf(faults).filter((one): one is SettingFault => 'fault' in one && one.fault === 'setting')
 
 /**
  * Combines several nemeses and hand-written faults into one nemesis. Each nemesis draws its own faults. A drawn fault is omitted if it
- * would leave too few servers for good, or if more servers would be down at once than the smallest `mostDown` of the nemeses allows.
+ * would leave too few servers permanently, or if more servers would be down at once than the smallest `mostDown` of the nemeses allows.
  * @public
  */
 export function combine(sources: readonly FaultSource[]): Nemesis {

@@ -14,9 +14,9 @@ import { recordOf, type Fault } from './fault.js'
  * @public
  */
 export function describeFault(fault: Fault | Written): string {
-  // A hand-written fault without an end has a method of this name instead.
+  // In a hand-written fault without an end time, `until` is a method instead of a number.
   const { until: end, restartAfter } = fault as { until?: unknown; restartAfter?: number }
-  // "Until" after a restart would seem to belong to it.
+  // After "restart it", the word "until" would seem to describe the restart.
   const ends = restartAfter === undefined ? ' until' : '; the fault ends at'
   const until = typeof end === 'number' ? `${ends} ${end} ms` : ''
   return `at ${fault.at} ms ${describeEffect(fault as Fault)}${until}`

@@ -5,13 +5,13 @@ import { InputError, unknownWord } from '../input/index.js'
 import { type NamedNodes, namesOfNodes, nodesNamed, nodesExcept } from './named-nodes.js'
 import { drawPartition } from './kinds/partitions.js'
 
-/** The nodes that the faults of a run may strike. */
+/** The nodes that a run's faults may target. */
 export interface Targets {
   readonly servers: readonly string[]
   readonly clients: readonly string[]
 }
 
-/** Draws the parameters of one fault. A few kinds produce several events. */
+/** Draws the parameters of one fault. A few kinds produce several plan entries. */
 export function drawFault(
   random: RandomStream,
   kind: FaultKind,
@@ -27,33 +27,33 @@ export function drawFault(
   return recordOf(kind).draw(random, drawn as never) as readonly Fault[]
 }
 
-/** Draws the direction of a fault of links. Half of these faults affect all links; the others affect links from or to some servers. */
+/** Draws the direction of a link fault. Half of these faults affect all links; the others affect links from or to some servers. */
 function drawDirection(random: RandomStream, servers: readonly string[]): { from?: string[]; to?: string[] } {
   const some = random.shuffle(servers).slice(0, random.int(1, servers.length))
   const way = random.int(0, 3)
   return way === 0 ? { from: some } : way === 1 ? { to: some } : {}
 }
 
-/** The names that select the nodes for a nemesis. */
+/** The options of a nemesis that select its target nodes. */
 interface ChosenNames {
   readonly nodes?: readonly string[] | undefined
   readonly spare?: readonly string[] | undefined
 }
 
-/** The nodes that a nemesis strikes, and the nodes at the other ends of their links. */
+/** The nodes that a nemesis targets, and the nodes at the other ends of their links. */
 interface Choice {
   readonly servers: readonly NodeId[]
   readonly clients: readonly NodeId[]
-  /** All nodes that are not spared. */
+  /** All nodes that the option `spare` does not exclude. */
   readonly reach: readonly NodeId[]
-  /** Whether any node is spared. */
+  /** Whether the option `spare` excludes any node. */
   readonly spares: boolean
-  /** Whether all servers are chosen that are not spared. */
+  /** Whether every server is either a target or listed in `spare`. */
   readonly everyServer: boolean
 }
 
 /**
- * Finds the nodes with these names. Without names, it chooses the servers.
+ * Resolves the options `nodes` and `spare` to target nodes. By default, all servers are targets.
  *
  * @throws InputError for an unknown name, and if no node is left
  */
@@ -82,8 +82,7 @@ export function choose({ nodes, spare = [] }: ChosenNames, site: NamedNodes): Ch
 }
 
 /**
- * Does the same as `drawFault` for chosen nodes: faults strike these nodes, their links, and the connections between them and others. The
- * links of spared nodes stay whole.
+ * Like `drawFault`, but targets only the selected nodes, their links and their connections. The links of spared nodes stay intact.
  */
 export function drawFaultOn(
   random: RandomStream,
@@ -99,7 +98,7 @@ export function drawFaultOn(
   )
 }
 
-/** Separates chosen nodes from the others. If all servers are chosen, it also separates servers from each other in all shapes. */
+/** Draws a partition between target nodes and the others. If all servers are targets, it may also partition the servers, in any shape. */
 function drawCut(
   random: RandomStream,
   { servers, clients, reach, everyServer }: Choice,
@@ -121,7 +120,7 @@ function drawCut(
   ]
 }
 
-/** Limits a fault of links to those that begin or end at a chosen node and do not touch a spared one. */
+/** Limits a link fault to links that begin or end at a target node and do not touch a spared node. */
 function onLinksOf(
   random: RandomStream,
   chosen: readonly string[],

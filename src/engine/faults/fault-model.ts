@@ -15,27 +15,27 @@ export interface FaultModel {
   readonly mostDown?: number
   /**
    * Returns whether a server's process has restarted and has not yet recovered. It counts as down until then: a fault that would exceed
-   * `mostDown` does not strike. Default: a server is up as soon as it has restarted.
+   * `mostDown` is skipped. Default: a server is up as soon as it has restarted.
    */
   readonly isRecovering?: (process: any) => boolean
   /**
-   * The most by which a clock runs fast or slow: 0.01 is 1 %. It also holds for drifts that overlap. Default: a nemesis draws drifts of up to
-   * 0.3, overlapping ones multiply, and a plan may have any rate.
+   * The maximum clock drift, fast or slow: 0.01 is 1 %. The limit also applies to overlapping drifts. Default: a nemesis draws drifts of up to
+   * 0.3, overlapping drifts multiply, and a plan may have any rate.
    */
   readonly mostDrift?: number
-  /** Whether some seeds have an incident in place of the faults of a nemesis. Copies of a model lack it. @internal */
+  /** Whether some seeds simulate a production incident instead of the nemesis's faults. Copies of a model lack this property. @internal */
   readonly hasIncidents?: boolean
-  /** Returns the default checks that a scenario with this model does not have yet. This layer cannot name their types. @internal */
+  /** Returns the model's default checks that a scenario does not have yet. The engine layer cannot import the type `Check`. @internal */
   defaultChecks?(options: object): readonly object[]
-  /** The further kinds of incidents that it takes or declines. Copies of a model lack them. @internal */
+  /** Enables or disables the optional kinds of incidents. Copies of a model lack this property. @internal */
   readonly namedIncidents?: { readonly [Name in IncidentName]?: boolean }
 }
 
-/** The kinds of incidents that a scenario gets only if it names them. */
+/** The opt-in kinds of production incidents. */
 export type IncidentName = 'crowds' | 'quietTimes' | 'reconnects'
 
 /**
- * Returns a fault model with all faults except these kinds and families. `new-disk`, `twins` and the faults of machines are not included: name
+ * Returns a fault model with all faults except these kinds and families. `new-disk`, `twins` and the machine faults are not included: name
  * them in `survives`, as in `{ survives: [...everyFaultBut('byzantine').survives, 'new-disk'] }`.
  *
  * @throws InputError for an unknown kind or family
@@ -58,7 +58,7 @@ export function onlyFaults(...included: readonly (FaultKind | FaultFamily)[]): F
 }
 
 /**
- * Returns the kinds with these names. The name of a family does not include `new-disk`, `twins` or the faults of machines.
+ * Expands names of fault kinds and families to kinds. A family name does not include `new-disk`, `twins` or the machine faults.
  *
  * @param field - the field that contains the names
  * @throws InputError for an unknown name
@@ -111,7 +111,7 @@ export function validateFaultModel(field: string, model: unknown): void {
     )
 }
 
-/** @throws InputError if `mostDown` is not a number of servers */
+/** @throws InputError if `mostDown` is not a non-negative integer */
 export function validateMostDown(field: string, mostDown: unknown): void {
   if (!(Number.isInteger(mostDown) && (mostDown as number) >= 0))
     throw invalidValue(field, 'a non-negative integer', mostDown)
@@ -138,19 +138,19 @@ export function outsideModel(
   )
 }
 
-/** Commands of operators, settings and the scenario's custom faults are always allowed. */
+/** Returns whether a fault model allows a kind. Operator commands, settings and the scenario's custom faults are always allowed. */
 const isWithin = (kind: FaultKind, survives: readonly FaultKind[]): boolean =>
   kind === 'operate' || kind === 'setting' || kind === 'custom' || survives.includes(kind)
 
 /**
  * Returns whether a plan may contain a kind that the model does not name. Such kinds are missing from a model only so that a nemesis does not
- * draw them: the faults of machines, and all new kinds if the scenario has no model of its own.
+ * draw them: the machine faults, and all new kinds if the scenario has no model of its own.
  */
 const isAllowedByHand = (kind: FaultKind, model: FaultModel): boolean =>
   Object.hasOwn(machineFaults, kind) || (model === defaultFaultModel && recordOf(kind).isNew === true)
 
 /**
- * Rejects a plan with faults outside the model, because the protocol does not claim to survive them. Faults of machines are always allowed.
+ * Rejects a plan with faults outside the model, because the protocol does not claim to survive them. Machine faults are always allowed.
  *
  * @param servers - the nodes that count as down
  * @throws InputError naming the first such fault.

@@ -26,11 +26,11 @@ export type Fault =
 /** @public */
 export type FaultKind = Fault['fault']
 
-/** The kinds of a family, in the order of their records. Existing seeds depend on this order. */
+/** Returns a fault family's kinds in declaration order. Existing seeds depend on this order. */
 const kindsOf = <K extends string>(records: Readonly<Record<K, unknown>>): readonly K[] =>
   Object.keys(records) as K[]
 
-/** All kinds of faults, by family. Commands of operators, settings and custom faults are not included. @public */
+/** All fault kinds, by family. Operator commands, settings and custom faults are not included. @public */
 export const faultFamilies = {
   links: kindsOf(linkFaults),
   partitions: ['partition'],
@@ -54,7 +54,7 @@ const records = {
   custom,
 } satisfies { readonly [K in FaultKind]: FaultRecord<Extract<Fault, { readonly fault: K }>, Fault> }
 
-/** Returns the record of a kind: its fields, text, random values and effect. */
+/** Returns the implementation of a fault kind: its schema, description, random generator and injection. */
 export const recordOf = (kind: FaultKind): FaultRecord<Fault> => records[kind] as FaultRecord<Fault>
 
 type WithField<F, Field> = F extends unknown ? (Field extends keyof F ? F : never) : never
@@ -62,7 +62,7 @@ type WithField<F, Field> = F extends unknown ? (Field extends keyof F ? F : neve
 /** Returns whether faults of a kind may have this field. */
 export const hasField = (kind: FaultKind, field: string): boolean => field in records[kind].fields
 
-/** Returns whether a kind may end the process of its node. */
+/** Returns whether a fault of this kind may end its node's process. */
 export function endsProcess(kind: FaultKind): boolean {
   const { stopsNode, strike } = recordOf(kind)
   return stopsNode !== undefined && strike?.role !== 'suspends node'
@@ -71,7 +71,7 @@ export function endsProcess(kind: FaultKind): boolean {
 /** Returns what a fault does to messages; undefined if it neither loses nor delays them. */
 export const harmOf = (fault: Fault): Harm | undefined => recordOf(fault.fault).harm?.(fault)
 
-/** Returns whether a fault can strike right after an effect of its node, such as a send or a write. */
+/** Returns whether a fault can be injected right after an effect of its node, such as a send or a write. */
 export const canFollowEffects = (fault: Fault): fault is WithField<Fault, 'afterEffects'> =>
   hasField(fault.fault, 'afterEffects')
 
@@ -81,7 +81,7 @@ export type FaultFamily = keyof typeof faultFamilies
 /** @public */
 export const faultKinds: readonly FaultKind[] = Object.values(faultFamilies).flat()
 
-/** All kinds that the list of faults in a plan may contain. */
+/** All kinds that `plan.faults` may contain. */
 export const plannedKinds: readonly FaultKind[] = [...faultKinds, 'operate', 'setting', 'custom']
 
 /** Returns the kind of a fault. For a custom fault, that is the kind of its definition. */
@@ -96,15 +96,15 @@ export function countedAs(fault: Fault): string {
   return fault.fault === 'crash' && fault.afterEffects !== undefined ? 'crash:between-effects' : kindOf(fault)
 }
 
-/** Returns the end of a fault, ms; undefined if it lasts as long as faults strike. */
+/** Returns a fault's end time, ms; undefined if it lasts until fault injection ends. */
 export function endOf(fault: Fault): number | undefined {
-  // A crash that waits for an effect happens later than its fault begins. The time of the restart is therefore unknown.
+  // A crash with `afterEffects` happens some time after `at`, so the time of the restart is unknown.
   if (fault.fault !== 'crash' || fault.restartAfter === undefined || fault.afterEffects !== undefined)
     return fault.until
   return Math.min(fault.until ?? Infinity, fault.at + fault.restartAfter)
 }
 
-/** Returns the family of a kind. @throws RangeError for an unknown kind @public */
+/** Returns the family of a fault kind. @throws RangeError for an unknown kind @public */
 export function familyOf(kind: FaultKind): FaultFamily {
   for (const [family, kinds] of Object.entries(faultFamilies)) {
     if ((kinds as readonly FaultKind[]).includes(kind)) return family as FaultFamily

@@ -1,4 +1,4 @@
-/** Finds the options of a `nemesis()` that cannot take effect in a scenario. They are no errors, because a variant may have another model or fewer nodes. */
+/** Finds `nemesis()` options that have no effect in a scenario. They are only warnings, because a variant may have another fault model or fewer nodes. */
 import { shown, withCode } from '../input/index.js'
 import { RandomStreams } from '../kernel/index.js'
 import { isDefinition } from './custom/definition.js'
@@ -10,10 +10,10 @@ import { builtInKindsOf, nemesis, type NemesisOptions, type NemesisSite, WITH_CR
 type Site = Omit<NemesisSite, 'random' | 'duration'>
 type Entry = NonNullable<NemesisOptions['only']>[number]
 
-/** The number of plans that must all lack a fault. A fault that can be drawn is in half of the plans or more. */
+/** The number of plans to sample before a fault is reported as never drawn. A fault that can be drawn is in at least half of the plans. */
 const SAMPLES = 40
 
-/** Returns a sentence for each option, or entry of an option, that has no effect. */
+/** Returns a warning for each nemesis option, or array entry, that has no effect. */
 export function ignoredByNemesis(options: NemesisOptions, site: Site): string[] {
   const { only = [], most } = options
   if (most === 0) return []
@@ -33,7 +33,7 @@ export function ignoredByNemesis(options: NemesisOptions, site: Site): string[] 
 
 const nameOf = (entry: Entry): string => shown(isDefinition(entry) ? entry.kind : entry)
 
-/** Asks the nemesis itself, so that its rules are not repeated here. */
+/** Returns whether an entry of `only` is ever drawn. It samples the nemesis, so that the rules for drawing are not duplicated here. */
 function isDrawn(entry: Entry, options: NemesisOptions, site: Site): boolean {
   const draw = nemesis({ ...options, only: [entry], most: 2 })
   const random = new RandomStreams(0).get('plan/faults')

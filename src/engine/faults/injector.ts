@@ -26,38 +26,38 @@ export type FaultCounts = Readonly<Record<string, FaultCount>>
 interface ActiveFault {
   readonly fault: Fault
   readonly touch: Touch
-  /** Whether a custom fault has caused it. Its effects count for that fault. */
+  /** Whether a custom fault caused this fault. If so, the effects are attributed to the custom fault. */
   readonly isCaused?: boolean
-  /** The hash of the fault, once it has struck. */
+  /** The hash of the fault, set when it is injected. */
   hash?: number
   end: (() => void) | null
 }
 
-/** The kinds of faults that a scenario defines, and its nodes. */
+/** A scenario's custom fault definitions and nodes. */
 interface CustomKinds extends NamedNodes {
   readonly customFaults: readonly FaultDefinition[]
 }
 
-/** More faults than are ever added to a run in progress. */
+/** An upper bound on the number of faults that are added to a run in progress. */
 const MOST_ADDED = 2 ** 20
 
 /** Injects the faults of a plan into a world, and counts their effects. @public */
 export class Injector {
   private readonly begun: ActiveFault[] = []
-  /** The counters of the planned faults, in their order. */
+  /** The effect counter of each planned fault, in plan order. */
   private readonly $planned: Touch[] = []
   private over = false
-  /** The faults of a story, by their counters. */
+  /** The status of each fault that a story (scripted test) injects, keyed by its effect counter. */
   private readonly byHand = new Map<Touch, 'lasts' | 'ended'>()
-  /** The position of the next added fault among the events of its time. */
+  /** The scheduler sequence number of the next added fault. It orders simultaneous events. */
   private sequence = 0
-  /** The latest end of the faults that have stopped each server, ms. */
+  /** For each server, the latest end time of any fault that has stopped it, ms. */
   private readonly downUntil = new Map<string, number>()
 
   /** Returns whether a planned fault is skipped now. @internal */
   $skips: ((fault: Fault) => boolean) | undefined
 
-  /** @param model - says which servers count as down although they run */
+  /** @param model - decides which running servers still count as down because they are recovering */
   constructor(
     private readonly site: Site,
     private readonly model: Pick<FaultModel, 'mostDown' | 'mostDrift' | 'isRecovering'> = {},
@@ -99,7 +99,7 @@ export class Injector {
     )
   }
 
-  /** Returns the actions that begin and end a fault of a story. It strikes whatever the fault model says. @internal */
+  /** Returns functions that begin and end a fault of a story (scripted test). The fault model does not restrict such faults. @internal */
   prepare(fault: Fault, kinds: CustomKinds): Record<'begin' | 'end', () => void> {
     const touch = { touched: 0 }
     this.byHand.set(touch, 'lasts')
@@ -120,8 +120,7 @@ export class Injector {
   }
 
   /**
-   * Ends all faults and starts no more. The nodes of the core recover, with working links between them. All other nodes keep their state
-   * and are cut off.
+   * Ends all faults and starts no more. The nodes in `core` recover, with working links between them. All other nodes keep their state and are cut off.
    *
    * @param core - the nodes that recover
    */
@@ -145,12 +144,12 @@ export class Injector {
     return this.site.lost
   }
 
-  /** The lost nodes without which the others must recover. @internal */
+  /** The nodes that the fault `remove` has taken out permanently. The other nodes must recover without them. @internal */
   get removed(): readonly string[] {
     return [...(this.site.removed ?? [])]
   }
 
-  /** Returns for each planned fault whether no effect of it has been counted. @internal */
+  /** Returns, for each planned fault, whether it has had no effect so far. @internal */
   untouched(): boolean[] {
     return this.$planned.map(({ touched }) => touched === 0)
   }
@@ -179,7 +178,7 @@ export class Injector {
     const fault = { ...planned, ...(lasts(definition) && { lasts: true }) }
     const caused = causedBy(fault, definition, nodes, this.model.mostDown !== undefined)
     const inject = (): (() => void) | undefined => {
-      // The process comes first: a caused fault may pause or crash it.
+      // Call the definition's `inject` first, because a fault from `causes` may pause or crash the process.
       const end = injectCustom(world, fault, definition, touch, () => this.over)
       for (const one of caused) world.schedule(toMicros(one.at), () => this.begin(one, touch, true))
       return lasts(definition) ? end : undefined
@@ -231,7 +230,7 @@ export class Injector {
   }
 }
 
-/** Freezes a fault and returns its hash. The text of a custom fault is left out, so that new wording does not change a digest. */
+/** Freezes a fault and returns its hash. A custom fault's description is not hashed, so that rewording it does not change the run's digest. */
 function hashOf(fault: Fault, turn: Turn): number {
   const hash = turn.seal(fault)
   return fault.fault === 'custom' ? turn.seal({ ...fault, text: '' }) : hash

@@ -1,7 +1,7 @@
 import { endOf, type Fault, recordOf } from './fault.js'
 import type { NamedNodes } from './named-nodes.js'
 
-/** The first fault of a plan with which more servers may be down than allowed, and these servers. */
+/** The first fault in a plan that exceeds `mostDown`, and the servers that may be down at that time. */
 interface TooManyDown {
   readonly fault: Fault
   readonly down: readonly string[]
@@ -22,7 +22,7 @@ export function tooManyDown(
   const absences = faults
     .flatMap((fault) => absenceOf(fault, servers) ?? [])
     .sort((a, b) => a.fault.at - b.fault.at)
-  /** The latest end of each server's absences so far. */
+  /** For each server, the latest end of its downtimes so far. */
   const ends = new Map<string, number>()
   for (const { fault, node, until } of absences) {
     ends.set(node, Math.max(until, ends.get(node) ?? until))
@@ -36,11 +36,11 @@ export function tooManyDown(
 export interface Absence {
   readonly fault: Fault
   readonly node: string
-  /** Its latest end, ms. */
+  /** The latest possible end of the downtime, ms. */
   readonly until: number
 }
 
-/** Returns undefined if the fault stops none of these servers. */
+/** Returns the downtime that a fault causes; undefined if it stops none of these servers. */
 export function absenceOf(fault: Fault, servers: readonly string[]): Absence | undefined {
   const until = downUntil(fault)
   if (until === undefined || !('node' in fault) || !servers.includes(fault.node)) return undefined
@@ -72,7 +72,7 @@ function downUntil(fault: Fault): number | undefined {
 }
 
 /**
- * Omits faults so that a majority of the servers, the quorum and one client survive for good.
+ * Omits permanent faults, so that a majority of the servers, a quorum and one client can always recover.
  *
  * @param kept - faults that are never omitted, and are not part of the result
  */

@@ -14,7 +14,7 @@ export function namesOfNodes({ servers, clients, groups = {} }: NamedNodes): str
   return [...Object.keys(groups), 'server', 'client', ...servers, ...clients]
 }
 
-/** Returns the nodes with a name; undefined for an unknown name. */
+/** Resolves a node id, role or group name to node ids; undefined for an unknown name. */
 export function nodesNamed(
   name: string,
   { servers, clients, groups = {} }: NamedNodes,
@@ -26,8 +26,8 @@ export function nodesNamed(
 }
 
 /**
- * Replaces names in faults by ids. A fault of one node becomes one fault for each node of a group. A fault that contains only ids is
- * returned unchanged.
+ * Resolves the group and role names in faults to node ids. A single-node fault becomes one fault for each node of a group. A fault that
+ * contains only ids is returned unchanged.
  */
 export function withIds(faults: readonly Fault[], nodes: NamedNodes): readonly Fault[] {
   const ids = (names: readonly string[]): readonly string[] =>
@@ -66,7 +66,7 @@ function wordsOf(fault: Fault): readonly string[] {
   return [...(fault.from ?? []), ...(fault.to ?? [])]
 }
 
-/** Returns the nodes of a list that are not in another one. Its time grows with the sum of their lengths, and not with their product. */
+/** Returns the nodes in `all` that are not in `others`, in linear time. */
 export function nodesExcept(all: readonly string[], others: readonly string[]): string[] {
   const left = new Set(others)
   return all.filter((id) => !left.has(id))

@@ -25,48 +25,48 @@ import type { ClusterRole } from '../kernel/member-state.js'
 export interface Nemesis {
   (site: NemesisSite): readonly Fault[]
   /**
-   * Whether its faults are independent of each other, so that single faults may be omitted, moved, or copied to the plan of another seed.
-   * Default: false.
+   * Whether the generated faults are independent of each other, so that single faults may be omitted, moved, or copied to the plan of another
+   * seed. Default: false.
    */
   readonly mixes?: boolean
-  /** Whether it has a selection of nodes or groups. If so, shrinking does not move its faults to other nodes. Default: false. */
+  /** Whether the nemesis targets specific nodes or groups. If so, shrinking does not move its faults to other nodes. Default: false. */
   readonly choosesNodes?: boolean
   /** The largest number of servers that may be down at once in the whole plan. Default: the limit of the fault model. */
   readonly mostDown?: number
-  /** Whether it leaves the servers that recovery needs. Otherwise it leaves only a majority. @internal */
+  /** Whether the nemesis keeps `servers.quorum` servers available for recovery. Otherwise it keeps only a majority. @internal */
   readonly keepsQuorum?: boolean
-  /** Whether it is a `nemesis()` without options, alone. Only then may incidents replace its faults. @internal */
+  /** Whether this is a single `nemesis()` without options. Only then may production incidents replace its faults. @internal */
   readonly isPlain?: boolean
-  /** The nemeses in it whose faults a strategy may draw during the run instead. @internal */
+  /** The component nemeses whose faults a search strategy may draw during the run instead of in advance. @internal */
   readonly open?: readonly OpenNemesis[]
-  /** The options of each `nemesis()` in it. @internal */
+  /** The options of each `nemesis()` call that this nemesis consists of. @internal */
   readonly builtIn?: readonly NemesisOptions[]
 }
 
-/** A `nemesis()` that does not ask for few faults. Its options limit the faults that are drawn during a run. @internal */
+/** A `nemesis()` without a low `most` limit. Its faults may be drawn during the run, within its options. @internal */
 export interface OpenNemesis {
   readonly options: NemesisOptions
 }
 
-/** The data that a nemesis can use. @public */
+/** The argument of a nemesis: the run's nodes, duration, fault model and random numbers. @public */
 export interface NemesisSite extends NamedNodes {
-  /** The number of servers that recovery needs, if a check judges it. @internal */
+  /** The number of servers that recovery needs. Undefined if the scenario has no liveness check. @internal */
   readonly quorum?: number | undefined
   /** The roles of a `cluster`. @internal */
   readonly clusterRoles?: readonly ClusterRole[] | undefined
   readonly random: RandomStream
-  /** The time during which faults may strike, ms. */
+  /** The time during which faults are injected, ms. */
   readonly duration: number
   readonly model: FaultModel
   /** The kinds of faults that the scenario defines. Default: none. */
   readonly customFaults?: readonly FaultDefinition[]
   /** Returns a random stream for one kind of fault. Default: `random` for all kinds. */
   readonly streamOf?: (kind: FaultKind) => RandomStream
-  /** Whether all families strike with the same probability. By default, a profile is drawn for each run. Default: false. */
+  /** Whether all fault families are equally likely. Otherwise each run draws its own weights. Default: false. */
   readonly evenly?: boolean
-  /** The nemesis that draws nothing in advance. @internal */
+  /** The nemesis to skip, because its faults are drawn during the run. @internal */
   readonly leftOut?: OpenNemesis
-  /** The links at which partitions aim. @internal */
+  /** The traffic measured in a trial run, so that partitions can cut links that are in use. @internal */
   readonly usage?: Usage | undefined
 }
 
@@ -90,11 +90,11 @@ export interface NemesisOptions {
    */
   readonly most?: number
   /**
-   * The nodes that faults strike: ids, names of the scenario's groups, `server` for all servers, `client` for all clients. Faults of links
-   * strike messages from or to these nodes, and partitions cut them off. Default: all servers.
+   * The nodes that faults target: ids, the scenario's group names, `server` for all servers, `client` for all clients. Link faults affect
+   * messages from or to these nodes, and partitions cut them off. Default: all servers.
    */
   readonly nodes?: readonly string[]
-  /** Nodes that no fault affects, named as in `nodes`. They stay up, and their links stay whole. Default: none. */
+  /** Nodes that no fault affects, named as in `nodes`. They stay up, and their links stay intact. Default: none. */
   readonly spare?: readonly string[]
   /**
    * The largest number of servers that are down at once: crashed, killed, paused, or stopped by a full or damaged disk. Default: any
@@ -121,15 +121,16 @@ const DEFAULT_MOST = 24
 
 const builtIn = sharedByCopies('built-in-nemeses', new WeakSet<object>())
 
-/** Returns whether `nemesis` has made these faults of a scenario. A function of the user may draw invalid faults. */
+/** Returns whether a scenario's `faults` is a built-in `nemesis()`. A user-defined nemesis may draw invalid faults. */
 export const isBuiltInNemesis = (faults: unknown): boolean => builtIn.has(faults as object)
 
 /** The names that stand for any node of a role. */
 const roles: readonly string[] = ['server', 'client']
 
 /**
- * Creates a nemesis that first draws a profile from the seed, and then the faults. A majority of the servers survives for good, and so does
- * `servers.quorum` if a check judges recovery, unless `only` names a fault such as `kill`. Apart from that, any fault may strike at any time, even all servers at once, unless `mostDown` limits it.
+ * Creates a nemesis: a random fault generator. It first draws the weights of the fault kinds from the seed, and then the faults. A majority
+ * of the servers is always able to recover. So are `servers.quorum` servers if the scenario checks liveness, unless `only` names a fault such
+ * as `kill`. Apart from that, any fault may be injected at any time, even into all servers at once, unless `mostDown` limits it.
  *
  * @throws InputError for an unknown option, an invalid value, or an unknown fault
  *
@@ -147,7 +148,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
   const chosen = nodes === undefined && spare === undefined ? undefined : { nodes, spare }
   const choosesNodes = [...(nodes ?? []), ...(spare ?? [])].some((name) => !roles.includes(name))
   const open: OpenNemesis = { options }
-  // If `only` names `kill`, the nemesis kills even if no server can be spared.
+  // If `only` names `kill`, the nemesis kills servers even if the quorum needs all of them.
   const keepsQuorum = ![...(only ?? [])].some(
     (kind) => recordOf(kind).losesNode && options.only?.includes(kind),
   )
@@ -204,7 +205,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
   })
 }
 
-/** The part of the partitions that may stay on unused links, because a fault may bring a link into use. */
+/** The fraction of partitions that may stay on unused links, because a fault may bring a link into use. */
 const UNAIMED = 0.05
 
 /** Replaces a partition that would cut no link in use. */
@@ -252,7 +253,7 @@ function drawSteadyDrifts(options: NemesisOptions, site: NemesisSite): Fault[] {
   })
 }
 
-/** Draws the custom faults of a run, each kind from its own stream. Generators leave them to the nemesis. */
+/** Draws a run's custom faults, each kind from its own random stream. The fault generators in `live` never draw custom faults. */
 function drawCustom(options: NemesisOptions, site: NemesisSite): Fault[] {
   const { customFaults = [], duration } = site
   const only = options.only
@@ -302,7 +303,7 @@ function validateOptions(options: NemesisOptions): void {
       )
 }
 
-/** Draws the nodes that need not recover. A majority of all servers and one client remain without them. */
+/** Draws the nodes that faults may take out permanently. A majority of all servers and one client always remain. */
 function drawExpendable(random: RandomStream, among: Targets, all: Targets): Targets {
   return {
     servers: random.shuffle(among.servers).slice(0, Math.floor((all.servers.length - 1) / 2)),
@@ -310,7 +311,7 @@ function drawExpendable(random: RandomStream, among: Targets, all: Targets): Tar
   }
 }
 
-/** Ends the fault of a node that restarts when it has restarted. A crash that waits for an effect keeps its own end. */
+/** Replaces a fault's `until` by `restartAfter`, if its kind supports that. A crash with `afterEffects` keeps its `until`. */
 export function restarted(fault: Fault, restartAfter: number): Fault {
   if (!hasField(fault.fault, 'restartAfter')) return fault
   if ('afterEffects' in fault && fault.afterEffects !== undefined) return { ...fault, restartAfter }

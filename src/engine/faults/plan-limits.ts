@@ -5,7 +5,7 @@ const MOST_FAULTS = 500_000
 /** The largest number of faults that last at the same time. Each of them adds to the cost of every message. */
 const MOST_AT_ONCE = 10_000
 
-/** Kinds that are over as soon as they have struck. */
+/** The instantaneous fault kinds, which have no duration. */
 const MOMENTARY: ReadonlySet<unknown> = new Set(['operate', 'setting', 'reset-connections', 'clock-jump'])
 
 /**

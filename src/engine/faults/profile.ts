@@ -13,7 +13,7 @@ export interface Profile {
   readonly count: number
   /** The typical duration of a fault, ms. */
   readonly length: number
-  /** The kinds that may strike, each with its weight. */
+  /** The enabled fault kinds, each with its weight. */
   readonly weights: ReadonlyMap<FaultKind, number>
   readonly shapes: readonly PartitionShape[]
 }
@@ -56,7 +56,7 @@ export function drawProfile(
   }
 }
 
-/** Returns a profile in which all families may strike, with equal weights. */
+/** Returns a fault profile in which all families are enabled, with equal weights. */
 export function evenProfile(
   random: RandomStream,
   kinds: readonly FaultKind[],

@@ -3,19 +3,19 @@ import type { SettingsOfRun, SettingValue } from '../kernel/settings.js'
 import type { Fault } from './fault.js'
 import type { SettingFault } from './kinds/settings.js'
 
-/** The rates of rare paths that are switched on. */
+/** The possible probabilities of an enabled `rarely` path. */
 const RATES = [0.02, 0.1, 0.25, 0.6]
 
-/** One way to decide a setting or a rare path. */
+/** A possible value of a `setting`, or a possible probability of a `rarely` path. */
 export type Choice = Pick<SettingFault, 'value' | 'probability'>
 
-/** The parts of a run that its settings use. */
+/** The dependencies of `Settings` on the current run. */
 interface Site {
-  /** The source of settings that the plan does not have. Without it, they keep their usual values. */
+  /** The random streams for settings that the plan does not fix. Without them, such settings keep their default values. */
   readonly streams: RandomStreams | undefined
-  /** Returns whether faults strike now, so that this rare path may be taken. */
+  /** Returns whether fault injection is active now, so that this `rarely` path may be taken. */
   readonly faultsLast: (path: string) => boolean
-  /** Called when a process first reads a setting that is not the usual one. */
+  /** Called when a process first reads a setting that has a non-default value. */
   readonly used: (fault: SettingFault, isDrawn: boolean) => void
 }
 
@@ -36,7 +36,7 @@ export class Settings implements SettingsOfRun {
 
   valueOf(name: string, values: readonly SettingValue[]): SettingValue {
     if (!this.values.has(name)) {
-      // A stored value that the code no longer offers is not legal.
+      // Ignore a value from a stored plan if the code no longer offers it.
       const planned = this.planned.find((one) => one.name === name && values.includes(one.value!))
       const others = values.slice(1).map((value) => ({ value }))
       const chosen = this.decide(name, planned, others)?.value

@@ -32,7 +32,7 @@ export function twins(options: TwinsOptions): Nemesis {
   if (!(Number.isInteger(least) && least > 0 && Number.isInteger(longest) && longest >= least))
     throw invalidValue('twins.every', '[min, max] in whole milliseconds, such as [50, 500]', every)
   if (!(Number.isInteger(most) && most >= 0)) throw invalidValue('twins.most', 'a non-negative integer', most)
-  // Its faults must not be copied to the plan of another seed, because more servers could then have a twin.
+  // `mixes` is not set: copying these faults to the plan of another seed could give too many servers a twin.
   return ({ random, servers, duration }) =>
     random
       .shuffle(servers)

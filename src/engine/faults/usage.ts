@@ -5,13 +5,13 @@ import { nodesExcept } from './named-nodes.js'
 
 type Nodes = readonly NodeId[]
 
-/** The traffic of a protocol, as a trial run has shown it. @internal */
+/** A protocol's traffic pattern, measured in a trial run. @internal */
 export interface Usage {
-  /** The pairs of groups that exchange messages. Equal nodes form a group, because each may take the place of another after a fault. */
+  /** The pairs of node groups that exchange messages. Equivalent nodes form a group, because they may swap roles after a fault. */
   readonly pairs: readonly (readonly [Nodes, Nodes])[]
-  /** The usual time from a message until its answer, ms. */
+  /** The usual time from a message until its response, ms. */
   readonly roundTrip: number
-  /** The time for which servers were cut off from each other until one sent a new kind of message, ms; absent if none did. */
+  /** The failure detection time, ms: how long servers were partitioned until one sent a new kind of message. Absent if none did. */
   readonly patience?: number
 }
 
@@ -37,7 +37,7 @@ export function cutsUsedLink({ pairs }: Usage, { groups }: PartitionFault): bool
 /**
  * Draws a partition of links that are used. Returns nothing if none of them may be cut.
  *
- * @param targets - the nodes of which each link must have one
+ * @param targets - each cut link has one of these nodes at one end
  * @param reach - the nodes that are not spared
  */
 export function drawUsedCut(

@@ -19,7 +19,7 @@ export function fieldsOf(kind: FaultKind): string[] {
 export interface PlanBounds {
   /** All nodes of the run. */
   readonly nodes: readonly string[]
-  /** The time during which faults strike, ms. */
+  /** The time during which faults are injected, ms. */
   readonly duration: number
   /** The kinds of faults that the scenario defines, with ids in their `nodes`. Default: none. */
   readonly customFaults?: readonly FaultDefinition[]
@@ -55,7 +55,7 @@ export function rememberingValidation(): (faults: readonly Fault[], bounds: Plan
   }
 }
 
-/** Does the same as `validateFaults` for faults that a nemesis of this package has drawn. Only custom faults have values from the user's code. */
+/** Like `validateFaults`, but faster for faults from a built-in nemesis. Among these, only custom faults have values from the user's code. */
 export const validateDrawnFaults = (faults: readonly Fault[], bounds: PlanBounds): readonly Fault[] =>
   faults.map((fault, index) =>
     fault.fault === 'custom' || fault.fault === 'setting' || !fits(fault, bounds)
@@ -63,7 +63,7 @@ export const validateDrawnFaults = (faults: readonly Fault[], bounds: PlanBounds
       : normalized(fault, bounds),
   )
 
-/** Reads one fault. @throws InputError as `validateFaults` does */
+/** Validates one fault. @throws InputError as `validateFaults` does */
 export function validateFault(given: unknown, bounds: PlanBounds, field: string): Fault {
   // Faults that were written with `at` have methods. The copy contains only their data.
   const data = isObject(given) ? { ...given } : given
@@ -99,7 +99,7 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
   if (unknown !== undefined)
     throw unknownWord(`${field}.${unknown[0]}`, unknown[1], bounds.nodes, 'a node of this run')
   if (fault.fault === 'custom') return validateCustomFault(fault, bounds.customFaults, field)
-  // In a file, a field with the value undefined does not exist, so the result omits such fields.
+  // JSON drops fields whose value is undefined, so the result omits them too.
   if (!Object.values(fault).includes(undefined)) return fault
   return Object.fromEntries(
     Object.entries(fault).filter(([, value]) => value !== undefined),
@@ -128,7 +128,7 @@ const fits = (fault: Fault, bounds: PlanBounds): boolean =>
   (fault.until === undefined || fault.until > fault.at) &&
   unknownNodeIn(fault, bounds) === undefined
 
-/** The nodes of bounds as sets. A plan of a large cluster may name a million nodes. */
+/** Caches `bounds.nodes` as a set, because the plan of a large cluster may contain a million node names. */
 const nodeSets = new WeakMap<PlanBounds, ReadonlySet<string>>()
 
 type Found = [path: string, id: string] | undefined

@@ -1,6 +1,6 @@
 /**
  * Recognises built-in values of any realm. jest and vitest's `vmThreads` give tests their own `Object`, `Map` and so on. The results of
- * `structuredClone` and of Node's modules are no instances of these.
+ * `structuredClone` and of Node's modules are not instances of these.
  */
 const hasTag = (value: unknown, tag: string): boolean => Object.prototype.toString.call(value) === tag
 
@@ -22,7 +22,7 @@ export const isNativePromise = (value: unknown): value is Promise<unknown> =>
 export const isError = (value: unknown): value is Error =>
   value instanceof Error || isForeign(value, '[object Error]') || isForeign(value, '[object DOMException]')
 
-// Runners may take the classes of bytes from another realm than `Object`.
+// Test runners may take `Uint8Array` and `ArrayBuffer` from another realm than `Object`.
 export const isUint8Array = (value: unknown): value is Uint8Array =>
   ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array'
 

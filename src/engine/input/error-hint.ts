@@ -6,7 +6,7 @@ const COPY =
   'env.send, env.call and env.disk freeze messages and records, with all arrays and objects in them. Pass them a copy, and copy what you receive or read before you change it: structuredClone(value). Change a Durable with its methods set and update'
 
 /**
- * Returns a sentence that names the usual cause of an uncaught error, if its own message does not.
+ * Returns a hint at the usual cause of an uncaught error, if the error's own message does not name it.
  *
  * @param isHosted - whether a hosted program threw the error. Its messages are bytes, which are not frozen
  */
@@ -36,7 +36,7 @@ export function emitterOf(error: unknown): string | undefined {
   }
 }
 
-/** Adds the hint for an uncaught error to a sentence, on a line of its own. */
+/** Adds the hint for an uncaught error to a message, on a line of its own. */
 export function withHint(sentence: string, error: unknown, isHosted: boolean): string {
   const hint = errorHint(error, isHosted)
   return hint === undefined ? sentence : `${sentence}\n${hint}`

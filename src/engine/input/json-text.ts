@@ -1,6 +1,6 @@
 import { InputError, shown } from './input-error.js'
 
-/** The path to a value: names of fields, and positions in lists. */
+/** The path to a JSON value: property names and array indexes. */
 type Path = readonly (string | number)[]
 
 /** Called at the beginning of each value and field, with its position in the text. Returns true to stop the scan. */
@@ -13,7 +13,7 @@ const IN_STRING = /[^"\\\x00-\x1f]*/y
 const ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y
 const DEEPEST = 200
 
-/** Reads JSON for the positions of its values and mistakes. `JSON.parse` reports neither lines nor repeated fields. */
+/** Scans JSON for the positions of values and syntax errors. `JSON.parse` reports neither line numbers nor duplicate keys. */
 class Scanner {
   private at = 0
   private readonly path: (string | number)[] = []
@@ -23,7 +23,7 @@ class Scanner {
     private readonly visit: Visit,
   ) {}
 
-  /** @throws InputError with the line of the first mistake */
+  /** @throws InputError with the line of the first syntax error */
   scan(): void {
     if (this.value()) return
     if (this.next() !== undefined) this.fail('the end of the file')
@@ -123,7 +123,7 @@ export function lineAt(text: string, at: number): number {
 /**
  * Parses JSON that people may have edited. A byte-order mark is ignored.
  *
- * @throws InputError with the line of the first mistake. A field that occurs twice is one, because one of its values would be lost
+ * @throws InputError with the line of the first error. A duplicate key is an error, because one of its values would be lost
  */
 export function parseJson(text: string): unknown {
   const json = withoutMark(text)
@@ -134,8 +134,8 @@ export function parseJson(text: string): unknown {
 const withoutMark = (text: string): string => (text.startsWith('\uFEFF') ? text.slice(1) : text)
 
 /**
- * Returns an error that begins with the line of its field, such as `plan.faults[2].node`, in a JSON text. For a missing field, it is the line of
- * its object. The error is unchanged if the text has only one line, or no part of the field.
+ * Prefixes an error with the line on which its field, such as `plan.faults[2].node`, occurs in a JSON text. For a missing field, it uses the
+ * line of the parent object. The error is unchanged if the text has only one line, or contains no part of the path.
  */
 export function withLine(error: InputError, text: string): InputError {
   const json = withoutMark(text)

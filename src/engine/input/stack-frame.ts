@@ -1,7 +1,7 @@
 /** One line of a stack trace. */
 export interface Frame {
   readonly call: string | undefined
-  /** The path of its file, with forward slashes, or a name such as `node:fs`. */
+  /** The file path, with forward slashes, or a module name such as `node:fs`. */
   readonly path: string
   readonly line: string
 }
@@ -55,7 +55,7 @@ export function positionOf(error: unknown): string | undefined {
   try {
     void (error as Error).stack
   } catch {
-    // V8 keeps any result of `prepareStackTrace`. After an exception, the next reader gets the usual stack.
+    // V8 caches any return value of `prepareStackTrace`. Throwing avoids that, so the next reader gets the normal stack.
   }
   Reflect.set(Error, 'prepareStackTrace', before)
   return position

@@ -1,11 +1,11 @@
 import { frameOf, placeOf, type Frame } from './stack-frame.js'
 import { sharedByCopies } from './copies.js'
 
-/** The place in the user's code where an error was thrown. It is the same on every machine, because files have no folders and lines no columns. */
+/** The location in the user's code where an error was thrown. It omits directories and columns, so that it is the same on every machine. */
 export interface ThrownAt {
   /** `file:line`. */
   readonly place: string
-  /** The calls that led there, innermost first, one per line: `at Server.bump (server.ts:8)`. */
+  /** The call stack, innermost first, one frame per line: `at Server.bump (server.ts:8)`. */
   readonly stack: string
 }
 
@@ -35,7 +35,7 @@ export function thrownAt(error: unknown): ThrownAt | undefined {
   return { place: placeOf(frames[0]), stack: lines.join('\n') }
 }
 
-/** Returns the installed package that threw an error, with a text such as `the package pg (lib/client.js:12)`; undefined if other code threw it. */
+/** Returns the installed package that threw an error, with a string such as `the package pg (lib/client.js:12)`; undefined if other code threw it. */
 export function throwingPackage(
   error: unknown,
 ): { readonly name: string; readonly text: string } | undefined {
@@ -43,7 +43,7 @@ export function throwingPackage(
   const inPackage = ({ path }: Frame): RegExpExecArray | null =>
     isIn(path, ['src', 'dist']) ? null : IN_PACKAGE.exec(path)
   const end = frames.findIndex((frame) => inPackage(frame) === null)
-  // The packages that seedbed calls are not those of the user.
+  // Ignore packages that seedbed itself has called: they are not the user's dependencies.
   if (frames.length === 0 || end === 0 || (end > 0 && isIn(frames[end].path, ['src', 'dist'])))
     return undefined
   const [, name, file] = inPackage(frames[0])!
@@ -65,22 +65,22 @@ const IN_PACKAGE = /^(?:.*\/)?node_modules\/((?:@[^/]+\/)?[^/.][^/]*)\/(.+)$/
 
 const laterFrames = sharedByCopies('later-frames', new WeakMap<object, () => readonly string[]>())
 
-/** Keeps the frames that follow those in the stack of an error. Below many calls within packages, only these name the user's code. @internal */
+/** Attaches the frames that an error's stack trace has cut off. After deep calls within packages, only these frames show the user's code. @internal */
 export function keepLaterFrames(error: object, frames: () => readonly string[]): void {
   laterFrames.set(error, frames)
 }
 
-/** The facts that tell uncaught errors with the same words apart. */
+/** The details that distinguish uncaught errors with the same message. */
 export interface ErrorOrigin {
-  /** Its class, if a check has thrown it, and not the checked code. */
+  /** The error's class name, if a check threw it rather than the code under test. */
   readonly thrownByCheck?: string | undefined
-  /** The class that has emitted it without a listener. */
+  /** The class of the EventEmitter that emitted the error without a listener. */
   readonly emitter?: string | undefined
-  /** The package that has thrown it, or has opened its connection. */
+  /** The package that threw the error, or opened the failed connection. */
   readonly package?: string | undefined
-  /** The other end of its connection. */
+  /** The remote end of the failed connection. */
   readonly peer?: string
-  /** The line that has last used or opened that connection. */
+  /** The source line that last used or opened the failed connection. */
   readonly line?: string | undefined
 }
 
@@ -91,14 +91,14 @@ interface Remarks {
 
 const remarks = sharedByCopies('remarks', new WeakMap<object, () => Remarks>())
 
-/** Keeps lines and facts for the report of an error whose stack has no line of the user's code. @internal */
+/** Attaches details for the failure report to an error whose stack has no frame in the user's code. @internal */
 export function keepRemarks(error: object, find: () => Remarks): void {
   remarks.set(error, find)
 }
 
 export const remarksOn = (error: unknown): Remarks => remarks.get(error as object)?.() ?? { lines: [] }
 
-/** Adds the place of an error to the first line of a text that ends with its message. */
+/** Appends an error's source location to the first line of a message. */
 export function withPlace(sentence: string, at: Pick<ThrownAt, 'place'> | undefined): string {
   return at === undefined ? sentence : sentence.replace(/:?$/m, (end) => ` at ${at.place}${end}`)
 }
@@ -108,7 +108,7 @@ function isIn(path: string, folders: readonly string[]): boolean {
 }
 
 function allFramesOf(error: unknown): Frame[] {
-  // Reading the stack records its later frames.
+  // Read `error.stack` first, because that fills `laterFrames`.
   const shown = framesOf(error)
   const later = laterFrames.get(error as object)?.() ?? []
   return [...shown, ...later.flatMap((text) => frameOf(text) ?? [])]

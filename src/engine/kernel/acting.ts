@@ -4,39 +4,39 @@ import type { HostHooks } from './host-env.js'
 import type { Steps, Turn } from './turn.js'
 
 /**
- * The current turn of the world that is running. Code that runs meanwhile was called by that world. The turn is stored on the global object
- * because a process may load this module twice: once as it is, and once transformed by a test runner.
+ * The current event (`Turn`) of the running world. Any code that runs while it is set was called by that world. It is stored on the global
+ * object because a process may load this module twice: once as it is, and once transformed by a test runner.
  */
 const present = sharedByRealms('turn', (realm) =>
   Object.assign(new realm.Object(), { turn: null as Turn | null }),
 )
 
-/** The name of the global variable through which compiled code counts its steps. @internal */
+/** The name of the global step counter, which instrumented code uses to detect infinite loops. @internal */
 export const COUNTER = '$seedbedSteps'
 
-/** The steps that code may take before it has to ask for more. */
+/** The number of steps that instrumented code may take between two checks of the step limit. */
 export const BATCH = 100_000
 
 /** A position in compiled code: the number of its file, its line and its column. */
 type Position = [file: number, line: number, column: number]
 
-/** Compiled code subtracts its steps from `left`. Below 0 it calls `refill` with the offset of the loop or function in its file. */
+/** The step counter. Instrumented code subtracts its steps from `left`. Below 0, it calls `refill` with the source offset of the loop or function. */
 class Counter {
   left = BATCH
-  /** The limit of a handler that runs without a world, as in an exploration. */
+  /** The step limit of a handler that runs outside a `World`, as in model checking. */
   withoutWorld: Pick<Steps, 'refill'> | undefined = undefined
-  /** Receives the conditions and the errors of programs, once something observes them. */
+  /** An optional observer of the branch conditions and caught errors in hosted programs. */
   watcher:
     | { took(holds: boolean, ...at: Position): void; caught(error: unknown, ...at: Position): void }
     | undefined = undefined
 
-  /** Returns the value of a condition. */
+  /** Reports a branch condition to the observer, and returns its value unchanged. */
   took<T>(value: T, file: number, line: number, column: number): T {
     this.watcher?.took(Boolean(value), file, line, column)
     return value
   }
 
-  /** Subtracts the steps of a slow operation, and those for the length of its text or buffer. Returns the value. The next loop asks for more. */
+  /** Charges steps for a slow operation and for the length of its string or buffer, and returns the value. The next loop checks the limit. */
   spend<T>(steps: number, value: T): T {
     this.left -=
       steps + (typeof value === 'string' ? 2 * value.length : isUint8Array(value) ? value.length >>> 4 : 0)
@@ -53,17 +53,17 @@ class Counter {
 
 if (!(COUNTER in globalThis)) Object.defineProperty(globalThis, COUNTER, { value: new Counter() })
 
-/** The counter of this thread. @internal */
+/** The step counter of this thread. @internal */
 export const counter = Reflect.get(globalThis, COUNTER) as Counter
 
-/** Sets the current turn, or clears it with null. Returns the previous turn. */
+/** Sets the event in progress, or clears it with null. Returns the previous value. */
 export function letAct(turn: Turn | null): Turn | null {
   const before = present.turn
   present.turn = turn
   return before
 }
 
-/** Returns the turn of the world whose code is running. @internal */
+/** Returns the event in progress in the running world; null if no world is running. @internal */
 export const actingTurn = (): Turn | null => present.turn
 
 /**

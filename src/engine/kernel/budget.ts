@@ -4,7 +4,7 @@ import { type Micros, toMillis } from './time.js'
 import { defaultLimits, LimitError, type Limits } from './limits.js'
 import type { Roster } from './roster.js'
 
-/** Counts events by kind. If a run does not end, the counts name what keeps it going. */
+/** Counts events by kind. If a run does not end, the counts show which events keep it running. */
 class Busiest {
   private readonly counts = new Map<string, number>()
 
@@ -64,18 +64,18 @@ function nameOf(message: unknown): string {
   return typeof named === 'string' ? `${what} "${named}"` : what
 }
 
-/** The number of events between two measurements of the pace of a run. */
+/** The number of events between two measurements of a run's event rate. */
 const STEP = 10_000
 
 /**
- * The number of events that a run may handle at any pace: several times the need of the ready-made scenarios. Bursts are larger if more nodes
- * send messages or clients start more operations.
+ * The number of events that a run may handle at any rate: several times what the built-in scenarios need. It grows with the number of nodes
+ * and client operations, because these make bursts larger.
  */
 const allowance = { run: 50_000, node: 6_000, operation: 100 }
 
 /**
- * Limits in events for each node and second of virtual time: `growing` while the pace increases, `steady` otherwise. A faster run counts as
- * a storm.
+ * The maximum number of events per node and virtual second: `growing` while the rate increases, `steady` otherwise. A higher rate counts as
+ * an event storm.
  */
 const pace = { growing: 3_000, steady: 100_000 }
 
@@ -83,7 +83,7 @@ const pace = { growing: 3_000, steady: 100_000 }
 class Storm {
   /** The number of client operations planned so far. */
   operations = 0
-  /** The time at which each `STEP` events had been handled. */
+  /** The virtual time after every `STEP` events. */
   private readonly times: Micros[] = []
 
   constructor(private readonly nodes: readonly SimNode[]) {}
@@ -113,10 +113,10 @@ class Storm {
 /** The number of events before the limit that are counted by kind: enough to distinguish a loop from unrelated events. */
 const LAST_EVENTS = 1000
 
-/** Counts what a run has used, and ends the run when it reaches a limit. */
+/** Counts a run's events and virtual time, and ends the run when it reaches a limit. */
 export class Budget {
   events = 0
-  /** Absent if the scenario sets its own limit for events. */
+  /** The event storm detector. Absent if the scenario sets `limits.events`. */
   private readonly storm: Storm | undefined
   /** Set when a limit was reached, because a handler may have caught the error. */
   exhausted: LimitError | null = null
@@ -160,7 +160,7 @@ export class Budget {
     this.nextCheck = Math.min(events + STEP, this.limits.events - LAST_EVENTS + 1)
   }
 
-  /** Raises the limit by the events of one client operation. */
+  /** Raises the event storm threshold for one more client operation. */
   asked(): void {
     if (this.storm !== undefined) this.storm.operations++
   }

@@ -53,7 +53,7 @@ export function isCallMessage(message: unknown): message is CallMessage {
   return type === 'seedbed/request' || type === 'seedbed/reply'
 }
 
-/** Returns the message of a call. */
+/** Creates the request message of an `env.call`. */
 export const requestOf = (id: number, body: unknown, options: CallOptions): CallRequest =>
   options.id === undefined
     ? { type: 'seedbed/request', id, body }
@@ -95,8 +95,8 @@ export class Calls {
   }
 
   /**
-   * Returns a resolved promise, which all immediate answers share. A handler creates it, because the determinism guard expects that of all
-   * promises.
+   * Returns a resolved promise, which all synchronous responses share. It is created lazily within a handler, because the determinism guard
+   * expects that of all promises.
    */
   private atOnce(): Promise<void> {
     return (this.kept ??= Promise.resolve())
@@ -150,7 +150,7 @@ export class Calls {
       return failed(error)
     }
     this.guard.handlerWaits()
-    // Even an immediate answer is sent after everything that its handler has started, as if the answer were awaited.
+    // Even a synchronous response is sent in a microtask, after the work that its handler has queued, as if it were awaited.
     if (typeof (answer as Promise<unknown> | null)?.then === 'function') {
       waits = true
       node.waiting++

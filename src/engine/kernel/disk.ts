@@ -20,7 +20,7 @@ export interface Disk {
    * @throws CorruptRecordError when a record that had been written whole no longer matches its checksum.
    */
   recover<R>(file: string): readonly R[]
-  /** All records of a file, without a check of their checksums: the result of a careless reader. */
+  /** Returns all records of a file without verifying their checksums, so damaged records are returned too. */
   readUnchecked<R>(file: string): readonly R[]
   /**
    * Adds a record at the end.
@@ -31,7 +31,7 @@ export interface Disk {
   /**
    * Keeps the first `length` records of a file.
    *
-   * @throws TypeError when `length` is not a whole number from 0 on.
+   * @throws TypeError when `length` is not a non-negative integer.
    */
   truncate(file: string, length: number): void
   /**
@@ -41,13 +41,13 @@ export interface Disk {
    * @throws DiskFullError when there is no space left.
    */
   replace(file: string, records: readonly unknown[]): void
-  /** Waits until everything written so far is safe. The node handles no other event during that time. */
+  /** Waits until everything written so far is durable. The node handles no other event during that time. */
   flush(): void
 }
 
 /**
- * The key under which the records of `replace` may carry other records, which the digest covers in their place. A ready part can then store
- * more than an earlier version did, and stored failures keep their digests.
+ * An optional property of the array passed to `replace`: substitute records that the digest hashes instead. Built-in classes such as
+ * `Durable` can then store more than an earlier version did, and stored failures keep their digests.
  */
 export const HASHED_AS = Symbol.for('seedbed.hashed-as')
 
@@ -69,13 +69,13 @@ export function checkRecords(records: unknown): void {
 export interface HostDisk extends Disk {
   /** @param needsSpace - false for a record that a full disk accepts too, such as the removal of a file. Default: true */
   append(file: string, record: unknown, needsSpace?: boolean): void
-  /** Does the same as `flush`, but only for these files. */
+  /** Like `flush`, but only for these files. */
   flushOnly(files: readonly string[]): void
   /** Flushes a file without blocking the node, because an asynchronous write has already waited. @internal */
   completeFlush(file: string): void
   /** @throws DiskFullError if a write would fail now @internal */
   assertSpace(file: string): void
-  /** Makes later writes of this process safe `after` ms, even without a flush. */
+  /** Makes this process's later writes durable after `after` ms, even without a flush. */
   writesBack(after: number): void
 }
 
@@ -126,7 +126,7 @@ export interface LostWrite {
 
 /** The disk device as the kernel uses it: the operations of `Disk`, with times as arguments. @internal */
 export interface DiskDevice extends Omit<Disk, 'flush' | 'append' | 'truncate' | 'replace'> {
-  /** @param safeFrom - the time from which this write is safe even without a flush, microseconds. Default: never. */
+  /** @param safeFrom - the time from which this write is durable even without a flush, microseconds. Default: never. */
   append(file: string, record: unknown, safeFrom?: number, needsSpace?: boolean): void
   truncate(file: string, length: number, safeFrom?: number): void
   replace(file: string, records: readonly unknown[], safeFrom?: number): void
@@ -145,7 +145,7 @@ export interface DiskDevice extends Omit<Disk, 'flush' | 'append' | 'truncate' |
   /** A number that grows with each crash, and whenever the result of `peek` may change. */
   readonly version: number
   /**
-   * Simulates a power failure at `now` (microseconds). Writes that are not safe by then are lost or damaged.
+   * Simulates a power failure at `now` (microseconds). Writes that are not durable by then are lost or damaged.
    *
    * @returns the lost writes, oldest first; optional
    */

@@ -17,7 +17,7 @@ import type { Timers } from './timers.js'
 import type { Departure, Traffic } from './traffic.js'
 import type { Turn } from './turn.js'
 
-/** The parts of a world that handle events. */
+/** The components of a world that the dispatcher passes events to. */
 export interface DispatcherParts {
   readonly turn: Turn
   readonly scheduler: Scheduler
@@ -77,7 +77,7 @@ export class Dispatcher {
       this.answerFor(node, from, cause, payload)
   }
 
-  /** Sends the answer of a running machine whose process is down. */
+  /** Sends the response of a running machine whose process is down. */
   private answerFor(node: SimNode, from: number, cause: number, message: unknown): void {
     const { turn, traffic, roster } = this.parts
     const answer = node.whileDown!(message, roster.nodes[from].name)
@@ -178,7 +178,7 @@ export class Dispatcher {
     }
   }
 
-  /** Returns false for a timer that was stopped or set again meanwhile. */
+  /** Handles an event that has waited at its node. Returns false for a timer that was cancelled or reset meanwhile. */
   private handleParked(node: SimNode, { kind, peer, cause, payload, sequence }: ParkedEvent): boolean {
     const { scheduler, handling } = this.parts
     switch (kind) {

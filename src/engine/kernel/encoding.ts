@@ -1,14 +1,17 @@
-/** Writes plain data as JSON, for real networks, disks and snapshots. A value that JSON lacks becomes a text that begins with `~` and a letter. */
+/**
+ * Encodes plain data as JSON, for real networks, disks and snapshots. A value that JSON cannot represent becomes a tagged string: `~`, a
+ * letter and the data.
+ */
 import { isObjectPrototype, isUint8Array } from '../input/any-realm.js'
 import { seal } from './seal.js'
 
-/** The most bytes in a message on a real network. @internal */
+/** The maximum size of a message on a real network, bytes. @internal */
 export const LARGEST_MESSAGE = 16 * 2 ** 20
 
-/** The depth that `seal` allows. */
+/** The maximum nesting depth, the same as in `seal`. */
 const DEEPEST = 64
 
-/** The functions for bytes that Node has, and those that a browser has. */
+/** The globals for encoding bytes: `Buffer` in Node, and the others in browsers. */
 const host = globalThis as unknown as {
   readonly Buffer?: {
     from(source: unknown, encoding?: string): Uint8Array & { toString(encoding: string): string }
@@ -40,7 +43,7 @@ function tagOf(value: unknown): string | undefined {
 const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
   typeof value === 'object' && value !== null && 'toJSON' in value && typeof value.toJSON === 'function'
 
-/** @param withTexts - whether a text that looks like a tag counts */
+/** Returns whether plain JSON cannot represent a value. @param withTexts - whether strings that begin with `~` need a tag too */
 function needsTags(given: unknown, withTexts: boolean): boolean {
   if (isUint8Array(given)) return true
   // JSON writes only the result of `toJSON`. The fields of such an object may have cycles.
@@ -62,14 +65,14 @@ function tagging(this: Record<string, unknown>, key: string, value: unknown): un
 const textOf = (value: unknown): string =>
   needsTags(value, true) ? JSON.stringify(value, tagging) : JSON.stringify(value)
 
-/** Freezes a value, and returns its text. @throws TypeError if it is not plain data */
+/** Freezes a value, and encodes it as a string. @throws TypeError if it is not plain data */
 export function encode(value: unknown): string {
   if (freezeIfJson(value, 0)) return JSON.stringify(value)
   seal(value)
   return textOf(value)
 }
 
-/** Does the work of `seal` and `needsTags` in one walk and without a hash. Returns false at the first part that needs either. */
+/** A fast path for `seal` and `needsTags`: freezes a value in one walk, without hashing. Returns false at the first part that is not plain JSON. */
 function freezeIfJson(value: unknown, depth: number): boolean {
   if (typeof value !== 'object')
     return typeof value !== 'function' && typeof value !== 'symbol' && tagOf(value) === undefined
@@ -112,16 +115,16 @@ function frozen(value: unknown, depth: number): unknown {
   return Object.freeze(value)
 }
 
-/** Returns the frozen value of a text. @throws Error if `encode` has not written it */
+/** Decodes a string to a frozen value. @throws Error if the string is not from `encode` */
 export function decode(text: string): unknown {
   const value: unknown = JSON.parse(text)
   return frozen(text.includes('"~') ? restored(value) : value, 0)
 }
 
-/** The beginning of a snapshot with tags. Any other snapshot is ordinary JSON, as all those of version 1.0 are. */
+/** The prefix of a snapshot that contains tagged values. Any other snapshot is ordinary JSON, as in version 1.0. */
 const WITH_TAGS = '["~",'
 
-/** Returns the text of a snapshot, which keeps all plain data. It freezes nothing, because the state may go on changing. @internal */
+/** Encodes a snapshot of plain data without loss. It freezes nothing, because the state may keep changing. @internal */
 export function encodeSnapshot(content: unknown): string {
   const plain = needsTags(content, false) ? undefined : JSON.stringify(content)
   return plain === undefined || plain.startsWith(WITH_TAGS)
@@ -129,7 +132,7 @@ export function encodeSnapshot(content: unknown): string {
     : plain
 }
 
-/** Returns the content of a snapshot. @internal */
+/** Decodes a string from `encodeSnapshot`. @internal */
 export const decodeSnapshot = (text: string): unknown =>
   text.startsWith(WITH_TAGS) ? restored((JSON.parse(text) as unknown[])[1]) : JSON.parse(text)
 
@@ -143,7 +146,7 @@ export function encodedSize(value: unknown): number {
 export const fitsIn = (value: unknown, bytes: number): boolean =>
   sizeAtMost(value) <= bytes || encodedSize(value) <= bytes
 
-/** JSON writes a character with up to 6 bytes, and a number with up to 25. */
+/** Returns an upper bound of the encoded size. JSON writes a character with up to 6 bytes, and a number with up to 25. */
 function sizeAtMost(value: unknown): number {
   if (typeof value === 'string') return 6 * value.length + 6
   if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? Infinity : 26

@@ -6,8 +6,8 @@ import { sameInCopies } from '../input/copies.js'
 export type NodeId = string
 
 /**
- * The interface between a process and its environment. Faults can strike at each effect. An environment with real sockets, files and clocks
- * can implement the same interface.
+ * The interface between a process and its environment. Faults can be injected at each send, write and flush. An environment with real
+ * sockets, files and clocks can implement the same interface.
  *
  * @typeParam M - the messages the process sends.
  * @public
@@ -40,7 +40,7 @@ export interface Env<M = any> {
   random(stream: string): RandomStream
   /** This node's disk. */
   readonly disk: Disk
-  /** Adds a line for people to the log of the run. */
+  /** Adds a human-readable line to the run's log. */
   log(text: string, data?: unknown): void
   /** Records a fact for checks, such as `('decided', { value })`. A real environment ignores it. */
   note(kind: string, data?: unknown): void
@@ -63,7 +63,7 @@ export interface CallOptions {
   readonly id?: string
 }
 
-/** The error of a call without a reply in time. It is unknown whether the request was carried out. @public */
+/** The error of a call that got no reply in time. It is unknown whether the request was executed. @public */
 export class CallTimeoutError extends Error {
   override readonly name = 'CallTimeoutError'
 
@@ -79,7 +79,7 @@ sameInCopies('CallTimeoutError', CallTimeoutError)
 /** The error of a call whose `serve` threw an error that is not a bug, such as `new Error('out of stock')`. @public */
 export class RemoteError extends Error {
   override readonly name = 'RemoteError'
-  /** Present if `serve` threw a `Refusal`. It is not certain if the network may have copied the request, because the copy may be carried out. */
+  /** Present if `serve` threw a `Refusal`. `isCertain` is false if the network may have duplicated the request, because the duplicate may be executed. */
   declare readonly refusal?: { readonly isCertain: boolean; readonly leader?: NodeId }
 
   constructor(

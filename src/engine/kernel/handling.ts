@@ -31,7 +31,7 @@ export const TERMINATE: OperatorCommand = Object.freeze({ command: 'SIGTERM', gi
 
 /** Lets a node handle an event, from its beginning to its end, including errors and returned promises. */
 export class Handling {
-  /** Called when a timer has expired. A sleep and the time limit of a call have no name. */
+  /** Called when a timer has expired. `name` is undefined for a sleep or a call timeout. */
   onTimer: ((node: SimNode, name?: string) => void) | undefined
 
   constructor(private readonly parts: HandlingParts) {}
@@ -40,7 +40,7 @@ export class Handling {
   handOver(node: SimNode, from: number, cause: number, sent: unknown): void {
     const payload = handedOver(sent)
     const { turn, listener } = this.parts
-    // The event of the sending represents the message, so the digest shows which of two messages came first.
+    // The id of the send event serves as the message's hash, so the digest shows which of two messages came first.
     turn.begin(EventKind.deliver, node.index, from, cause, cause, payload)
     this.begin(node)
     if (listener.received !== undefined) this.notifyReceived(from, node, payload)
@@ -115,7 +115,7 @@ export class Handling {
       const returned = (value: unknown): void => {
         node.ignoredResult = value !== undefined || (process.receive ?? process.timeout) === undefined
       }
-      // The operations of a program go on after its handler has returned.
+      // A hosted program's operation continues after `invoke` has returned.
       if (node.lastEnv?.host) this.watch(node, result)
       else if (!this.watchPromise(node, result, returned)) returned(result)
     } catch (error) {
@@ -140,7 +140,7 @@ export class Handling {
     this.leave(node)
   }
 
-  /** Lets the machine of a paused process handle an event. Returns false if the event has to wait for the process. */
+  /** Lets the simulated operating system handle an event while the process is paused. Returns false if the event has to wait for the process. */
   handleWhilePaused(node: SimNode, kind: number, peer: number, cause: number, payload: unknown): boolean {
     const { turn, roster } = this.parts
     const host = node.lastEnv?.host
@@ -163,7 +163,7 @@ export class Handling {
     return true
   }
 
-  /** Calls code of a node's machine. This is not an event of the node's process. */
+  /** Runs code of a node's simulated operating system. This is not an event of the node's process. */
   actInBackground(node: SimNode, act: () => void): void {
     const { turn } = this.parts
     turn.node = node
@@ -234,7 +234,7 @@ export class Handling {
     listener.handled?.(node)
   }
 
-  /** Lets the host of the process act at the end of its event. */
+  /** Calls the hook `atRest` of a program's host at the end of an event. */
   private rest(node: SimNode, host: HostHooks): void {
     try {
       host.atRest!()
@@ -261,7 +261,7 @@ export class Handling {
     if (result !== undefined) this.watchPromise(node, result)
   }
 
-  /** Returns false if the result is not a promise. */
+  /** Tracks a promise that a handler has returned. Returns false if the return value is not a promise. */
   private watchPromise(node: SimNode, result: unknown, fulfilled?: (value: unknown) => void): boolean {
     if (typeof (result as Promise<unknown> | null)?.then !== 'function') return false
     const { turn, guard } = this.parts

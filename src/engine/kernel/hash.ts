@@ -14,10 +14,10 @@ export function hashString(text: string): number {
   return hash
 }
 
-/** A number, and the two words that hold its bits. */
+/** A float64, and a view of its bits as two 32-bit words. */
 const bits = new Float64Array([1])
 const words = new Int32Array(bits.buffer)
-/** The index of the word with the sign and the exponent. It depends on the host. */
+/** The index of the word with the sign and the exponent. It depends on the machine's byte order. */
 const HIGH = words[1] === 0 ? 0 : 1
 
 /**
@@ -29,7 +29,7 @@ const HIGH = words[1] === 0 ? 0 : 1
 export function hashNumber(hash: number, value: number, add = mix): number {
   const low = value | 0
   if (low === value) return add(hash, low)
-  // Hosts may use different bits for NaN.
+  // Engines may use different bit patterns for NaN.
   if (Number.isNaN(value)) return add(hash, 0x4e614e)
   bits[0] = value
   return add(add(hash, words[HIGH]), words[1 - HIGH])

@@ -3,13 +3,13 @@ import type { HostDisk } from './disk.js'
 import type { Env, NodeId } from './env.js'
 import { sharedByCopies } from '../input/index.js'
 
-/** Options for the end of a process, and for the time after it. @public */
+/** Options of `env.exit`: how a process ends, and what its machine does afterwards. @public */
 export interface ExitOptions<M = any> {
   /** Time after which a supervisor restarts the process on the same disk, ms. Default: the process stays down. */
   readonly restartAfter?: number
   /**
-   * Returns the machine's answer to a message while its process is down, as an operating system refuses connections; undefined for no
-   * answer. A crashed machine does not answer. Default: no answers.
+   * Returns the machine's response to a message while its process is down, as an operating system refuses connections; undefined for no
+   * response. A crashed machine does not respond. Default: no responses.
    */
   readonly whileDown?: (message: M, from: NodeId) => M | undefined
   /** The error that ends the process, if it violates `no-uncaught-errors`. */
@@ -25,16 +25,16 @@ export interface ProgramStatus {
   readonly ended: string | null
 }
 
-/** A resource of a node's machine. */
+/** A resource that belongs to a node's machine and outlives its processes. */
 export interface Belonging {
   release(): void
-  /** Whether it keeps data in real files, which faults of the simulated disk cannot damage. @internal */
+  /** Whether the resource keeps data in real files, which simulated disk faults cannot damage. @internal */
   readonly hasRealFiles?: boolean
-  /** Is called at the end of the run. Returns the reason if the seed alone has not decided the run, which is then undecided. @internal */
+  /** Called at the end of the run. Returns a reason if the run was not deterministic, which makes it undecided. @internal */
   doubt?(): string | undefined
   /** A way in which the simulation may have differed from reality. It is a warning if the run passes, and leaves a failed run undecided. @internal */
   readonly $inaccuracy?: string | undefined
-  /** A possible mistake in the test. @internal */
+  /** A warning about a possible mistake in the test. @internal */
   readonly $warning?: string | undefined
 }
 
@@ -42,44 +42,44 @@ export interface Belonging {
 export interface NodeDefaults {
   /** The size of the buffers of streams, bytes. */
   readonly highWaterMark?: number
-  /** The same for streams of HTTP/2. */
+  /** The buffer size of HTTP/2 streams, bytes. */
   readonly http2HighWaterMark?: number
   /** The result of `net.getDefaultAutoSelectFamilyAttemptTimeout()`, ms. */
   readonly autoSelectFamilyAttemptTimeout?: number
   /** The value of `Buffer.poolSize`, bytes. */
   readonly bufferPoolSize?: number
-  /** The version of the asynchronous storage of members. In version 1, reads take no time. */
+  /** The version of the asynchronous storage model of cluster members. In version 1, reads take no time. */
   readonly storageModel?: number
 }
 
-/** Lets faults act on the open connections of a machine. Each method returns the number that it has affected. @internal */
+/** Lets faults act on a machine's open connections. Each method returns the number of affected connections. @internal */
 export interface ConnectionFaults {
-  /** Closes those that it has accepted and on which it owes no answer. */
+  /** Closes the accepted connections that have no response outstanding. */
   closeIdle(client: NodeId | undefined): number
-  /** Lets those to a server lose all segments from now on: the nth, or all. */
+  /** Makes the connections to a server drop all TCP segments from now on: the nth connection, or all. */
   silence(server: NodeId, nth: number | undefined): number
-  /** Returns why the process of this machine cannot fail over and leave such an old writer, if it cannot. */
+  /** Returns the reason why this server cannot simulate a failover that leaves the old writer in the state `old`; undefined if it can. */
   refusesFailover(process: object, old: 'read-only' | 'away'): string | undefined
-  /** Leaves the accepted connections to an old writer. If it is away, they end here. */
+  /** Simulates a failover: accepted connections stay with the old writer. If the old writer is `away`, they end. */
   failOver(process: object, old: 'read-only' | 'away'): number
-  /** Handles an event in which the process fails over and leaves a read-only writer, if it can. */
+  /** Handles the fault `demote`: fails over and leaves the old writer read-only, if the server supports this. */
   demote(process: object, count: (connections: number) => void): unknown
 }
 
-// Hosts pass their process as the hooks. So a new hook begins with `$`, and cannot collide with a method of a released host.
+// Hosts pass their own process as the hooks object. A new hook must begin with `$`, so that it cannot collide with a method of a released host.
 /** Callbacks for the host of a program. @public */
 export interface HostHooks {
-  /** The view of a cluster's member after its last event. It stands for the fields of a process. @internal */
+  /** The state that a cluster member's `view` returned after its last event. It is used instead of the process's fields. @internal */
   readonly shownState?: Readonly<Record<string, unknown>> | undefined
   /** Whether the program uses the modules of the test, and so shares them with other nodes. @internal */
   readonly sharesModules?: boolean
   /** Whether the program sends its own values as messages, as a process does, and not only bytes. @internal */
   readonly sendsValues?: boolean
-  /** The reason why a member has no state. @internal */
+  /** The reason why a cluster member has no state. @internal */
   readonly $startProblem?: string | undefined
-  /** Returns a note or message of a member with its maps, sets and classes, for checks. @internal */
+  /** Restores the Maps, Sets and class instances in a cluster member's note or message, for checks. @internal */
   $unpack?(data: unknown): unknown
-  /** Whether the running code is a view, which only reads the program. @internal */
+  /** Whether a member's `view` function is running, which only reads the program's state. @internal */
   readonly isViewed?: boolean
   /** Returns whether a message of this node to itself takes as long as one to another node. @internal */
   isLateToItself?(message: unknown): boolean
@@ -113,7 +113,7 @@ export interface HostHooks {
    */
   atEnd?(): void
   /**
-   * Called before the process is killed while its machine keeps running, so that the operating system closes its connections. Returns the machine's answers
+   * Called before the process is killed while its machine keeps running, so that the operating system closes its connections. Returns the machine's responses
    * while the process is down, as in `ExitOptions`.
    */
   killed?(): ExitOptions['whileDown']
@@ -180,7 +180,7 @@ export interface HostEnv<M = any> extends Env<M> {
   readonly nodeDefaults: NodeDefaults | undefined
   /** Returns the time until all faults end, ms. @internal */
   faultsLeft(): number
-  /** Adds a call of a persisted store to the trace, if the run has one. It is no event. @internal */
+  /** Adds a call to a persisted store to the trace, if the run has one. The call is not an event. @internal */
   $traceStorageCall?(describe: () => string, isWrite: boolean): void
   /** Returns how often a node has moved to another address. */
   movesOf(node: NodeId): number

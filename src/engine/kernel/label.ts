@@ -1,4 +1,4 @@
-/** The longest text that is taken for the name of a message or of a state. */
+/** The maximum length of a string that counts as the name of a message type or state. */
 export const LONGEST_WORD = 32
 
 /** The fields that commonly name the kind of a message. */

@@ -43,13 +43,13 @@ export class Lifecycle {
   /**
    * Crashes a node. Unflushed writes are lost.
    *
-   * @param why - the reason, for people
+   * @param why - a human-readable reason
    */
   crash(node: SimNode, why = 'a crash'): void {
     const { whileDown } = node
     node.whileDown = null
     if (!node.up) {
-      // The machine crashes as well.
+      // The process had already exited, but its machine was still running: unflushed writes are lost now.
       if (whileDown !== null) node.disk.crash(this.scheduler.now)
       return
     }
@@ -173,7 +173,7 @@ export class Lifecycle {
     return true
   }
 
-  /** @param at - the time of the power failure for its disk */
+  /** Records a crash, and takes the node down. @param at - the time at which the node's disk loses power */
   private crashed(node: SimNode, at: Micros): void {
     const lost = node.disk.crash(at) ?? []
     this.turn.record(EventKind.crash, node.index, NONE, node.incarnation, lost.length === 0 ? null : { lost })

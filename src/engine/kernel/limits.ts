@@ -1,6 +1,6 @@
 import { sameInCopies } from '../input/index.js'
 
-/** Limits of one run. A run that reaches a limit ends undecided, with a sentence that names the limit. @public */
+/** Limits of one run. A run that reaches a limit ends undecided, with a message that names the limit. @public */
 export interface Limits {
   /**
    * The number of events handled. Default: 20,000,000. If messages or timers multiply, the limit is much lower: from 50,000 events on, plus
@@ -13,8 +13,8 @@ export interface Limits {
   /** Virtual time, ms. Default: 24 hours, or twice the duration of the scenario if that is longer. */
   readonly virtualMs: number
   /**
-   * The number of steps that a handler may take for one event. A round of a loop is at least one step. Go counts from one wait to the next. A handler that takes more violates
-   * `handlers-return`, so this limit fails the run. Default: 2,000,000,000.
+   * The number of steps that a handler may take for one event. A loop iteration is at least one step. For Go, the count runs from one wait to
+   * the next. A handler that takes more violates `handlers-return`, so this limit fails the run. Default: 2,000,000,000.
    */
   readonly steps?: number
 }
@@ -37,7 +37,7 @@ export class LimitError extends Error {
     readonly allowed: number,
     /** The time of the error, ms of virtual time. */
     readonly at: number,
-    /** The events that kept the run busy, for people. */
+    /** A human-readable summary of the events that kept the run busy. */
     busy: {
       readonly with: string
       readonly standsStill?: boolean

@@ -14,18 +14,18 @@ const host = globalThis as unknown as { MessageChannel: new () => { port1: Port;
  */
 export const afterMicrotasks: (callback: () => void) => void = realSetImmediate() ?? byMessageChannel
 
-/** Does the same as `afterMicrotasks`, and returns a promise. */
+/** Like `afterMicrotasks`, but returns a promise. */
 export function macrotask(): Promise<void> {
   return new Promise((resolve) => forOwners(owners, () => afterMicrotasks(resolve)))
 }
 
-/** The calls of `inOwnTurns` whose work has the current turn, the outermost first. */
+/** The owners of the `inOwnTurns` calls whose work is running in the current macrotask, the outermost first. */
 let owners: readonly Batch[] = []
 const working = new WeakSet<Batch>()
 
 /**
- * Does some work, and calls its owner whenever the work gets the thread and gives it up. No other code runs in between. The owner is no
- * longer called after the work has waited for anything but `macrotask` and `inTurns`.
+ * Runs `work`, and calls `owner.begins` and `owner.ends` whenever the work gets and yields the thread. No unrelated code runs between these
+ * two calls. They stop once the work has awaited anything other than `macrotask` and `inTurns`.
  */
 export async function inOwnTurns<T>(work: () => Promise<T>, owner: Batch): Promise<T> {
   working.add(owner)
@@ -39,7 +39,7 @@ export async function inOwnTurns<T>(work: () => Promise<T>, owner: Batch): Promi
   }
 }
 
-/** Requests turns between one that begins the batch of their owners and one that ends it. The host runs them without a gap. */
+/** Surrounds the macrotasks that `request` schedules with two that call the owners' `begins` and `ends`. The runtime runs them consecutively. */
 function forOwners(these: readonly Batch[], request: () => void): void {
   if (these.length === 0) return request()
   afterMicrotasks(() => {
@@ -53,14 +53,14 @@ function forOwners(these: readonly Batch[], request: () => void): void {
   })
 }
 
-/** The largest number of turns that are requested from the host at once. */
+/** The maximum number of macrotasks that are scheduled in one batch. */
 const AHEAD = 32
-/** The same for work with an owner, for which each batch is expensive. */
+/** The maximum batch size within `inOwnTurns`, where each batch is expensive. */
 const AHEAD_IF_OWNED = 1_024
 
 /**
- * A group of turns that are requested at once. The host runs them one after the other, and lets promises settle after each. It does nothing
- * else between the first turn and the end of the last.
+ * Callbacks around a batch of macrotasks (turns) that are scheduled at once. The runtime runs them consecutively, and lets promises settle
+ * after each. It runs nothing else during the batch.
  */
 export interface Batch {
   begins(): void
@@ -68,9 +68,9 @@ export interface Batch {
 }
 
 /**
- * Calls `work` again each time promises have settled, until it returns false. The host makes each call, so no promise is created in
- * between. Turns are requested in batches, because the host needs only one round of its event loop for a batch. This reduces the cost of a
- * turn to a tenth (`npm run bench -- services`).
+ * Calls `work` again each time promises have settled, until it returns false. Each call is a macrotask, so no promise is created in between.
+ * Macrotasks are scheduled in batches, because a batch needs only one iteration of the runtime's event loop. This reduces the cost of each
+ * to a tenth (`npm run bench -- services`).
  *
  * @throws (rejects) the error that `work` throws
  */
@@ -95,7 +95,7 @@ export function inTurns(work: () => boolean, batch: Batch): Promise<void> {
       if (finish !== null) finish()
       else forOwners(owners, ask)
     }
-    // Each batch is twice as large as the last. Work that hardly waits therefore leaves few turns unused.
+    // The batch size doubles each time, so work that rarely awaits leaves few macrotasks unused.
     const ask = (): void => {
       for (let n = 0; n < length; n++) afterMicrotasks(turn)
       afterMicrotasks(end)
@@ -105,14 +105,14 @@ export function inTurns(work: () => boolean, batch: Batch): Promise<void> {
   })
 }
 
-/** The end of a channel that all callbacks share, because creating a channel costs more than using it. */
+/** The MessageChannel port that all callbacks share, because creating a channel costs more than using it. */
 let port: Port | undefined
 const due: (() => void)[] = []
 let afterTurn: (() => void) | undefined
 
 /**
- * Sets the function that is called when the promises of a turn have settled, before the host runs other code. A browser settles promises
- * between two listeners of one message. Returns false if turns are no messages.
+ * Sets a listener that is called when a macrotask's promises have settled, before the browser runs other code. A browser settles promises
+ * between two listeners of one message. Returns false if macrotasks do not use a MessageChannel.
  */
 export function afterEachTurn(listener: () => void): boolean {
   afterTurn = listener

@@ -1,12 +1,12 @@
 /** The interfaces through which the core reads hosted programs and the members of a cluster. */
 
-/** The parts of a node that have its state. */
+/** The fields of a node from which its state is read. */
 interface WithState {
   readonly process: object | null
   readonly env?: { readonly host?: unknown } | null
 }
 
-/** Returns the view of a cluster's member, and the process of any other node. */
+/** Returns a node's observable state: the view of a cluster member, or else the process object. */
 export const stateOf = ({ process, env }: WithState): object | null =>
   process && ((env?.host as { readonly shownState?: object } | null | undefined)?.shownState ?? process)
 
@@ -22,13 +22,13 @@ export const HOSTED = Symbol.for('seedbed.hosted')
 /** The process of a hosted program or of a cluster's member, as the core sees it. */
 export interface HostedProcess {
   readonly [HOSTED]: true
-  /** Undefined until the program has loaded. */
+  /** The program's exports. Undefined until the program has loaded. */
   readonly exports: unknown
-  /** Only members have this field. */
+  /** The observable state of a cluster member. Other hosted programs lack this field. */
   readonly view?: unknown
   /** Whether a member has no state yet. */
   readonly isStarting?: boolean
-  /** Runs code of the program in its event. */
+  /** Runs a function in the program's context, as part of the current event. */
   act(work: () => unknown): Promise<void>
   readSource(): string
   /** Calls a member's handler of membership changes, and reports whether it has accepted the change. */
@@ -55,42 +55,42 @@ export interface ClusterRole {
 
 /** The membership of one node. */
 export interface MemberStatus {
-  /** False before it joins, and from the moment at which it begins to leave. */
+  /** False before the node joins, and from the moment at which it begins to leave. */
   isMember: boolean
-  /** The members at the time of its last join; undefined for an initial member. */
+  /** The cluster's members when the node last joined; undefined for an initial member. */
   joinedWith?: readonly string[]
 }
 
-/** The key of a node's `MemberStatus` among its belongings. */
+/** The key of `MemberStatus` in `SimNode.belongings`. */
 export const MEMBER_STATUS = 'member-status'
 
 export const memberStatusIn = (belongings: ReadonlyMap<string, object>): MemberStatus | undefined =>
   belongings.get(MEMBER_STATUS) as MemberStatus | undefined
 
-/** The mark that `cluster` leaves on the factory of its processes. */
+/** The metadata that `cluster` attaches to its process factory. */
 export interface ClusterMark {
   readonly members: readonly string[]
-  /** The role of the outermost call comes last. */
+  /** One role for each nested call of `cluster`, the outermost last. */
   readonly roles: readonly ClusterRole[]
   readonly hasView: boolean
-  /** The functions of the user that start members. All members share the variables that they can reach. */
+  /** The user's functions that start members. All members share the variables that these functions capture. */
   readonly starts: readonly object[]
   readonly views: readonly object[]
   /** Starts to record the imports of `loadModule`, and returns the function that ends this. */
   readonly logImports: () => () => MemberImport[]
-  /** Returns the exports of some files in each of two new members, directly after loading. */
+  /** Loads these files in two fresh members, and returns each member's exports directly after loading. */
   readonly loadPristine: (files: readonly string[]) => Promise<ReadonlyMap<string, unknown>[]>
 }
 
-/** An import that a member has resolved. */
+/** A module import that a cluster member has resolved. */
 export interface MemberImport {
   readonly from: string
   readonly id: string
   /** A path, or a name with the prefix `node:`. */
   readonly file: string
-  /** Returns the exports in the member that has imported it last. */
+  /** Returns the module's exports in the member that imported it last. */
   readonly lastExports: () => unknown
-  /** Returns whether Node's own loader has a mock for it, as `node:test` can install. */
+  /** Returns whether Node's own loader has a mock for the module, such as one from `node:test`. */
   readonly isMockedInNode: () => boolean
 }
 
@@ -98,14 +98,14 @@ export const clusterOf = (factory: object): ClusterMark | undefined =>
   (factory as { readonly cluster?: ClusterMark }).cluster
 
 /**
- * Lets a run skip the isolation of the globals and built-in objects of `loadModule`, which doubles its cost. If they have changed by its end,
- * the run is repeated with isolation.
+ * Lets a run skip the isolation of globals and built-in objects in `loadModule`, which doubles the run's cost. If the globals have changed
+ * by the end of the run, it is repeated with isolation.
  */
 export interface GlobalsUse {
   readonly skipsIsolation: boolean
-  /** Undefined unless a member has loaded a module. */
+  /** Whether the run has changed any globals. Undefined unless a member has loaded a module. */
   hasChanges?: boolean
 }
 
-/** The key of a run's `GlobalsUse` among the belongings of each node. */
+/** The key of a run's `GlobalsUse` in each `SimNode.belongings`. */
 export const GLOBALS_USE = 'globals-use'

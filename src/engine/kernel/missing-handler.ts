@@ -7,13 +7,13 @@ const OF_SENDER = ['start', 'invoke', 'timeout']
 
 /**
  * Returns whether a process without `receive` means to ignore messages. A process without any method stands for a node that does nothing. A
- * client may ignore replies, unless it has a further method, which may be a handler with a wrong name.
+ * client may ignore replies, unless it has another method, which may be a handler with a wrong name.
  */
 export function ignoresMessages(process: Process, role: string): boolean {
   return methodsOf(process).every((name) => role === 'client' && OF_SENDER.includes(name))
 }
 
-/** Returns whether a service stands beside servers that do receive messages. It then gets those that are sent to all servers. */
+/** Returns whether a process only serves calls, while other servers have `receive`. It may then ignore broadcasts to all servers. */
 export function isBystander(service: Process, nodes: readonly SimNode[]): boolean {
   const mayReceive = ({ role, process }: SimNode): boolean =>
     role === 'server' && (process === null || process.receive !== undefined)
@@ -47,7 +47,7 @@ export function withoutTimeout(id: string, name: string): string {
 export class MissingHandlerError extends Error {
   private constructor(
     message: string,
-    /** The beginning of a sentence that ends with the line of that call. */
+    /** The text to print before the location of the causing call, such as `The timer was set`. */
     readonly origin: string,
     caller: Error | undefined,
   ) {

@@ -1,4 +1,4 @@
-/** A file of this package: built, or in a checkout. Tests of servers stand beside their code, and are not part of it. */
+/** Matches seedbed's own files, built or in a checkout. It excludes the test folders within `servers`. */
 const OWN = /^(?:src|dist|servers(?![/\\][^/\\]+[/\\]test[/\\]))[/\\]/
 
 /** Returns the folder of this package from the path of a file in `src/` or `dist/`. It ends with a separator. */

@@ -49,7 +49,7 @@ export interface Process<M = any, R = M> {
 }
 
 /**
- * The state of a process for people: a role, and a few named values. The form of a value decides how it is drawn.
+ * A process's state for display in reports and the studio: a role, and a few named values. The shape of a value decides how it is drawn.
  *
  * @example
  * ```ts
@@ -66,11 +66,11 @@ export interface Process<M = any, R = M> {
  * @public
  */
 export interface View {
-  /** Such as `leader`. Diagrams show it as a bar on the line of the node. */
+  /** The process's role, such as `leader`. Diagrams show it as a bar on the node's timeline. */
   readonly role?: string | undefined
-  /** The names of the values that it keeps on its disk. A crash erases the others. Default: its files are shown. */
+  /** The names of the values that the process persists. A crash erases the others. Default: the node's files are shown. */
   readonly onDisk?: readonly string[] | undefined
-  /** A list of objects is drawn as boxes. A box with `isFinal` is marked, as for a committed entry. A value that is undefined is left out. */
+  /** An array of objects is drawn as boxes. A box with `isFinal` is marked, as for a committed entry. A value that is undefined is left out. */
   readonly [name: string]:
     | string
     | number
@@ -89,7 +89,7 @@ export interface View {
     | { readonly state: string; readonly of: readonly string[] }
 }
 
-/** A process that carries out a client's operations, one at a time, and reports how each ended (see `ClientEnv`). @public */
+/** A process that executes a client's operations, one at a time, and reports how each ended (see `ClientEnv`). @public */
 export interface ClientProcess<M = any, I = any> extends Process<M> {
   /** Starts an operation. `id` is unique in the run and grows with each operation of this client. */
   invoke(input: I, id: number): void | Promise<void>
@@ -115,7 +115,7 @@ export function refuseUnlessProcess(made: unknown): void {
   )
 }
 
-/** Also recognises a class that Babel or TypeScript has compiled to a function: its prototype has methods or a parent, or is fixed. */
+/** Returns whether a factory is a class. If Babel or TypeScript has compiled it to a function, its prototype has methods or a parent, or is read-only. */
 function isClass(factory: ProcessFactory): factory is new (env: Env) => Process {
   const field = typeof factory === 'function' && Object.getOwnPropertyDescriptor(factory, 'prototype')
   if (!field) return false
@@ -125,7 +125,7 @@ function isClass(factory: ProcessFactory): factory is new (env: Env) => Process 
   return !field.writable || hasMethods || (parent !== null && Object.getPrototypeOf(parent) !== null)
 }
 
-/** A property of the function itself, because a process may load this module twice. */
+/** Marks factories that host programs. It is a property instead of a WeakSet, because a process may load this module twice. */
 const mark = Symbol.for('seedbed.hosting')
 
 /**
@@ -144,7 +144,7 @@ export const isHosting = (factory: ProcessFactory | undefined): boolean =>
 
 type PlugIn = { readonly isIsolated?: boolean }
 
-/** Returns the plug-in of these factories. That of programs in files comes first, because it also serves the functions of a test. */
+/** Returns the hosting plug-in of these factories. The plug-in for program files takes precedence, because it also supports functions from a test. */
 export function plugInOf(factories: readonly (ProcessFactory | undefined)[]): object | undefined {
   const all = factories.map((factory) => (factory as { [mark]?: PlugIn } | undefined)?.[mark])
   return all.find((one) => one?.isIsolated) ?? all.find(Boolean)

@@ -70,7 +70,7 @@ export class RandomStream {
   }
 }
 
-/** A single decision that the seed does not make: the n-th number (from 0) of the named stream. @internal */
+/** Overrides one random number of a seed: the n-th number (from 0) of the named stream. @internal */
 export interface Override {
   readonly stream: string
   readonly n: number
@@ -78,7 +78,7 @@ export interface Override {
   readonly value: number
 }
 
-/** Returns a source that replaces the source of the named stream. It may use the numbers of the original. @internal */
+/** Wraps or replaces the random number source of the named stream. @internal */
 export type Steer = (stream: string, source: () => number) => () => number
 
 /**
@@ -151,9 +151,9 @@ function overridden(source: () => number, overrides: Map<number, number>): () =>
   }
 }
 
-/** The latest seed, and the first states of its generators. Shrinking runs one seed thousands of times, and hashing the names takes 4 % of that. */
+/** Caches the initial generator states of the latest seed. Shrinking runs one seed thousands of times, and hashing stream names takes 4 % of that. */
 let latest = { seed: -1, states: new Map<string, State>() }
-/** The largest number of states that are kept. A large cluster has a stream for nearly every message. */
+/** The maximum number of cached generator states. A large cluster has a stream for nearly every message. */
 const MOST_STATES = 1_000
 
 function generatorOf(seed: number, name: string): () => number {

@@ -16,7 +16,7 @@ const rangeOfEngine =
   /^(Invalid (array|string|typed array) length|Maximum call stack size exceeded|Division by zero)/
 
 /**
- * Returns whether an error shows a bug in the code that threw it. Other errors are answers to a request. Classes are recognised by name,
+ * Returns whether an error indicates a bug in the code that threw it. Other errors become error responses. Classes are recognised by name,
  * because a test runner may load code into a realm with its own classes.
  */
 export function isBug(error: unknown): boolean {

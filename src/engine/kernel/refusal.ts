@@ -3,13 +3,13 @@ import { type Env, type NodeId, RemoteError } from './env.js'
 import { reasonOf } from './reason-of.js'
 import { sameInCopies } from '../input/copies.js'
 
-/** The copies of seedbed for ESM, CommonJS and the command share this mark. */
+/** Marks a `Refusal` across all loaded copies of seedbed: ESM, CommonJS and the CLI. */
 const REFUSAL = Symbol.for('seedbed.refusal')
 
 /**
- * The error with which `serve` says that it has not carried out a request, and never will. `callers` then ask another server, the `leader` first.
- * If all refuse, the operation ends as `fail`. After any other error, its outcome is unknown. A state machine of Raft or Multi-Paxos
- * throws it to reject a command, before it changes anything.
+ * The error with which `serve` rejects a request that it has not executed, and never will. `callers` then try another server, the `leader`
+ * first. If all servers reject the request, the operation ends as `fail`. After any other error, its outcome is unknown. A Raft or
+ * Multi-Paxos state machine throws it to reject a command, before it changes anything.
  *
  * @example
  * ```ts
@@ -35,7 +35,7 @@ export class Refusal extends Error {
     try {
       refuseUnknownFields('Refusal', options, { leader: true })
     } catch (error) {
-      // Other errors of `serve` would pass for an answer.
+      // Throw a TypeError, because other errors in `serve` would become an error response instead of failing the run.
       throw new TypeError((error as Error).message, { cause: error })
     }
     this.leader = leader
@@ -43,7 +43,7 @@ export class Refusal extends Error {
 }
 sameInCopies('Refusal', Refusal)
 
-/** A symbol, so that the code is no part of the digest. */
+/** The key of an error's `code` in a reply. It is a symbol, so that the digest ignores it. */
 const ERROR_CODE = Symbol.for('seedbed.error-code')
 
 /** Returns the field that carries the `code` of an error in a reply. */
@@ -66,20 +66,20 @@ export function refusalIn(error: unknown): Pick<Failed, 'refusal'> | undefined {
   return { refusal: leader === undefined ? {} : { leader } }
 }
 
-/** The reason why a state machine has not carried out a command. @internal */
+/** The reason why a state machine has not executed a command. @internal */
 export interface Rejection {
   readonly reason: string
   /** Whether the command certainly had no effect. After a bug, it may have had a part of its effect. */
   readonly isCertain: boolean
 }
 
-/** An environment whose process goes on after a bug of its state machine. */
+/** An environment whose process keeps running after its state machine has thrown an unexpected error. */
 export interface SurvivingEnv extends Env {
   survives(bug: unknown): void
 }
 
 /**
- * Returns the answer for the client whose command has made a state machine throw an error. Any error but a `Refusal` is a bug. It fails a
+ * Returns the response for the client whose command has made a state machine throw an error. Any error but a `Refusal` is a bug. It fails a
  * simulation, and a real server only logs it. So call this only where the error cannot make the state differ from that of other servers.
  * @internal
  */
@@ -92,7 +92,7 @@ export function rejectionOf(env: Env, error: unknown): Rejection {
   return { reason: reasonOf(error), isCertain }
 }
 
-/** Returns the error of a call. @param mayBeCopied - whether the server may get the request again */
+/** Creates the `RemoteError` for an error reply. @param mayBeCopied - whether the server may get the request again */
 export function remoteError(
   from: NodeId,
   { error, refusal, [ERROR_CODE]: code }: Failed,

@@ -1,18 +1,18 @@
 import { NONE } from './observer.js'
 import { RandomStreams } from './random.js'
 
-/** The number of errors after which code is taken for a retry loop. */
+/** The number of caught crash errors after which the code is assumed to be a retry loop. */
 const ERRORS = 32
-/** The number of uses after which the errors begin again, because some loops end only with an error. */
+/** The number of `env` calls after which they throw again, because some loops end only with an error. */
 const PERIOD = 100_000
 
 /**
- * Ends the code of a process that has caught the error of its crash. JavaScript cannot stop such code from outside. Each use of its environment
- * throws again, which unwinds most handlers. A retry loop ends only with success, so later uses seem to succeed and have no effect.
- * The same holds for code that acts outside of its handlers, whose first error has violated `determinism`.
+ * Unwinds a handler that has caught its node's crash signal. JavaScript cannot stop such code from outside. Each `env` call throws again,
+ * which unwinds most handlers. A retry loop ends only with success, so later calls seem to succeed and have no effect. The same applies to
+ * code that uses `env` outside of its handlers, whose first error has violated `determinism`.
  */
 export class Remains {
-  /** A stream that is no part of the run. */
+  /** A random stream for crashed code. It does not affect the run. */
   readonly random = new RandomStreams(0).get('crashed')
   private event = NONE
   private uses = 0

@@ -8,24 +8,24 @@ import type { CallOptions, NodeId } from './env.js'
  */
 export const REQUEST_ID = Symbol.for('seedbed.request-id')
 
-/** Returns the id of a call that has chosen none. Copies of its message share it. */
+/** Returns the default request id of a call. Duplicates of its message share the id. */
 export const idOfCall = (from: NodeId, call: number): string => `call ${call} of ${from}`
 
-/** The names of clients in ids. The quotes tell the id of the client `web` from a derived one, such as `${id}-credit`. */
+/** Matches the client name in a request id. The quotes distinguish an id of the client `web` from a derived id, such as `${id}-credit`. */
 const CLIENT = /^(c\d+|"[^"]+")$/
 
-/** Returns the id of an operation. Its client has only one at a time, and gives each a higher number. */
+/** Returns the request id of a client operation. A client has one operation at a time, with increasing serial numbers. */
 export const idOfOperation = (client: NodeId, serial: number): string =>
   `request ${serial} of ${CLIENT.test(client) ? client : `"${client}"`}`
 
 interface Operation {
   readonly client: string
   readonly serial: number
-  /** False for an id that only begins like that of an operation. Tables of version 1.1 have sessions for those too. */
+  /** False for a derived id, which only begins like an operation's id. Session tables of version 1.1 have entries for such ids too. */
   readonly isOfClient: boolean
 }
 
-/** Returns the operation that an id names. */
+/** Parses a request id into its client and serial number; undefined if it has another format. */
 export function operationIn(id: string): Operation | undefined {
   const found = /^request (0|[1-9]\d{0,14}) of (.+)$/s.exec(id)
   return found === null
@@ -33,7 +33,7 @@ export function operationIn(id: string): Operation | undefined {
     : { client: found[2], serial: Number(found[1]), isOfClient: CLIENT.test(found[2]) }
 }
 
-/** Returns the sentence for an invalid option `id`. */
+/** Returns an error message if the option `id` is invalid. */
 export const wrongIdIn = ({ id }: CallOptions): string | undefined =>
   id === undefined || typeof id === 'string'
     ? undefined

@@ -26,7 +26,7 @@ export class Roster {
   addTwin(id: NodeId, disk: DiskDevice): void {
     const { role, factory } = this.named(id)
     const twin = new SimNode(this.nodes.length, twinOf(id), role, factory, disk, id)
-    // Both instances receive the replies to both, and recognise their own by the number.
+    // Both instances receive each other's replies, so they use separate ranges of call ids.
     twin.nextCall = 2 ** 30
     this.nodes.push(twin)
     this.ids.push(twin.id)

@@ -14,7 +14,7 @@ export const Queued = {
   command: 8,
 } as const
 
-/** The known fields of a waiting event. Deliveries have no incarnation. */
+/** The metadata of a queued event. Deliveries have no incarnation. */
 export interface WaitingEvent {
   readonly time: Micros
   readonly kind: number
@@ -104,7 +104,7 @@ export class Scheduler {
     return this.urgent++
   }
 
-  /** Whether the next event has such a number. */
+  /** Whether the next event has a sequence number from `nextUrgent`. */
   get hasUrgent(): boolean {
     return (this.queue.peek()?.sequence ?? 0) < 0
   }
@@ -133,7 +133,7 @@ export class Scheduler {
     this.queue.push({ time, sequence, kind, node, peer, incarnation, cause, payload })
   }
 
-  /** Does the same as `push`, with the next sequence number. */
+  /** Like `push`, with the next sequence number. */
   add(
     time: Micros,
     kind: number,
@@ -146,13 +146,13 @@ export class Scheduler {
     this.push(time, this.sequence++, kind, node, peer, incarnation, cause, payload)
   }
 
-  /** Lets an event that was popped happen now. */
+  /** Requeues a popped event for the current time. */
   putBack(event: QueuedEvent): void {
     event.time = this.now
     this.queue.push(event)
   }
 
-  /** Does the same as `add`, for a message. */
+  /** Like `add`, for a message. */
   pushDelivery(time: Micros, to: number, from: number, cause: number, message: unknown): void {
     this.push(time, this.sequence++, Queued.delivery, to, from, 0, cause, message)
   }

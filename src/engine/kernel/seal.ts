@@ -3,16 +3,16 @@ import { hashNumber, hashString, mix } from './hash.js'
 
 const DEPTH_LIMIT = 64
 
-/** Sealed values that contain bytes. The host cannot freeze bytes, so each receiver gets its own copy of such a value. */
+/** The sealed values that contain a Uint8Array. Typed arrays cannot be frozen, so each receiver gets its own copy of such a value. */
 const holdBytes = new WeakSet<object>()
 let anyBytes = false
 let foundBytes = false
 
-/** The length from which an array may be a log. Many programs write or send their whole log again and again. */
+/** The array length from which item hashes are cached. Many programs write or send their whole log repeatedly. */
 const LONG = 8
-/** The words that items of long arrays add to a hash. Mixing them again is much faster than a walk, and gives the same hash. */
+/** Caches the 32-bit words that each item of a long array adds to a hash. Mixing them again is much faster than a walk, and gives the same hash. */
 const knownItems = new WeakMap<object, { readonly words: readonly number[]; readonly depth: number }>()
-/** The words of the item that is being sealed, if they are to be kept. */
+/** Collects the hash words of the array item that is being sealed; null if they are not cached. */
 let recording: number[] | null = null
 
 /** The object that was sealed last. A broadcast sends one message several times. */
@@ -44,7 +44,7 @@ export function seal(value: unknown): number {
   }
 }
 
-/** The error of the walk, which keeps no path. `notPlainData` finds the path only when it is needed. */
+/** A sentinel that the traversal throws, since it tracks no path. `notPlainData` finds the path only when it is needed. */
 const NOT_PLAIN = new TypeError('not plain data')
 
 function sealValue(value: unknown, hash: number, depth: number): number {
@@ -84,7 +84,7 @@ function isBytes(value: object): value is Uint8Array {
   return name === 'Uint8Array' || name === 'Buffer'
 }
 
-/** Seals an item of a long array. If it was frozen before, it will probably come again, and its words are kept. */
+/** Seals an item of a long array. An item that was already frozen will probably recur, so its hash words are cached. */
 function sealItem(item: object, hash: number, depth: number): number {
   const known = knownItems.get(item)
   // At a greater depth, the item may exceed the limit.
@@ -119,7 +119,7 @@ function sealObject(value: object, hash: number, depth: number): number {
     if (typeof field === 'number') hash = hashNumber(hash, field, add)
     else if (typeof field === 'string') hash = add(hash, hashString(field))
     else hash = sealValue(field, hash, depth + 1)
-    // There are few different names. Their length and last letter distinguish nearly all of them at almost no cost.
+    // Hash only the length and last letter of each key. They distinguish nearly all property names at almost no cost.
     const { length } = key
     names = Math.imul(names, 31) + (length << 8) + key.charCodeAt(length - 1)
   }
@@ -129,7 +129,7 @@ function sealObject(value: object, hash: number, depth: number): number {
 
 function hashBytes(bytes: Uint8Array, hash: number): number {
   anyBytes = foundBytes = true
-  // Bytes can change, so their words must not be kept.
+  // Bytes are mutable, so their hash words must not be cached.
   recording = null
   hash = mix(hash, bytes.length ^ 0x42797465)
   for (const byte of bytes) hash = mix(hash, byte)
@@ -141,7 +141,7 @@ export function handedOver<T>(value: T): T {
   return hasBytes(value) ? (copied(value, sameBytes) as T) : value
 }
 
-/** Does the same as `handedOver`, but turns a Buffer into a Uint8Array. The hosts of programs exchange and store only these. */
+/** Like `handedOver`, but converts each Buffer to a Uint8Array, because program hosts send and store only plain Uint8Arrays. */
 export function handedOverByHost<T>(value: T): T {
   return hasBytes(value) ? (copied(value, (bytes) => new Uint8Array(bytes)) as T) : value
 }
@@ -150,7 +150,7 @@ function hasBytes(value: unknown): boolean {
   return anyBytes && typeof value === 'object' && value !== null && holdBytes.has(value)
 }
 
-/** Returns a copy of the same class. The method `slice` of a Buffer would share the memory. */
+/** Copies a Uint8Array or Buffer, and keeps its class. `Buffer.slice` would share the memory. */
 const sameBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
 
 function copied(value: unknown, copyBytes: typeof sameBytes): unknown {
@@ -199,7 +199,7 @@ function offender(
 }
 
 /**
- * Returns a copy of a message in which one value differs: a number by one, a text in its first letter, a boolean inverted. `drawn` in [0,
+ * Returns a copy of a message in which one value differs: a number by one, a string in its first letter, a boolean inverted. `drawn` in [0,
  * 1) selects the value. The `type` does not change, so that the receiver accepts the message.
  * @internal
  */

@@ -6,7 +6,7 @@ export type SettingValue = number | string | boolean
 /** The source of a run's settings. */
 export interface SettingsOfRun {
   valueOf(name: string, values: readonly SettingValue[]): SettingValue
-  /** Returns the probability of a rare path at this time. */
+  /** Returns the current probability that `rarely` returns true for this name. */
   rateOf(name: string): number
 }
 
@@ -18,7 +18,7 @@ export interface VaryingEnv extends Env {
 const isValue = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
 
-/** Real environments have no settings. */
+/** Returns the run's settings; undefined in a real environment. */
 function settingsOf(env: object, caller: string, name: string): SettingsOfRun | undefined {
   if (typeof name !== 'string' || name === '')
     throw new TypeError(`${caller}: ${JSON.stringify(name)} is not a name; expected a text such as "batch"`)

@@ -40,7 +40,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   /** The start of the incarnation by the monotonic clock of the node. */
   private readonly startedAt: Micros
   private readonly streams = new Map<string, RandomStream>()
-  /** Each process has its own lists, because it may sort them. */
+  /** The node ids by role. Each process gets its own arrays, because it may sort them. */
   private readonly roles = new Map<string, readonly NodeId[]>()
   private remains: Remains | undefined
 
@@ -244,7 +244,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   move(): void {
     this.guard()
     this.node.moves++
-    // Keep-alive probes of idle connections may get another answer now.
+    // Keep-alive probes of idle connections may get another response now.
     this.node.troubles++
   }
 
@@ -320,12 +320,12 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     if (this.world.turn.node?.env !== this) this.refuse()
   }
 
-  /** Lets checks read clocks as well, because reading changes nothing. */
+  /** Like `mayAct`, but also lets checks read the clock, because reading changes nothing. */
   private guardClock(): void {
     if (this.world.turn.node?.env !== this && !this.world.turn.watched) this.mayAct()
   }
 
-  /** Does the same as `guard`, but returns false if the process keeps catching the error. See `Remains`. */
+  /** Like `guard`, but returns false instead of throwing if a crashed process keeps catching the error. See `Remains`. */
   mayAct(): boolean {
     const { turn } = this.world
     if (turn.node?.env === this) return true
@@ -333,7 +333,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     return false
   }
 
-  /** Does the same as `mayAct`, but returns false at once to a handler that has crashed: waiting stops it better than an error. */
+  /** Like `mayAct`, but returns false at once after a crash: a promise that never settles stops a handler better than an error. */
   private mayWait(): boolean {
     return !(this.hasEnded() && this.world.turn.node !== null) && this.mayAct()
   }

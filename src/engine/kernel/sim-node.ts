@@ -19,13 +19,13 @@ export interface Timer {
   queued: Micros
 }
 
-/** An event that waits until its node continues. */
+/** An event that waits while its node is paused or busy. */
 export interface ParkedEvent {
   readonly kind: number
   readonly peer: number
   readonly cause: number
   readonly payload: unknown
-  /** For a timer: its sequence number at that time. Another number means that the timer was set again. */
+  /** A timer's sequence number when the event began to wait. If the number has changed since, the timer was reset. */
   readonly sequence: number
 }
 
@@ -49,7 +49,7 @@ export interface OperatorCommand {
  */
 export type Wake = () => boolean
 
-/** A planned crash after this number of further effects. */
+/** A countdown to a crash: `left` is the number of remaining sends, writes and flushes. */
 export interface Fuse {
   left: number
   readonly burnt: () => void
@@ -64,7 +64,7 @@ export interface OwnEnv {
   readonly host: HostHooks | null
 }
 
-/** Returns the answer of a machine whose process is down. */
+/** Returns the response of a machine whose process is down. */
 type WhileDown = (message: unknown, from: NodeId) => unknown
 
 interface Condition {
@@ -84,34 +84,34 @@ export class SimNode {
   up = false
   /** Whether the node may be paused, busy, or have waiting events. If false, these need not be checked. */
   hindered = false
-  /** The active pauses. Each is called for every event that has to wait. */
+  /** The active pauses. Each is called forevery event that has to wait. */
   pauses: (() => void)[] = []
-  /** The last pause of its process that has ended. */
+  /** The most recent completed pause of the node's process. */
   lastPause: { readonly from: Micros; readonly until: Micros } | undefined
   /** The end of the current event on a slow disk or node. Until then the node handles no other event. */
   busyUntil: Micros = 0
-  /** The record of the event that keeps the node busy. */
+  /** The trace id of the event that keeps the node busy. */
   busyWith = NONE
-  /** Time that the current event has taken so far. Its further effects are delayed by this amount. */
+  /** Time that the current event has taken so far. Its later effects are delayed by this amount. */
   elapsed: Micros = 0
   /** The additional time for each event on a slow node. */
   slowness: Micros = 0
   fuses: Fuse[] = []
-  /** The incarnation that crashed between two effects, and the time until which its earlier effects still leave the node. */
+  /** The incarnation that crashed in the middle of a handler, and the time until which its earlier messages still leave the node. */
   lastWords: { readonly incarnation: number; readonly until: Micros } | null = null
   /** The time and reason of the last stop: a fault, or the error that ended the process. */
   stopped: { readonly at: Micros; readonly why: string } | null = null
-  /** The node to which it last sent a message. */
+  /** The index of the receiver of this node's last message. */
   contacted = NONE
   /** Whether the last call of `invoke` has returned a value, or has returned although no other handler could end the operation. */
   ignoredResult = false
   /** Holds the stack of the first message that `invoke` sent. */
   firstRequest: Error | undefined
-  /** The stacks of the last calls that need a handler of this node, if `placesOfCalls` is set. */
+  /** The stacks of the last `send` to this node and its last `setTimer`, for errors about missing handlers. Requires `placesOfCalls`. */
   readonly callers: { receive?: Error; timeout?: Error } = {}
   /** The reason why the process stopped at its own request, if it did. */
   exitReason: string | null = null
-  /** Returns the machine's answers while its process is down, if the process has exited and the machine is running. */
+  /** Returns the machine's responses while its process is down, if the process has exited and the machine is running. */
   whileDown: WhileDown | null = null
   timers = new Map<string, Timer>()
   /** The events that arrived while the node was paused or busy, in order. */
@@ -132,7 +132,7 @@ export class SimNode {
   withdrawn = false
   /** The active faults that programs notice when they use the network. */
   private readonly conditions = new Set<Condition>()
-  /** Its second instance, if a fault of the plan starts one. */
+  /** The node's second instance, if the plan has a `twins` fault for it. */
   twin: SimNode | null = null
   /** Resources of the host that this node's processes share. They are released at the end of the run. */
   readonly belongings = new Map<string, Belonging>()
@@ -158,7 +158,7 @@ export class SimNode {
     return () => void this.conditions.delete(condition)
   }
 
-  /** Returns the value of an active fault of this kind, which a program now notices. */
+  /** Returns the value of an active fault of this kind, and counts the fault as effective. */
   suffers(kind: string): unknown {
     const found = [...this.conditions].find((one) => one.kind === kind)
     found?.felt()
@@ -221,6 +221,6 @@ export interface WorldListener {
   queued?(arrival: number): void
   /** Called when a request stops waiting. It came with the event `arrival`, and was processed or rejected in the event `turn`. */
   unqueued?(arrival: number, turn: number, refused: boolean): void
-  /** Called when a handler of this node, or without a node the story, did something that the seed does not decide. */
+  /** Called when a handler of this node did something nondeterministic. `node` is undefined if a story (scripted test) did it. */
   nondeterministic?(node: NodeId | undefined, sentence: string): void
 }

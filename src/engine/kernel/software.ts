@@ -14,7 +14,7 @@ export class Software {
 
   choose(node: NodeId, available: readonly string[]): string {
     const wanted = this.recorded?.[node]
-    // Plans of earlier releases contain no versions. They used the last one.
+    // Plans from earlier releases record no versions. Those releases used the last entry of `available`.
     const found =
       wanted === undefined
         ? available.at(this.recorded === undefined ? 0 : -1)!

@@ -1,8 +1,8 @@
-/** A place at which a program receives a TCP write in two parts. */
+/** A stream offset at which a TCP write reaches the receiving program in two parts. */
 export interface Split {
-  /** Such as `n1>n2`. */
+  /** The directed link, such as `n1>n2`. */
   readonly link: string
-  /** The number of bytes that all connections have sent over the link before this place. */
+  /** The number of bytes that all connections have sent over the link before the split. */
   readonly after: number
 }
 
@@ -12,11 +12,11 @@ export const WITHOUT_SPLITS = 'to look for other bugs, add network: { splitWrite
 const CUT = 16
 
 /**
- * Decides where TCP writes are split. If a plan lists its splits, the seed still cuts segments, and the receiving machine joins the unlisted ones. So the
- * removal of a split changes no latency, and a failure that goes away with it has needed it.
+ * Decides where TCP writes are split. If a plan lists its splits, segments are still cut at random, and the receiver rejoins the unlisted
+ * ones. Removing a split therefore changes no latency: if the failure disappears, it depended on that split.
  */
 export class Splits {
-  /** The splits that the seed has decided. */
+  /** The splits that were chosen at random, rather than by the plan. */
   readonly drawn: Split[] = []
   private readonly sent = new Map<string, number>()
 
@@ -25,7 +25,7 @@ export class Splits {
     private readonly planned?: readonly Split[],
   ) {}
 
-  /** Returns how many of `most` bytes the next segment of a link has, and whether its receiver waits for the rest. */
+  /** Returns the length of a link's next segment, up to `most` bytes, and whether the receiver waits for the rest. */
   next(link: string, most: number, random: () => number): { length: number; isJoined: boolean } {
     if (!this.isOn) return { length: most, isJoined: false }
     const before = this.sent.get(link) ?? 0

@@ -11,12 +11,12 @@ export const MOST_STEPS = 2_000_000_000
 
 /** The steps that an effect costs, such as a message or a log line. A loop that only sends messages reaches `limits.pending` first. */
 export const EFFECT = 1_000
-/** The part of the limit, at its end, in which each step is examined to find the loop. */
+/** The final fraction of the step limit, during which stacks are recorded to locate the infinite loop. */
 const EXAMINED = 0.01
 
 /**
- * Shows another thread whether this one is blocked by code whose steps are not counted. The first number counts events. The second is the seed plus
- * 1 while a world runs, and else 0. A tool that watches the thread stores shared memory under this symbol.
+ * Returns the heartbeat from which a watchdog thread detects that uninstrumented code blocks this thread. The first number counts events.
+ * The second is the seed plus 1 while a world runs, and otherwise 0. The watchdog stores shared memory under this symbol.
  */
 const pulseOfThread = (): Float64Array =>
   (Reflect.get(globalThis, Symbol.for('seedbed.pulse')) as Float64Array | undefined) ?? new Float64Array(2)
@@ -52,7 +52,8 @@ export class StepLimit implements Steps {
   private examined: Map<number, readonly string[]> | undefined
 
   /**
-   * @param endless - reports the error, and stops the node. It ignores a node that has crashed during its event: that gets no real answers, so its loop is not a mistake
+   * @param endless - reports the error, and stops the node. It ignores a node that has crashed during the event, because its `env` calls no
+   * longer work, so its loop is not a bug
    * @param acting - returns the node whose code is running
    */
   constructor(
@@ -99,7 +100,7 @@ export class StepLimit implements Steps {
   stop(frames: readonly string[]): never {
     const node = this.acting()
     this.hasStopped = true
-    // A light watch does not know which node has started a promise. The run is repeated with a close watch.
+    // A light guard does not know which node created a promise, so the run is repeated with a close guard.
     if (node === undefined) watchedLightly()?.suspect()
     else this.endless(node, new EndlessError(this.limit, frames))
     throw CRASH_SIGNAL

@@ -1,7 +1,7 @@
-/** A step of an asynchronous storage call is a timer. Its trace event has a label, such as `put("term", 6) completes`, after this prefix. */
+/** The prefix of trace labels such as `put("term", 6) completes`. Each stage of an asynchronous storage call is simulated by a timer with such a label. */
 export const STORAGE_EVENT = 'storage: '
 
-/** Returns the label in the payload of a timer event; undefined for a timer of the user. */
+/** Extracts the storage call's label from a timer event's payload; undefined for the user's own timers. */
 export const storageLabelOf = (payload: unknown): string | undefined =>
   typeof payload === 'string' && payload.startsWith(STORAGE_EVENT)
     ? payload.slice(STORAGE_EVENT.length)
@@ -11,5 +11,5 @@ export const storageLabelOf = (payload: unknown): string | undefined =>
 export const timerNameOf = (payload: unknown): string =>
   storageLabelOf(payload)?.replace(/\(.*\)/s, '()') ?? String(payload)
 
-/** The name of the rare path on which a storage call takes up to half a second. */
+/** The name of the `rarely` path on which a storage call takes up to half a second. */
 export const STORAGE_STALLS = 'storage stalls'

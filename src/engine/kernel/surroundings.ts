@@ -10,7 +10,7 @@ import type { Timers } from './timers.js'
 import type { Traffic } from './traffic.js'
 import type { Turn } from './turn.js'
 
-/** The parts of a world that a node uses. */
+/** The members of `World` that a node's environment uses. */
 export interface Surroundings {
   readonly streams: RandomStreams
   readonly turn: Turn
@@ -31,7 +31,7 @@ export interface Surroundings {
   exit(node: SimNode, reason: string): void
   /** Ends the process like `exit`, but the machine keeps running, so everything written to the disk stays. */
   leave(node: SimNode, reason: string): void
-  /** Calls code of a node's machine. This is not an event of the node's process. */
+  /** Runs code of a node's simulated operating system. This is not an event of the node's process. */
   actInBackground(node: SimNode, act: () => void): void
   /** Stops and starts another node, as a deployment does. */
   withdraw(node: SimNode, grace: Micros): void

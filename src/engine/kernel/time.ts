@@ -47,7 +47,7 @@ export function minutes(count: number): number {
  * @internal
  */
 export class NodeClock {
-  /** The most by which several drifts together change the rate. */
+  /** The maximum deviation of the clock rate from 1 when several drifts overlap. */
   mostDrift = Infinity
   private anchor: Micros = 0
   private localAtAnchor: Micros = 0
@@ -106,7 +106,7 @@ export class NodeClock {
     this.localAtAnchor = this.local(now)
     this.anchor = now
     const rate = this.drifts.reduce((product, one) => product * one, 1)
-    // A single drift beyond the bound has been requested on purpose.
+    // A single drift beyond `mostDrift` was requested explicitly, so it is not clamped.
     const most = Math.max(this.mostDrift, ...this.drifts.map((one) => Math.abs(one - 1)))
     this.rate = this.drifts.length > 1 ? Math.min(Math.max(rate, 1 - most), 1 + most) : rate
   }

@@ -9,9 +9,9 @@ import type { Turn } from './turn.js'
 export class Timers {
   /** Called when a process begins to wait. */
   onSet: ((node: SimNode, delay: Micros) => void) | undefined
-  /** Gets the names of all timers that are set, if a story needs them. */
+  /** Collects the names of all timers that are set, if a story (scripted test) needs them. */
   names: Set<string> | undefined
-  /** The time at which all faults end. It is unknown during a story. */
+  /** The time at which all faults end; Infinity while a story (scripted test) is running. */
   faultsEnd: Micros = Infinity
 
   constructor(

@@ -10,7 +10,7 @@ import { DROPPED, type Carrier, type Transport } from './transport.js'
 import type { Turn } from './turn.js'
 import { Twins } from './twins.js'
 
-/** A message that leaves its node after the duration of the effects before it. */
+/** An outgoing message that is delayed, because the sender's current event takes virtual time. */
 export interface Departure {
   readonly message: unknown
   readonly hash: number
@@ -82,7 +82,7 @@ export class Traffic implements Carrier {
     const sender = nodes[from]
     const receiver = nodes[to]
     const receivers = this.twins.receivers(sender, receiver)
-    // The link to the first instance uses one random number for each message, so that a twin does not change its later messages.
+    // Consume the link's random number even if only the twin gets the message, so that the latencies of later messages do not change.
     if (!receivers.includes(receiver) && from !== to) this.transport.skip?.(from, to)
     if (this.listener.sent !== undefined) this.notifySent(from, to, message)
     for (const { index } of receivers)

@@ -11,15 +11,15 @@ export interface Transport {
   attach(carrier: Carrier): void
   /** Returns the time of arrival (microseconds), DROPPED or KEPT. `sent` identifies the event of the sending. */
   route(from: number, to: number, message: unknown, now: Micros, sent: number): Micros
-  /** Returns the time of arrival of a node's message to itself that has a latency. It is never lost. */
+  /** Returns the arrival time of a message that a node sends to itself with network latency. Such a message is never lost. */
   $routeToItself?(node: number, now: Micros): Micros
-  /** Counts a message on a link on which it is not sent, because only the twin of the receiver gets it. */
+  /** Advances a link's message count without sending, because only the receiver's twin gets the message. */
   skip?(from: number, to: number): void
   /** Returns whether a message that has now reached the end of its link may be delivered. */
   admits(from: number, to: number): boolean
   /** Returns whether a fault may lose messages that are sent now. Default: false. */
   impedes?(from: number, to: number): boolean
-  /** The reason why the last message was not routed or not admitted, for people. */
+  /** A human-readable reason why the last message was not routed or not admitted. */
   readonly reason: string
 }
 

@@ -4,32 +4,32 @@ import { DiskFullError } from './disk.js'
 import { seal } from './seal.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 
-/** The count of the steps of the current event. */
+/** Counts the steps (such as loop iterations) of the current event, to detect infinite loops. */
 export interface Steps {
-  /** The count and the limit of the steps of an event. */
+  /** The maximum number of steps per event. */
   readonly limit: number
   /** The number of effects of the event. */
   effects: number
   /** Whether the handler of the event has been stopped. */
   readonly hasStopped: boolean
-  /** Shows that the world of this seed has the thread, or with undefined that it has released it. */
+  /** Tells the watchdog thread which seed is running, or with undefined that none is. */
   occupy(seed: number | undefined): void
-  /** Begins the count of an event. */
+  /** Resets the step count for a new event. */
   begin(): void
-  /** Gives JavaScript more steps, or stops it. `offset` is the place of its loop or function. */
+  /** Grants instrumented code more steps, or stops it. `offset` is the source position of its loop or function. */
   refill(offset: number): void
-  /** Stops the handler. Each further step of the event throws again, so the handler cannot catch the error and go on. */
+  /** Stops the handler. Each later step of the event throws again, so the handler cannot catch the error and continue. */
   stop(frames: readonly string[]): never
 }
 
 /** A call of `env` that has ended with an error. */
 export interface Refusal {
-  /** The attempt, such as `writes log`. */
+  /** A description of the failed call, such as `writes log`. */
   readonly attempt: string
   readonly reason: string
 }
 
-/** The event in progress: its node, and the record of its beginning, which is the cause of all its effects. */
+/** The event in progress: its node, and its trace id, which is the cause of all its effects. */
 export class Turn {
   /** The node of the event. */
   node: SimNode | null = null
@@ -41,19 +41,19 @@ export class Turn {
   unsettled = false
   /** Whether a check is reading the nodes. It may read their clocks, but must not make them act. */
   watched = false
-  /** A number that has grown whenever something has happened. */
+  /** A counter that increases with each event and effect. */
   progress = 0
-  /** The error that was last reported before it was thrown. */
+  /** The last error that `mistake` has reported, so that it is not reported again when it is caught. */
   reported: Error | null = null
-  /** Called from the code that sends or writes. */
+  /** Called synchronously when a process sends or writes. */
   onOutput: ((kind: 'send' | 'write') => void) | undefined
-  /** Called from the code that uses a persisted store, whose events come later. */
+  /** Called synchronously when a program calls a persisted store. The store's events come later. */
   onStorageCall: ((describe: () => string, isWrite: boolean) => void) | undefined
   /** Called when a process sets a timer, if a report needs its line. */
   onTimer: ((name: string, micros: number) => void) | undefined
   /** Called when a process gets an error from its environment, which it may catch. */
   onRefusal: ((refusal: Refusal) => void) | undefined
-  /** Freezes a value that leaves a process, and returns its hash. A lean run replaces it. */
+  /** Freezes a value that leaves a process, and returns its hash. The option `seals: false` replaces it by a no-op. */
   seal = seal
 
   constructor(
@@ -80,7 +80,7 @@ export class Turn {
 
   /** Records the beginning of an event, which becomes the cause of what follows. */
   begin(kind: EventKind, node: number, from: number, cause: number, hash: number, payload: unknown): void {
-    // The time limit of a call that has been answered wakes no code.
+    // A wake event may be the timeout of a call that already has its reply, which is no progress.
     if (kind !== EventKind.wake) this.progress++
     this.kind = kind
     this.from = from
@@ -116,7 +116,7 @@ export class Turn {
     return error
   }
 
-  /** Does the same as `seal`, for a value that a process sends, writes or reports. */
+  /** Like `seal`, for a value that a process sends, writes or reports. */
   sealFor(verb: string, object: string, value: unknown): number {
     try {
       return this.seal(value)

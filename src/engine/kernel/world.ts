@@ -41,8 +41,8 @@ export interface WorldOptions {
   readonly listener?: WorldListener
   readonly limits?: Partial<Limits>
   /**
-   * How handlers are kept from functions that the seed does not decide (`Math.random`, clocks, real timers). A light watch reports nothing:
-   * `guard.suspected` says whether a close watch is needed. Default: close.
+   * The mode of the determinism guard, which keeps handlers from `Math.random`, clocks and real timers. A light guard reports nothing:
+   * `guard.suspected` says whether a close guard is needed. Default: close.
    */
   readonly watch?: Watch
   /** Whether to drop the console output of handlers and checks. Default: false. */
@@ -93,7 +93,7 @@ export class World implements Surroundings, Batch {
   private readonly budget: Budget
   private readonly dispatcher: Dispatcher
   private readonly $stacks: boolean
-  /** The host's limit for stack traces, while this world has the thread. */
+  /** The original `Error.stackTraceLimit`, saved while this world runs without stack traces. */
   private $hostFrames: number | undefined
   private stopped = false
   private stray: { readonly error: unknown } | undefined
@@ -221,7 +221,7 @@ export class World implements Surroundings, Batch {
     if (!this.stopped && this.now < until && !isDone?.()) this.scheduler.now = until
   }
 
-  /** Runs the plain loop. Returns true when promises must settle before it continues. */
+  /** Handles events synchronously. Returns true when promises must settle before the loop can continue. */
   private spin(until: Micros, isDone: (() => boolean) | undefined): boolean {
     const { scheduler, dispatcher, budget, turn } = this
     this.onRest?.()
@@ -235,7 +235,7 @@ export class World implements Surroundings, Batch {
     return false
   }
 
-  /** Called when the host starts a batch of turns for this world. */
+  /** Called at the start of each batch of macrotasks in which this world runs. */
   begins(): void {
     letAct(this.turn)
     this.turn.steps.occupy(this.streams.seed)
@@ -306,7 +306,7 @@ export class World implements Surroundings, Batch {
     })
   }
 
-  /** Stops a node's process as a deployment does, and keeps it down until `launch` is called. */
+  /** Pauses a node for `time`, as if its machine were suspended. */
   suspend(node: SimNode, time: Micros): void {
     this.schedule(this.now, () => {
       const resume = this.lifecycle.pause(node, () => undefined)
@@ -314,6 +314,7 @@ export class World implements Surroundings, Batch {
     })
   }
 
+  /** Stops a node's process as a deployment does, and keeps it down until `launch` is called. */
   withdraw(node: SimNode, grace: Micros): void {
     // A deployment runs on another node, whose event has to end first.
     this.schedule(this.now, () => {
@@ -366,9 +367,12 @@ export class World implements Surroundings, Batch {
     return this.lifecycle.burnFuses(node)
   }
 
-  /** Without a watch, a callback may run after its event. `run` then throws its error, because no node is known. */
+  /**
+   * Handles an uncaught error of a callback or promise. Without a guard, a callback may run after its event; no node is then known, so `run`
+   * throws the error.
+   */
   private escaped(error: unknown, promise?: Promise<unknown>): void {
-    // A watch knows the promises of handlers, so this one is from a check.
+    // An active guard handles the promises of handlers itself, so this promise must come from a check.
     const node = promise !== undefined && this.watch !== 'none' ? null : this.turn.node
     const host = node?.env?.host
     if (promise !== undefined && host?.uncaught !== undefined)

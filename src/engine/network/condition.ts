@@ -1,6 +1,6 @@
 import type { Latency } from './sampler.js'
 
-/** The kinds of trouble that a link can have. Rates are probabilities for each message; times are in ms. @public */
+/** An impairment of a link. Rates are probabilities for each message; times are in ms. @public */
 export type Trouble =
   /** All messages are lost. */
   | { readonly kind: 'cut' }
@@ -17,9 +17,9 @@ export type Trouble =
     }
   /** Messages take this much longer. */
   | { readonly kind: 'latency'; readonly extra: Latency }
-  /** Messages queue for a line with this capacity. */
+  /** Messages queue up, because the link has this limited bandwidth. */
   | { readonly kind: 'bandwidth'; readonly bytesPerSecond: number }
-  /** Messages wait at the link until the trouble has ended, and then arrive. */
+  /** Messages wait at the link until the impairment has ended, and then arrive. */
   | { readonly kind: 'clog' }
   /** Messages are damaged. A network with checksums discards them. */
   | { readonly kind: 'corrupt'; readonly rate: number }
@@ -30,7 +30,7 @@ export type Trouble =
   /** Messages that match the rule are treated as it says. */
   | { readonly kind: 'rule'; readonly rule: PacketRule }
 
-/** A trouble that is in effect, and the number of messages that it has affected. @public */
+/** An active link impairment, and the number of messages that it has affected. @public */
 export interface Condition {
   readonly trouble: Trouble
   touched: number
@@ -83,7 +83,7 @@ export function cutsOf(groups: readonly (readonly string[])[], oneWay = false): 
   return from.flatMap((a) => to.filter((b) => !spares(a, b)).map((b): Cut => [a, b]))
 }
 
-/** Returns the senders and the receivers of the links that a partition may cut, and a test for the links that stay whole. */
+/** Returns the senders and receivers of the links that a partition may cut, and a predicate for the links that stay intact. */
 export function endsOfPartition(
   groups: readonly (readonly string[])[],
   oneWay = false,

@@ -9,7 +9,7 @@ import {
 import { type Link, LinkDelays } from './link.js'
 import { waitingsOf, type Delay, type Loss, type Schedule, type Waiting } from './schedule.js'
 
-/** The decisions of a plan about the arrival of messages. @public */
+/** The parts of a plan that control message latencies, delays and losses. @public */
 export interface NetworkDecisions {
   /** Whether every latency is the median of its model (its quantile at 0.5), unless it is overridden. */
   readonly calm?: boolean | undefined
@@ -30,7 +30,7 @@ export interface MessageDecisions {
   readonly delays: readonly Delay[]
 }
 
-/** Provides the decisions of a plan for each link. */
+/** Applies a plan's latencies, delays and losses to each link. */
 export class Decided {
   /** The delays and losses of messages that have not been sent, by link. */
   private readonly single = new Map<string, Map<number, Micros>>()

@@ -20,11 +20,11 @@ const RECENT_LIMIT = 16
 interface Copy {
   readonly message: unknown
   readonly delay: Micros
-  /** The condition that made the copy. */
+  /** The link fault that duplicated or replayed the message. */
   readonly condition: Condition
 }
 
-/** Decides the fate of one message on a link that has conditions. All decisions are made when the message is sent. */
+/** Decides whether one message on an impaired link is lost, delayed, duplicated or damaged. All decisions are made when it is sent. */
 export class Journey {
   message: unknown
   delay: Micros
@@ -144,7 +144,7 @@ export class Journey {
     if (link.recent.length > RECENT_LIMIT) link.recent.shift()
   }
 
-  /** Returns whether the rule has decided about the message, so that later rules are skipped. */
+  /** Applies a packet rule. Returns whether it matched, so that later rules are skipped. */
   private follow(condition: Condition, rule: PacketRule): boolean {
     const { link } = this
     if (!matches(rule, link.from, link.to, this.message)) return false

@@ -13,15 +13,15 @@ interface HeldMessage {
 
 /** One direction between two nodes: its random streams, its conditions, and the messages that wait at it. */
 export class Link {
-  /** The number of messages sent on this link. It identifies the next decisions. */
+  /** The number of messages sent on this link. It indexes the random numbers for the next message. */
   messages = 0
   readonly conditions: Condition[] = []
-  /** Whether each message needs a closer check. A healthy link checks only this field. */
+  /** Whether the link has active faults or planned delays. The fast path of a healthy link reads only this field. */
   troubled: boolean
   readonly held: HeldMessage[] = []
   /** The latest arrival so far, for FIFO links. */
   lastArrival: Micros = 0
-  /** The time at which the line is free again, for limited bandwidth. */
+  /** The time at which a link with limited bandwidth has transmitted all queued messages. */
   lineFree: Micros = 0
   /** Recent messages, for a sender that replays them. */
   readonly recent: unknown[] = []
@@ -89,7 +89,7 @@ export class Link {
     return true
   }
 
-  /** Clears the queue for a line whose bandwidth is no longer limited, unless another trouble has the same limit. */
+  /** Clears the transmission queue when a bandwidth limit ends, unless another limit is at least as strict. */
   private widen(bytesPerSecond: number): void {
     const narrow = this.conditions.some(
       ({ trouble }) => trouble.kind === 'bandwidth' && trouble.bytesPerSecond <= bytesPerSecond,
@@ -127,7 +127,7 @@ export class LinkDelays {
    * @param single - delays of single messages by their number. Each is removed when its message is sent
    * @param lost - the numbers of lost messages. Each is removed when its message is sent
    * @param waiting - returns the delays of all other messages, if there is a schedule
-   * @param period - the time during which they apply. The network is fair during a story, and once faults have ended
+   * @param period - the time during which delays and losses apply. They do not apply during a story, or after faults have ended
    */
   constructor(
     private readonly single: Map<number, Micros> | undefined,

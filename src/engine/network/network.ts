@@ -26,21 +26,21 @@ export interface NetworkOptions {
   readonly fifo?: boolean
   /** Whether damaged messages are recognised and discarded. Default: true. */
   readonly checksums?: boolean
-  /** The most bytes in a message of a process, as JSON. A larger one is lost, as it is with `seedbed/real` above 16 MiB. Default: no limit. */
+  /** The maximum size of a process's message as JSON, bytes. A larger message is lost, as it is with `seedbed/real` above 16 MiB. Default: no limit. */
   readonly maxMessageBytes?: number
-  /** Whether a TCP write of a program sometimes arrives in two parts. One of more than 16 kB always may. Default: true. */
+  /** Whether a program's TCP write sometimes arrives in two parts. A write of more than 16 kB may always be split. Default: true. */
   readonly splitWrites?: boolean
   /**
-   * Converts a Buffer to a text or plain data for reports. The Buffer has one datagram, or the data that a program has written to a connection in one event.
+   * Converts a Buffer to a string or plain data for reports. The Buffer has one datagram, or the data that a program has written to a connection in one event.
    * Default, and for the result undefined: JSON and MessagePack are decoded.
    */
   readonly decode?: (bytes: any) => unknown
 }
 
-/** Kinds of trouble that never lose a message. */
+/** The link impairments that never lose a message. */
 const HARMLESS: ReadonlySet<Trouble['kind']> = new Set(['latency', 'duplicate', 'reorder', 'replay'])
 
-/** The largest number of nodes for which the table of links has a place for each pair. A larger one holds only the links in use. */
+/** The maximum number of nodes for which the link table is preallocated. With more nodes, it is a sparse array of the links in use. */
 const MOST_IN_FULL_TABLE = 256
 
 /**
@@ -50,11 +50,11 @@ const MOST_IN_FULL_TABLE = 256
  *   on that link.
  * - A cut is checked twice. A message sent during a cut is lost, even if the cut heals before the time of arrival. A message in transit at
  *   the beginning of a cut is lost if the cut still exists at the time of arrival.
- * - A clogged link keeps messages and delivers them after its release, each after its own latency. They keep waiting while another trouble
+ * - A clogged link keeps messages and delivers them after its release, each after its own latency. They keep waiting while another impairment
  *   clogs the link.
  * - Each copy of a duplicated message has its own latency. The copies arrive only if the message arrives: a cut or a clogged link stops all
  *   of them.
- * - On FIFO links, a delay ends with the trouble that causes it, because it would hold up all later messages: messages in transit then arrive
+ * - On FIFO links, a delay ends with the impairment that causes it, because it would hold up all later messages: messages in transit then arrive
  *   within the longest latency of the link. On other links they arrive at the planned time.
  * - On FIFO links a message arrives after all earlier messages, including copies and released messages. The exceptions are messages that
  *   `reorder` delays and messages that a rule holds: later messages may overtake them.
@@ -65,7 +65,7 @@ const MOST_IN_FULL_TABLE = 256
 export class Network implements Transport {
   reason = ''
   private carrier!: Carrier
-  /** The links in rows: first those from the first node, then those from the second… */
+  /** The links in row-major order: the index is `from * size + to`. */
   private links: (Link | undefined)[] = []
   /** The positions in `links` that are in use. */
   private readonly used: number[] = []
@@ -80,7 +80,7 @@ export class Network implements Transport {
   private conditions = 0
   private readonly indexes = new Map<string, number>()
   private readonly decided: Decided
-  /** The requested types of which no message has been sent yet. */
+  /** The message types that were passed to `await` and have not been sent yet. */
   private readonly awaited = new Set<unknown>()
 
   constructor(
@@ -193,7 +193,7 @@ export class Network implements Transport {
     return positions
   }
 
-  /** Returns the used links of an area, in the order of its nodes. */
+  /** Returns the links in a selection that have carried messages, in the order of the selection's nodes. */
   private usedIn(area: Area): Link[] {
     if (area.from.size * area.to.size <= this.used.length) return this.usedInSmall(area)
     const found: [rank: number, link: Link][] = []
@@ -206,7 +206,7 @@ export class Network implements Transport {
     return found.sort(([one], [other]) => one - other).map(([, link]) => link)
   }
 
-  /** Does the same for an area with fewer links than are in use. */
+  /** Implements `usedIn` for a selection with fewer links than are in use. */
   private usedInSmall(area: Area): Link[] {
     const found: Link[] = []
     for (const from of area.from.keys()) {
@@ -227,14 +227,14 @@ export class Network implements Transport {
     if (link !== undefined) this.resume(link, condition)
   }
 
-  /** Lets the messages of a link go on after a condition has ended. */
+  /** Lets the messages of a link continue after a condition has ended. */
   private resume(link: Link, condition: Condition): void {
     this.release(link, condition)
     if (this.fifo && mayDelay(condition)) this.reopen(link)
   }
 
   /**
-   * Called when faults have ended for good. Messages that would arrive after `end` now arrive within the longest latency of their link,
+   * Called when faults have ended permanently. Messages that would arrive after `end` now arrive within the longest latency of their link,
    * counted from now.
    *
    * @param end - ms
@@ -252,7 +252,7 @@ export class Network implements Transport {
   }
 
   /**
-   * Limits the delay of messages on a FIFO link after a trouble has ended, so that they hold up later messages no longer than others do.
+   * Limits the delay of messages on a FIFO link after an impairment has ended, so that they hold up later messages no longer than others do.
    */
   private reopen(link: Link): void {
     const { carrier } = this
@@ -301,7 +301,7 @@ export class Network implements Transport {
     for (const type of types) this.awaited.add(type)
   }
 
-  /** The requested types of which no message has been sent. */
+  /** The message types that were passed to `await` and have not been sent. */
   get unsent(): readonly string[] {
     return [...this.awaited] as string[]
   }
@@ -311,7 +311,7 @@ export class Network implements Transport {
     return this.decided.unused
   }
 
-  /** Returns all decisions about the messages sent so far. */
+  /** Returns the random latencies and delays of all messages sent so far. */
   decisions(): MessageDecisions {
     return this.decided.messageDecisions(
       this.used.toSorted((a, b) => a - b).map((place) => this.links[place]!),

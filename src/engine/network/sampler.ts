@@ -23,7 +23,7 @@ export function longestOf(sampler: Sampler): Micros {
 
 const samplers = new WeakMap<Latency, Sampler>()
 
-/** Returns the sampler for the model of a trouble. It is created once for each model, not for each message. */
+/** Returns a cached sampler for a latency fault's distribution, so that it is not created for each message. */
 export function keptSamplerOf(latency: Latency): Sampler {
   let sampler = samplers.get(latency)
   if (sampler === undefined) samplers.set(latency, (sampler = samplerOf(latency)))

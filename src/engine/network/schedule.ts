@@ -29,10 +29,10 @@ export interface Loss {
 export type Schedule =
   | {
       readonly kind: 'pct'
-      /** ms */
+      /** The maximum delay, ms. */
       readonly window: number
       readonly depth: number
-      /** The time over which the changes of priority are spread, ms. Default: as long as faults strike. */
+      /** The time over which the priority changes are spread, ms. Default: until fault injection ends. */
       readonly until?: number
     }
   | { readonly kind: 'pos'; /** ms */ readonly window: number }
@@ -67,16 +67,16 @@ export function waitingsOf(
 }
 
 /**
- * The times at which links change to the lowest priority. For each time, every link draws a lot, and the highest lot wins. The result for a link
- * therefore does not depend on which others are used.
+ * The priority change points of PCT, at which a link drops to the lowest priority. For each point, every link draws a random number, and the
+ * highest wins. The result for a link therefore does not depend on which other links are used.
  *
  * Links draw only until one has beaten the link in question. In a large cluster, most of them never draw.
  */
 class Falls {
   private readonly changes: { readonly time: Micros; highest: number; winner: string }[]
-  /** The links that have not drawn, in a fixed order. */
+  /** The links that have not drawn their random numbers yet, in a fixed order. */
   private readonly others: Iterator<string, undefined>
-  /** The links that have drawn before their turn. */
+  /** The links that have drawn out of order, because `timeOf` was called for them. */
   private readonly early = new Set<string>()
 
   constructor(
@@ -91,7 +91,7 @@ class Falls {
     this.others = linksBetween(nodes)
   }
 
-  /** Returns the first time at which a link changes; Infinity if it never does. Call it once for each link. */
+  /** Returns the first time at which a link drops to the lowest priority; Infinity if it never does. Call it once for each link. */
   timeOf(link: string): Micros {
     const { changes } = this
     if (changes.length === 0) return Infinity
@@ -106,7 +106,7 @@ class Falls {
     return Math.min(...changes.filter(leads).map(({ time }) => time))
   }
 
-  /** Draws the lots of a link. Doing so again changes nothing. */
+  /** Draws a link's random number for each change point. It is idempotent. */
   private draw(link: string): void {
     const lots = this.streams.once(`schedule/pct/${link}/lots`)
     for (const change of this.changes) {

@@ -4,12 +4,12 @@ type Conditions = readonly Condition[]
 
 const NONE: Conditions = []
 
-/** A condition of all links from some nodes to some others. The maps lead from the index of a node to its position in the fault. */
+/** A selection of links, from some nodes to some others, with their condition. The maps lead from a node's index to its position in the fault. */
 export interface Area {
   readonly from: ReadonlyMap<number, number>
   readonly to: ReadonlyMap<number, number>
   readonly condition: Condition
-  /** Returns whether the link between two of its nodes, given by index, lacks the condition. */
+  /** Returns whether the link between two nodes, given by index, is exempt from the condition. */
   readonly spares?: ((from: number, to: number) => boolean) | undefined
 }
 
@@ -35,7 +35,7 @@ export class UnusedLinks {
     this.areas.add(area)
   }
 
-  /** Removes the condition of an area. Returns whether it was in force. */
+  /** Removes the condition from a selection of links. Returns whether it was active. */
   removeArea(area: Area): boolean {
     return this.areas.delete(area)
   }

@@ -53,28 +53,28 @@ export interface PendingWrite {
   readonly removed: FileContents | null
   /** The position of the write in its file. */
   at: number
-  /** The time from which it survives a crash, microseconds; Infinity before a flush has begun. */
+  /** The time from which the write survives a crash, microseconds; Infinity before a flush has begun. */
   safeFrom: Micros
-  /** The time from which it is safe even without a flush, microseconds. */
+  /** The time from which the write is durable even without a flush, microseconds. */
   readonly writtenBack: Micros
-  /** The condition under which a flush has falsely reported this write as safe. */
+  /** The `lying-flush` fault, if a flush has falsely reported this write as durable. */
   claimedUnder: DiskCondition | null
 }
 
-/** The kinds of trouble that a disk can have. @public */
+/** An impairment of a disk. @public */
 export type DiskTrouble =
   /** A flush takes this much longer, ms. */
   | { readonly kind: 'slow'; readonly by: number }
   /** The disk has no space left. */
   | { readonly kind: 'full' }
-  /** A flush returns immediately and makes no write safe. */
+  /** A flush returns immediately and makes no write durable. */
   | { readonly kind: 'lying-flush' }
   /** A crash cuts off the first unflushed record during its write. */
   | { readonly kind: 'torn-write' }
   /** A crash keeps only the first few unflushed writes. */
   | { readonly kind: 'partial-write' }
 
-/** A trouble that is in effect, and how often it has had an effect. @public */
+/** An active disk impairment, and how often it has had an effect. @public */
 export interface DiskCondition {
   readonly trouble: DiskTrouble
   touched: number

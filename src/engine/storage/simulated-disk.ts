@@ -11,7 +11,7 @@ import {
 
 import { type DiskCondition, type DiskTrouble, FileContents, type PendingWrite } from './file-contents.js'
 
-/** The contents of a missing file, which is the most frequent result for checks. */
+/** The shared contents of a missing file. Checks read missing files very often. */
 const NOTHING: readonly never[] = Object.freeze([])
 
 /**
@@ -180,7 +180,7 @@ export class SimulatedDisk implements DiskDevice {
     const { file, index } = chosen
     this.version++
     this.file(file).remove(index)
-    // Writes that may still be undone have moved up as well. Writes before a `replace` refer to the old records.
+    // Adjust the positions of unflushed writes. Writes before a `replace` refer to the old records.
     for (let i = this.pending.length - 1; i >= 0; i--) {
       const write = this.pending[i]
       if (write.file !== file) continue

@@ -12,7 +12,7 @@ const RECENT = 256
  */
 export class Coverage implements Observer {
   readonly features = new Set<number>()
-  /** Recently reached features, each in its own slot, because most features are reached again and again. */
+  /** A direct-mapped cache of recent features, because most features recur often. */
   private readonly recent = new Array<number | undefined>(RECENT).fill(undefined)
   /** The last event at each node. */
   private readonly last: number[] = []
@@ -39,7 +39,7 @@ export class Coverage implements Observer {
   /** Records the current state of a process. */
   visited(process: object): void {
     let state = 0x57a7e
-    // This runs after every event, so it does not create a list of the values. Methods of classes are not enumerated.
+    // This runs after every event, so it does not create an array of the values. Methods of classes are not enumerated.
     for (const key in process) state = mix(state, abstract((process as Record<string, unknown>)[key]))
     this.add(state)
   }

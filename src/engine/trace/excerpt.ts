@@ -16,13 +16,13 @@ interface Row {
 }
 
 /**
- * The number of events kept before all moments together, and the number kept after them. If a moment is near the beginning, more events
- * after it are kept.
+ * The total numbers of events kept before and after the times of interest (`moments`). If such a time is near the start of the run, more
+ * events after it are kept.
  */
 const BEFORE = 16_000
 const AFTER = 8_000
 
-/** The number of events for which the numbers of messages are remembered until the messages arrive. A power of two. */
+/** The size of the ring buffer that keeps each message's link sequence number until it arrives, in events. A power of two. */
 const REMEMBERED = 1 << 17
 
 /** Kinds of events that are always kept. The plan limits their number. */
@@ -65,8 +65,8 @@ class LastLines {
 }
 
 /**
- * Keeps the events nearest to given moments, every fault, start, crash and pause, and the last errors and log lines of each node. The
- * memory does not depend on the length of the run. Positions refer to the excerpt. If the cause of an event was omitted, the event has no cause.
+ * A partial trace. It keeps the events nearest to given times, every fault, start, crash and pause, and each node's last errors and log
+ * lines. Its memory does not depend on the length of the run. Positions refer to the excerpt. An event whose cause was omitted has no cause.
  * @public
  */
 export class Excerpt extends Trace {
@@ -74,13 +74,13 @@ export class Excerpt extends Trace {
   private readonly before: number
   private readonly after: number
   private kept: Row[] = []
-  /** Events that the next moment may need. */
+  /** The latest events, buffered until the next time of interest. */
   private recent: Row[] = []
-  /** The number of further events to keep because of the last moment. */
+  /** The number of events that are still to be kept after the last time of interest. */
   private following = 0
   private count = 0
   private readonly left: Gap[] = []
-  /** The numbers of the latest messages on their links, by the position of their sending. */
+  /** The link sequence numbers of the latest messages, by the position of their send event. */
   private readonly ordinals = new Int32Array(REMEMBERED)
   /** Whether the next omitted event belongs to the last gap. */
   private within = false
@@ -157,12 +157,12 @@ export class Excerpt extends Trace {
   private pass(): void {
     this.moments.shift()
     this.leave(this.recent.splice(0, Math.max(0, this.recent.length - this.before)))
-    // A moment near the beginning has fewer events before it, so more events after it are kept.
+    // A time near the start of the run has fewer events before it, so more events after it are kept.
     this.following = this.after + this.before - this.recent.length
     this.keep(this.recent.splice(0))
   }
 
-  /** Handles the end of a run that ended before the remaining moments. */
+  /** Flushes the buffered events and log lines, since the run may have ended before the remaining times of interest. */
   private settle(): void {
     if (this.recent.length > 0) this.pass()
     if (this.lastLines.size > 0) this.keepLastLines()

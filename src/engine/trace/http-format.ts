@@ -5,14 +5,14 @@ export const startsHttp = (opening: string): boolean => /^[A-Z]{3,} (?:[/*]|[\w.
 
 const CUT_OFF = 'the body is cut off'
 
-/** Returns whether the end of a message is missing. For the body of an HTTP message, its text says so. */
+/** Returns whether a message is truncated. A truncated HTTP body is marked only in the message's text. */
 export const isCutOff = ({ cut, text }: DecodedMessage): boolean =>
   cut === true || text.includes(`(${CUT_OFF}`)
 
 /** Reads HTTP requests and responses, each with its body. */
 export function readHttp(bytes: string, fromClient = false, asked = (): string => ''): DecodedMessage[] {
   const messages: DecodedMessage[] = []
-  // The answer to a last HEAD request is not cut off, although its body is missing.
+  // The response to a last HEAD request is not cut off, although its body is missing.
   const hasNoBody = (): boolean =>
     !fromClient && readHttp(asked(), true, asked).at(-1)?.text.startsWith('HEAD ') === true
   for (let at = 0; at < bytes.length;) {
@@ -32,7 +32,7 @@ function messageAt(bytes: string, from: number, hasNoBody: () => boolean): Decod
   const to = bodyEnd(bytes, bytes.slice(from, body), body)
   const content = transferred(bytes.slice(from, Math.min(to, bytes.length)))
   const isCut = to > bytes.length && !(body === bytes.length && hasNoBody())
-  // The remark stands before the body, because the end of a long line is not shown.
+  // The note about truncation comes before the body, because reports cut off long lines.
   const head = isCut ? `${name} (${missingPart(bytes.slice(from, body), bytes.length - body)})` : name
   const shown = content !== undefined && /^HTTP [45]/.test(name) ? withoutMarkup(content) : content
   return { text: shown === undefined ? head : `${head} ${shown}`, from, to: Math.min(to, bytes.length) }
@@ -53,7 +53,7 @@ function other(bytes: string): string {
 }
 
 function bodyEnd(bytes: string, head: string, from: number): number {
-  // The answer to a HEAD request has the length of a body, but no body.
+  // A response to a HEAD request has a Content-Length, but no body.
   if (/^HTTP\/1\.\d \d/.test(bytes.slice(from, from + 10))) return from
   if (/^HTTP\/1\.\d (?:1\d\d|204|304)/.test(head)) return from
   const length = LENGTH.exec(head)

@@ -56,7 +56,7 @@ export function isContinuation(line: string): boolean {
   return /^(?:\s|[}\]],?\s*[{[]?$|$)/.test(line.startsWith(STDERR) ? line.slice(STDERR.length) : line)
 }
 
-/** Returns a text that is equal for lines that differ only in numbers and generated identifiers. */
+/** Normalises a log line, so that lines that differ only in numbers and generated ids become equal. */
 export function patternOf(line: string): string {
   return line.slice(0, LONGEST).replace(/\b[\da-f]{8}[\da-f-]*\b|\d+/g, '0')
 }

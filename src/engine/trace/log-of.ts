@@ -5,7 +5,7 @@ export interface LogChange {
   readonly node: string
   /** The index of the first entry; larger than 1 after a snapshot. */
   readonly first: number
-  /** The terms in order, each with the number of entries that follow each other. */
+  /** The terms of the entries, run-length encoded. */
   readonly terms: readonly (readonly [term: number, entries: number])[]
   /** The index of the last committed entry, if the server has a field for it. */
   readonly committed?: number

@@ -2,11 +2,11 @@
 export interface DecodedMessage {
   /** The message in the terms of its protocol, such as `PUT /orders/7`. Reports leave out a message with an empty text. */
   readonly text: string
-  /** The position of its first byte. */
+  /** The offset of the message's first byte. */
   readonly from: number
-  /** The position after its last byte. */
+  /** The offset after the message's last byte. */
   readonly to: number
-  /** Whether its end is missing. */
+  /** Whether the message is truncated. */
   readonly cut?: boolean
 }
 
@@ -16,7 +16,7 @@ export interface MessageFormat {
    * Returns the messages that one side of a connection has sent, in their order.
    *
    * @param bytes - all data of this side, with one character per byte. The last message may be incomplete
-   * @param requests - returns all data of the client, for answers that cannot be understood without their requests
+   * @param requests - returns all data of the client, for responses that cannot be understood without their requests
    */
   read(bytes: string, fromClient: boolean, requests: () => string): readonly DecodedMessage[]
   /**
@@ -24,7 +24,7 @@ export interface MessageFormat {
    * server. Default: the format applies to all connections to the server, and to no others.
    */
   recognises?(opening: string): boolean
-  /** Whether the server answers each message of a client with one message, in their order. Reports then list unanswered ones. @internal */
+  /** Whether the server sends exactly one response per request, in order. Reports then list the requests without a response. @internal */
   readonly answersEach?: boolean
 }
 
@@ -42,17 +42,17 @@ export function asText(bytes: string): string {
 
 const escaped = (byte: string): string => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`
 
-/** A property of the factory of a process instead of a WeakMap, because a program may load this module twice. */
+/** The key of a process factory's message format. It is a property instead of a WeakMap, because a program may load this module twice. */
 const mark = Symbol.for('seedbed.message-format')
 
-/** Records the format of a server's messages at the factory of its process. Returns the factory. */
+/** Attaches a server's message format to its process factory. Returns the factory. */
 export const withFormat = <F extends object>(factory: F, format: MessageFormat | undefined): F =>
   Object.assign(factory, { [mark]: format })
 
 export const formatOf = (factory: object): MessageFormat | undefined =>
   (factory as { readonly [mark]?: MessageFormat })[mark]
 
-/** Receives the requests and answers of a connection that has many calls at once. */
+/** Observes the requests and responses of a multiplexed connection. */
 export interface CallObserver {
   /** Returns the route of a request such as `GET /orders/7`. */
   routeOf(request: string): string
@@ -75,7 +75,7 @@ export interface Http2Format extends MessageFormat {
   counter(observer: CallObserver): CallCounter
 }
 
-/** The host of programs registers this format, so that runs without programs need no code for it. It is global for the same reason as the mark above. */
+/** Holds the HTTP/2 format. The program host registers it, so that other runs need not load it. It is global, because this module may be loaded twice. */
 const registered = ((globalThis as unknown as Record<symbol, { format?: Http2Format } | undefined>)[
   Symbol.for('seedbed.http2-format')
 ] ??= {})

@@ -3,7 +3,7 @@ import { type Traced, wholeTrace } from './whole-trace.js'
 
 /** The point at which two runs begin to differ. @public */
 export interface Parting {
-  /** The number of events before it. They are equal in both runs. */
+  /** The number of events before the divergence. They are equal in both runs. */
   readonly equal: number
   /** The first event of the first run that differs. Absent if there is none, or if the run had ended. */
   readonly one?: TraceEvent
@@ -12,8 +12,8 @@ export interface Parting {
 }
 
 /**
- * The number of events before the first difference of two trails that are compared nevertheless: a trail has eight bits for each event, so
- * it may show a difference a few events late.
+ * The number of events that are also compared before the first difference of two digest trails. A trail has only eight bits per event, so it
+ * may show a difference a few events late.
  */
 const UNCERTAIN_EVENTS = 16
 

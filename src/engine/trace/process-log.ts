@@ -3,12 +3,12 @@ import { stateOf } from '../kernel/member-state.js'
 import { SHOWN_AS, shownAs } from '../kernel/shown-as.js'
 import type { Refusal } from '../kernel/turn.js'
 
-/** The fields of a process as plain data that never changes. Sets are lists, and maps are objects. */
+/** An immutable copy of a process's fields. Sets become arrays, and Maps become objects. */
 export type Fields = Readonly<Record<string, unknown>>
 
 /** The fields of a process after a step that has changed them. */
 export interface Snapshot {
-  /** The number of events that were recorded by then. */
+  /** The number of trace events before this snapshot. */
   readonly position: number
   readonly node: string
   readonly fields: Fields
@@ -16,14 +16,14 @@ export interface Snapshot {
 
 /** A call that a handler has made, with its stack. */
 export interface Call {
-  /** The number of events that were recorded by then. If the call is an event, this is its id. */
+  /** The number of trace events before this call. If the call is itself an event, this is its id. */
   readonly position: number
   /** The event that was being handled. */
   readonly event: number
   readonly node: string
   /** `write` changes stored data, `result` is a note or the end of an operation, and `other` is a timer, a read or a log line. */
   readonly kind: 'write' | 'result' | 'send' | 'other'
-  /** The description of a call that is no event, such as `sets the timer retry to 50 ms`. */
+  /** The description of a call that is not a trace event, such as `sets the timer retry to 50 ms`. */
   readonly text?: string | undefined
   readonly stack: Error | undefined
 }
@@ -36,7 +36,7 @@ export interface FieldWrite {
   readonly stack: Error
 }
 
-/** The parts of a node that the log uses. */
+/** The fields of `SimNode` that `ProcessLog` reads. */
 interface ObservedNode {
   readonly id: string
   readonly role: string
@@ -51,18 +51,18 @@ const MOST_IN_RUN = 3_000_000
 const DEEPEST = 8
 const MOST_PRINTED = 100_000
 
-/** Stands for the content of a field with more values than are read. */
+/** The placeholder for a field that has too many values to copy. */
 const TOO_LARGE = '(too large to follow)'
 
-/** The facts about processes that explain the events of a run, but are no events themselves. They do not affect its digest. @internal */
+/** Debugging data about processes, such as state snapshots and stacks, that reports show beside the trace. It does not affect the digest. @internal */
 export class ProcessLog {
   /** Unchanged parts are shared with the snapshot before, so two snapshots are compared quickly. */
   readonly snapshots: Snapshot[] = []
-  /** The beginning of the fair phase, ms, and the servers that can communicate in it. */
+  /** The beginning of the recovery phase, ms, and the servers that can communicate in it. */
   fairPhase: { readonly from: number; readonly core: readonly string[] } | undefined
   /** The timers that were set at the end of the run, by node. */
   readonly timers = new Map<string, readonly string[]>()
-  /** The nodes that are no clients. */
+  /** The nodes that are not clients. */
   readonly servers = new Set<string>()
   /** The servers whose method `serve` has no parameter for the request id. */
   readonly ignoreIds = new Set<string>()
@@ -74,13 +74,13 @@ export class ProcessLog {
   readonly refusals = new Map<number, (Refusal & { readonly node: string })[]>()
   /** The effects of handlers, with their stacks. A long run has only some of them. */
   calls: Call[] = []
-  /** The variables of processes that are closures, for the page of a run. */
+  /** The captured variables of processes that are written as closures, for the HTML report. */
   closures: ProcessLog | undefined
-  /** The last assignments, if a second run has looked for them. */
+  /** The last assignments to process fields, if a second run has recorded them. */
   assignments: readonly FieldWrite[] | undefined
-  /** The stack of the error that is the first violation. The violation itself has no folders and columns. */
+  /** The full stack of the error that caused the first violation. The violation's own stack omits directories and columns. */
   errorStack: string | undefined
-  /** The calls that a story has made, each with the number of events that were recorded by then. */
+  /** The `sim` calls of a story (scripted test), each with the number of trace events before it. */
   readonly story: { readonly position: number; readonly at: number; readonly text: () => string }[] = []
   /** The nodes of a lab's grader. */
   grader: readonly string[] = []
@@ -94,12 +94,12 @@ export class ProcessLog {
   private readonly last = new Map<string, Fields>()
   private leftInRun = MOST_IN_RUN
   private leftInField = 0
-  /** The objects that contain the value that is being read, and the environment. */
+  /** The objects not to copy: the ancestors of the current value (to avoid cycles), and the environment. */
   private skipped: unknown[] = []
   /** The names of the getters of each object. Looking for them at each step would take most of the time. */
   private readonly getters = new WeakMap<object, readonly string[]>()
 
-  /** Whether all steps were looked at. Otherwise a late step without a snapshot may have changed fields. */
+  /** Whether the copying budget has lasted for the whole run. Otherwise a late event without a snapshot may have changed fields. */
   get isComplete(): boolean {
     return this.leftInRun > 0
   }
@@ -132,14 +132,14 @@ export class ProcessLog {
     if (!this.printed.get(position)?.push({ node, text })) this.printed.set(position, [{ node, text }])
   }
 
-  /** Records a call that has ended with an error. It is no event, because it has changed nothing. */
+  /** Records an `env` call that threw an error. It is not a trace event, because it has changed nothing. */
   refused(node: string, position: number, refusal: Refusal): void {
     if (this.linesLeft-- <= 0) return
     const one = { ...refusal, node }
     if (!this.refusals.get(position)?.push(one)) this.refusals.set(position, [one])
   }
 
-  /** Records the unknown hosts that a program has added in its last event. A failed lookup is no event itself. */
+  /** Records the host names that a program failed to resolve in its last event. A failed lookup is not a trace event. */
   lookedUp(node: string, position: number, hosts: ReadonlySet<string> | undefined): void {
     const seen = this.hostsSeen.get(node) ?? 0
     if (hosts === undefined || hosts.size === seen) return
@@ -147,7 +147,7 @@ export class ProcessLog {
     this.lookups.set(position, { node, hosts: [...hosts].slice(seen) })
   }
 
-  /** Records what is known at the end of a run. */
+  /** Records the recovery phase and the pending timers at the end of a run. */
   end(nodes: readonly ObservedNode[], fairPhase: ProcessLog['fairPhase']): void {
     this.fairPhase = fairPhase
     for (const { id, timers } of nodes)
@@ -166,7 +166,7 @@ export class ProcessLog {
       const copy = this.copy(value, before, DEEPEST - 1)
       return this.leftInField > 0 ? copy : TOO_LARGE
     } catch {
-      // A proxy may refuse to be read outside a handler.
+      // A proxy may throw when it is read outside a handler.
       this.skipped.length = length
       return before
     } finally {
@@ -179,7 +179,7 @@ export class ProcessLog {
     if (--this.leftInField <= 0 || typeof value === 'function') return undefined
     if (typeof value !== 'object' || value === null || value === before) return value
     if (SHOWN_AS in value) return this.copy(shownAs(value), before, depth)
-    // Messages and records are frozen with all their parts.
+    // Messages and disk records are deeply frozen, so they need no copy.
     if (Object.isFrozen(value) && isPlain(value)) return value
     if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`
     if (depth === 0 || this.skipped.includes(value) || isOpaque(value)) return undefined
@@ -220,7 +220,7 @@ export class ProcessLog {
       const old = before?.[name]
       let copy = depth === DEEPEST ? this.field(part, old) : this.copy(part, old, depth - 1)
       if (this.leftInField <= 0 && depth < DEEPEST) break
-      // Handlers, callbacks and the environment are no state, unless a collection holds them or they replace a value.
+      // Handlers, callbacks and the environment are omitted, unless a collection holds them or they replace a value.
       if (copy === undefined && (isCollection || old !== undefined || isNativePromise(part)))
         copy = standInFor(part)
       if (copy === undefined && !isMap(value)) continue
@@ -271,7 +271,7 @@ function offeredBy(process: { toJSON?(): unknown }): [string, unknown][] {
 /** Returns whether an object is a promise or a random stream, whose fields say nothing about its process. */
 const isOpaque = (value: object): boolean => 'then' in value || ('chance' in value && 'pick' in value)
 
-/** Returns the text that stands for a value that is not copied, so that its collection keeps the entry. */
+/** Returns a placeholder for a value that is not copied, so that its collection keeps the entry. */
 function standInFor(value: unknown): unknown {
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return value

@@ -44,7 +44,7 @@ export function digestOf(digests: readonly string[]): string {
 export class Recorder implements Observer {
   readonly digest = new Digest()
   readonly trace: Trace | null
-  /** Called after the trace has got an event. @internal */
+  /** Called after an event has been added to the trace. @internal */
   onKept: (() => void) | undefined
   private count = 0
   private readonly keeps: boolean

@@ -132,13 +132,13 @@ export interface States {
 export interface LastView extends ViewCopy {
   readonly id: string
   readonly isDown: boolean
-  /** The reading of its clock at the end, ms. */
+  /** The node's wall clock at the end of the run, ms. */
   readonly clock: number
-  /** The entries of its log that it has ever shown as committed. */
+  /** The log entries that the node's view has ever shown as committed. */
   readonly committed: readonly Box[]
 }
 
-/** The parts of a node that the log uses. */
+/** The fields of `SimNode` that `StateLog` reads. */
 interface ObservedNode {
   readonly id: string
   readonly process: object | null
@@ -167,7 +167,7 @@ export class StateLog implements States {
     { readonly process: object; readonly fields: Map<string, unknown> }
   >()
   private begun = false
-  /** The candidates for the bars of nodes that have reported no role. */
+  /** For each node that reports no role, the fields that diagrams could show as its role. */
   private readonly unnamed = new Map<string, FewValues>()
 
   constructor(
@@ -185,7 +185,7 @@ export class StateLog implements States {
     this.recordFields(node, at)
   }
 
-  /** Keeps the last views, and gives each server without a role the values of one of its fields instead. @internal */
+  /** Stores the last views. For each server that reports no role, it uses an enum-like field as the role. @internal */
   end(micros: number): void {
     for (const { id, process, clock } of this.nodes) {
       const view = this.$lastView.get(id)
@@ -227,7 +227,7 @@ export class StateLog implements States {
     const { role, values } = copyOf(view)
     this.$committed.look(id, values)
     for (const [name, value] of Object.entries({ ...(role !== undefined && { role }), ...values })) {
-      // A quorum is named after its subject, such as "votes in term 3", so it would stay in the list for ever.
+      // Skip quorums: their names change, as in "votes in term 3", so old ones would stay listed forever.
       if (isQuorum(value)) continue
       const text = viewText(value)
       if (known.fields.get(name) !== text) known.fields.set(name, (changed[name] = text))

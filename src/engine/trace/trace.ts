@@ -4,7 +4,7 @@ import type { MessageFormat } from './message-format.js'
 import { ProcessLog } from './process-log.js'
 import { sameData } from './same-data.js'
 
-/** Most traces are short, and larger chunks would cost more than their runs. */
+/** The base-2 logarithm of the rows per chunk. Most traces are short, and allocating larger chunks would cost more than the run. */
 const CHUNK_SHIFT = 10
 const CHUNK = 1 << CHUNK_SHIFT
 const CHUNK_MASK = CHUNK - 1
@@ -117,7 +117,7 @@ class Trail {
   }
 }
 
-/** Returns the position of the first event in which two trails differ, as text; undefined if they are the same. @public */
+/** Returns the index of the first event at which two hexadecimal digest trails differ; undefined if they are equal. @public */
 export function partingOf(one: string, other: string): number | undefined {
   if (one === other) return undefined
   let at = 0
@@ -129,9 +129,9 @@ export function partingOf(one: string, other: string): number | undefined {
 export interface Gap {
   readonly from: number
   readonly to: number
-  /** The number of messages sent in it. */
+  /** The number of messages sent during the gap. */
   readonly messages: number
-  /** The number of notes and log lines written in it. */
+  /** The number of notes and log lines written during the gap. */
   readonly lines: number
 }
 
@@ -142,10 +142,10 @@ export function isArrival(kind: number): boolean {
 
 /** One recorded event. @public */
 export interface TraceEvent {
-  /** Its position in the trace. */
+  /** The event's position in the trace. */
   readonly id: number
   readonly kind: (typeof eventKindNames)[number]
-  /** ms of virtual time. */
+  /** The time of the event, ms of virtual time. */
   readonly at: number
   readonly node?: string
   /** The other node of a message. */

@@ -1,7 +1,7 @@
 /** Decides what the studio and reports show of a process. */
 import type { Process, View } from '../kernel/process.js'
 
-/** Returns the view that a process declares. An error in it must not change the run. */
+/** Returns the result of a process's `toView`. Errors are caught, because they must not change the run. */
 export function viewOf(process: Process | null): View | undefined {
   try {
     const view = process?.toView?.()
@@ -16,7 +16,7 @@ export type Quorum = Extract<View[string], { readonly needs: number }>
 export type Lease = Extract<View[string], { readonly until: number }>
 export type Choice = Extract<View[string], { readonly state: string }>
 
-/** A value of a view, as plain data of a known form. */
+/** A field of a `View`, normalised to one of the shapes that reports can draw. */
 export type Shown = string | readonly Box[] | Quorum | Lease | Choice
 
 /** The view of a process at one moment. It shares nothing with the process. */
@@ -50,7 +50,7 @@ function textOf(value: unknown): string {
 
 const texts = (list: unknown): string[] => (Array.isArray(list) ? list.map(textOf) : [])
 
-/** Views are also written in JavaScript, so a value may have any form. */
+/** Normalises a field of a `View`. The field may have any type, because views are also written in plain JavaScript. */
 function normalizeField(value: unknown): Shown {
   if (Array.isArray(value))
     return value.every((one) => typeof one === 'string') ? value.join(', ') || '–' : value.map(boxOf)
@@ -105,15 +105,15 @@ export class Committed {
 
 const MOST_VALUES = 5
 
-/** Finds the field that serves as the role of a process without one. It has a few words or truth values, and it changes. */
+/** Finds a field to show as the role of a process that reports none: a boolean or enum-like field that changes during the run. */
 export class FewValues {
-  /** The changes of each field; null for a field with other or too many values. */
+  /** The changes of each field; null for a field that has another type or too many distinct values. */
   private readonly fields = new Map<
     string,
     { readonly values: Set<string>; readonly changes: [at: number, text: string | undefined][] } | null
   >()
 
-  /** @param fields - none while the node is down */
+  /** Records the current field values. @param fields - undefined while the node is down */
   look(at: number, fields: Iterable<readonly [string, unknown]> | undefined): void {
     if (fields === undefined) for (const field of this.fields.values()) field?.changes.push([at, undefined])
     for (const [name, value] of fields ?? []) {

@@ -1,4 +1,4 @@
-/** Checks the form of a model, and reads the answers of its functions. */
+/** Validates a model, and the return values of its functions. */
 import { assertFunction, dataOf, truthOf, asInputError, WrongAnswer } from '../../checks/check/answers.js'
 import { Texts } from '../../checks/check/texts.js'
 import { invalidValue, isObject, shown, unknownWord, warn, withCode } from '../../engine/input/index.js'
@@ -8,10 +8,10 @@ import type { Origin } from '../../checks/check/origin.js'
 const KINDS = ['always', 'sometimes']
 
 /**
- * Returns properties that answer with true or false. One without a kind must always hold.
+ * Validates properties, and wraps them so that they return only booleans. `kind` defaults to `always`.
  *
  * @param origin - the line that defines them
- * @throws InputError for an invalid property; the result throws one for an answer without a meaning
+ * @throws InputError for an invalid property. The wrapped properties throw it for an invalid return value
  */
 export function checkedProperties<State>(
   properties: readonly (Omit<Property<State>, 'kind'> & Partial<Pick<Property<State>, 'kind'>>)[],
@@ -51,14 +51,17 @@ export function checkedProperties<State>(
   })
 }
 
-/** Returns whether a text stands for false. One with a word of the property's own does, unless it is a single word and the property can also return false. */
+/**
+ * Returns whether a returned string is a failure message. It is if it contains a word that the property wrote itself, unless it is a single
+ * word and the property can also return false.
+ */
 function isSentence<State>(text: string, texts: Texts<State>, state: State): boolean {
   if (!texts.isOwn(text, state)) return texts.isList(text, state) && texts.otherAnswers(state).has(true)
   const others = texts.otherAnswers(state)
   return /\s/.test(text) || others.has(true) || [...others].every(Boolean)
 }
 
-/** Runs a function that reads an answer. @throws InputError if the answer has no meaning */
+/** Calls `read`, which validates a return value of the user's model. @throws InputError if the value is invalid */
 export function reading<T>(who: string, read: () => T, origin?: Origin): T {
   try {
     return read()
@@ -86,7 +89,7 @@ export function initialStates<State>(model: Model<State, any>): readonly State[]
   })
 }
 
-/** Visits the successors of a state. @throws InputError if the model returns them, so that none would be explored */
+/** Visits the successors of a state. @throws InputError if the model returns them instead of calling `visit` */
 export function visitSuccessors<State, Action>(
   model: Model<State, Action>,
   state: State,

@@ -13,17 +13,17 @@ export interface SizeParameter {
 /** Parameters with their values. @public */
 export type Sizes<Name extends string = string> = Readonly<Record<Name, number>>
 
-/** A model with a well-known mistake. @public */
+/** A variant of a model that contains a well-known bug. @public */
 export interface ModelVariant<Name extends string = string> {
   /** The name in kebab case, such as `quorum-of-half`. */
   readonly name: string
-  /** The mistake, in one sentence. */
+  /** The bug, in one sentence. */
   readonly summary: string
-  /** The property that it violates. */
+  /** The property that the variant violates. */
   readonly violates: string
   /** Parameters that the violation needs, if they differ from the defaults. */
   readonly parameters?: Partial<Sizes<Name>>
-  /** The model with the mistake. */
+  /** Returns the model with the bug. */
   model(parameters: Sizes<Name>): Model<any, any>
 }
 
@@ -33,13 +33,13 @@ export interface Explorable<Name extends string = string> {
   /** A summary on one line, for lists. */
   readonly summary: string
   readonly parameters: Readonly<Record<Name, SizeParameter>>
-  /** Variants with mistakes that exploration must find. */
+  /** Variants with bugs that model checking must find. */
   readonly variants: readonly ModelVariant<Name>[]
   /** Returns the correct model. Use `buildModel` for unchecked parameters. */
   model(parameters: Sizes<Name>): Model<any, any>
 }
 
-/** The definition of an explorable. @public */
+/** The argument of `explorable`: a model with parameters and variants. @public */
 export interface ExplorableDefinition<Name extends string> {
   readonly name: string
   readonly summary?: string

@@ -3,17 +3,17 @@ import { Explorer } from './explorer.js'
 import { beginningIn } from './path-to.js'
 import { contentsOf } from './state-sample.js'
 
-/** The number of explored states between two checks of the signal. */
+/** The number of explored states between two checks of the abort signal. */
 const STRIDE = 1 << 10
 
-/** The number of states that are explored by their contents, if the key of a model has merged different ones. */
+/** The state limit of the second pass, which compares states by content if the model's `key` has merged different states. */
 const EXACT_STATES = 50_000
 
 /**
- * Explores a model: visits each reachable state once, and checks the properties in it. The same model and options give the same result. By
- * default, exploration ends with the first violation. In breadth-first order, its path is as short as possible.
+ * Runs the model checker: visits each reachable state once, and checks the properties in it. The same model and options give the same
+ * result. By default, exploration ends with the first violation. In breadth-first order, the counterexample is as short as possible.
  *
- * @throws InputError for an invalid option or model, or an answer without a meaning
+ * @throws InputError for an invalid option or model, or an invalid return value of the model's functions
  *
  * @example
  * ```ts
@@ -38,7 +38,7 @@ export function explore<State, Action>(
 }
 
 /**
- * Does the same as `explore`, in small portions. The generator yields the progress, so that its caller can do other work in between, and
+ * Like `explore`, in small portions. The generator yields the progress, so that its caller can do other work in between, and
  * end the exploration with the signal.
  *
  * @throws InputError for an option that is invalid for this model
@@ -61,7 +61,7 @@ export function* exploring<State, Action>(
   if (first.violations.length > 0 || first.endedBy === 'interrupted') return first
   if (model.refine?.()) return yield* inPortions(new Explorer(model, options), options)
   if (!explorer.hasMerged) return first
-  // A key may leave out parts on purpose, and then there may be no end of states. So only a violation counts.
+  // A key may omit fields on purpose, and the full state space may be infinite. So the second pass counts only if it finds a violation.
   const states = Math.min(options.states ?? Infinity, Math.max(EXACT_STATES, first.states))
   const exact = { ...options, states, order: 'breadth', symmetry: false, reduction: false } as const
   const second = yield* inPortions(new Explorer(byContents(model), exact), options)
@@ -81,7 +81,7 @@ function* inPortions<State, Action>(
   return explorer.result()
 }
 
-/** Returns the same model, but two of its states are the same only if their contents are. */
+/** Returns a copy of the model whose keys include the full contents of each state. */
 function byContents<State, Action>(model: Model<State, Action>): Model<State, Action> {
   return {
     ...beginningIn(model, model.initial()),

@@ -19,7 +19,7 @@ import { type Actions, awake, SleepSets } from './sleep-sets.js'
 /** A state whose successors have not been explored yet. */
 interface Waiting<State> {
   readonly state: State
-  /** The number of its key. */
+  /** The state's index in the key table. */
   readonly index: number
   readonly depth: number
 }
@@ -73,7 +73,7 @@ export class Explorer<State, Action> {
   private readonly frontier: Frontier<State>
   private keys: KeyTable | undefined
   private readonly parents = new Growing()
-  /** The depths of states. They are needed only if a state may be found again at a smaller depth, and this matters. */
+  /** The depth of each state. Only a depth-first search with a depth limit needs it, because it may find a state again at a smaller depth. */
   private readonly depths: Growing | undefined
   private readonly sleep: SleepSets<State, Action> | undefined
   private readonly canonical: ((state: State) => State) | undefined
@@ -189,7 +189,7 @@ export class Explorer<State, Action> {
     if (this.canonical !== undefined) {
       state = this.canonical(generated)
       const own = model.key(state)
-      // The sleep set contains the names from before the state was renamed.
+      // Discard the sleep set, because its actions use the node names from before canonicalisation.
       if (own !== key) passed = awake
       key = own
     }

@@ -9,7 +9,7 @@ export interface Property<State> {
   readonly name: string
   /** `always`: the property must hold in every state. `sometimes`: it must hold in at least one state. */
   readonly kind: 'always' | 'sometimes'
-  /** Returns whether the property holds. One that must always hold may return a sentence in place of false. */
+  /** Returns whether the property holds. An `always` property may return a failure message instead of false. */
   holds(state: State): boolean
 }
 
@@ -40,8 +40,8 @@ export interface Model<State, Action = unknown> {
    */
   within?(state: State): boolean
   /**
-   * Is called after an exploration without a violation. Returns whether the model has merged states that it now tells apart, so that it must
-   * be explored again. Without this function, `explore` compares the contents of states.
+   * Called after an exploration without a violation. Returns whether the model had merged states that it now distinguishes, so that it must be
+   * explored again. Without this function, `explore` compares the contents of states.
    * @internal
    */
   refine?(): boolean

@@ -3,7 +3,7 @@ import { explore } from './explore.js'
 import { checkedProperties } from './checked-model.js'
 import { actionKeyOf, beginningIn } from './path-to.js'
 
-/** The depth and the number of states of the search around each state of the path. That state has depth 1. */
+/** The depth and state limits of the search for a shortcut from each state of a counterexample. The starting state has depth 1. */
 const AHEAD = 4
 
 const STATES_AHEAD = 1000

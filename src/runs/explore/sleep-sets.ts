@@ -3,13 +3,13 @@ import { reading } from './checked-model.js'
 import { actionKeyOf } from './path-to.js'
 import type { Model, StateKey } from './model.js'
 
-/** The numbers of actions. */
+/** A set of actions, as indexes into `SleepSets.actions`. */
 export type Actions = readonly number[]
 
-/** The empty sleep set. It is always sound, and is used if the actions of a set cannot be named. */
+/** The empty sleep set. It is always sound, so it is used when a set's actions no longer apply, as after symmetry reduction. */
 export const awake: Actions = []
 
-/** The estimated memory of an engine for an entry of a Map with its array, and for each number in it, in bytes. */
+/** The estimated memory of a Map entry with its array, and of each number in the array, in bytes. */
 const BYTES_A_SET = 64
 const BYTES_AN_ACTION = 8
 
@@ -28,18 +28,18 @@ export class SleepSets<State, Action> {
   /** The actions that an explored state still has to take, by state. */
   private readonly again = new Map<number, Set<number>>()
   private readonly expanded = new Set<number>()
-  /** The sleep set of the current state, followed by the actions taken from it in this round. */
+  /** The sleep set of the current state, followed by the actions taken from it in this expansion. */
   private sleeping: number[] = []
   private slept = 0
   private todo: ReadonlySet<number> | undefined
-  /** The last round in which each action occurred. */
+  /** For each action, the last expansion (`round`) in which it occurred. */
   private readonly seen: number[] = []
   private round = 0
   private kept = 0
 
   constructor(private readonly model: Model<State, Action>) {}
 
-  /** Starts the exploration of a state. The next calls are about its actions. */
+  /** Starts to expand a state. The following calls of `take` refer to this state. */
   enter(index: number): void {
     this.sleeping = [...(this.asleep.get(index) ?? awake)]
     this.slept = this.sleeping.length
@@ -93,7 +93,7 @@ export class SleepSets<State, Action> {
     return pending === undefined
   }
 
-  /** Returns the number of an action. */
+  /** Returns an action's index, and assigns one if the action is new. */
   numberOf(action: Action): number {
     const key = actionKeyOf(this.model, action)
     let number = this.numbers.get(key)

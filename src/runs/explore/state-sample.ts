@@ -7,21 +7,21 @@ import type { Model } from './model.js'
 const SAMPLED = 500
 const COMPARISONS = 2000
 
-/** Compares the first states of an exploration by their contents, which tests what the model says about them. */
+/** Keeps the contents of the first states, to detect a `key` that merges different states or a `successors` that mutates its argument. */
 export class StateSample<State> {
-  /** Whether two states with one key have differed. For example, `JSON.stringify` gives `{}` for every Set. */
+  /** Whether two states with one key have differed. For example, `JSON.stringify` gives `{}` forevery Set. */
   hasMerged = false
   private readonly contents: (string | undefined)[] = []
   private comparisons = 0
 
   constructor(private readonly model: Model<State, any>) {}
 
-  /** Is called with each new state, and its number. */
+  /** Called with each new state, and its index. */
   found(state: State, index: number): void {
     if (index < SAMPLED) this.contents[index] = contentsOf(state)
   }
 
-  /** Is called with a state whose key is known. */
+  /** Called with a state whose key has been seen before. */
   foundAgain(state: State, index: number): void {
     if (this.comparisons < COMPARISONS && !this.hasMerged && this.contents[index] !== undefined) {
       this.comparisons++
@@ -40,7 +40,7 @@ export class StateSample<State> {
   }
 }
 
-/** Returns a text that is equal only for equal contents; undefined for a state that contains functions or itself. */
+/** Returns a string that is equal only for equal contents; undefined for a state that contains functions or itself. */
 export function contentsOf(state: unknown): string | undefined {
   try {
     return structureKey(state)

@@ -79,10 +79,10 @@ export class NumberTable implements KeyTable<number> {
 
 /** A Map can hold at most 2^24 entries. After this number of entries, the table starts another Map. */
 const MOST_IN_ONE = 1 << 23
-/** The memory of an engine for a string without its characters, and for an entry of a Map and of an array, in bytes. */
+/** The estimated memory per key without its characters, in bytes: the string header, the Map entry and the array slot. */
 const STRING_OVERHEAD = 16 + 40 + 8
 
-/** A string with a character beyond this range uses two bytes for each character. */
+/** Matches characters beyond Latin-1. A string that contains one uses two bytes for each character. */
 const wide = /[\u0100-\uffff]/
 
 /** Stores string keys. */

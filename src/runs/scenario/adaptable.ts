@@ -3,7 +3,10 @@ import { createProcess, type Env, type ProcessFactory } from '../../engine/kerne
 
 type Make = (options?: any, classes?: any) => ProcessFactory
 
-/** A function that creates processes, such as `raft(options, Class)`, and can change those of a scenario: `raft.with(Class)`. @public */
+/**
+ * A function that creates process factories, such as `raft(options, Class)`. Its method `with` modifies a scenario's processes:
+ * `raft.with(Class)`. @public
+ */
 export type Adaptable<F extends Make> = F & {
   /**
    * Replaces classes of a scenario's own processes. The processes keep the options of the scenario, including its parameters, except those
@@ -27,14 +30,14 @@ interface Made {
   readonly classes: unknown
 }
 
-/** A factory that `with` has created. */
+/** A factory from `with`, which modifies the scenario's own factory instead of replacing it. */
 export interface Change {
   readonly applyTo: (own: ProcessFactory) => ProcessFactory
 }
 
 /** Options of `adaptable`. @public */
 export interface AdaptableOptions<O> {
-  /** Options for processes that run without a scenario of the same function. Default: none. */
+  /** The options to use if the scenario's processes were not created by this function. Default: none. */
   readonly usual?: O
   /** The names of the classes, if there are several. */
   readonly classes?: readonly string[]

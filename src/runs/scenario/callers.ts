@@ -31,7 +31,7 @@ export interface CallersOptions<I = any> {
   readonly load?: Load
   /** Whether each request must be sent, and at its time. Default: false, so that some seeds move requests, or leave some out. */
   readonly keepsTimes?: boolean
-  /** The longest time that a client waits for an answer, ms. Default: 1000. */
+  /** The longest time that a client waits for a response, ms. Default: 1000. */
   readonly timeout?: number
   /** The time that a client waits after an error before its next request, ms. Default: 0. */
   readonly pauseAfterError?: number
@@ -44,7 +44,7 @@ export interface CallersOptions<I = any> {
   readonly prepare?: (request: I, earlier: readonly Ended<I>[]) => I
 }
 
-/** An operation that has ended. `output` is the answer, or the reason for `fail` and `info`. */
+/** An operation that has ended. `output` is the response, or the reason for `fail` and `info`. */
 interface Ended<I = unknown> {
   readonly input: I
   readonly outcome: 'ok' | 'fail' | 'info'
@@ -55,7 +55,7 @@ const MOST_EARLIER = 100
 
 type Target = NodeId | readonly NodeId[] | ProcessFactory
 
-/** A workload such as `kvWorkload()` replaces the options that make the requests. */
+/** The options of `callers` with a workload, such as `kvWorkload()`, instead of the options that generate requests. */
 export type WithWorkload = Omit<CallersOptions, 'request' | 'requests' | 'load' | 'keepsTimes'> & {
   readonly workload: Workload
 }
@@ -74,11 +74,11 @@ const known: Record<keyof CallersOptions | 'workload', true> = {
 }
 
 /**
- * Creates clients that call a server with `env.call`, one request at a time. An operation with an answer ends as `ok`. After an error or
- * a timeout its outcome is unknown (`info`), because the server may have carried out the request. After a `Refusal` they ask the
- * leader that it names, or else the next server. The operation ends as `fail` if all refuse.
+ * Creates clients that call a server with `env.call`, one request at a time. An operation with a response ends as `ok`. After an error or a
+ * timeout its outcome is unknown (`info`), because the server may have executed the request. After a `Refusal`, the client tries the leader
+ * that it names, or else the next server. The operation ends as `fail` if all servers reject it.
  *
- * @param server - the name of the server that they call. Or a list of names: clients begin at different servers, and go on to the next after an
+ * @param server - the name of the server that they call. Or an array of names: clients begin at different servers, and move to the next after an
  * error. Or a process that makes its own calls, such as one created by `client` of `seedbed/node`
  * @throws InputError for an unknown option or an invalid value
  *
@@ -162,7 +162,7 @@ export const SERVERS = Symbol.for('seedbed.servers')
 
 /** The servers of a client, and the one that it calls next. */
 export class ServerChoice {
-  /** A server that a refusal or a story has named. */
+  /** A server that overrides the rotation: the leader hint of a `Refusal`, or the choice of a story. */
   private named: NodeId | undefined
 
   constructor(
@@ -174,7 +174,7 @@ export class ServerChoice {
     return this.named ?? this.names[this.position]
   }
 
-  /** Goes on in the list. A named server does not change the position, so that an outdated hint cannot lead in a circle. */
+  /** Advances to the next server. A leader hint does not change the position, so that an outdated hint cannot cause a cycle. */
   goOn(): void {
     const { named, names } = this
     this.named = undefined
@@ -182,7 +182,7 @@ export class ServerChoice {
     if (this.current === named) this.position = (this.position + 1) % names.length
   }
 
-  /** Goes on to a server that is not among these, if there is one. */
+  /** Switches to a server that has not been tried, preferably `leader`. Returns false if there is none. */
   avoid(asked: readonly NodeId[], leader: NodeId | undefined): boolean {
     if (leader !== undefined && !asked.includes(leader)) this.named = leader
     else if (this.names.every((name) => asked.includes(name))) return false
@@ -207,7 +207,7 @@ class Caller implements ClientProcess {
     servers: readonly NodeId[],
     private readonly options: Settings,
   ) {
-    // A real client may be in no list.
+    // In a real environment, `env.nodes('client')` may not include this client.
     const first = servers.length === 1 ? 0 : Math.max(0, env.nodes('client').indexOf(env.id)) % servers.length
     this[SERVERS] = new ServerChoice(servers, first)
   }
@@ -218,7 +218,7 @@ class Caller implements ClientProcess {
     const id = idOfOperation(env.id, serial)
     let left = options.retries
     let hadNoEffect = true
-    // Each attempt goes on until a server has not refused, or all have.
+    // Each attempt tries servers until one does not throw a `Refusal`, or all have thrown one.
     for (let refused: NodeId[] = []; ;)
       try {
         return this.end(request, 'ok', await env.call(servers.current, request, { timeout, id }))
@@ -229,7 +229,7 @@ class Caller implements ClientProcess {
         if (refusal !== undefined && servers.avoid((refused = [...refused, from]), refusal.leader)) continue
         refused = []
         servers.goOn()
-        // The next request begins when this one has ended.
+        // Pause before ending the operation, because the next request begins as soon as this one has ended.
         if (pauseAfterError > 0) await env.sleep(pauseAfterError)
         if (left-- === 0) return this.end(request, hadNoEffect ? 'fail' : 'info', error.message)
       }
@@ -240,7 +240,7 @@ class Caller implements ClientProcess {
   }
 }
 
-/** A client whose requests depend on its earlier answers. */
+/** A client whose requests depend on its earlier responses. */
 class PreparingCaller extends Caller {
   private earlier: readonly Ended[] = []
   private failure: { readonly error: unknown } | undefined
@@ -254,7 +254,7 @@ class PreparingCaller extends Caller {
     super(env, servers, settings)
   }
 
-  /** It runs outside a handler, so `invoke` throws its errors. */
+  /** Calls the user's `prepare`. This runs outside a handler, so an error is stored for `invoke` to throw. */
   [PREPARES](request: unknown): unknown {
     try {
       const prepared: unknown = this.prepare(request, [...this.earlier])

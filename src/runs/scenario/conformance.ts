@@ -3,17 +3,17 @@ import { InputError, invalidValue, shown, unknownWord } from '../../engine/input
 import type { ScenarioOptions } from './options.js'
 import { READS } from './other-layout.js'
 
-/** Returns whether a check or a state belongs to one implementation. */
+/** Returns whether a check or `sometimes` state is a conformance rule, which is specific to one implementation. */
 export const isRule = ({ kind }: Check | Sometimes): boolean => kind === 'conformance'
 
 /**
- * Decides which conformance rules judge the processes of a scenario. The others move from `checks` to `skippedRules`, and states of that
- * kind become optional.
+ * Selects the conformance rules that apply to a scenario's processes. The other rules move from `checks` to `skippedRules`, and their
+ * `sometimes` states become optional.
  *
- * A rule that judges is tied to the present processes. It therefore stops when they are replaced, by `variant` or in a copy of the parts.
+ * An active rule is bound to the current processes. It is therefore skipped once `variant` or a copy of the options replaces them.
  *
  * @param field - the name of the option, for errors
- * @throws InputError if the option is invalid, or names a check that is no conformance rule of the scenario
+ * @throws InputError if the option is invalid, or names a check that is not a conformance rule of the scenario
  */
 export function withChosenRules({ conformance, ...parts }: ScenarioOptions, field: string): ScenarioOptions {
   const all = [...parts.checks, ...(parts.skippedRules ?? [])]
@@ -26,7 +26,7 @@ export function withChosenRules({ conformance, ...parts }: ScenarioOptions, fiel
     typeof conformance === 'boolean' ? conformance : (conformance?.includes(rule.name) ?? fits(rule))
   const stateOf = (state: Sometimes): Sometimes => {
     if (!isRule(state)) return state
-    // A request for rules does not require states: correct processes can follow every rule and still avoid a state.
+    // Enabling rules does not make their `sometimes` states required: correct processes can follow every rule and still avoid a state.
     return fits(state) ? changed(state, { writtenFor: processes }) : changed(state, { isOptional: true })
   }
   const tied = (rule: Check): Check => {
@@ -43,7 +43,7 @@ export function withChosenRules({ conformance, ...parts }: ScenarioOptions, fiel
   }
 }
 
-/** Keeps the length of the fair phase, so that a stored plan gives the same events with and without the rules. */
+/** Keeps the length of the recovery phase when rules are skipped, so that a stored plan gives the same events with and without them. */
 function withFairPhaseOf(skipped: readonly Check[], checks: readonly Check[]): readonly Check[] {
   const longest = (some: readonly Check[]): number =>
     Math.max(0, ...some.map(({ fairPhase = 0 }) => fairPhase))
@@ -53,7 +53,7 @@ function withFairPhaseOf(skipped: readonly Check[], checks: readonly Check[]): r
   return checks.map((check) => (check.fairPhase === now ? changed(check, { fairPhase: before }) : check))
 }
 
-/** Returns a copy with other fields. A check may be an instance of a class, whose methods a spread would lose. */
+/** Copies a check, and overrides some fields. A check may be a class instance, whose methods a spread would lose. */
 export function changed<T extends Check | Sometimes>(original: T, fields: Partial<Check & Sometimes>): T {
   return { ...original, name: original.name, monitor: original.monitor.bind(original), ...fields }
 }
@@ -76,7 +76,7 @@ function validateChoice(field: string, choice: unknown, checks: readonly Check[]
   }
 }
 
-/** Returns a line that names the checks that did not judge a run, and says how to turn them on. */
+/** Returns a line that names the skipped checks, and says how to enable them. */
 export function describeSkipped(skipped: readonly string[]): string {
   const rules = skipped.filter((entry) => !entry.includes(READS))
   const guarantees = skipped.filter((entry) => entry.includes(READS))

@@ -16,7 +16,7 @@ const DEFAULT_RECOVERY_MS = 30_000
 const BY_DEFAULT =
   '.\nrecovers is a default check of scenarios with clients. `defaultChecks: false` turns it off, and `recovers({ within })` in `checks` sets another time'
 
-/** These belong to the schedule of a run, and say nothing about its nemesis. */
+/** The counters of goroutine delays. They are scheduling decisions, so they do not count as effective faults. */
 const DELAYS = Object.values(GOROUTINE_DELAYS).map((name) => `setting:${name}`)
 
 /** Returns the number of faults that have had an effect. */
@@ -34,18 +34,18 @@ const answered = sometimes('a client that was answered', () => ({
   end: ({ history }) => history.some(({ outcome }) => outcome === 'ok'),
 }))
 
-/** Returns the states that require an effect of each kind of custom fault. */
+/** Returns one `sometimes` state per custom fault kind, which requires that the kind has an effect. */
 export function customFaultStates({ customFaults = [] }: ScenarioOptions): readonly Sometimes[] {
   return customFaults.map(({ kind }) => sometimesFault(`a fault "${kind}" that had an effect`, kind))
 }
 
-/** The names of the states that scenarios get by default. */
+/** The names of the `sometimes` states that scenarios get by default. */
 export const DEFAULT_STATES: readonly string[] = [touched.name, answered.name]
 
 /**
  * Adds the default checks to a scenario, unless it opts out. The system must recover when the faults end. In a campaign, some fault must
- * take effect, some client must get an answer, and each check must have something to judge. A scenario that opts out needs an answer only if
- * one of its checks judges clients. The result may be given to this function again, after parts of it were replaced.
+ * take effect, some client must get a response, and no check may pass vacuously. A scenario that opts out needs a response only if one of
+ * its checks reads client operations. The result may be passed to this function again, after parts of it were replaced.
  */
 export function withDefaultChecks(options: ScenarioOptions): ScenarioOptions {
   const listed = (options.sometimes ?? []).filter(({ isDefault }) => !isDefault)
@@ -59,7 +59,7 @@ export function withDefaultChecks(options: ScenarioOptions): ScenarioOptions {
 const judgesLiveness = ({ fairPhase, keepsRecovers }: Check): boolean =>
   fairPhase !== undefined && !keepsRecovers
 
-/** Returns the check because of which a scenario lacks `recovers`. */
+/** Returns the liveness check that replaces the default check `recovers` in a scenario, if there is one. */
 export function replacingRecovers({
   clients,
   checks,
@@ -79,7 +79,7 @@ function checksOf({ clients, checks }: ScenarioOptions): readonly Check[] {
 
 function statesOf(options: ScenarioOptions): readonly Sometimes[] {
   const { clients, checks, faults = [], story, defaultChecks } = options
-  // A story alone decides what happens in its runs.
+  // Without `handOver`, a story's script decides everything that happens, so no default states are required.
   if (story?.handsOver === false) return []
   const answers = clients === undefined ? [] : [answered]
   if (defaultChecks === false) return checks.some(({ needsClients }) => needsClients) ? answers : []

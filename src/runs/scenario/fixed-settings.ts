@@ -1,4 +1,4 @@
-/** The settings that a scenario lists in `faults`. Each of its plans has them, so each changed plan must have them too. */
+/** Handles the settings that a scenario fixes in `faults`. Every generated plan has them, so every modified plan must keep them. */
 import { asData, settingsIn } from '../../engine/faults/combine.js'
 import type { Fault } from '../../engine/faults/index.js'
 import type { SettingFault } from '../../engine/faults/kinds/settings.js'
@@ -7,7 +7,7 @@ import type { ScenarioOptions } from './options.js'
 export const fixedSettingsOf = ({ faults }: ScenarioOptions): readonly SettingFault[] =>
   asData(settingsIn(faults)) as readonly SettingFault[]
 
-/** Returns whether a fault makes the same choice as one of these settings. Its times have no effect. */
+/** Returns whether a plan entry has the same name and value as one of these settings. It ignores `at` and `until`. */
 export const isAmong = (settings: readonly SettingFault[], fault: Fault): boolean =>
   fault.fault === 'setting' &&
   settings.some(
@@ -15,7 +15,7 @@ export const isAmong = (settings: readonly SettingFault[], fault: Fault): boolea
       name === fault.name && value === fault.value && probability === fault.probability,
   )
 
-/** Returns the settings that these faults have. */
+/** Returns those of `settings` that occur in `faults`. */
 export const presentIn = (faults: readonly Fault[], settings: readonly SettingFault[]): SettingFault[] =>
   settings.filter((one) => faults.some((fault) => isAmong([one], fault)))
 

@@ -5,7 +5,7 @@ import { defaultFaultModel } from '../../engine/faults/index.js'
 import { faultNames } from './node-ids.js'
 import type { ScenarioOptions } from './options.js'
 
-/** Returns a sentence for each option of a scenario that cannot take effect as it is written. */
+/** Returns a warning for each scenario option that cannot take effect as written. */
 export function ignoredOptions(parts: ScenarioOptions): string[] {
   const { faults, faultModel: model = defaultFaultModel } = parts
   const nemeses = typeof faults === 'function' ? (faults.builtIn ?? []) : []
@@ -14,7 +14,7 @@ export function ignoredOptions(parts: ScenarioOptions): string[] {
   return [...new Set([...ofNemeses, ...ignoredQuorum(parts), ...ignoredByStory(parts)])]
 }
 
-/** Names the hand-written faults that a story replaces. Its runs have only the settings among them. */
+/** Warns about hand-written faults that a story (scripted test) ignores. A story keeps only the `setting` entries. */
 function ignoredByStory({ story }: ScenarioOptions): string[] {
   if (story?.handsOver !== false) return []
   const kinds = sourcesOf(story.replaced?.faults).flatMap((one) =>
@@ -29,7 +29,7 @@ function ignoredByStory({ story }: ScenarioOptions): string[] {
   ]
 }
 
-/** A larger quorum is no error, because a parameter or shrinking may reduce the number of servers. */
+/** Warns if the quorum exceeds the number of servers. This is not an error, because a parameter or shrinking may reduce that number. */
 function ignoredQuorum({ servers: { quorum = 0, count } }: ScenarioOptions): string[] {
   if (quorum <= count) return []
   return [

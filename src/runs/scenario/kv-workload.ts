@@ -78,7 +78,7 @@ function uniformTimes(count: number, { random, duration }: WorkloadSite): Float6
   const times = new Float64Array(Math.max(0, count))
   const draw = (): number => Math.round(duration * random.next())
   if (times.length <= duration) return times.map(draw).sort()
-  // With more times than ms, counting them is several times faster than comparing them.
+  // With more operations than milliseconds, a counting sort is several times faster than a comparison sort.
   const counts = new Uint32Array(Math.round(duration) + 1)
   for (let n = 0; n < times.length; n++) counts[draw()]++
   let filled = 0

@@ -3,26 +3,25 @@ import type { ClientFactory, ProcessFactory } from '../../engine/kernel/index.js
 /** The difficulty of finding a mutant: d0 any run, d1 one fault, d2 a combination of faults, d3 a chain of rare events. @public */
 export type Difficulty = 'd0' | 'd1' | 'd2' | 'd3'
 
-/** A well-known mistake: a protocol with one small error. @public */
+/** A protocol with one small, well-known bug, for mutation testing. @public */
 export interface Mutant {
   /** The name in kebab case, such as `vote-not-persisted`. */
   readonly name: string
   /** The protocol, such as `raft`. */
   readonly family: string
-  /** The mistake and the damage that it causes, in one sentence. */
+  /** The bug and the damage that it causes, in one sentence. */
   readonly summary: string
-  /** The documentation of the mistake: paper and section, issue, or post-mortem. */
+  /** Where the bug is documented: paper and section, issue, or post-mortem. */
   readonly source: string
-  /** The name of the check that must find it. */
+  /** The name of the check that must detect the bug. */
   readonly caughtBy: string
   readonly difficulty: Difficulty
-  /** The name of the scenario that reveals it. */
+  /** The name of the scenario that reveals the bug. */
   readonly scenario: string
-  /** The server with the mistake. It replaces the scenario's own; if created by `raft.with(Class)`, it keeps the options of that server. */
+  /** The server with the bug. It replaces the scenario's server; if created by `raft.with(Class)`, it keeps that server's options. */
   readonly server?: ProcessFactory
   /**
-   * The client with the mistake. It replaces the scenario's own; if created by `raftClient.with(Class)`, it keeps the options of that
-   * client.
+   * The client with the bug. It replaces the scenario's client; if created by `raftClient.with(Class)`, it keeps that client's options.
    */
   readonly client?: ProcessFactory | ClientFactory
 }

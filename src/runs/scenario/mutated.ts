@@ -4,7 +4,7 @@ import type { ScenarioOptions } from './options.js'
 import { replaced } from './variant.js'
 
 /**
- * Returns the parts of a scenario with a mutant. The conformance rules of the scenario judge it, and so does the rule that it names.
+ * Applies a mutant to a scenario's options. The scenario's conformance rules stay active, and the rule in `caughtBy` is enabled.
  *
  * @throws InputError if the mutant belongs to another protocol
  */

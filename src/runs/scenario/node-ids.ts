@@ -17,7 +17,7 @@ export function clientIds({ clients }: ScenarioOptions): string[] {
 
 export const MOST_IN_CROWD = 220
 
-/** Returns the parts of a scenario with the further clients of a plan. @throws InputError for an invalid number */
+/** Adds a plan's additional clients (`plan.crowd`) to a scenario's options. @throws InputError for an invalid number */
 export function withCrowd(parts: ScenarioOptions, crowd = 0): ScenarioOptions {
   if (crowd === 0) return parts
   const { clients } = parts
@@ -36,13 +36,13 @@ export function faultNames(
   return { servers: serverIds(parts), clients: clientIds(parts), ...(groups && { groups }), customFaults }
 }
 
-/** Returns the number of servers that recovery needs; undefined if no check judges recovery. */
+/** Returns the number of servers that recovery needs; undefined if the scenario has no liveness check. */
 export function quorumOf({ servers, checks }: ScenarioOptions): number | undefined {
   if (!checks.some(({ fairPhase = 0 }) => fairPhase > 0)) return undefined
   return servers.quorum ?? Math.floor(servers.count / 2) + 1
 }
 
-/** Returns the limits of the scenario's plans. */
+/** Returns the nodes, duration and custom faults against which the scenario's plans are validated. */
 export function planBounds(parts: ScenarioOptions): PlanBounds {
   const names = faultNames(parts)
   const customFaults = withNodeIds(names.customFaults, names)

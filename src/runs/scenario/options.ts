@@ -19,7 +19,7 @@ export interface Servers<F = ProcessFactory, Name extends string = string> {
   readonly quorum?: number
   /** Names for some servers, which faults can use: `{ payment: 'n3', storage: ['n4', 'n5'] }`. Default: none. */
   readonly groups?: Readonly<Record<string, NodeId | readonly NodeId[]>>
-  /** The steps from whose result every run begins. `programs` sets them. @internal */
+  /** The setup steps, such as migrations, that produce the initial state of every run. `programs` sets them. @internal */
   readonly setUp?: SetUp
   /** The groups of servers that run one program with the same options. `programs` sets them. @internal */
   readonly replicas?: readonly (readonly NodeId[])[]
@@ -27,7 +27,7 @@ export interface Servers<F = ProcessFactory, Name extends string = string> {
   readonly sameFile?: readonly (readonly NodeId[])[]
 }
 
-/** The clients of a scenario: nodes c1, c2, … of the role `client`. Faults of nodes strike them only if the faults name them. @public */
+/** The clients of a scenario: nodes c1, c2, … of the role `client`. Node faults affect clients only if they name them explicitly. @public */
 export interface Clients<F = ProcessFactory> {
   readonly count: number
   /** Creates processes that implement `ClientProcess`. */
@@ -40,34 +40,34 @@ export interface Clients<F = ProcessFactory> {
  * may call `fetch`. It must keep nothing between calls.
  */
 export type RequestHook = (request: {
-  /** Such as `POST /orders/{id}/pay`. */
+  /** The method and path template, such as `POST /orders/{id}/pay`. */
   readonly route: string
   readonly method: string
   readonly url: string
-  /** Names are in lower case. */
+  /** The request headers, with lowercase names. */
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | undefined
   /** The body as it is sent, for signatures. */
   readonly bytes: Uint8Array | undefined
-  /** Such as `user 2`, if the request has credentials. */
+  /** A label for the user, such as `user 2`, if the request has credentials. */
   readonly user: string | undefined
 }) => RequestChanges | undefined | Promise<RequestChanges | undefined>
 
 interface RequestChanges {
-  /** undefined removes a header. */
+  /** The headers to set. The value undefined removes a header. */
   readonly headers?: Readonly<Record<string, string | undefined>>
   readonly url?: string
   readonly body?: string
 }
 
-/** The parts of a scenario. Times are in ms. @public */
+/** The options of a scenario. Times are in ms. @public */
 export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name extends string = string> {
   readonly servers: Servers<F, Name>
   readonly clients?: Clients<G>
   readonly network?: NetworkOptions
   /** The duration of a flush without faults. Default: no time. */
   readonly disk?: { readonly flush?: Latency }
-  /** A nemesis that draws faults from the seed, a single fault, or a list of both. Default: no faults. */
+  /** A nemesis (random fault generator), a single fault, or an array of both. Default: no faults. */
   readonly faults?: FaultSource | readonly FaultSource[]
   /** Kinds of faults from `defineFault`. A nemesis draws them, and plans may contain them, with every fault model. Default: none. */
   readonly customFaults?: readonly FaultDefinition[]
@@ -78,17 +78,17 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
    * and the fault model has `latency`. Set it to false if checks depend on the speed of the network. Then goroutines are not delayed either.
    */
   readonly schedules?: boolean
-  /** The time during which faults strike and clients send requests. */
+  /** The time during which faults are injected and clients send requests, ms. */
   readonly duration: number
   /**
    * The date at which programs see the run begin, such as `2030-03-31T00:30Z`, half an hour before daylight saving time begins in Europe. `TZ` in the environment
-   * of a program sets its time zone. Each seed selects one from a list, such as `specialDates('Europe/Berlin', minutes(180))`. Default: `2030-01-01`.
+   * of a program sets its time zone. Each seed selects one from an array, such as `specialDates('Europe/Berlin', minutes(180))`. Default: `2030-01-01`.
    */
   readonly startDate?: string | readonly string[]
   readonly checks: readonly Check[]
   /**
-   * The conformance rules that judge the processes: all, none, or those with these names. Default: the rules that `checks` lists one by one,
-   * but not those from a protocol's list, such as `raftInvariants`.
+   * The conformance rules (implementation-specific checks) to apply: all, none, or those with these names. Default: the rules that `checks`
+   * lists individually, but not those from a protocol's array, such as `raftInvariants`.
    */
   readonly conformance?: boolean | readonly string[]
   /** The conformance rules that were removed from `checks`, because they were written for other processes. @internal */
@@ -97,23 +97,23 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   readonly ownFiles?: RegExp
   /** Set if a variant has replaced the servers. @internal */
   readonly hasOtherServers?: true
-  /** The nodes through which the grader of a lab speaks. Pictures show only their messages to and from the other nodes. @internal */
+  /** The nodes that belong to a lab's grader. Diagrams show only their messages to and from the other nodes. @internal */
   readonly grader?: readonly NodeId[]
-  /** The line that lists the checks. @internal */
+  /** The source location that defines `checks`, for error messages. @internal */
   readonly origin?: Origin
-  /** Set by `story`. @internal */
+  /** The script and options of a scripted test. Set by `story`. @internal */
   readonly story?: StoryParts | undefined
-  /** States that a campaign must reach. */
+  /** Coverage goals: states that at least one run of a campaign must reach. */
   readonly sometimes?: readonly Sometimes[]
   /**
    * Whether to add the default checks. If the scenario has clients and no check of its own that waits for recovery, it must recover within
-   * 30 s (`recovers`). In a campaign, some fault must take effect, as must each kind in `customFaults`, and some client must get an answer. Default: true.
+   * 30 s (`recovers`). In a campaign, some fault must take effect, as must each kind in `customFaults`, and some client must get a response. Default: true.
    */
   readonly defaultChecks?: boolean
   readonly limits?: Partial<Limits>
   /** Functions that change each request of `seedbed races`, in this order, such as a login or `signedWebhook`. Default: none. */
   readonly beforeRequest?: RequestHook | readonly RequestHook[]
-  /** The properties of the servers on which the faults and states depend. Read this before you run the scenario with your own servers. */
+  /** What the scenario's faults and `sometimes` states assume about the servers. Read this before you run the scenario with your own servers. */
   readonly reliesOn?: Reliance
 }
 
@@ -122,15 +122,14 @@ export interface StoryParts {
   readonly script: (sim: any) => unknown
   readonly handsOver: boolean
   readonly furtherFaults?: number
-  /** The parts of the scenario without the story. */
+  /** The scenario's original options, which the story has replaced. */
   readonly replaced?: Pick<ScenarioOptions, 'faults' | 'clients' | 'duration'>
 }
 
 /** The requirements of a scenario for its servers, in addition to correct behaviour. */
 export interface Reliance {
   /**
-   * The types of messages that faults name. If none of one type was sent in a run, the run is undecided, because the fault could not
-   * strike.
+   * The message types that faults refer to. A run is undecided if one of these types was never sent, because the fault could have no effect.
    */
   readonly messages?: readonly string[]
   /** Other requirements as text, such as timeouts and notes. */

@@ -2,20 +2,20 @@ import type { Check, Finding, Monitor, RunView } from '../../checks/check/index.
 import { checkedMonitor } from '../../checks/check/hooks.js'
 import type { ScenarioOptions } from './options.js'
 
-/** The words between a guarantee and its file, in the list of the checks that did not judge a run. */
+/** The separator between a check's name and its file in the list of skipped checks. */
 export const READS = ' reads '
 
 /**
- * Keeps guarantees that read the files of a scenario's own servers from judging servers with another layout: those that use the disk, but
- * none of these files. A server that reads or writes even one of them is judged by all guarantees, and so is one that uses no file.
+ * Skips checks that read the original servers' files if replacement servers have another disk layout: they use the disk, but none of these
+ * files. All guarantees still apply to servers that read or write even one of the files, or that use no file at all.
  */
 export class OtherLayout {
   /** The checks for one run. */
   readonly checks: readonly Check[]
-  /** For each guarantee, the first file of the scenario's own servers that it has read. */
+  /** For each check, the first file of the original servers that it has read. */
   private readonly needs = new Map<string, string>()
   private readonly files: RegExp | undefined
-  /** The guarantee whose monitor is running. */
+  /** The name of the check whose monitor is running. */
   private asking: string | undefined
 
   /** @param opened - returns the files that the servers have read or written so far */
@@ -31,21 +31,21 @@ export class OtherLayout {
     )
   }
 
-  /** Called when a check reads a file. All checks keep the same view of the run, because they share data through it. */
+  /** Called when a check reads a file. Checks cannot get separate `RunView`s to track this, because they share data through that object. */
   readonly peeked = (file: string): void => {
     const { asking } = this
     if (asking !== undefined && !this.needs.has(asking) && this.files!.test(file))
       this.needs.set(asking, file)
   }
 
-  /** Returns each guarantee that has not judged the run, such as `answers-hold reads "log"`. */
+  /** Describes each skipped check, such as `answers-hold reads "log"`. */
   skipped(): string[] {
     return [...this.needs]
       .filter(([name]) => this.excuses(name))
       .map(([name, file]) => `${name}${READS}"${file}"`)
   }
 
-  /** Returns the states that only the skipped guarantees need. */
+  /** Returns the `sometimes` states that only the skipped checks need. */
   optionalStates(): string[] {
     const skipped = this.checks.filter(({ name }) => this.excuses(name))
     return skipped.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
@@ -60,7 +60,7 @@ export class OtherLayout {
   private monitor(check: Check, run: RunView): Monitor {
     const { name } = check
     const inner = checkedMonitor(check.monitor(run))
-    /** Repeats the first finding or error that was excused. It counts after all if a server opens one of the files later. */
+    /** Replays the first suppressed violation or error. It is reported after all if a server later opens one of the original files. */
     let excused: (() => Finding) | undefined
     const ask = <T>(judge: () => T): T | undefined => {
       if (excused !== undefined) return undefined

@@ -15,7 +15,7 @@ export interface RequestSite {
 /** The distribution of requests over a run. @public */
 export type Load = 'steady' | 'bursts' | 'peak'
 
-/** Returns the part of the run that has passed at a request. */
+/** For each load shape, a function that draws a request's time as a fraction of the run. */
 const loads: Readonly<Record<Load, (random: RandomStream) => number>> = {
   steady: (random) => random.next(),
   // Three quarters of the requests are sent within a hundredth of the run.
@@ -25,7 +25,7 @@ const loads: Readonly<Record<Load, (random: RandomStream) => number>> = {
 }
 
 /**
- * Creates a workload from a function that returns the request of a client, as plain data. It also makes the requests after the faults.
+ * Creates a workload from a function that returns a client's request, as plain data. The function also generates the requests of the recovery phase.
  *
  * @param options - `requests`, `load` and `keepsTimes`, as for `callers`
  * @throws InputError for an unknown option or an invalid value
@@ -45,7 +45,7 @@ export function workloadOf(
   return checkedWorkload('workloadOf', request, options)
 }
 
-/** @param field - the name of the caller in errors */
+/** Validates the options, and creates the workload. @param field - the name of the calling function, for error messages */
 export function checkedWorkload(
   field: string,
   ...[request, { requests = 20, load = 'steady', keepsTimes = false } = {}]: Parameters<typeof workloadOf>
@@ -56,7 +56,7 @@ export function checkedWorkload(
     throw invalidValue(`${field}.requests`, 'a non-negative integer', requests)
   if (!Object.hasOwn(loads, load)) throw unknownWord(`${field}.load`, load, Object.keys(loads), 'a load')
   if (typeof keepsTimes !== 'boolean') throw invalidValue(`${field}.keepsTimes`, 'true or false', keepsTimes)
-  // Each further probe is a new request. Otherwise the client would have sent the same request twice.
+  // Each recovery probe gets a new request number. Otherwise the client would send the same request twice.
   const probe: Workload['probe'] = ({ client, random, asked = 0 }) =>
     request({ client, n: requests + 1 + asked, random })
   const workload: Workload = {

@@ -65,7 +65,7 @@ export interface ParametricScenario<P extends Parameters> {
   readonly build: (parameters: P) => ScenarioOptions
 }
 
-/** The same with inferred types. `build` is a method, so that it may declare narrower parameters. */
+/** `ParametricScenario` with inferred types. `build` is a method, so that it may declare narrower parameters. */
 interface Inferred<P extends Parameters, C, Parts> extends Omit<ParametricScenario<P>, 'build'> {
   readonly choices?: C & NoInfer<ParametricScenario<P>['choices']>
   build(parameters: NoInfer<Built<P, C>>): Parts
@@ -156,7 +156,7 @@ export function isScenario(value: unknown): value is Scenario {
   return typeof name === 'string' && typeof parameters === 'object' && typeof options === 'function'
 }
 
-/** @throws InputError unless it is a name for a scenario */
+/** @throws InputError unless `name` is a valid scenario name */
 export function checkName(name: unknown): void {
   if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9-]*$/.test(name)) {
     throw invalidValue(

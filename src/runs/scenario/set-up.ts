@@ -2,38 +2,38 @@ import type { NodeId, ProcessFactory, SimNode } from '../../engine/kernel/index.
 
 /** A program that runs once before all runs, such as a migration. */
 export interface SetUpStep {
-  /** The option that declares it, for errors. */
+  /** The option that declares the step, for error messages. */
   readonly field: string
-  /** Its command, for errors. */
+  /** The step's command line, for error messages. */
   readonly command: string
-  /** The machine on which it runs. */
+  /** The machine on which the step runs. */
   readonly node: NodeId
   readonly process: ProcessFactory
-  /** The time within which it must end, ms. */
+  /** The step's timeout, ms. */
   readonly within: number
 }
 
 /** The result of the set-up steps on one node. */
 export interface Prepared {
-  /** The records of its disk, by file. */
+  /** The records on the node's disk, by file. */
   readonly files: ReadonlyMap<string, readonly unknown[]>
-  /** The state of a server that does not keep it on the simulated disk. */
+  /** The saved state of a server that does not use the simulated disk. */
   readonly saved?: unknown
 }
 
 /** The result of the set-up steps, by node. */
 export type Beginning = ReadonlyMap<NodeId, Prepared>
 
-/** The steps from whose result every run begins. */
+/** The setup steps, such as migrations, that produce the initial state of every run. */
 export interface SetUp {
   readonly steps: readonly SetUpStep[]
   /** The nodes that do not start while the steps run. */
   readonly stopped: readonly NodeId[]
-  /** The process of these nodes between steps. It ends at once. */
+  /** The placeholder process of the `stopped` nodes between steps. It exits immediately. */
   readonly idle: ProcessFactory
-  /** Returns the date at which the steps begin, for runs that begin at these dates. */
+  /** Returns the simulated start date of the setup, given the start dates of the runs. */
   startBefore(dates: readonly string[]): string
-  /** Returns the state after the steps, for the subject and the plan of a run. @throws InputError when a step fails */
+  /** Runs the setup steps for a run's scenario and plan, and returns the resulting state. @throws InputError when a step fails */
   run(subject: object, plan: object): Promise<Beginning>
 }
 
@@ -45,14 +45,14 @@ export interface SetUpState {
   readonly saved?: unknown
 }
 
-/** The name of the `SetUpState` among the belongings of a node. */
+/** The key of `SetUpState` in `SimNode.belongings`. */
 const SET_UP = 'seedbed/set-up'
 
 export function giveSetUpState({ belongings }: SimNode, state: SetUpState): void {
   belongings.set(SET_UP, Object.assign({ release() {} }, state))
 }
 
-/** Returns the state of the set-up steps among the belongings of a node. */
+/** Returns the `SetUpState` that is stored on a node. */
 export function setUpStateIn(belongings: SimNode['belongings']): SetUpState {
   return (belongings.get(SET_UP) as SetUpState | undefined) ?? { isRunning: false }
 }

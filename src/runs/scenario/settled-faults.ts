@@ -4,7 +4,7 @@ import type { ScenarioOptions } from './options.js'
 import { sharedByCopies } from '../../engine/input/index.js'
 
 /**
- * Returns normalised options: a single fault becomes a list, a list that contains nemeses becomes one nemesis, and the `mostDown` of the
+ * Returns normalised options: a single fault becomes an array, an array that contains nemeses becomes one nemesis, and the `mostDown` of the
  * nemesis moves to the fault model. There it also limits plans that strategies, shrinking or users change later.
  */
 export function withSettledFaults(options: ScenarioOptions): ScenarioOptions {
@@ -21,7 +21,7 @@ export function withSettledFaults(options: ScenarioOptions): ScenarioOptions {
   return { ...options, faults: nemesis, faultModel: limited }
 }
 
-/** For each fault model that a nemesis has limited, the one that the scenario states. */
+/** Maps each fault model that was limited by a nemesis's `mostDown` to the scenario's original model. */
 const stated = sharedByCopies('stated-fault-models', new WeakMap<FaultModel, FaultModel>())
 
 /** Replaces the faults. The `mostDown` of the former nemesis stays, unless the new one has its own. */

@@ -34,7 +34,7 @@ type OnNode<F, N> = F extends { readonly node: string } ? Omit<F, 'node'> & { re
 
 export type Truthy<T> = Exclude<T, false | 0 | '' | null | undefined>
 
-/** A message that is under way. @public */
+/** A message that is in flight. @public */
 export interface SimMessage extends MessageView {
   /** The field `type`, `kind`, `method`, `op`, `tag` or `t` of its body. Without these, the names of its first four fields. */
   readonly type: string
@@ -56,7 +56,7 @@ export interface Within {
 }
 
 interface Addressed<S, T extends string> {
-  /** The server that a client of `callers` asks. It stays with that server until an error or a refusal. Default: the one that it asked last. */
+  /** The server that a `callers` client sends to. The client keeps using it until an error or a `Refusal`. Default: the server that it used last. */
   readonly server?: NodeView | Known<T, NameOf<Nodes<S>>>
 }
 
@@ -71,8 +71,8 @@ export type Answer<R = any> =
   | { readonly outcome: 'fail' | 'info' | undefined; readonly output: unknown }
 
 /**
- * The simulation that a story drives. It runs only while the story awaits one of its promises. Faults and requests take effect at the next `await`,
- * before time passes. A wait is rejected after `within` ms of virtual time, by default 30,000.
+ * The simulation that a story (scripted test) drives. It runs only while the story awaits one of its promises. Faults and requests take
+ * effect at the next `await`, before time passes. A wait is rejected after `within` ms of virtual time, by default 30,000.
  *
  * @typeParam S - the scenario, as in `Sim<typeof raftKv>`
  * @public
@@ -94,23 +94,23 @@ export interface Sim<S = Scenario> {
   ): NodeView<T extends ClientName ? any : At<Nodes<S>, T>>
 
   /**
-   * Discards this seed unless a premise counts as true, and otherwise returns it. A campaign goes on with the next seed. It is undecided if
-   * fewer than one seed in ten are left.
+   * Returns a precondition if it is truthy, and otherwise discards this seed. A campaign continues with the next seed. The campaign is
+   * undecided if fewer than one seed in ten remain.
    */
   assume<T>(premise: T): Truthy<T>
 
   /** Lets `ms` of virtual time pass. */
   advance(ms: number): Promise<void>
-  /** Runs the next event, or the next `count` events. Resolves to false if no further event happens in time. */
+  /** Runs the next event, or the next `count` events. Resolves to false if no event happens before the timeout. */
   step(count?: number, options?: Within): Promise<boolean>
   /** Lets a timer of a node expire at once, as a fast clock would. Resolves to false if the timer is not set now. Programs do not support this. */
   expire<T extends string>(node: Node<S, T>, timer: string): Promise<boolean>
-  /** Calls a condition now and after every event. Resolves to its first result that counts as true. A promise or an empty list is an error. */
+  /** Evaluates a condition now and after every event. Resolves to its first truthy return value. A promise or an empty array is an error. */
   until<T>(condition: () => T, options?: Within): Promise<Truthy<T>>
   /** Runs until a node has handled its next timer, or the next one with this `name`. The end of a sleep and the time limit of a call count too. */
   nextTimer<T extends string>(node: Node<S, T>, options?: Within & { readonly name?: string }): Promise<void>
 
-  /** Sends a client's request, and resolves to its answer. It is rejected if the request ends as `fail` or `info`. */
+  /** Sends a client's request, and resolves to its response. It is rejected if the request ends as `fail` or `info`. */
   ask<
     T extends string,
     Q extends OfClients<S, 'request'> = OfClients<S, 'request'>,
@@ -137,7 +137,7 @@ export interface Sim<S = Scenario> {
   crash<T extends string>(node: Node<S, T>): Lasting
   /** Starts a new process on a node. A running node crashes first. */
   restart<T extends string>(node: Node<S, T>): void
-  /** Pauses a node. Its events wait, and its clocks go on. */
+  /** Pauses a node. Its events wait, and its clocks continue. */
   pause<T extends string>(node: Node<S, T>): Lasting
   /** Cuts these nodes off from all other servers. Clients that are not among them reach both sides. */
   isolate<const T extends readonly (string | NodeView)[]>(
@@ -159,14 +159,14 @@ export interface Sim<S = Scenario> {
       Node<S, T>
     >,
   ): Lasting
-  /** Ends partitions, faults of links, `hold` and `loseAll`. Faults of single nodes go on. */
+  /** Ends partitions, link faults, `hold` and `loseAll`. Node faults continue. */
   heal(): void
 
-  /** Returns the messages that are under way or held, in the order in which they were sent. */
+  /** Returns the messages that are in flight or held, in the order in which they were sent. */
   messages<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): SimMessage[]
-  /** Keeps messages from arriving, also those that are already under way. They arrive when this ends. */
+  /** Holds back matching messages, including those already in flight. They arrive when the returned fault ends. */
   hold<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): Lasting
-  /** Loses the messages that are under way or held, and those that are sent until this ends. */
+  /** Drops the matching messages that are in flight or held, and all that are sent until the returned fault ends. */
   loseAll<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): Lasting
   /** Lets a message arrive at once, even if it is held. With a filter, it waits for the first such message. */
   deliver<const F extends Names, const T extends Names>(

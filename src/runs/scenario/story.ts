@@ -13,15 +13,15 @@ export interface StoryOptions {
   /** Whether the faults and the workload of the scenario follow the story. A number is their duration, ms. Default: false. */
   readonly handOver?: boolean | number
   /**
-   * With 1, each seed that passes runs again many times: with one more fault at a step of the story, or with another value of a setting. With
-   * 2, pairs of them follow. After such a fault, only the checks of the scenario judge a run. Default: 0.
+   * The number of additional faults. With 1, each passing seed is rerun many times: with one more fault at a step of the story, or with
+   * another value of a setting. With 2, pairs of these follow. After such a fault, only the scenario's checks can fail the run. Default: 0.
    */
   readonly furtherFaults?: 0 | 1 | 2
 }
 
 /**
- * Returns a scenario whose runs a function drives step by step. The checks watch each run, and its seed decides what the function leaves open. An
- * error of the function fails the run. When the function returns, its faults end.
+ * Creates a story: a scripted test, in which a function drives a scenario step by step. The checks apply to each run, and the seed decides
+ * whatever the function leaves open. An error of the function fails the run. When the function returns, its faults end.
  *
  * @throws InputError for an invalid option
  *
@@ -52,7 +52,7 @@ export function story<P, N, C>(
   if (typeof handOver !== 'boolean' && !(typeof handOver === 'number' && handOver > 0 && handOver < Infinity))
     throw invalidValue('handOver', 'true, false or a positive number of milliseconds', handOver)
   if (![0, 1, 2].includes(furtherFaults)) throw invalidValue('furtherFaults', '0, 1 or 2', furtherFaults)
-  // With fewer nodes, a story could fail at the same line for another reason.
+  // Do not shrink parameters: with fewer nodes, a story could fail at the same line for another reason.
   const { shrinks: _, ...rest } = scenario
   return withOrigin<Scenario>({
     ...rest,
@@ -72,7 +72,7 @@ export function story<P, N, C>(
   })
 }
 
-/** Only the fair phase follows the story. */
+/** Removes the scenario's faults and workload, so that only the recovery phase follows the story. */
 function withoutPlan({ clients, faults, reliesOn: _, ...parts }: ScenarioOptions): ScenarioOptions {
   const workload =
     clients && (Object.create(clients.workload, { draw: { value: () => [] } }) as typeof clients.workload)
@@ -85,7 +85,7 @@ function withoutPlan({ clients, faults, reliesOn: _, ...parts }: ScenarioOptions
   }
 }
 
-/** The other states of the scenario were chosen for runs from its beginning, and for its own duration. */
+/** Returns the options for `handOver`. It keeps only the default `sometimes` states, because the others assume a fresh start and the full duration. */
 function searched(parts: ScenarioOptions, duration: true | number): ScenarioOptions {
   const states = (parts.sometimes ?? []).filter(({ isDefault }) => isDefault)
   return { ...parts, ...(duration !== true && { duration }), sometimes: states }

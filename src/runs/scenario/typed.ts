@@ -20,7 +20,7 @@ import { services } from './services.js'
 import type { Asked, At, Known, Makes, NameOf, NodesOf, ReplyTo, Taken } from './types.js'
 
 /**
- * An `Env` that knows the other nodes. It sends a node only what its `receive` takes, and a call has the request and the reply of its `serve`.
+ * An `Env` that is typed by the other nodes. `send` accepts only what the target's `receive` takes, and `call` has the types of the target's `serve`.
  *
  * @typeParam N - the processes by the names of their nodes, such as `{ shop: Shop; bank: Bank }` or `Record<string, Member>`
  * @public
@@ -34,7 +34,7 @@ export interface EnvOf<N> extends Omit<Env, 'send' | 'call'> {
   ): Promise<ReplyTo<At<N, To>, Q>>
 }
 
-/** The functions that make the parts of a scenario, for servers with the processes `N`. Its checks see only servers. @public */
+/** `services`, `callers` and the check builders, typed for servers with the processes `N`. These checks see only servers. @public */
 export interface Typed<N> {
   readonly services: (processes: {
     readonly [K in keyof N]: (new (env: any) => N[K]) | ((env: any) => N[K])
@@ -99,7 +99,7 @@ export function typed(): Record<keyof Typed<unknown>, unknown> {
 
 const isServer = ({ role }: NodeView): boolean => role === 'server'
 
-/** Returns a function whose predicates get moments without clients. */
+/** Wraps a check builder, so that its predicates see only the servers in `moment.nodes`. */
 function forServers(make: (...given: any[]) => Check): (...given: unknown[]) => Check {
   const narrowed = (given: unknown): unknown =>
     typeof given === 'function'

@@ -25,7 +25,7 @@ type Made<F> = '~makes' extends keyof F
       ? P
       : any
 
-/** The process of a factory; `any` if only its handlers are known. */
+/** The type of the process that a factory creates; `any` if only the generic `Process` is known. */
 export type ProcessOf<F> = 0 extends 1 & F
   ? any
   : F extends unknown
@@ -48,13 +48,13 @@ export type NameOf<N> = keyof N & string
 /** Accepts a name among `Names`. It also accepts any `string`, such as the sender of a message. */
 export type Known<T extends string, Names extends string> = string extends T ? T : T extends Names ? T : Names
 
-/** The process of a name, or else all processes. */
+/** The process type of the node named `T`; the union of all process types if the name is unknown. */
 export type At<N, T> = T extends keyof N ? N[T] : N[keyof N]
 
-/** TypeScript 5.0 repeats no signature, so a handler does not match the patterns below. It then takes and returns anything. */
+/** The fallback for TypeScript 5.0, where a function with fewer overloads does not match the patterns below. The handler is then untyped. */
 type Unchecked<F, Result> = F extends (...given: any[]) => void ? Result : never
 
-/** The argument and the result of each signature of a function. A function with fewer than eight repeats its first one. */
+/** The argument and return type of each overload of a function. With fewer than eight overloads, the first one is repeated. */
 type Signatures<F> = F extends {
   (first: infer A, ...rest: any[]): infer RA
   (first: infer B, ...rest: any[]): infer RB
@@ -68,7 +68,7 @@ type Signatures<F> = F extends {
   ? [A, RA] | [B, RB] | [C, RC] | [D, RD] | [E, RE] | [G, RG] | [H, RH] | [I, RI]
   : Unchecked<F, [any, any]>
 
-/** The arguments alone. A handler that calls its own kind of node has no known result yet. */
+/** Like `Signatures`, without return types. These are not yet inferred while a handler calls a node of its own type. */
 type Arguments<F> = F extends {
   (first: infer A, ...rest: any[]): void
   (first: infer B, ...rest: any[]): void
@@ -89,7 +89,7 @@ export type Taken<P, Handler extends string> = 0 extends 1 & P
     ? Arguments<F>['any']
     : never
 
-/** The type of a request. It is `Q` only if `serve` has several signatures, because the compiler finds no unknown fields in an inferred type. */
+/** The type of a request. It is `Q` only if `serve` is overloaded, because the compiler does not check inferred types for excess properties. */
 export type Asked<P, Q> = true extends HasSeveral<P> ? Q : Taken<P, 'serve'>
 
 type HasSeveral<P> = 0 extends 1 & P
@@ -100,7 +100,7 @@ type HasSeveral<P> = 0 extends 1 & P
       : true
     : false
 
-/** The results of the signatures that take the request `Q`. */
+/** The return types of the overloads that accept the request `Q`. */
 export type Fitting<S, Q> = S extends [infer A, infer R] ? (Q extends A ? Awaited<R> : never) : never
 
 /** The reply of `serve` to the request `Q`. If `serve` has a signature for each kind of request, only the one that fits counts. */
@@ -112,7 +112,7 @@ export type ReplyTo<P, Q = Taken<P, 'serve'>> = 0 extends 1 & P
       : Fitting<Signatures<F>, Q>
     : never
 
-/** One signature for each function of an instance. Its request has the name of the function in the field `f`. */
+/** The request and reply types of each method of a cluster member. The request's field `f` holds the method name. */
 type MemberCalls<I> = I extends unknown
   ? {
       [K in keyof I]-?: I[K] extends (request: infer Q) => infer R
@@ -141,10 +141,10 @@ export type Exchange<C, N> = 0 extends 1 & C
 
 type Wide<T> = T extends string ? string : T extends number ? number : boolean
 
-/** Widens a single value. A default such as `'fast' as Mode` keeps its type. */
+/** Widens a single literal type. A default such as `'fast' as Mode` keeps its union type. */
 type Widened<T, All = T> = T extends unknown ? ([All] extends [T] ? Wide<T> : T) : never
 
-/** The types of parameters: those of their choices, or else those of their defaults. */
+/** The types of a scenario's parameters, derived from `choices` or else from the defaults. */
 export type Values<P, C> = P extends unknown
   ? {
       readonly [K in keyof P]: C extends Record<K, readonly (infer V)[]>
@@ -153,7 +153,7 @@ export type Values<P, C> = P extends unknown
     }
   : never
 
-/** The same for `build`. A text without known choices keeps the type of its default, because programs use it as a key of their tables. */
+/** The parameter types that `build` receives. A string without known choices keeps its default's literal type, because user code indexes objects with it. */
 export type Built<P, C> = {
   readonly [K in keyof P]: C extends Record<K, readonly (infer V)[]>
     ? Wide<P[K]> extends V
@@ -164,7 +164,7 @@ export type Built<P, C> = {
 
 type OfDefault<T> = [T] extends [string] ? T : Widened<T>
 
-/** The names in `G` that are certainly wrong. Texts such as `'5'` are converted, and a `string` may hold any of them. */
+/** The keys of `G` that are unknown parameters or have a wrong type. Strings such as `'5'` are converted, so any `string` is accepted. */
 type Misfits<P, G> = {
   [K in keyof G]-?: string extends K
     ? never

@@ -130,7 +130,7 @@ function validateWorkload(field: string, workload: unknown): void {
     throw invalidValue(field, 'a workload, such as kvWorkload()', workload)
 }
 
-/** Checks the parts that a run would silently take for their defaults. */
+/** Validates the options whose invalid values a run would silently treat as the default. */
 function validateSwitches(name: string, parts: ScenarioOptions): void {
   const { servers, disk, faults, network, schedules, defaultChecks } = parts
   const { fifo, checksums } = network ?? {}
@@ -225,7 +225,7 @@ const made = {
   state: 'the return value of sometimes(…)',
 }
 
-/** @throws InputError for a value that is not a check, usually a function that was not called or a list that was not spread */
+/** @throws InputError for a value that is not a check, usually a function that was not called or an array that was not spread */
 function watchers(field: string, list: unknown, what: keyof typeof made): void {
   if (list === undefined)
     throw new InputError(field, `${field} is required. Pass an array, or [] for the default checks.`, '')
@@ -254,7 +254,7 @@ function createPlainFunctionError(field: string, name: string, what: keyof typeo
 
 const KINDS = ['guarantee', 'conformance']
 
-/** @throws InputError for a field that would be ignored, or a state among the checks */
+/** @throws InputError for a field that would be ignored, or a `sometimes` state in `checks` */
 function validateFields(place: string, one: Check & Sometimes, what: keyof typeof made): void {
   const { name, kind, fairPhase = 0, reaches, isState, readsNodes, alteredData = true } = one
   if (what === 'check' ? isState : readsNodes)
@@ -269,7 +269,7 @@ function validateFields(place: string, one: Check & Sometimes, what: keyof typeo
   if (!(typeof fairPhase === 'number' && fairPhase >= 0))
     throw invalidValue(`${place}.fairPhase`, 'a non-negative number of milliseconds', fairPhase)
   if (reaches !== undefined) watchers(`${place}.reaches`, reaches, 'state')
-  // A check may be its own monitor.
+  // A check may have hooks itself if its `monitor` returns `this`.
   const misplaced = JUDGING_HOOKS.find((hook) => typeof Reflect.get(one, hook) === 'function')
   if (misplaced !== undefined && !/\bthis\b/.test(String(one.monitor)))
     throw new InputError(

@@ -28,8 +28,8 @@ export interface Replacement {
   /** The checks. The default checks are added, as in a scenario. */
   readonly checks?: ScenarioOptions['checks']
   /**
-   * The conformance rules that judge the variant: all, none, or those with these names. Default: those of the scenario. With another server or
-   * client, only those that `checks` lists one by one.
+   * The conformance rules (implementation-specific checks) to apply: all, none, or those with these names. Default: the scenario's rules. With
+   * another server or client, only the rules that `checks` lists individually.
    */
   readonly conformance?: ScenarioOptions['conformance']
   /**
@@ -57,7 +57,7 @@ const known: Record<keyof Replacement, true> = {
 /**
  * Replaces parts of a scenario: its processes, workload, faults, checks, states to reach or parameters. A server or client can be your own
  * implementation, or contain a deliberate mistake. Processes created by `with`, as in `raft.with(Class)`, keep the options of the scenario.
- * Only guarantees judge other processes, unless you ask for `conformance` rules.
+ * Only guarantees (checks that every implementation must pass) apply to replaced processes, unless you enable `conformance` rules.
  *
  * @throws InputError for an unknown field or parameter. An invalid part is reported when a run begins
  *
@@ -96,7 +96,7 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
   checkScenario(scenario, 'variant')
   refuseUnknownFields('variant', replacement, known)
   const { name = scenario.name } = replacement
-  // The name becomes part of the names of files.
+  // The name is used in file names, so it must not contain slashes.
   if (typeof name !== 'string' || !/^[^/\\]+$/.test(name)) checkName(name)
   const parameters = configure(scenario, replacement.parameters ?? {})
   const origin = new Origin()
@@ -121,7 +121,7 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
   return withOrigin<Scenario>({ ...scenario, name, parameters, options })
 }
 
-/** Returns the states that a scenario with the same parts has, except that other processes and other faults need not reach all of them. */
+/** Returns a variant's `sometimes` states: those of an equivalent scenario, but some are optional or omitted if processes or faults were replaced. */
 function statesOfVariant(own: ScenarioOptions, whole: ScenarioOptions, given: Replacement): Sometimes[] {
   const before = new Map(own.sometimes?.map((state) => [state.name, state]))
   const custom = given.customFaults === undefined ? customFaultStates(whole).map(({ name }) => name) : []
@@ -131,7 +131,7 @@ function statesOfVariant(own: ScenarioOptions, whole: ScenarioOptions, given: Re
     // New `faults` alone need not contain the scenario's custom faults.
     if (isDefault && custom.includes(name) && (given.faults !== undefined || !before.has(name))) return []
     if (given.sometimes === undefined || isDefault) {
-      // With other processes, `sometimes` is the way to leave out a state of a check that they cannot reach.
+      // With replaced processes, an explicit `sometimes` array makes the checks' own states optional, since they may be unreachable.
       const isOptional = hasOthers && given.sometimes !== undefined && !DEFAULT_STATES.includes(name)
       if (isOptional || before.get(name)?.isOptional) return changed(state, { isOptional: true })
       if (hasOthers || before.get(name)?.notesMayLack) return changed(state, { notesMayLack: true })
@@ -140,19 +140,19 @@ function statesOfVariant(own: ScenarioOptions, whole: ScenarioOptions, given: Re
   })
 }
 
-/** Returns true if a variant has new checks for the same processes, and all conformance rules have judged these before. */
+/** Returns true if a variant replaces the checks but not the processes, and all of the scenario's conformance rules were active. */
 function rulesOfNewChecks(own: ScenarioOptions, { server, client, checks }: Replacement): true | undefined {
   const areJudged = own.checks.some(isRule) && (own.skippedRules ?? []).length === 0
   return checks !== undefined && (server ?? client) === undefined && areJudged ? true : undefined
 }
 
-/** Returns a state that a campaign must reach, because the variant lists it. */
+/** Makes a `sometimes` state required, because the variant lists it explicitly. */
 function required(state: Sometimes): Sometimes {
   return isRule(state) || state.isDefault ? { name: state.name, monitor: (run) => state.monitor(run) } : state
 }
 
 /**
- * Returns the parts of a scenario with replacements. The conformance rules stay as they are, as mutants need it.
+ * Applies replacements to a scenario's options. The conformance rules stay active, because mutants need them.
  *
  * @throws InputError if a process was created by `with` of another protocol, or if a client or workload is given for a scenario without
  * clients

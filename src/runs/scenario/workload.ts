@@ -4,11 +4,11 @@ import type { RandomStream } from '../../engine/kernel/index.js'
 export interface Workload {
   /** Draws the operations of one client, in order, each with its earliest time, ms. */
   draw(site: WorkloadSite): readonly { readonly at: number; readonly input: unknown }[]
-  /** Returns an operation for the fair phase. It must succeed once faults have ended. */
+  /** Returns an operation for the recovery phase. It must succeed once faults have ended. */
   probe(site: WorkloadSite): unknown
   /** Whether each operation must be sent, and at its time. Default: false, so that some seeds move operations, or leave some out. */
   readonly keepsTimes?: boolean
-  /** An operation with which checks observe the clients. Each client repeats it shortly before each step of the fair phase ends. @internal */
+  /** An operation that checks use to observe the clients. Each client repeats it shortly before the end of each stage of the recovery phase. @internal */
   readonly poll?: unknown
   /**
    * Returns simpler operations for shrinking. Each item can replace all given inputs, with the same number of inputs in the same order; the
@@ -23,7 +23,7 @@ export interface WorkloadSite {
   readonly random: RandomStream
   /** The time during which clients send requests, ms. */
   readonly duration: number
-  /** The number of earlier probes of this client. */
+  /** The number of earlier `probe` calls for this client. */
   readonly asked?: number
 }
 
@@ -56,7 +56,7 @@ export function onDemand(timetable: (site: WorkloadSite) => Timetable): Workload
     const { times, input } = timetable(site)
     return Array.from(times, (at, n) => ({ at, input: input(n) }))
   }
-  // The timetable belongs to the method, so a copy of the workload with another `draw` does not keep it.
+  // The timetable is attached to the method, so a copy of the workload with another `draw` does not keep it.
   return Object.assign(draw, { timetable })
 }
 
@@ -65,19 +65,19 @@ export function timetableOf(workload: Workload): Draw['timetable'] {
   return (workload as { readonly draw: Draw }).draw.timetable
 }
 
-/** The requests with which the clients of a workload can go on after the faults. */
+/** Generates additional requests, so that a workload can continue after the faults have ended. */
 export interface FurtherRequests {
   /** The number of requests that a client sends in the duration of a run. */
   readonly count: number
-  /** Returns a new request. `asked` counts the earlier ones. */
+  /** Returns a new request. Its argument's `asked` is the number of additional requests so far. */
   readonly request: Workload['probe']
 }
 
 const FURTHER = Symbol.for('seedbed.further-requests')
 
-/** Lets the clients of a workload go on. Other workloads have only their `probe`, which may be a last request that must not be repeated. */
+/** Lets a workload continue after the faults. Other workloads have only `probe`, which may be a final request that must not be repeated. */
 export function withFurtherRequests(workload: Workload, further: FurtherRequests): Workload {
-  // They belong to both methods, so a copy of the workload with another method does not keep them.
+  // Attach the generator to both methods, so that a copy of the workload that replaces either one loses it.
   if (further.count > 0)
     for (const name of ['draw', 'probe']) Reflect.set(Reflect.get(workload, name), FURTHER, further)
   return workload

@@ -5,15 +5,15 @@ import { type NamedNodes, namesOfNodes, withIds } from '../named-nodes.js'
 import { validateFault } from '../validate.js'
 import type { FaultDefinition, FaultValues } from './definition.js'
 
-/** The kinds that outlast a custom fault, or that must be known before the run begins. */
+/** The kinds that a custom fault must not cause: they would outlast it, or must be known before the run begins. */
 const REFUSED: ReadonlySet<string> = new Set(['twins', 'setting', 'custom'])
 
-/** Returns the node and the fields of a fault, as its definition receives them. */
+/** Returns a custom fault's node and field values, in the form that the definition's callbacks receive. */
 export const valuesOf = ({ node, fields }: CustomFault): FaultValues<any> =>
   Object.freeze({ ...fields, node }) as FaultValues<any>
 
 /**
- * Returns the built-in faults that a custom fault causes, with times of the run. None lasts longer than the custom fault.
+ * Returns the built-in faults that a custom fault causes, with absolute times. None lasts longer than the custom fault.
  *
  * @param limitsDowntime - whether the fault model has `mostDown`
  * @throws InputError if `causes` throws, gives two different results, or returns an invalid fault
@@ -62,7 +62,7 @@ function resultOf(field: string, causes: () => unknown): readonly unknown[] {
   )
 }
 
-/** Refuses faults that a nemesis would have to count when it keeps enough servers up. */
+/** Rejects caused faults that would bypass the nemesis's limits on how many servers are down. */
 function refuseKind(field: string, data: unknown, limitsDowntime: boolean): void {
   const kind = (data as Partial<Fault> | null)?.fault
   if (typeof kind !== 'string') return

@@ -7,7 +7,7 @@ import { dataOf, definitionOf, type FaultDefinition, fieldEntries, lasts } from 
 import { drawValue, expectedInsteadOf, simplerValues } from './fields.js'
 
 /**
- * Returns definitions whose `nodes` contain ids only.
+ * Resolves the group and role names in each definition's `nodes` to node ids.
  *
  * @param field - the field that contains the definitions
  * @throws InputError for an unknown name
@@ -28,7 +28,7 @@ export function withNodeIds(
 }
 
 /**
- * Checks a fault against its definition. Returns it with the definition's text and order of fields.
+ * Validates a custom fault against its definition. Returns a copy with the definition's description and field order.
  *
  * @param definitions - with ids in `nodes`
  * @throws InputError naming the field, what was found, and what is allowed
@@ -62,19 +62,19 @@ export function validateCustomFault(
   return { at, ...(until !== undefined && { until }), ...dataOf(definition, node, ordered) }
 }
 
-/** The default of a definition's `most`. */
+/** The default maximum number of faults per custom kind and run. */
 const MOST = 3
 
-/** The limits of the custom faults of one run. */
+/** The constraints for drawing a run's custom faults. */
 interface Limits {
   readonly targets: readonly NodeId[]
-  /** The time during which faults may strike, ms. */
+  /** The time during which faults are injected, ms. */
   readonly duration: number
-  /** The `most` of the nemesis. */
+  /** The nemesis's maximum number of faults per run. */
   readonly most: number
 }
 
-/** Draws the faults of one kind for a run. Those with a duration last from 0.5 % to 25 % of the run. */
+/** Draws a run's faults of one custom kind. Faults that have a duration last from 0.5 % to 25 % of the run. */
 export function drawCustomFaults(
   random: RandomStream,
   definition: FaultDefinition,

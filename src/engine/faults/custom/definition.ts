@@ -12,37 +12,37 @@ import { type FieldValue, placeholdersOf } from '../kinds/custom.js'
 import type { NamedNodes } from '../named-nodes.js'
 import { type FaultField, validateField } from './fields.js'
 
-/** The fields of a kind of fault, by name. */
+/** The fields of a custom fault kind, by name. */
 type Fields = Readonly<Record<string, FaultField>>
 
-/** One fault as its definition sees it: its node, and the value of each field. */
+/** The argument of a fault definition's callbacks: the target node, and the value of each field. */
 export type FaultValues<F extends Fields = Fields> = { readonly node: NodeId } & {
   readonly [K in keyof F]: F[K] extends readonly (infer Choice)[] ? Choice : number
 }
 
-/** A fault from `at`, which has methods for its end. */
+/** A fault created by `at`, with a method that sets its end time. */
 type WrittenFault = Omit<Fault, 'until'> & { lasting(ms: number): Fault }
 
-/** A kind of fault that a user defines; see `defineFault`. @public */
+/** A user-defined fault kind; see `defineFault`. @public */
 export interface FaultDefinition<F extends Fields = any, P = any> {
-  /** Its name in plans and in the table of faults, such as `evict-cache`. */
+  /** The name of the kind in plans and fault statistics, such as `evict-cache`. */
   readonly kind: string
-  /** The values that each fault has. They are drawn, validated and shrunk as their ranges and lists say. Default: none. */
+  /** The parameters of each fault, as ranges or arrays of choices. Values are drawn, validated and shrunk accordingly. Default: none. */
   readonly fields?: F
-  /** Its text in plans and event lists, with `{node}` and the names of fields in braces. Default: the kind, the node and the fields. */
+  /** A description template for plans and event lists, with `{node}` and field names in braces. Default: the kind, the node and the fields. */
   readonly describe?: string
-  /** The nodes that it can strike: ids, names of groups, `server` or `client`. Default: those that the nemesis strikes. */
+  /** The nodes that the fault can target: ids, group names, `server` or `client`. Default: the targets of the nemesis. */
   readonly nodes?: readonly string[]
   /** The largest number of these faults that a nemesis draws for one run. Default: 3. */
   readonly most?: number
   /**
-   * Acts on the process of the node, in an event of that node: it may send, set timers and write. It is not called if the node is down.
-   * A result of `false` or 0 means that the fault had no effect.
+   * Injects the fault into the node's process. It runs as an event of that node, so it may send, set timers and write. It is not called if the
+   * node is down. A return value of `false` or 0 means that the fault had no effect.
    */
   readonly inject?: (process: P, fault: FaultValues<F>, env: Env) => unknown
   /** Undoes `inject` when the fault ends. It is not called if the node has crashed meanwhile. */
   readonly end?: (process: P, fault: FaultValues<F>, env: Env) => unknown
-  /** Returns built-in faults that last as long as this one. Their times count from its beginning: `at(0)` begins with it. */
+  /** Returns built-in faults that last as long as the custom fault. Their times are relative: `at(0)` starts together with the custom fault. */
   readonly causes?: (fault: FaultValues<F>, nodes: NamedNodes) => readonly (Fault | WrittenFault)[]
 }
 
@@ -57,7 +57,7 @@ const known: Record<keyof FaultDefinition, true> = {
   causes: true,
 }
 
-/** The largest value of `most`. */
+/** The upper bound for a definition's `most`, its number of faults per run. */
 const MOST_IN_A_RUN = 1_000
 
 /**
@@ -87,18 +87,18 @@ export function defineFault<const F extends Fields = Record<never, never>, P = a
   return Object.freeze({ ...definition })
 }
 
-/** Returns whether a value is meant as a definition, and not as the name of a kind. */
+/** Returns whether a value is a custom fault definition rather than the name of a fault kind. */
 export const isDefinition = (value: unknown): value is FaultDefinition =>
   typeof value === 'object' && value !== null && 'kind' in value
 
 /** Returns whether faults of this kind have a duration. */
 export const lasts = ({ end, causes }: FaultDefinition): boolean => end !== undefined || causes !== undefined
 
-/** Returns the fields of a definition, in its order. */
+/** Returns a definition's fields in declaration order. */
 export const fieldEntries = ({ fields = {} }: FaultDefinition): [string, FaultField][] =>
   Object.entries(fields as Fields)
 
-/** Returns the data of a fault of this kind, without its times. */
+/** Creates the plan entry of a custom fault, without `at` and `until`. */
 export function dataOf(
   { kind, describe }: FaultDefinition,
   node: string,
@@ -114,9 +114,9 @@ export function dataOf(
 }
 
 /**
- * Returns the definition of a kind.
+ * Looks up the definition of a custom fault kind.
  *
- * @throws InputError if the scenario does not have it
+ * @throws InputError if the scenario's `customFaults` lack the kind
  */
 export function definitionOf(
   field: string,
@@ -132,7 +132,7 @@ export function definitionOf(
   )
 }
 
-/** @throws InputError if a value is not a list of valid definitions with different names */
+/** @throws InputError if a value is not an array of valid definitions with different names */
 export function validateDefinitions(field: string, definitions: unknown): void {
   if (!Array.isArray(definitions))
     throw invalidValue(field, 'an array of definitions from defineFault(…)', definitions)
@@ -176,7 +176,7 @@ function validateDefinition(place: string, definition: FaultDefinition): void {
   validateText(`${place}.describe`, definition)
 }
 
-/** The names that every fault has. */
+/** The built-in properties of every custom fault, which cannot be used as field names. */
 const RESERVED: readonly string[] = ['node', 'at', 'until']
 
 function validateFields(place: string, definition: FaultDefinition): void {

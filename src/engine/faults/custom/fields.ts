@@ -10,12 +10,12 @@ interface Range {
   readonly step?: number
 }
 
-/** The values of one field of a custom fault: a range of numbers, or a list with the simplest value first. */
+/** The possible values of a custom fault's field: a numeric range, or an array with the simplest value first. */
 export type FaultField = Range | readonly FieldValue[]
 
 const isList = (field: FaultField): field is readonly FieldValue[] => Array.isArray(field)
 
-/** @throws InputError if a value is neither a range nor a list of values */
+/** @throws InputError if a value is neither a range nor an array of values */
 export function validateField(place: string, field: FaultField): void {
   const isValue = (value: unknown): boolean =>
     typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
@@ -50,12 +50,12 @@ export function expectedInsteadOf(value: unknown, field: FaultField): string | u
   return `${step === undefined ? 'an integer' : 'a number'} from ${min} to ${max}`
 }
 
-/** Draws a value. All are equally likely. */
+/** Draws one of the field's values, uniformly at random. */
 export function drawValue(random: RandomStream, field: FaultField): FieldValue {
   return isList(field) ? random.pick(field) : valueAt(field, random.int(0, lastIndex(field)))
 }
 
-/** Returns simpler values, the simplest first: earlier entries of a list, or numbers nearer to 0. */
+/** Returns shrink candidates for a value, the simplest first: earlier array entries, or numbers nearer to 0. */
 export function simplerValues(value: FieldValue, field: FaultField): readonly FieldValue[] {
   if (isList(field)) return field.slice(0, Math.max(0, field.indexOf(value)))
   const indexOf = (number: number): number =>

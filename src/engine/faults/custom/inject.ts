@@ -17,9 +17,9 @@ const isProgram = (node: SimNode, process: object): process is HostedProgram =>
   Boolean(node.env?.host) && 'exports' in process && 'act' in process
 
 /**
- * Lets a definition act on the process of a node, in events of that node. These events wait while the node is paused or busy.
+ * Calls a custom fault's `inject` and `end` as events of the target node. These events wait while the node is paused or busy.
  *
- * @param faultsHaveEnded - returns whether the fair phase has begun
+ * @param faultsHaveEnded - returns whether the recovery phase has begun
  * @returns a function that ends the fault
  */
 export function injectCustom(
@@ -60,9 +60,9 @@ export function injectCustom(
 }
 
 /**
- * Calls a function of a definition. Its errors are reported as those of the fault, so that no handler of a program can hide them.
+ * Calls a fault definition's callback. Errors are attributed to the fault, so that a hosted program's error handler cannot hide them.
  *
- * @param use - receives the result, when a promise has settled
+ * @param use - receives the return value, after awaiting it if it is a promise
  * @returns a promise if the event has to wait for promises
  */
 function callInNode(
@@ -81,7 +81,7 @@ function callInNode(
       const result = hook()
       return isNativePromise(result) ? result.then(use, report) : use?.(result)
     } catch (error) {
-      // The fault has had an effect if its node crashed between two of its effects.
+      // The fault counts as effective if the node crashed during the callback, between two sends or writes.
       if (!node.up) use?.(true)
       return report(error)
     }

@@ -96,19 +96,19 @@ export const clockFaults: FaultRecords<ClockFault> = {
   },
 }
 
-/** The largest drift that is drawn. */
+/** The largest random clock drift if the fault model has no `mostDrift`. */
 const USUAL_DRIFT = 0.3
 
 const isDrift = (fault: { readonly fault: string }): fault is Extract<ClockFault, { fault: 'clock-drift' }> =>
   fault.fault === 'clock-drift'
 
-/** Scales a drawn drift to the bound of a fault model. */
+/** Scales a random clock drift to the fault model's `mostDrift`. */
 export function withinDrift<F extends { readonly fault: string }>(drawn: F, most: number | undefined): F {
   if (most === undefined || !isDrift(drawn)) return drawn
   return { ...drawn, rate: 1 + Math.round(((drawn.rate - 1) / USUAL_DRIFT) * most * 1e12) / 1e12 }
 }
 
-/** The sum allows for rounding errors. */
+/** Returns whether a clock drift exceeds the limit, with a tolerance for rounding errors. */
 export const driftsTooMuch = (fault: { readonly fault: string }, most = Infinity): boolean =>
   isDrift(fault) && Math.abs(fault.rate - 1) > most + 1e-12
 

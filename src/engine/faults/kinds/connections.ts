@@ -1,4 +1,4 @@
-/** Faults of single connections, as proxies, NAT gateways and overloaded servers cause them. */
+/** Faults of individual connections, like those that proxies, NAT gateways and overloaded servers cause. */
 import * as v from 'valibot'
 import type { ConnectionFaults, HostHooks, Process, SimNode } from '../../kernel/index.js'
 import { type FaultRecords, nodeId, onNode, type OnNode, whole, without } from './kind.js'
@@ -10,33 +10,42 @@ const ANSWERS = [429, 500, 503, 'page'] as const
 
 /** A fault of the connections that a server has accepted. */
 interface OfClient extends OnNode {
-  /** The node that has opened them. Default: any. */
+  /** The node that opened the affected connections. Default: any. */
   readonly client?: string
 }
 
 export type ConnectionFault =
-  /** The node closes its idle connections in order, and stays up. */
+  /** The node closes its idle connections gracefully, and stays up. */
   | (OfClient & { readonly fault: 'close-connections' })
-  /** The node carries out a request, and the connection ends in place of its `nth` answer, `times` times. The gaps go down from `nth` to 1, and begin again. Both default to 1. */
+  /**
+   * The node executes a request, but the connection ends instead of delivering the `nth` response. This happens `times` times, at intervals
+   * that count down from `nth` responses to 1 and then start over. Both default to 1.
+   */
   | (OfClient & {
       readonly fault: 'cut-answers'
       readonly by: (typeof WAYS)[number]
       readonly nth?: number
       readonly times?: number
-      /** The part of the answer that still arrives. Default: none. */
+      /** The part of the response that still arrives. Default: none. */
       readonly delivers?: (typeof PARTS)[number]
-      /** Spares the connections that are in use, and counts the answers of each new one from its beginning. */
+      /** Spares the connections that are in use, and counts the responses of each new one from its beginning. */
       readonly connections?: 'new'
     })
-  /** Open connections of other servers to the node lose all data from now on, also after the faults have ended: the `nth` of them, or all. If none is open, the next one does. */
+  /**
+   * Open connections from other servers to the node silently drop all data from now on, even after the faults have ended. Affects the `nth`
+   * connection, or all. If none is open, it affects the next one.
+   */
   | (OfClient & { readonly fault: 'silence-connections'; readonly nth?: number })
-  /** A proxy answers HTTP requests in place of the node: with this status and JSON, or with status 502 and a page of HTML. With `cut`, only half of the body arrives. */
+  /**
+   * A proxy responds to HTTP requests instead of the node: with this status and JSON, or with status 502 and an HTML page. With `cut`, only
+   * half of the body arrives.
+   */
   | (OfClient & {
       readonly fault: 'http-error'
       readonly answer: (typeof ANSWERS)[number]
       readonly cut?: (typeof WAYS)[number]
     })
-  /** The name of a database moves to a new writer. Open connections and the old address lead to a read-only server for good. */
+  /** A database's host name moves to a new writer. Open connections and the old address permanently lead to a read-only server. */
   | (OnNode & { readonly fault: 'demote' })
 
 const ofClient = { ...onNode, client: v.optional(nodeId) }
@@ -44,7 +53,7 @@ const listed = (all: readonly unknown[]): string => all.map((one) => JSON.string
 const from = (client: string | undefined, word = 'from'): string =>
   client === undefined ? '' : ` ${word} ${client}`
 
-/** Lets the machine of a node act on its connections. */
+/** Calls `act` with the connection fault hooks of a node, if the node is up and hosts a program. */
 function onMachine({ world }: Site, node: SimNode, act: (faults: ConnectionFaults) => void): void {
   const faults: HostHooks['connectionFaults'] = node.up ? node.env?.host?.connectionFaults : undefined
   if (faults !== undefined) world.actInBackground(node, () => act(faults))
@@ -52,7 +61,7 @@ function onMachine({ world }: Site, node: SimNode, act: (faults: ConnectionFault
 
 const noticed = (): void => undefined
 
-/** Imposes a fault for one client or for all. Each has its own name, because a machine finds only the first fault of a name. */
+/** Activates a connection fault for one client or for all. The key includes the client, because a lookup finds only the first fault with a key. */
 const impose = (node: SimNode, kind: string, client: string | undefined, value: unknown): (() => void) =>
   node.impose(client === undefined ? kind : `${kind} ${client}`, value, noticed)
 
@@ -89,7 +98,7 @@ export const connectionFaults: FaultRecords<ConnectionFault> = {
       let left = nth
       let done = 0
       const steps = new Map<string, number>()
-      /** @param step - the number of the answer within its connection, from 1 */
+      /** @param step - the number of the response within its connection, from 1 */
       const cuts = (id: string, step: number): object | undefined => {
         if (connections && step === 1) steps.set(id, nth - (steps.size % nth))
         if (connections ? steps.get(id) !== step : --left > 0) return undefined
@@ -120,11 +129,11 @@ export const connectionFaults: FaultRecords<ConnectionFault> = {
     ],
     inject(site, { node: id, client, nth }, touch) {
       const node = site.world.nodeNamed(id)
-      // A visitor would wait for ever, and blame the server.
+      // Exclude test clients by default: they would wait forever, and the server would be blamed.
       const others = site.world.nodes.filter(
         (one) => one !== node && (client === undefined ? one.role === 'server' : one.id === client),
       )
-      // Keep-alive probes are sent only after such a change.
+      // Keep-alive probes are simulated only after this counter has changed.
       node.troubles++
       for (const other of others)
         if (nth === undefined || touch.touched === 0)

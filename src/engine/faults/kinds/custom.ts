@@ -4,19 +4,19 @@ import { type FaultRecord, onNode, type OnNode } from './kind.js'
 /** The value of a field of a custom fault. */
 export type FieldValue = number | string | boolean
 
-/** A fault of a kind that the scenario defines. It contains its own text, so that plans and traces can be described without the scenario. */
+/** A fault of a user-defined kind. It contains its own description, so that plans and traces can be printed without the scenario. */
 export interface CustomFault extends OnNode {
   readonly fault: 'custom'
-  /** The `kind` of its definition. */
+  /** The `kind` that was passed to `defineFault`. */
   readonly kind: string
   readonly fields?: Readonly<Record<string, FieldValue>>
-  /** The `describe` of its definition. */
+  /** The description template that was passed to `defineFault` as `describe`. */
   readonly text?: string
 }
 
 const PLACEHOLDER = /\{(\w+)\}/g
 
-/** Returns the names in braces in a text. */
+/** Returns the placeholder names in a template, such as `node` for `{node}`. */
 export const placeholdersOf = (text: string): string[] =>
   [...text.matchAll(PLACEHOLDER)].map(([, name]) => name)
 
@@ -36,7 +36,7 @@ export const custom: FaultRecord<CustomFault> = {
     const listed = Object.entries(fields).map(([name, value]) => `${name} ${value}`)
     return `${kind} at ${node}${listed.length === 0 ? '' : ` (${listed.join(', ')})`}`
   },
-  // The definitions of the scenario draw and inject these faults; see the folder `custom`.
+  // Custom faults are drawn and injected from the scenario's definitions; see the folder `custom`.
   draw: () => [],
   inject: () => undefined,
 }

@@ -22,7 +22,7 @@ export type DiskFault =
   /** The node crashes, and restarts on a new machine with an empty disk. */
   | (OnNode & { readonly fault: 'new-disk' })
 
-/** Returns a fault that damages stored data. It is not applied to an installed server, whose files are not on the simulated disk. */
+/** Wraps an injector that damages stored data. It skips installed (real) servers, whose files are not on the simulated disk. */
 const damaging =
   (inject: Inject<OnNode>): Inject<OnNode> =>
   (site, fault, touch) => {
@@ -95,7 +95,7 @@ export const diskFaults: FaultRecords<DiskFault> = {
     inject(site, { node, by }, touch) {
       const end = impose(site.disks.get(node)!, { kind: 'slow', by }, touch)
       const slow = site.world.nodeNamed(node)
-      // Programs notice it in all asynchronous functions of `fs`.
+      // For hosted programs, the fault also slows all asynchronous `fs` functions.
       const endForPrograms = slow.impose('disk-slow', by, () => touch.touched++)
       return () => {
         end()
@@ -129,7 +129,7 @@ export const diskFaults: FaultRecords<DiskFault> = {
   },
 }
 
-/** Adds a trouble to a disk, and counts the affected writes for the fault. */
+/** Applies a fault to a disk, and counts the affected writes. Returns a function that removes the fault. */
 function impose(disk: SimulatedDisk, trouble: DiskTrouble, touch: Touch): () => void {
   const condition = Object.assign(touch, { trouble })
   disk.conditions.push(condition)

@@ -3,7 +3,7 @@ import type { RandomStream } from '../../kernel/index.js'
 import type { Latency, Trouble } from '../../network/index.js'
 import type { Inject } from './site.js'
 
-/** The beginning and end of a fault, ms of virtual time. Without `until` it lasts as long as faults strike. */
+/** The start and end of a fault, ms of virtual time. Without `until`, the fault lasts until fault injection ends. */
 export interface Span {
   readonly at: number
   readonly until?: number
@@ -14,11 +14,11 @@ export interface OnNode extends Span {
   readonly node: string
 }
 
-/** Values that are drawn for faults of all kinds, and the settings of the run. */
+/** The input to a fault kind's `draw`: random values that all kinds share, and the run's nodes and partition shapes. */
 export interface Drawn<Shape = string> {
   readonly span: { readonly at: number; readonly until: number }
   readonly node: string
-  /** The links that a fault of links affects. */
+  /** The links that a link fault affects. */
   readonly direction: { readonly from?: readonly string[]; readonly to?: readonly string[] }
   /** A number in [0, 1). */
   readonly amount: number
@@ -36,7 +36,7 @@ export interface Ends {
   readonly to: readonly string[]
 }
 
-/** The way in which generators strike links with a kind. */
+/** Describes how fault generators apply a fault kind to links. */
 export interface LinkStrike<F> {
   /** `blocks links`: no message passes while the fault lasts. `degrades links`: messages still pass, but later or less reliably. */
   readonly role: 'blocks links' | 'degrades links'
@@ -44,11 +44,11 @@ export interface LinkStrike<F> {
   readonly make: (ends: Ends, random: RandomStream, drawDelay: () => Latency) => Untimed<F>
 }
 
-/** The way in which generators strike a node with a kind. */
+/** Describes how fault generators apply a fault kind to a node. */
 export interface NodeStrike<F> {
   /**
-   * `suspends node`: it does nothing while the fault lasts, and keeps its process. `interrupts node`: it loses its process or its connections.
-   * `degrades node`: it keeps running, with a worse disk, clock or processor.
+   * `suspends node`: the node does nothing while the fault lasts, and keeps its process. `interrupts node`: the node loses its process or its
+   * connections. `degrades node`: the node keeps running, with a worse disk, clock or processor.
    */
   readonly role: 'suspends node' | 'interrupts node' | 'degrades node'
   /** Returns a fault of this node. Default: the faults of `draw`. */
@@ -60,14 +60,14 @@ export interface Harm {
   readonly messages: 'lost' | 'late'
   /** Returns the longest delay of a message, ms. Default: the length of the fault. */
   readonly longestDelay?: () => number
-  /** The trouble on its links, if random numbers decide which messages are lost or how late they are. */
+  /** The link impairment, if random numbers decide which messages are lost or how late they are. */
   readonly byChance?: Trouble | undefined
 }
 
 /**
- * Everything that seedbed knows about one kind of fault.
+ * The implementation of one fault kind: schema, description, random generation, injection and shrinking.
  *
- * @typeParam Simpler - the faults that may replace it
+ * @typeParam Simpler - the faults that may replace it during shrinking
  */
 export interface FaultRecord<F, Simpler = F> {
   /**
@@ -81,33 +81,33 @@ export interface FaultRecord<F, Simpler = F> {
   readonly draw: (random: RandomStream, drawn: Drawn<never>) => readonly object[]
   /** Begins the fault in a run. Returns a function that ends it, if it has an end. */
   readonly inject: Inject<F>
-  /** How long the fault may stop its node: until it ends, or for good. Default: the node stays up. */
+  /** How long the fault may stop its node: until it ends, or permanently. Default: the node stays up. */
   readonly stopsNode?: 'until its end' | 'for good'
   /** Whether the node does not recover when the faults end. Default: false. */
   readonly losesNode?: true
-  /** How generators use the kind during a run. They choose among all allowed kinds of a role. Default: they do not choose it. */
+  /** How fault generators use the kind during a run. They choose among all allowed kinds with the same `role`. Default: they never choose this kind. */
   readonly strike?: LinkStrike<F> | NodeStrike<F>
-  /** Returns what a fault of links does to messages. The shrinker merges and widens such faults. Default: it neither loses nor delays them. */
+  /** Returns what a link fault does to messages. The shrinker merges and widens such faults. Default: it neither loses nor delays them. */
   readonly harm?: (fault: F) => Harm | undefined
-  /** Returns the faults that the shrinker tries in its place, the simplest first. It always tries no end, fewer links and round `amounts`. */
+  /** Returns shrink candidates for a fault, the simplest first. The shrinker always also tries removing `until`, fewer links and rounded `amounts`. */
   readonly simpler?: (fault: F) => Iterable<Simpler>
   /** The numeric fields that the shrinker rounds. It first tries 1 for a field with the schema `rate`. Default: none. */
   readonly amounts?: readonly (keyof F & string)[]
   /** The probability of this kind, compared to others of its family. Default: 1. */
   readonly weight?: number
   /**
-   * Set this for each new kind. It then has its own random stream, and only fault models that name it include it. Existing seeds therefore
-   * keep their faults.
+   * Set this for each new fault kind. The kind then has its own random stream, and is only in fault models that name it explicitly. Existing
+   * seeds therefore keep their faults.
    */
   readonly isNew?: true
 }
 
-/** One record for each kind of a family. */
+/** The implementations of a fault family, by kind. */
 export type FaultRecords<F extends { readonly fault: string }> = {
   readonly [K in F['fault']]: FaultRecord<Extract<F, { readonly fault: K }>, F>
 }
 
-// Fields
+// Schemas of fault fields
 
 export const time = v.pipe(
   v.number('a number of milliseconds'),
@@ -138,18 +138,18 @@ export const nodeIds = v.pipe(
 export const span = { at: time, until: v.optional(time) }
 export const onNode = { ...span, node: nodeId }
 
-// Text
+// Formatting for fault descriptions
 
 export const inMs = (value: number): string => `${short(value)} ms`
 export const percent = (probability: number): string => `${short(probability * 100)} %`
-/** Shortens a number to four digits. */
+/** Rounds a number to four significant digits. */
 export const short = (value: number): number => Number(value.toPrecision(4))
 
-// Random values
+// Random generation of fault parameters
 
 /**
- * Draws a number from low to high whose order of magnitude is uniform: first one of the doublings between them, then a position in it. It
- * uses only basic arithmetic, so that all engines draw the same plan.
+ * Draws an approximately log-uniform number from low to high: first an interval [x, 2x), then a position in it. It uses only basic
+ * arithmetic, so that all JavaScript engines draw the same plan.
  */
 export function logUniform(random: RandomStream, low: number, high: number): number {
   let doublings = 0
@@ -159,10 +159,10 @@ export function logUniform(random: RandomStream, low: number, high: number): num
   return Math.min(high, random.between(from, 2 * from))
 }
 
-/** Rounds to three decimals, because people read plans. */
+/** Rounds to three decimals, to keep plans readable. */
 export const rounded = (value: number): number => Math.round(value * 1000) / 1000
 
-// Simpler faults
+// Shrinking of faults
 
 /** Returns the number with fewer significant digits, the fewest first; none for a number with a single digit. */
 export function* rounderNumbers(value: number): Iterable<number> {

@@ -1,4 +1,4 @@
-/** The models of latency, as faults contain them. */
+/** Validates, draws, describes and shrinks the latency distributions in faults. */
 import * as v from 'valibot'
 import type { RandomStream } from '../../kernel/index.js'
 import { exponential, lognormal, pareto, uniform, type Latency } from '../../network/index.js'
@@ -50,7 +50,7 @@ export function describeLatency(latency: Latency): string {
   }
 }
 
-/** Returns a constant latency in place of a random one, or rounder constant ones. */
+/** Returns shrink candidates: a constant latency instead of a random one, or rounder constants. */
 export function simplerLatencies(latency: Latency): Latency[] {
   const times = latency.model === 'constant' ? [...rounderNumbers(latency.ms)] : [usual(latency)]
   return times.map((ms) => ({ model: 'constant', ms }))

@@ -212,7 +212,7 @@ export const byzantineFaults: FaultRecords<ByzantineFault> = {
   equivocate: byzantine('equivocate', (share, node) => `change ${share} of what ${node} sends`),
 }
 
-/** Adds a trouble to links, and counts the affected messages for the fault. The links of a node are also those of its twin. */
+/** Impairs links, and counts the affected messages. If a node has a twin (second instance), the twin's links are impaired too. */
 function impose(site: Site, named: Iterable<Cut>, trouble: Trouble, touch: Touch): () => void {
   const condition = Object.assign(touch, { trouble }) as Condition
   const links = site.world.nodes.some(({ twin }) => twin !== null) ? withTwins(site, named) : named
@@ -229,7 +229,7 @@ function withTwins({ world }: Site, links: Iterable<Cut>): Cut[] {
   )
 }
 
-/** Adds a trouble to the links from some nodes to some others. @param spares - returns whether one of these links lacks it */
+/** Impairs all links from some nodes to some others. @param spares - returns whether a link is exempt */
 export function imposeBetween(
   site: Site,
   ends: Pick<OnLinks, 'from' | 'to'>,
@@ -240,7 +240,7 @@ export function imposeBetween(
   const { nodes } = site.world
   const all = nodes.filter(({ id, name }) => id === name).map(({ id }) => id)
   const { from = all, to = all } = ends
-  // A link that is named twice has the trouble twice, and twins have links of their own.
+  // The bulk method handles neither a link that is named twice (and so impaired twice) nor the links of twins.
   const isPlain = all.length === nodes.length && [from, to].every((ids) => new Set(ids).size === ids.length)
   if (isPlain) return site.network.imposeBetween(from, to, Object.assign(touch, { trouble }), spares)
   const links = from.flatMap((a) => to.filter((b) => a !== b && !spares?.(a, b)).map((b): Cut => [a, b]))

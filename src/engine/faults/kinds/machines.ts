@@ -22,7 +22,7 @@ export type MachineFault =
   | (OnNode & { readonly fault: 'new-address'; readonly restartAfter?: number })
   /** Clients reject the certificate of the node. */
   | (OnNode & { readonly fault: 'bad-certificate'; readonly problem: (typeof PROBLEMS)[number] })
-  /** The machine is lost for good. Unlike after `kill`, the other servers must recover without it, as they should without one of several replicas. */
+  /** The machine is lost permanently. Unlike after `kill`, the other servers must recover without it, as they should without one of several replicas. */
   | (OnNode & { readonly fault: 'remove' })
   | ConnectionFault
 
@@ -40,7 +40,7 @@ function killProcess(site: Site, node: SimNode, why: string, ms: number | undefi
   return release
 }
 
-/** A fault that lasts until its end and that programs notice when they use the network. */
+/** Defines a fault kind that hosted programs observe whenever they use the network while it is active. */
 const condition = <K extends 'refuse-connections' | 'dns-failure'>(
   kind: K,
   describe: (node: string) => string,
@@ -52,13 +52,13 @@ const condition = <K extends 'refuse-connections' | 'dns-failure'>(
   isNew: true,
 })
 
-/** Faults of the machine and the network service below a process. */
+/** Faults of the machine and the network services on which a process runs. */
 export const machineFaults: FaultRecords<MachineFault> = {
   exit: {
     fields: { ...onNode, restartAfter },
     describe: ({ node, restartAfter: ms }) => `kill the process of ${node}${afterwards(ms)}`,
     draw: (random, { span: { at, until }, node }) => [
-      // Many services do not expect that another one is down when they start.
+      // Some faults start at time 0, because many services do not expect a dependency to be down at startup.
       { ...(random.chance(0.25) ? { at: 0, until: until - at } : { at, until }), fault: 'exit', node },
     ],
     inject(site, fault, touch) {

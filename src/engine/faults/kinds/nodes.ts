@@ -18,17 +18,17 @@ import { every, hasten, holdDown, type Site } from './site.js'
 
 export type NodeFault =
   /**
-   * Crashes a node until `until`. With `afterEffects`, the crash happens right after this number of further effects. With `restartAfter`,
-   * the node is down only for this many ms, as if a supervisor restarted the process.
+   * Crashes a node until `until`. With `afterEffects`, the crash happens right after this many more effects (sends, writes and flushes). With
+   * `restartAfter`, the node is down only for this many ms, as if a supervisor restarted the process.
    */
   | (OnNode & { readonly fault: 'crash'; readonly afterEffects?: number; readonly restartAfter?: number })
-  /** Crashes a node for good: it does not restart when the faults end. */
+  /** Crashes a node permanently: it does not restart when the faults end. */
   | (OnNode & { readonly fault: 'kill' })
   | (OnNode & { readonly fault: 'pause' })
   | (OnNode & { readonly fault: 'slow'; readonly by: number })
   | (OnNode & { readonly fault: 'flap'; readonly up: number; readonly down: number })
 
-/** A command that an operator gives to a node, which is not a fault. The process receives it by `operate`. */
+/** An operator's command to a node. It is not a real fault. The process's method `operate` receives it. */
 export interface OperatorFault extends OnNode {
   readonly fault: 'operate'
   /** The name of the command, such as `failover` or `repair`. The process defines the commands. */
@@ -76,7 +76,7 @@ export const nodeFaults: FaultRecords<NodeFault> = {
       for (const fewer of [1, Math.ceil(afterEffects / 2), afterEffects - 1])
         if (fewer > 0 && fewer < afterEffects) yield { ...fault, afterEffects: fewer }
     },
-    // Only crashes lose state.
+    // Crashes are drawn more often, because only they lose state.
     weight: 3,
   },
   kill: {

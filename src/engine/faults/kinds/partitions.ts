@@ -5,7 +5,7 @@ import { inMs, nodeIds, positive, span, without, type Drawn, type FaultRecord, t
 import { imposeBetween } from './links.js'
 import { every, type Site, type Touch } from './site.js'
 
-/** The intended shapes of partitions. The groups of a partition determine its effect. @public */
+/** The names of partition shapes. A shape is only a label: the partition's `groups` determine its effect. @public */
 export const partitionShapes = [
   'halves',
   'majority-minority',

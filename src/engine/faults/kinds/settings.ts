@@ -3,8 +3,8 @@ import type { SettingValue } from '../../kernel/index.js'
 import { type FaultRecord, percent, rate, span, type Span } from './kind.js'
 
 /**
- * A choice that a process has left to the seed, which is not a fault: the `value` of a `setting`, or the `probability` with which `rarely` returns
- * true. It holds from the start of the run, and its times have no effect.
+ * A plan entry for a randomised choice of a process: the `value` of a `setting`, or the `probability` with which `rarely` returns true. It
+ * is not a real fault. It applies from the start of the run, and its times have no effect.
  */
 export interface SettingFault extends Span {
   readonly fault: 'setting'
@@ -16,16 +16,16 @@ export interface SettingFault extends Span {
   readonly to?: never
 }
 
-/** The settings by which the host of Go programs delays goroutines. A rare path has the name `path`, followed by its line. */
+/** The names of the settings that control goroutine delays in Go programs. Each delay point is named `path`, followed by its source line. */
 export const GOROUTINE_DELAYS = { longest: 'longest delay of a goroutine, ms', path: 'delay the goroutine' }
 
-/** The check of `seedbed go test`, and the limits that the setting of one line may have, ms. */
+/** The check name of `seedbed go test`, and the possible maximum delays at one source line, ms. */
 export const GO_TEST = { check: 'go-test', limits: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000] }
 
-/** Returns the name of the setting for the delays at a place such as `before raft.go:12`. */
+/** Returns the name of the setting for goroutine delays at a location such as `before raft.go:12`. */
 export const settingAt = (place: string): string => `longest delay ${place}, ms`
 
-/** Returns the place of such a setting. */
+/** Extracts the source location from the name of a goroutine delay setting. */
 export const placeOf = ({ name }: SettingFault): string => name.replace(/^longest delay |, ms$/g, '')
 
 /** Returns the longest delay that no program with this interval of periodic work should notice, ms. A busy machine causes delays of 20 ms. */
@@ -33,14 +33,14 @@ export const shortDelay = (period: number): number => Math.min(Math.ceil(period 
 
 /** A delay of a goroutine in a test. */
 export interface GoDelay {
-  /** Such as `before raft.go:12`. */
+  /** The source location of the delay, such as `before raft.go:12`. */
   readonly place: string
-  /** Its beginning and its length, ms. */
+  /** The start time of the delay, ms. The field `ms` is its duration. */
   readonly at: number
   readonly ms: number
 }
 
-/** The details of a violation of that check. */
+/** The details of a violation of the check `go-test`. */
 export interface GoTestDetails {
   /** The test's output with all delays, and the part of it around the failure. */
   readonly log: readonly string[]

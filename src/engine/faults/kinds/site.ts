@@ -2,7 +2,7 @@ import type { SimNode, World } from '../../kernel/index.js'
 import type { Network } from '../../network/index.js'
 import type { SimulatedDisk } from '../../storage/index.js'
 
-/** The world in which faults strike, with its network and disks. @public */
+/** The simulated world into which faults are injected, with its network and disks. @public */
 export interface Site {
   readonly world: World
   readonly network: Network
@@ -13,9 +13,9 @@ export interface Site {
   readonly killed: Set<string>
   /** The nodes that are not available for recovery: killed, or with damaged records on their disks. */
   readonly lost: Set<string>
-  /** The lost nodes without which the others must recover. @internal */
+  /** The nodes that the fault `remove` has taken out permanently. The other nodes must recover without them. @internal */
   readonly removed?: Set<string>
-  /** Carries out a command that changes the members of a cluster. Returns false for other commands. @internal */
+  /** Executes a command that changes the members of a cluster. Returns false for other commands. @internal */
   changesCluster?: (command: ClusterCommand, touch: Touch) => boolean
   /** The time at which all faults end, ms. */
   readonly duration?: number
@@ -27,7 +27,7 @@ export interface ClusterCommand {
   readonly given?: unknown
 }
 
-/** Returns the site of a world without faults. */
+/** Creates the initial fault injection state of a world. */
 export function siteOf(world: World, network: Network, disks: Site['disks']): Site {
   return {
     world,

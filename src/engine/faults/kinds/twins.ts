@@ -44,7 +44,7 @@ export const twins: FaultRecord<TwinsFault> = {
   isNew: true,
 }
 
-/** Lets all nodes communicate with both instances, or one node more. */
+/** Yields shrink candidates in which all nodes, or one more node, communicate with both instances. */
 function* simplerTwins(fault: TwinsFault): Iterable<TwinsFault> {
   const { groups } = fault
   if (groups.flat().length > 1) yield { ...fault, groups: [[], []] }
@@ -54,7 +54,7 @@ function* simplerTwins(fault: TwinsFault): Iterable<TwinsFault> {
   }
 }
 
-/** Draws faults that follow each other. In each of them, the other servers form other groups. */
+/** Draws consecutive `twins` faults. Each one splits the other servers differently between the two instances. */
 export function drawTwins(
   random: RandomStream,
   options: {

@@ -13,13 +13,13 @@ import type { Pace } from './pace.js'
 import type { Scope } from './scope.js'
 import type { Effect, RunContext, Generator } from './run-context.js'
 
-/** Something that a generator does again and again. */
+/** A recurring action of a fault generator. */
 interface Series {
   due: number
   readonly act: () => number
 }
 
-/** The trouble of a long run begins at a random time, because the faults of one run last for only about this many time-outs. */
+/** The approximate duration of a run's generated faults, in protocol timeouts. In a longer run, they begin at a random time. */
 const LONGEST_TROUBLE = 64
 
 /** The smallest step of virtual time, ms. */
@@ -31,17 +31,17 @@ const TICK = 0.001
  */
 export class Adversary implements RunContext {
   now = 0
-  /** The time of the world at which its own time begins. */
+  /** The virtual time that corresponds to `now` = 0. */
   origin: Micros = Infinity
   leader: NodeId | undefined
   readonly struck = new Map<NodeId, number>()
   private readonly series: Series[] = []
-  /** The time at which the next series is due. */
+  /** The time at which the next recurring action is due. */
   private due = Infinity
   private readonly messageListeners: Parameters<RunContext['onMessage']>[0][] = []
   private readonly handledListeners: (() => void)[] = []
   private readonly momentListeners: Parameters<RunContext['onMoment']>[0][] = []
-  /** By the index of the node, if faults may strike it and a generator needs its moments. */
+  /** The moment detector of each fault target, by node index. Empty unless a generator has called `onMoment`. */
   private moments: readonly (Moments | undefined)[] = []
   private readsFields = false
   private hasBegun = false
@@ -120,7 +120,7 @@ export class Adversary implements RunContext {
     const view = env?.host?.shownState
     const sendsValues = env?.host?.sendsValues === true
     if (view !== undefined && !sendsValues) moments.compareView(view, this.scope.servers)
-    // The fields of a host say nothing about its program.
+    // The fields of a host process do not reflect the state of the hosted program.
     const state = sendsValues ? view : env?.host === null ? process : null
     if (this.readsFields && state) moments.compare(state)
     for (const moment of moments.take()) for (const react of this.momentListeners) react(moment)
@@ -135,7 +135,7 @@ export class Adversary implements RunContext {
     return true
   }
 
-  /** Begins the trouble as soon as the timers are known. */
+  /** Starts the fault generator as soon as the protocol's timer durations are known. */
   private begin(): void {
     if (this.now === 0 || (!this.pace.isKnown && this.now < this.scope.end / 32)) return
     this.hasBegun = true

@@ -35,12 +35,12 @@ function mixOf(...parts: readonly (readonly [probability: number, generator: Gen
   }
 }
 
-/** Starts one of these. */
+/** Returns a fault generator that starts one of the given generators at random. */
 function oneOf(...all: readonly Generator[]): Generator {
   return (context) => context.random.pick(all)(context)
 }
 
-// Reactions need something to react to, so each comes with trouble for the leader.
+// Reactive faults need role changes to react to, so each is combined with faults that target the leader.
 const leaderFaults = oneOf(leaderOutages, leaderOutages, silences)
 const successions = mixOf([1, takeovers], [1, leaderOutages], [0.15, interruptions])
 const doubts = mixOf([1, amnesia], [1, oneOf(silences, silences, silences, leaderOutages)])
@@ -54,7 +54,7 @@ const lateNews = mixOf([1, falseStarts], [1, oneOf(silences, lostFollowers)])
 
 const lateAndLost = oneOf(jitter, weakTypes, mixOf([1, jitter], [1, weakTypes]))
 
-/** Chooses among the generators for single messages whose faults are allowed. */
+/** Starts a random generator that loses or delays individual messages, among those whose fault kinds are allowed. */
 const singleMessages: Generator = (context) => {
   const { scope } = context
   const choices = [
@@ -64,7 +64,7 @@ const singleMessages: Generator = (context) => {
   oneOf(...(choices.length > 0 ? choices : [linkPeriods]))(context)
 }
 
-/** Chooses trouble whose damage shows only to the right request. Servers that send each other nothing have no leader to strike. */
+/** Starts faults whose damage only a specific request reveals. If the servers exchange no messages, there is no leader to target. */
 const beforeProbes: Generator = (context) => {
   const ofMemory = oneOf(brokenPromises, lateNews)
   const ofLeaders = [ofMemory, ofMemory, ofMemory, oneOf(lostAnswerers, quickSuccessions), oneReaction]

@@ -2,22 +2,22 @@ import { isLeader } from '../../kernel/member-state.js'
 import { EventKind, type NodeId, type World } from '../../kernel/index.js'
 import { dataFieldsOf, labelOf, LONGEST_WORD } from '../../kernel/label.js'
 
-/** Something that a node has done in its last event. */
+/** A possible trigger for a fault: a node has just sent a kind of message, or changed a state field. */
 export interface Moment {
-  /** The kind of the messages that it has sent, such as `vote`, or a field with its new value, such as `role=leader`. */
+  /** The kind of the sent messages, such as `vote`, or a field with its new value, such as `role=leader`. */
   readonly name: string
   readonly node: NodeId
-  /** The kind of event that the node was handling. `initiative` is a timer, an operation of a client or a command of an operator. */
+  /** The kind of event that the node was handling. `initiative` is a timer, a client operation or an operator command. */
   readonly cause: 'start' | 'message' | 'initiative'
-  /** Whether the node has not done this for a while. */
+  /** Whether this is a state change, or a kind of message that the node has not sent recently. */
   readonly isNew: boolean
-  /** The nodes to which it has sent this kind of message. */
+  /** The receivers of the sent messages. */
   readonly receivers: NodeId[]
-  /** Whether the node is the leader, if its view has a role. */
+  /** Whether the node is the leader. Absent unless the node's view reports a role. */
   readonly leads?: boolean
 }
 
-/** The number of times from which on a kind of message is daily work for a node. */
+/** The number of sends after which a kind of message counts as routine for a node. */
 const FREQUENT = 5
 
 /** Returns whether the value of a field may name a role or a phase. Names of nodes, ids and data usually have digits. */
@@ -26,8 +26,8 @@ function isWord(value: string | boolean): boolean {
 }
 
 /**
- * Recognises the moments of one node without knowledge of the protocol. A node that begins to send a kind of message has usually changed its
- * role: a new leader begins to send heartbeats. So has a node in which a field changes to another word.
+ * Detects a node's moments (possible fault triggers) without knowing the protocol. A node that begins to send a kind of message has usually
+ * changed its role: a new leader begins to send heartbeats. A change of an enum-like field also suggests a new role.
  */
 export class Moments {
   /** How often the node has sent each kind of message, and when it last did, ms. */
@@ -37,7 +37,7 @@ export class Moments {
   private firstRole: unknown
   private process: object | undefined
   private fields: readonly string[] = []
-  /** The moments of its current event. */
+  /** The moments detected during the node's current event. */
   private pending: Moment[] = []
 
   constructor(
@@ -52,12 +52,12 @@ export class Moments {
     if (known !== undefined) return void known.receivers.push(to)
     let kind = this.sentKinds.get(name)
     if (kind === undefined) this.sentKinds.set(name, (kind = { count: 0, at: -Infinity }))
-    // The messages of daily work have short pauses too.
+    // Routine messages also have short pauses, so they need a longer pause to count as new.
     this.add(name, now - kind.at >= (kind.count++ < FREQUENT ? 0.5 : 1.25) * timeout, [to])
     kind.at = now
   }
 
-  /** Notices the fields of the node's process that have changed to another word. */
+  /** Records a moment for each boolean or enum-like field of the process that has changed. */
   compare(process: object): void {
     if (process !== this.process) this.fields = dataFieldsOf(process)
     this.process = process
@@ -73,8 +73,8 @@ export class Moments {
   }
 
   /**
-   * Replaces the moments of a program's event by the changes of its view, because all its messages look alike. A new role counts as a broadcast unless it is
-   * the first role of the member.
+   * Derives a hosted program's moments from changes of its view, because all its messages look alike. A new role counts as a broadcast, unless
+   * it is the member's initial role.
    */
   compareView(view: Readonly<Record<string, unknown>>, servers: readonly NodeId[]): void {
     const receivers = [...new Set(this.take().flatMap((moment) => moment.receivers))]
@@ -100,7 +100,7 @@ export class Moments {
     if ('role' in view) this.pending = this.pending.map((moment) => ({ ...moment, leads: isLeader(view) }))
   }
 
-  /** Returns the moments of the event that has ended. */
+  /** Returns and clears the moments detected during the last event. */
   take(): readonly Moment[] {
     const { pending } = this
     if (pending.length > 0) this.pending = []

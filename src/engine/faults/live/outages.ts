@@ -20,7 +20,7 @@ function cutOff(context: RunContext, client: NodeId): void {
   const ms = longTime(context)
   if (servers.length === 0) return
   if (isCut) return cut([client], servers).forEach((effect) => context.strike(effect, ms, 0))
-  // Existing seeds draw no number for a single kind.
+  // Draw no random number if there is only one kind, so that existing seeds keep their faults.
   const { make } = kinds.length === 1 ? kinds[0] : random.pick(kinds)
   context.strike(
     make({ from: [client], to: servers }, random, () => constant(Math.ceil(ms))),
@@ -29,7 +29,7 @@ function cutOff(context: RunContext, client: NodeId): void {
   )
 }
 
-/** Cuts some clients off just when an answer is on its way, for long enough to exhaust their retries and sessions. */
+/** Cuts some clients off just when a response is on its way, for long enough to exhaust their retries and sessions. */
 export const clientOutages: Generator = (context) => {
   const { random, scope } = context
   const victims = random.shuffle(scope.clients).slice(0, random.int(1, Math.ceil(scope.clients.length / 2)))
@@ -43,7 +43,7 @@ export const clientOutages: Generator = (context) => {
   })
 }
 
-/** Keeps a node away for so long that the others move far ahead. */
+/** Makes a node unavailable for so long that the others move far ahead. */
 export const serverOutage: Generator = (context) => {
   const { random, scope } = context
   const { isolate, mute, deafen, crash } = strikes
@@ -56,7 +56,7 @@ export const serverOutage: Generator = (context) => {
   })
 }
 
-/** Draws a part of the run. Small parts are the most likely, because they leave room for a long outage. */
+/** Draws a start time as a fraction of the run. Early times are the most likely, because they leave room for a long outage. */
 function early({ random }: RunContext): number {
   return 0.7 * random.next() * random.next()
 }

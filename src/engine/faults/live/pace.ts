@@ -2,10 +2,10 @@ import type { RandomStream } from '../../kernel/index.js'
 import { logUniform } from '../kinds/kind.js'
 import type { Usage } from '../usage.js'
 
-/** The timers of one order of magnitude. */
+/** Statistics of the timers whose durations have the same order of magnitude. */
 interface Timers {
   count: number
-  /** The sum of their lengths, ms. */
+  /** The sum of the timers' durations, ms. */
   sum: number
 }
 
@@ -17,21 +17,21 @@ export class Pace {
   /** The longest timer of any process that leaves room for a series of faults, ms. */
   longestTimer = 0
   readonly roundTrip: number
-  /** The time after which servers give up on each other, if this run uses it. It exceeds their timers if they count ticks. */
+  /** The servers' measured failure detection time, or 0 if this run does not use it. It exceeds their timer durations if they count ticks. */
   private readonly patience: number = 0
-  /** By the number of binary digits of their length in ms. */
+  /** The servers' timers, bucketed by the bit length of their duration in ms. */
   private readonly serverTimers: (Timers | undefined)[] = []
   private readonly clientTimers: (Timers | undefined)[] = []
   /** The longest time scale that leaves room for a series of faults, ms. */
   private readonly most: number
-  /** The time scale of this run as a multiple of the longest timer: if all timers are alike, and if they are not. */
+  /** The ratio of the fault time scale to the longest timer: `perTick` if all timers have similar durations, otherwise `perTimeout`. */
   private readonly factors: { readonly perTick: number; readonly perTimeout: number }
-  /** The orders of magnitude that the timers of servers have. */
+  /** The number of non-empty buckets in `serverTimers`. */
   private magnitudes = 0
 
   /**
    * @param latency - the usual latency of a message, ms
-   * @param duration - the time during which faults strike, ms
+   * @param duration - the time during which faults are injected, ms
    */
   constructor(
     readonly latency: number,
@@ -47,7 +47,7 @@ export class Pace {
       // The longest timer is not always the one that matters.
       perTimeout: random.chance(0.8) ? 1 : logUniform(random, 1 / 8, 2),
     }
-    // The first server to give up has the shortest time-out, and its last message came before the cut.
+    // The measurement is too low: the first server to react has the shortest timeout, and its last message came before the partition.
     if (usage?.patience !== undefined && random.chance(0.8)) this.patience = 1.25 * usage.patience
   }
 
@@ -68,7 +68,7 @@ export class Pace {
     timers.sum += ms
   }
 
-  /** The time scale of the run's faults, ms. Without timers of servers, those of clients or the length of the run decide. */
+  /** The time scale of the run's faults, ms. It derives from server timers, or else from client timers, or else from the run's duration. */
   get timeout(): number {
     const longest = this.serverTimers.at(-1) ?? this.clientTimers.at(-1)
     const length = longest === undefined ? this.duration / 128 : longest.sum / longest.count

@@ -5,7 +5,7 @@ import { type LinkKind, linkKindsThat } from './roles.js'
 import { around, type Effect, someOf, type RunContext, type Generator } from './run-context.js'
 import { allowed, cut, type Strike, strikes } from './strikes.js'
 
-/** The number of links that get periods of their own, on average, in a large cluster. */
+/** The average number of links that get their own recurring faults in a large cluster. */
 const MOST_LINKS = 32
 
 /** Returns the nodes between which messages are disturbed: the servers, and in some runs the clients. */
@@ -28,10 +28,10 @@ function onFirstUse(context: RunContext, begin: (from: NodeId, to: NodeId) => vo
 }
 
 /**
- * Repeats a period with gaps between.
+ * Injects a fault repeatedly, with random gaps in between.
  *
- * @param length - the mean length of a period, in time-outs
- * @param share - the part of the time that periods take
+ * @param length - the mean duration of a fault, in protocol timeouts
+ * @param share - the fraction of the time during which a fault is active
  */
 function repeatPeriods(
   context: RunContext,
@@ -53,7 +53,7 @@ const oneWayCut: LinkKind = { kind: 'partition', make: ({ from, to }) => cut(fro
 
 const linkKinds = [oneWayCut, oneWayCut, ...linkKindsThat('blocks links'), ...linkKindsThat('degrades links')]
 
-/** Each directed link is whole, cut, blocked or degraded in turn, independently of the others. */
+/** Makes each directed link alternate between healthy and cut, blocked or degraded, independently of the other links. */
 export const linkPeriods: Generator = (context) => {
   const { random, scope } = context
   const kinds = someOf(
@@ -74,7 +74,7 @@ export const linkPeriods: Generator = (context) => {
   )
 }
 
-/** Returns a function that imposes a fault until the faults end, on all links among these nodes that it may strike. */
+/** Returns a function that applies a fault to all eligible links among these nodes, until fault injection ends. */
 export function onAllLinks(context: RunContext, ends: readonly NodeId[]): (effect: Effect) => void {
   const targets = ends.filter((id) => context.scope.targets.includes(id))
   const others = ends.filter((id) => !targets.includes(id))
@@ -85,7 +85,7 @@ export function onAllLinks(context: RunContext, ends: readonly NodeId[]): (effec
 /**
  * Loses, delays and duplicates single messages until the faults end, at rates that are drawn once.
  *
- * @param strength - 1 for a storm, less for a background of other faults
+ * @param strength - 1 for heavy faults, less for background noise beside other faults
  */
 export function badNetwork(strength: number): Generator {
   return (context) => {
@@ -101,7 +101,7 @@ export function badNetwork(strength: number): Generator {
   }
 }
 
-/** Strikes one node after the other with some of these strikes. */
+/** Returns a generator that repeatedly applies a random subset of these fault actions to the target nodes. */
 export function nodePeriods(among: readonly Strike[]): Generator {
   return (context) => {
     const { random, scope } = context
@@ -116,7 +116,7 @@ export function nodePeriods(among: readonly Strike[]): Generator {
   }
 }
 
-/** One partition follows the other, each for about a time-out or a few. */
+/** Injects consecutive partitions. Each lasts about one protocol timeout, or a few. */
 export const partitionPeriods: Generator = (context) => {
   const { random, scope } = context
   const chosen = someOf(

@@ -3,15 +3,15 @@ import type { Moment } from './moments.js'
 import type { RunContext, Generator } from './run-context.js'
 import { allowed, byRole, type Strike, strikes } from './strikes.js'
 
-/** Strikes the node of a moment. */
+/** Injects a fault at the node that has just sent a message or changed its state. */
 type Reaction = (moment: Moment) => void
 
-/** The shortest and the longest usual length of faults, in time-outs. */
+/** The range of typical fault durations, in protocol timeouts. */
 type Lengths = readonly [least: number, most: number]
 
 const LONG: Lengths = [1.2, 3.2]
 
-/** Draws one or two ways to strike. A run repeats them, because many flaws need the same thing to happen twice. */
+/** Draws a reaction with one or two fault actions. A run repeats them, because many bugs need the same thing to happen twice. */
 function drawReaction(
   context: RunContext,
   among: readonly Strike[],
@@ -45,20 +45,20 @@ function isBroadcast({ scope }: RunContext, { receivers }: Moment): boolean {
   return receivers.length >= enough && receivers.filter((id) => scope.servers.includes(id)).length >= enough
 }
 
-/** A sort of bad timing. */
+/** Describes which moments trigger faults, and which faults they trigger. */
 interface Pattern {
-  /** Returns the probability that moments of this kind get the reaction. It is asked when the first of them occurs. */
+  /** Returns the probability that this kind of moment becomes a trigger. It is called at the first occurrence. */
   readonly share: (first: Moment, isBroadcast: boolean) => number
   readonly strikes: readonly Strike[]
-  /** Whether all these moments get the same reaction, and get it at once. */
+  /** Whether all triggers share one reaction, which is usually immediate. */
   readonly isUniform: boolean
-  /** Whether changes of fields are moments too. Default: false. */
+  /** Whether changes of process fields are triggers too. Default: false. */
   readonly readsFields?: true
-  /** Default: long enough for the others to give up on the node. */
+  /** The fault durations. Default: long enough for the other nodes to consider the node failed. */
   readonly lengths?: Lengths
 }
 
-/** Gives some kinds of moments a reaction, such as "isolate the new leader", and repeats it throughout the run. */
+/** Returns a generator that assigns reactions, such as "isolate the new leader", to some kinds of moments, and repeats them throughout the run. */
 function reactions(pattern: Pattern): Generator {
   return (context) => {
     const { random } = context
@@ -86,21 +86,24 @@ const { isolate, split, mute, deafen, straggle, fade, forget, crash, restart } =
 const { interrupt, interruptReceivers, restartReceivers, abandon, alwaysForget, sever } = strikes
 const { blockLinks, degradeLinks, suspendNode, interruptNode } = byRole
 
-/** A node that answers a message with a new broadcast has usually won an election, or reached a decision. Only some others learn of it. */
+/**
+ * Disrupts a node that responds to a message with a new broadcast, so that only some peers receive it. Such a node has usually won an
+ * election or reached a decision.
+ */
 export const takeovers = reactions({
   share: ({ cause }, isBroadcast) => (isBroadcast && cause === 'message' ? 0.9 : 0),
   strikes: [isolate, split, split, split, mute, crash],
   isUniform: true,
 })
 
-/** A node restarts right after it has sent something unusual, which arrives late. */
+/** Restarts a node right after it has sent an unusual message, and delays that message. */
 export const amnesia = reactions({
   share: ({ cause }, isBroadcast) => (cause === 'start' ? 0 : isBroadcast ? 1 : 0.1),
   strikes: [forget],
   isUniform: true,
 })
 
-/** A node crashes while it handles an unusual message. */
+/** Crashes a node while it handles an unusual message. */
 export const interruptions = reactions({
   share: (_first, isBroadcast) => (isBroadcast ? 0.5 : 0.3),
   strikes: [interruptReceivers, abandon],
@@ -114,7 +117,7 @@ export const freshReceivers = reactions({
   isUniform: true,
 })
 
-/** Each new leader keeps a minority for about a time-out, so that the leader before it is back for the next election. */
+/** Partitions each new leader into a minority for about one timeout, so that the previous leader is back for the next election. */
 export const quickTakeovers = reactions({
   share: ({ cause }, isBroadcast) => (isBroadcast && cause === 'message' ? 1 : 0),
   strikes: [split],
@@ -122,7 +125,7 @@ export const quickTakeovers = reactions({
   lengths: [0.9, 1.4],
 })
 
-/** A node that begins something new restarts, and its messages arrive late. A node that joins in does the same, or goes on unheard. */
+/** Restarts a node that initiates a new broadcast, and delays its messages. A node that joins in is treated the same, or loses its outgoing links. */
 export const falseStarts: Generator = (context) => {
   const { random } = context
   const among = allowed(context, [alwaysForget, alwaysForget, mute])
@@ -137,7 +140,7 @@ export const falseStarts: Generator = (context) => {
   })
 }
 
-/** Any moment may get any strike. */
+/** Pairs random triggers with random fault actions. */
 export const anyReactions = reactions({
   share: (_first, isBroadcast) => (isBroadcast ? 0.3 : 0.15),
   strikes: [
@@ -161,7 +164,7 @@ export const anyReactions = reactions({
   readsFields: true,
 })
 
-/** Strikes the current leader at intervals. Without a steady leader, it strikes any node that sends. */
+/** Returns a generator that targets the current leader at intervals. Without a stable leader, it targets any node that sends. */
 function atLeaders(all: readonly Strike[], lengths: Lengths): Generator {
   return (context) => {
     const { random } = context
@@ -181,7 +184,7 @@ function atLeaders(all: readonly Strike[], lengths: Lengths): Generator {
   }
 }
 
-/** The leader is away for so long that another takes its place. */
+/** Makes the leader unavailable for so long that another node replaces it. */
 export const leaderOutages = atLeaders(
   [
     isolate,
@@ -200,8 +203,8 @@ export const leaderOutages = atLeaders(
   LONG,
 )
 
-/** The leader loses one follower, which gives up on it alone. */
+/** Cuts the leader off from one follower, so that only this follower times out. */
 export const lostFollowers = atLeaders([sever], LONG)
 
-/** The leader is silent for so short a time that only some nodes give up on it. */
+/** Silences the leader so briefly that only some nodes time out. */
 export const silences = atLeaders([mute, mute, mute, ...blockLinks, ...suspendNode], [0.6, 1.2])

@@ -1,23 +1,23 @@
-/** Finds the kinds of faults whose records offer them to generators. */
+/** Looks up the fault kinds that fault generators can use, by their `strike.role`. */
 import type { NodeId, RandomStream } from '../../kernel/index.js'
 import { drawFault } from '../draw-fault.js'
 import { type Fault, faultFamilies, type FaultKind, faultKinds, recordOf } from '../fault.js'
 import type { LinkStrike, NodeStrike } from '../kinds/kind.js'
 import type { Effect } from './run-context.js'
 
-/** A kind with which generators strike links. */
+/** A fault kind that generators apply to links. */
 export interface LinkKind {
   readonly kind: FaultKind
   readonly make: LinkStrike<Fault>['make']
 }
 
-/** A kind with which generators strike a node. */
+/** A fault kind that generators apply to a node. */
 export interface NodeKind {
   readonly kind: FaultKind
   readonly make: (node: NodeId, random: RandomStream) => readonly Effect[]
 }
 
-/** All kinds, those of disks first. Existing seeds depend on this order. */
+/** All fault kinds, disk faults first. Existing seeds depend on this order. */
 const kinds = [...new Set([...faultFamilies.disks, ...faultKinds])]
 
 export function linkKindsThat(role: LinkStrike<Fault>['role']): LinkKind[] {

@@ -1,4 +1,4 @@
-/** Trouble at the scale of round trips, on all links, also those of clients. */
+/** Fault generators that work at the time scale of round trips, on all links, including client links. */
 import type { NodeId } from '../../kernel/index.js'
 import { labelOf } from '../../kernel/label.js'
 import { logUniform, rounded } from '../kinds/kind.js'
@@ -6,10 +6,10 @@ import { onAllLinks } from './periods.js'
 import type { Generator, RunContext } from './run-context.js'
 import { heldUnderWay, strikes } from './strikes.js'
 
-/** The largest number of types of messages that are considered in one run. */
+/** The maximum number of message types that are considered in one run. */
 const MOST_TYPES = 24
 
-/** Draws the longest delay of a message: from some round trips up to a few of the timers that have been set, ms. */
+/** Draws a maximum message delay, ms: from `least` round trips up to a few times the longest timer. */
 function longDelay({ random, roundTrip, longestTimer }: RunContext, least: number): number {
   return rounded(logUniform(random, least * roundTrip, Math.max(12 * roundTrip, 4 * longestTimer)))
 }
@@ -60,7 +60,7 @@ export const bareQuorums: Generator = (context) => {
   const longest = logUniform(random, 8, 60) * roundTrip
   onBroadcast(context, (sender, all) => {
     if (!random.chance(share)) return
-    // A server usually counts its own answer.
+    // A server usually counts itself towards the quorum.
     const spare = (all.length - Number(!scope.servers.includes(sender))) >> 1
     const late = random.chance(unfinished) ? random.int(spare + 1, all.length) : spare
     for (const to of random.shuffle(all).slice(0, late))
@@ -68,7 +68,7 @@ export const bareQuorums: Generator = (context) => {
   })
 }
 
-/** Lets some broadcasts reach one server first, which restarts after its answer. So a quorum counts a process that no longer exists. */
+/** Lets some broadcasts reach one server first, which restarts after its response. So a quorum counts a process that no longer exists. */
 export const lostAnswerers: Generator = (context) => {
   const { random, scope, latency, roundTrip } = context
   if (!scope.allows(heldUnderWay.kind) || !scope.allows('reorder')) return

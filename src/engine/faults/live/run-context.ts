@@ -7,7 +7,7 @@ import type { Scope } from './scope.js'
 /** A fault without its times. */
 export type Effect = Untimed<Fault>
 
-/** A run in progress, as generators of faults see it. All times are in ms. */
+/** The interface of a running simulation for fault generators. All times are in ms. */
 export interface RunContext {
   readonly random: RandomStream
   readonly scope: Scope
@@ -16,31 +16,31 @@ export interface RunContext {
   readonly latency: number
   /** The time scale of this run's faults. It is usually the longest timer that servers have set so far. */
   readonly timeout: number
-  /** The usual time from a message until its answer. */
+  /** The usual time from a message until its response. */
   readonly roundTrip: number
   /** The longest timer that servers or clients have set so far; 0 if there is none. */
   readonly longestTimer: number
-  /** The leader that was struck last. */
+  /** The leader that a fault has targeted most recently. */
   leader: NodeId | undefined
-  /** The time until which a reaction keeps each node in trouble. */
+  /** For each node, the end time of the last reactive fault that targeted it. */
   readonly struck: Map<NodeId, number>
   /**
-   * Adds a fault, if the scope allows it.
+   * Adds a fault, if the nemesis options and the fault model allow it.
    *
    * @param lag - the time until it begins. With 0, it begins before any later event. Default: until the next whole ms
    * @returns whether the fault was added
    */
   strike(effect: Effect, length: number, lag?: number): boolean
-  /** Calls `act` after `first`, and then again and again. It returns the time until its next call. */
+  /** Calls `act` after `first` ms, and then repeatedly. `act` returns the delay until its next call. */
   repeat(first: number, act: () => number): void
   /** Calls back for each message from one node to another. */
   onMessage(look: (from: NodeId, to: NodeId, message: unknown) => void): void
   /** Calls back when a node has handled an event. */
   onHandled(look: () => void): void
   /**
-   * Calls back for each moment of a node that faults may strike.
+   * Calls back whenever a target node sends a message or changes its state; see `Moment`.
    *
-   * @param readsFields - whether changes of the fields of processes are needed. Default: only messages
+   * @param readsFields - whether to report changes of process fields. Default: only messages
    */
   onMoment(react: (moment: Moment) => void, readsFields?: boolean): void
 }

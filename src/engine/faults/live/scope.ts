@@ -10,13 +10,13 @@ import { peersOf, serversTalk, type Usage } from '../usage.js'
 /** The facts about a run that limit its faults. */
 export interface Bounds extends NamedNodes {
   readonly model: FaultModel
-  /** The time during which faults may strike, ms. */
+  /** The time during which faults are injected, ms. */
   readonly duration: number
   /** The faults that were planned before the run. */
   readonly planned: readonly Fault[]
   /** The largest number of restarts that are drawn. */
   readonly mostRestarts: number
-  /** Default: servers exchange messages. */
+  /** The traffic measured in a trial run. Without it, servers are assumed to exchange messages. */
   readonly usage?: Usage | undefined
 }
 
@@ -25,9 +25,9 @@ const MOST_FAULTS = 500
 
 /** Decides which faults may be added to a run: it applies the options of a nemesis and the fault model. */
 export class Scope {
-  /** The nodes that faults strike. */
+  /** The nodes that faults target. */
   readonly targets: readonly NodeId[]
-  /** The servers and the clients that are not spared. */
+  /** The servers and the clients that the nemesis option `spare` does not exclude. */
   readonly servers: readonly NodeId[]
   readonly clients: readonly NodeId[]
   /** The kinds of faults that are allowed. */
@@ -65,7 +65,7 @@ export class Scope {
     this.absences = planned.flatMap((fault) => absenceOf(fault, bounds.servers) ?? [])
   }
 
-  /** Whether no further fault may be added. */
+  /** Whether the run has reached its maximum number of faults. */
   get isExhausted(): boolean {
     return this.faultsLeft < 1
   }
@@ -84,7 +84,7 @@ export class Scope {
     return servers.length > 0 ? servers : this.clients.filter(isOther)
   }
 
-  /** Returns whether faults may strike the link between two nodes: one of them is a target, and neither is spared. */
+  /** Returns whether faults may affect the link between two nodes: one of them is a target, and neither is spared. */
   allowsLink(from: NodeId, to: NodeId): boolean {
     return this.reach.has(from) && this.reach.has(to) && (this.isTarget(from) || this.isTarget(to))
   }

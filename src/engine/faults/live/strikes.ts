@@ -6,27 +6,27 @@ import type { Ends } from '../kinds/kind.js'
 import { type LinkKind, linkKindsThat, type NodeKind, nodeKindsThat } from './roles.js'
 import { type Effect, someOf, type RunContext } from './run-context.js'
 
-/** The node that is struck, and the time for which it is. */
+/** The target node and the timing of a fault action. */
 export interface Target {
   readonly node: NodeId
-  /** The nodes to which it has just sent a message. Default: none. */
+  /** The nodes to which the target has just sent a message. Default: none. */
   readonly receivers?: readonly NodeId[]
-  /** ms */
+  /** The duration of the fault, ms. */
   readonly length: number
-  /** See `RunContext.strike`. */
+  /** The delay until the fault begins, ms; see `RunContext.strike`. */
   readonly lag?: number | undefined
 }
 
-/** One way to strike a node. */
+/** A fault action: one way to disrupt a node, with one or more faults. */
 export interface Strike {
-  /** The kinds of faults that it needs. */
+  /** The fault kinds that must be allowed for this action. */
   readonly kinds: readonly FaultKind[]
   readonly apply: (context: RunContext, target: Target) => void
-  /** Whether the node is well again at once. Default: false. */
+  /** Whether the node recovers immediately. Default: false. */
   readonly isBrief?: boolean
 }
 
-/** Returns a strike whose faults all have the length that the target states. */
+/** Creates a fault action whose faults all last for `target.length`. */
 function strikeOf(
   kinds: readonly FaultKind[],
   draw: (context: RunContext, target: Target) => readonly Effect[],
@@ -46,7 +46,7 @@ export function cut(one: readonly NodeId[], other: readonly NodeId[], oneWay = f
 
 type Way = 'out' | 'in'
 
-/** A strike at the links from a node to all or some of its peers, or at those in the other direction. */
+/** Creates a fault action for a node's outgoing or incoming links, with all or some of its peers. */
 function onLinks(
   kind: FaultKind,
   way: Way,
@@ -66,14 +66,14 @@ function onLinks(
 
 const oneWay = (way: Way): Strike => onLinks('partition', way, ({ from, to }) => cut(from, to, true))
 
-/** A fault with a delay makes all messages late by the length of the strike, so that the receiver lives in the past. */
+/** Creates a fault action from a link fault kind. A latency fault delays all messages by the action's duration, so the receiver sees stale data. */
 const onLinksWith = ({ kind, make }: LinkKind, way: Way): Strike =>
   onLinks(kind, way, (ends, length, random) => [make(ends, random, () => constant(Math.ceil(length)))])
 
 const onNodeWith = ({ kind, make }: NodeKind): Strike =>
   strikeOf([kind], ({ random }, { node }) => make(node, random))
 
-/** Cuts a node and this many others off from the remaining servers. Clients may have to stay on its side. */
+/** Creates a fault action that cuts a node and `friends` others off from the remaining servers. Sometimes a client is cut off with them. */
 function minority(friends: (context: RunContext, others: number) => number): Strike {
   return strikeOf(['partition'], (context, { node }) => {
     const { random, scope } = context
@@ -98,7 +98,7 @@ export const heldUnderWay = {
   on: (from: NodeId, to: NodeId): Effect => ({ fault: 'clog', from: [from], to: [to], underWay: true }),
 } as const
 
-/** The messages that a node has just sent arrive late, each peer's at another time. A leader in trouble usually learns of them last. */
+/** Delays the messages that a node has just sent, differently for each peer. The last targeted leader usually receives them last. */
 const straggle: Strike = {
   kinds: [heldUnderWay.kind, 'reorder'],
   isBrief: true,
@@ -130,7 +130,7 @@ const interrupt: Strike = {
   isBrief: true,
 }
 
-/** Does the same to the nodes that are about to handle a node's messages. */
+/** Crashes and restarts some receivers of a node's messages while they handle these messages. */
 const interruptReceivers: Strike = {
   ...interrupt,
   apply(context, { receivers = [], lag }) {
@@ -154,7 +154,7 @@ const sever = strikeOf(['partition'], ({ random, scope }, { node }) =>
   cut([node], random.shuffle(scope.othersOf(node)).slice(0, 1)),
 )
 
-/** Applies one strike, and after `wait` ms another. */
+/** Combines two fault actions. The second starts `wait` ms after the first. */
 function both(first: Strike, second: Strike, wait: (context: RunContext, target: Target) => number): Strike {
   return {
     kinds: [...first.kinds, ...second.kinds],
@@ -167,7 +167,7 @@ function both(first: Strike, second: Strike, wait: (context: RunContext, target:
   }
 }
 
-/** Applies a strike in three of four cases. */
+/** Applies a fault action with a probability of 75 %. */
 function mostly(strike: Strike): Strike {
   return {
     ...strike,
@@ -179,7 +179,7 @@ const lateAnswers = onLinks('latency', 'in', (ends, length) => [
   { fault: 'latency', ...ends, extra: constant(Math.ceil(length)) },
 ])
 
-/** The ways to strike a node and its links that need particular kinds of faults. */
+/** The fault actions that require specific fault kinds. */
 export const strikes = {
   isolate,
   split,
@@ -187,9 +187,9 @@ export const strikes = {
   mute: oneWay('out'),
   deafen: oneWay('in'),
   straggle,
-  /** The node still receives old answers when the others have given up on it. */
+  /** The node still receives old responses after the other nodes have timed out on it. */
   fade: both(lateAnswers, oneWay('out'), ({ random }, { length }) => length * random.between(0.1, 0.5)),
-  /** Its messages arrive when it no longer remembers them. */
+  /** The node's messages arrive after it has restarted and forgotten them. */
   forget: both(straggle, mostly(restart), () => 0),
   alwaysForget: both(straggle, restart, () => 0),
   crash,
@@ -197,11 +197,11 @@ export const strikes = {
   interrupt,
   interruptReceivers,
   restartReceivers,
-  /** The node is cut off before it can repair what its receivers have half done. */
+  /** The receivers crash in the middle of the node's messages, and the node is isolated before it can repair their state. */
   abandon: both(interruptReceivers, isolate, ({ latency }) => 2 * latency),
 } satisfies Record<string, Strike>
 
-/** Strikes by their purpose: `suspendNode` has one for each kind of fault that suspends a node. Faults of links affect what the node sends. */
+/** Fault actions by purpose: `suspendNode` has one for each fault kind that suspends a node. Link faults affect the node's outgoing messages. */
 export const byRole = {
   blockLinks: linkKindsThat('blocks links').map((one) => onLinksWith(one, 'out')),
   degradeLinks: linkKindsThat('degrades links').map((one) => onLinksWith(one, 'out')),
@@ -210,7 +210,7 @@ export const byRole = {
   degradeNode: nodeKindsThat('degrades node').map(onNodeWith),
 } satisfies Record<string, readonly Strike[]>
 
-/** Returns the strikes whose faults are allowed. */
+/** Returns the fault actions whose fault kinds are allowed in this run. */
 export function allowed({ scope }: RunContext, among: readonly Strike[]): Strike[] {
   return among.filter(({ kinds }) => kinds.every((kind) => scope.allows(kind)))
 }

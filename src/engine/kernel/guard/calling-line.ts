@@ -14,7 +14,7 @@ export interface Caller {
   readonly line: string | undefined
 }
 
-/** Returns the origin of the running call. Call it outside of handlers, because source maps may run code of the host. */
+/** Returns the source location of the current call. Call it within `outsideHandlers`, because source map support may run arbitrary code. */
 export function caller(): Caller {
   const stacks = Error as { stackTraceLimit?: number }
   const { stackTraceLimit } = stacks
@@ -37,13 +37,13 @@ export function caller(): Caller {
   return { call: callBefore(frames, first), line: `${lineOf(users ?? outer[0])}${through}` }
 }
 
-/** These frames reach from `nearStack` through helpers such as `callQuorum`, but not to the caller of the simulator. */
+/** The number of stack frames to capture: enough to get past helpers such as `callQuorum`, but not to reach the simulator's caller. */
 const NEAREST_FRAMES = 10
 
 /**
  * Returns the stack of the running call without formatting it. Formatting is slow, and few of these stacks are needed.
  *
- * @param more - the number of further frames
+ * @param more - the number of additional frames
  */
 export function nearStack(more = 0): Error {
   const stacks = Error as { stackTraceLimit?: number }
@@ -57,10 +57,10 @@ export function nearStack(more = 0): Error {
 /** Returns the frames of the user's code in a stack of `nearStack`, the innermost first. */
 export function usersFrames(call: Error): string[] {
   const [, here = '', ...frames] = (call.stack ?? '').split('\n')
-  // In the bundle of a page, no path tells the user's code from ours.
+  // In a browser bundle, file paths do not distinguish the user's code from seedbed's.
   if (packageFolderOf(pathIn(here)) === undefined) return []
   const isOwn = ownFrames(here)
-  // Frames below the event loop only await the call. Vitest omits their prefix `async`.
+  // Frames below the event loop are async frames, not real callers. Vitest omits their prefix `async`.
   const loop = frames.findIndex((frame) => /node:internal\/(?:timers|process\/task_queues):/.test(frame))
   return frames
     .slice(0, loop === -1 ? undefined : loop)
@@ -75,7 +75,7 @@ function callBefore(frames: readonly string[], position: number): string | undef
   return name === undefined ? undefined : `${isNew}${alias ?? name}()`
 }
 
-/** Returns a test for frames of this package, from one such frame. */
+/** Returns a predicate that recognises seedbed's own stack frames, given one such frame. */
 function ownFrames(own: string): (frame: string) => boolean {
   const folder = packageFolderOf(pathIn(own))
   return (frame) => (folder === undefined ? frame.includes(own) : isOwnCode(pathIn(frame), folder))
@@ -98,7 +98,7 @@ export function callingPackage(): string | undefined {
   return packageIn(frames.find((frame) => !isOwn(frame) && !/node:|\(<anonymous>\)/.test(frame)) ?? '')
 }
 
-/** Returns the package of a frame. Vite serves seedbed from `node_modules/.vite`, which is none. */
+/** Returns the npm package of a stack frame. `node_modules/.vite`, from which Vite serves seedbed, is not a package. */
 const packageIn = (frame: string): string | undefined =>
   /.*node_modules[/\\](?!\.vite)((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(frame)?.[1]
 
@@ -128,12 +128,12 @@ export function isReporting(): boolean {
   return wholeStack().some((frame) => /^[^(]*(prepareStackTrace|\bgetStd(out|err)\b)/.test(frame))
 }
 
-/** Returns a text such as ` (shop.js:12)`, or an empty text if the line is unknown. */
+/** Returns a string such as ` (shop.js:12)`, or an empty string if the line is unknown. */
 export function atLine(line: string | undefined): string {
   return line === undefined ? '' : ` (${line})`
 }
 
-/** Returns a text such as `; the line is shop.js:12`, or an empty text if the line is unknown. */
+/** Returns a string such as `; the line is shop.js:12`, or an empty string if the line is unknown. */
 export function theLine(line: string | undefined): string {
   return line === undefined ? '' : `; the line is ${line}`
 }
@@ -145,7 +145,7 @@ function lineOf(frame: string | undefined): string | undefined {
   return found === undefined ? /([^/]+:\d+):\d+$/.exec(frame)?.[1] : placeOf(found)
 }
 
-/** The error for a handler that called a function whose result the seed does not decide. It is thrown at the line of the call. */
+/** The error for a handler that called a nondeterministic function. It is thrown at the call site. */
 export class NondeterminismError extends Error {
   override readonly name = 'NondeterminismError'
 }

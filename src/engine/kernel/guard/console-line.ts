@@ -1,4 +1,4 @@
-/** Formats the arguments of `console.log`. It calls no code of theirs, because that could change the run. */
+/** Formats the arguments of `console.log` without calling their methods or getters, which could change the run. */
 import { isMap, isSet } from '../../input/any-realm.js'
 import { builtinModule } from './host.js'
 

@@ -14,22 +14,22 @@ import { realWork } from './real-work.js'
 import type { Site, Watched, WatchedLightly, WatchedStory } from './site.js'
 
 export const present = {
-  /** The lightly watched world that is running, or whose promises settle after its turn. */
+  /** The light guard of the world that is running, or whose promises are settling. */
   guard: null as WatchedLightly | null,
-  /** The story whose code is running. */
+  /** The story (scripted test) whose code is running. */
   story: null as WatchedStory | null,
-  /** The number of active calls to observers when that code began. A condition is such a call itself. */
+  /** The nesting depth of `outsideHandlers` when the story's code began. A story's condition itself runs within `outsideHandlers`. */
   depth: 0,
 }
-/** The closely watched world whose loop is running. All code that runs meanwhile was called by it. */
+/** The world whose event loop is running under a close guard. All code that runs meanwhile was called by this world. */
 let spinning: Watched | null = null
 /**
- * The number of active calls from handlers to observers, such as checks. Observers may read any clock. The number is stored on the global
- * object because a process may load this module twice: for the command, and for the scenario.
+ * The nesting depth of calls from handlers to observers, such as checks. Observers may read any clock. The number is stored on the global
+ * object because a process may load this module twice: for the CLI, and for the scenario.
  */
 const watching = sharedByRealms('watching', (realm) => Object.assign(new realm.Object(), { calls: 0 }))
 
-/** Whether an error has interrupted the host's processing of ticks and promises. The rest of them has to wait. */
+/** Whether an uncaught error has interrupted Node's processing of ticks and microtasks, so that some are still queued. */
 export const round = { interrupted: false }
 
 const hooks = builtinModule<AsyncHooks>('node:async_hooks')
@@ -44,14 +44,14 @@ const tracking = hooks?.createHook({
     // Most resources are promises. They need no closer check.
     if (type === 'PROMISE') return
     if (type === 'TickObject' || type === 'Microtask') return site.world.defers()
-    // The host schedules this resource to finish its interrupted processing later.
+    // Node itself schedules this Immediate, to resume the interrupted processing of ticks.
     if (round.interrupted && type === 'Immediate') return
     const work = realWork(type)
     if (work !== undefined && !isReporting()) site.world.startedRealWork(site, work)
   },
 })
 
-/** Marks a promise of a story, because that of a condition may be rejected while the world runs. Both watches may report it. */
+/** Marks a promise that a story creates, because a condition's promise may be rejected while the world runs. Both guard modes may call this. */
 function markIfOfStory(promise: object): void {
   const story = actingStory()
   if (story !== null && Ours.owner(promise) === undefined) Ours.mark(promise, story)
@@ -63,29 +63,29 @@ function startedByStory(story: WatchedStory, type: string, resource: object): vo
   if (work !== undefined && story.isOn && !isReporting()) story.startedRealWork(work)
 }
 
-/** Whether this host reports which code started a promise. */
+/** Whether the runtime has async hooks, which report which code created a promise. */
 export const tracksPromises = tracking !== undefined
 
-/** Ends the watch until the next turn of the run. */
+/** Suspends the determinism guard until the run's next macrotask. */
 function suspend(): void {
   present.guard = present.story = null
   spinning = null
 }
 
 const isWorker = hostGlobals.WorkerGlobalScope !== undefined
-/** In a page, clicks and timers may come between two turns. */
+/** Whether this is a browser's main thread, where clicks and timers may run between two macrotasks of a simulation. */
 const isPage = !tracksPromises && !isWorker && otherRuntime === undefined
 
 /**
- * Whether the watch covers the promises that settle after each turn. It does not in a page with its own `setImmediate`, where handlers are
- * watched only until they first wait.
+ * Whether the determinism guard covers the promises that settle after each macrotask. It does not in a page with a `setImmediate` polyfill,
+ * where handlers are guarded only until their first `await`.
  */
 export const ownsBatches = !isPage || afterEachTurn(suspend)
 
-// Messages to a worker may arrive between two turns. Their listeners do not belong to the run.
+// A web worker may receive messages between two macrotasks of a run. Their listeners do not belong to the run.
 if (isWorker) hostGlobals.addEventListener?.('message', suspend)
 
-/** Returns whether the running code may belong to the page, and not to the run. */
+/** Returns whether the running code may belong to the surrounding web page rather than to the simulation. */
 export function mayBePage(): boolean {
   return isPage && spinning === null && present.guard === null && present.story === null
 }
@@ -115,18 +115,18 @@ export function stopTracking(watch: 'close' | 'light'): void {
   if (endLightly === null && endAwaits === null) reporters.delete(reportHere)
 }
 
-/** Returns the lightly watched world whose code is running. Returns null for code of observers. */
+/** Returns the light guard of the running world. Returns null while an observer, such as a check, is running. */
 export function watchedLightly(): WatchedLightly | null {
   return watching.calls > 0 ? null : present.guard
 }
 
-/** Marks all code from now on as that of a story, or with null as that of none. */
+/** Attributes all code from now on to a story (scripted test). Pass null to end this. */
 export function enterStory(story: WatchedStory | null, depth = watching.calls): void {
   present.story = story
   present.depth = depth
 }
 
-/** Returns the story whose code is running. Returns null for observers that it has called, such as `console.log`. */
+/** Returns the story (scripted test) whose code is running. Returns null within observers that the story has called, such as `console.log`. */
 export function actingStory(): WatchedStory | null {
   return present.story !== null && watching.calls === present.depth ? present.story : null
 }
@@ -161,7 +161,7 @@ export function leave(before: Watched | null): void {
   spinning = before
 }
 
-/** Calls code that may start any resource of the host. The light watch does not count these resources. */
+/** Calls code that may start async resources, such as timers, and makes the light guard ignore these resources. */
 export function uncounted(call: () => unknown): unknown {
   const guard = watchedLightly()
   if (guard === null) return call()
@@ -187,7 +187,7 @@ export function outsideHandlers<T>(call: () => T): T {
   }
 }
 
-/** One function for each copy of the package that watches a run, because any of them may be running the program. */
+/** One nondeterminism reporter for each loaded copy of seedbed that guards a run, because any copy may be running the program. */
 const reporters = sharedByRealms('reporters', (realm) => new realm.Set<(sentence: string) => void>())
 
 function reportHere(sentence: string): void {
@@ -196,7 +196,7 @@ function reportHere(sentence: string): void {
   site?.world.nondeterministic(site, sentence)
 }
 
-/** Reports that a program has asked for a function that the simulation lacks. This violates `determinism`, with this sentence. */
+/** Reports a `determinism` violation with this message, because a program has called a function that is not simulated. */
 export function reportUnavailable(sentence: string): void {
   for (const report of reporters) report(sentence)
 }

@@ -3,7 +3,7 @@ import { type AsyncHooks, builtinModule, hostGlobals } from './host.js'
 
 type Defer = (callback: () => void) => void
 
-/** The clock for limits of real time. Fake timers replace only the global variable. */
+/** The real `performance` object, for wall-clock time limits. Fake timers replace only the global variable. */
 export const realClock =
   builtinModule<Pick<typeof hostGlobals, 'performance'>>('node:perf_hooks')?.performance ??
   hostGlobals.performance

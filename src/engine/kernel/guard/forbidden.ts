@@ -1,6 +1,6 @@
 import { builtinModule } from './host.js'
 
-/** A function whose result does not depend on the seed. */
+/** A nondeterministic function, which handlers must not call. */
 export interface Forbidden {
   readonly holder: Record<string, unknown>
   readonly key: string
@@ -22,7 +22,7 @@ export const IMPORT_FIRST =
 export const RUN_UNCHANGED =
   "to run such code unchanged, start it with cluster of 'seedbed/node': servers: cluster(({ id, peers, send, onMessage }) => new YourServer(…))"
 
-/** Path from the global object → its functions → the replacement. `node:` stands for a module of Node. */
+/** The forbidden functions: the path of their object from `globalThis`, their names, and the advice. `node:` marks a built-in module. */
 const table: readonly (readonly [path: string, keys: readonly string[], instead: string])[] = [
   ['Math', ['random'], random],
   ['performance', ['now'], clock],
@@ -43,7 +43,7 @@ const table: readonly (readonly [path: string, keys: readonly string[], instead:
   ['Bun', ['randomUUIDv7'], random],
 ]
 
-/** Returns the forbidden functions that this host has. */
+/** Returns the nondeterministic functions that exist in this runtime. */
 export function forbidden(): Forbidden[] {
   return table.flatMap(([path, keys, instead]) => {
     const holder = at(path)

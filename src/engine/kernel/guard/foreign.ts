@@ -10,7 +10,7 @@ class Given {
   }
 }
 
-/** Marks promises with the world they belong to. A light watch costs only this private field, which other code cannot see. */
+/** Marks promises with the world that owns them. This private field is the light guard's only overhead, and other code cannot see it. */
 export class Ours extends Given {
   #whose: object
 
@@ -30,8 +30,8 @@ export class Ours extends Given {
 }
 
 /**
- * Records which event started a promise or another resource of the host's event loop. Each promise of a closely watched run has this
- * private field, which other code cannot see. It costs a third of an entry in a WeakMap (`npm run bench -- services`).
+ * Records which event started a promise or another async resource. Under a close guard, each promise has this private field, which other
+ * code cannot see. It costs a third as much as a WeakMap entry (`npm run bench -- services`).
  */
 export class Started extends Given {
   #site: Site
@@ -89,7 +89,7 @@ export function watchAwaits(origin: () => Site | null, line: () => string | unde
 }
 
 /**
- * Marks a lightly watched world as suspected when one of its handlers waits for such a promise.
+ * Makes a light guard suspect nondeterminism when a handler awaits a pending promise that its run did not create.
  *
  * @param watched - returns the world whose code is running
  * @param other - receives the promises of all other code

@@ -4,19 +4,19 @@ import { catchRejections, releaseRejections } from './rejections.js'
 import type { Watched } from './site.js'
 import { installTraps, removeTraps } from './traps.js'
 
-/** The number of worlds that are running, by kind of watch. */
+/** The number of running worlds, by mode of the determinism guard. */
 const running = { close: 0, light: 0, none: 0 }
-/** The number of series of runs that keep the traps installed between their runs. */
+/** The number of active `keepingTraps` calls, which keep the traps installed between runs. */
 let series = 0
 let outlived = false
 
-/** Returns whether a light watch works in this host and is cheaper. If promises are tracked anyway, a close watch costs no more. */
+/** Returns whether a light guard works in this runtime and is cheaper. If promises are tracked anyway, a close guard costs no more. */
 export function lightWatchWorks(): boolean {
-  // In Bun and Deno, the ticks of a handler would end the process under a light watch.
+  // In Bun and Deno, a handler's `nextTick` callbacks would end the process under a light guard.
   return ownsBatches && otherRuntime === undefined && running.close === 0 && !promisesAreCounted()
 }
 
-/** Installs the traps when the first world starts. They stay until the last world ends. */
+/** Installs the traps for nondeterministic functions when the first world starts. They stay until the last world ends. */
 function hold(watch: keyof typeof running): void {
   if (running.close + running.light + running.none === 0) catchRejections()
   if (watch !== 'none' && running.close + running.light + series === 0) installTraps()
@@ -40,12 +40,12 @@ export async function keepingTraps<T>(work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Keeps the handler for rejections installed for good: real work may end after its run, and its rejections must not reach the host. */
+/** Keeps the handler for unhandled rejections installed permanently: real I/O may finish after its run, and its rejections must not reach Node. */
 export function outlives(): void {
   outlived = true
 }
 
-/** Runs the loop of a world and watches its handlers. */
+/** Runs a world's event loop, and attributes all code that runs meanwhile to that world. */
 export function guarded(world: Watched, loop: () => boolean): boolean {
   const before = enter(world)
   try {
@@ -55,7 +55,7 @@ export function guarded(world: Watched, loop: () => boolean): boolean {
   }
 }
 
-/** Installs the traps, and watches promises as well if the host can, until `work` has ended. Without a watch, it only catches uncaught errors. */
+/** Traps nondeterministic functions, and tracks promises if the runtime can, until `work` has ended. With `none`, it only catches uncaught errors. */
 export async function attended<T>(work: () => Promise<T>, watch: keyof typeof running): Promise<T> {
   hold(watch)
   try {

@@ -1,11 +1,11 @@
-/** The functions of a host whose results do not depend on the seed. Each of them may be missing. */
+/** The runtime's globals that the determinism guard uses or traps. Each of them may be missing. */
 export interface Host {
   Date?: DateConstructor
   Intl?: { DateTimeFormat: { prototype: Record<string, unknown> } }
   performance: { now(): number }
   queueMicrotask: (callback: () => void) => void
   console: Record<string, unknown>
-  /** Only the workers of browsers have it. */
+  /** Defined only in web workers. */
   WorkerGlobalScope?: unknown
   addEventListener?: (type: string, listener: () => void) => void
   process?: {
@@ -41,12 +41,12 @@ export interface AsyncHooks {
 const { bun, deno } = hostGlobals.process?.versions ?? {}
 
 /**
- * The name of a runtime that imitates Node. Its hooks and its inspector exist, but report nothing or fail later. A test of the hooks would
- * slow down all promises of a real Node, so the name decides.
+ * `Bun` or `Deno`, if that is the runtime. Their async hooks and inspector exist, but report nothing or fail later. Feature detection would
+ * slow down all promises in Node, so the name decides.
  */
 export const otherRuntime = bun !== undefined ? 'Bun' : deno !== undefined ? 'Deno' : undefined
 
-/** Returns a built-in module of Node; undefined if the host has none that works. */
+/** Returns a built-in Node module; undefined if the runtime has no working version of it. */
 export function builtinModule<T>(name: string): T | undefined {
   if (otherRuntime !== undefined && name !== 'node:crypto' && name !== 'node:util') return undefined
   try {
@@ -78,20 +78,20 @@ const hooks = builtinModule<AsyncHooks>('node:async_hooks')
 let asked = 0
 
 /**
- * Returns how many resources the host has been asked to start so far, such as timers and file reads. The counter grows by one for each
- * request. In a browser, it counts nothing else, because the traps find all other work.
+ * Returns how many async resources, such as timers and file reads, have been created so far. Each call of this function also adds one. In a
+ * browser, it counts only these calls, because the traps find all other work.
  */
 export function startedSoFar(): number {
   return hooks === undefined ? ++asked : new hooks.AsyncResource('seedbed').asyncId()
 }
 
-/** Returns the numbers of the resource whose callback is running, and of the one that started it. */
+/** Returns the async ids of the resource whose callback is running, and of the resource that triggered it. */
 export function runningResources(): number[] {
   return hooks === undefined ? [] : [hooks.executionAsyncId(), hooks.triggerAsyncId()]
 }
 
 /**
- * Returns whether the host also counts promises, because other code such as an AsyncLocalStorage asked for it. The counter is useless then.
+ * Returns whether promises also consume async ids, as they do with an AsyncLocalStorage. `startedSoFar` is useless then.
  */
 export function promisesAreCounted(): boolean {
   const before = startedSoFar()

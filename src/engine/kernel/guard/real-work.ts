@@ -2,7 +2,7 @@ import { wholeStack } from './calling-line.js'
 import { actingHost } from '../acting.js'
 import { builtinModule } from './host.js'
 
-/** Work of the host that the seed does not decide, and the replacement for handlers. */
+/** A description of real, nondeterministic work, such as I/O, and of what handlers should use instead. */
 export interface RealWork {
   readonly what: string
   readonly instead: string
@@ -29,7 +29,7 @@ const kinds: readonly (readonly [RegExp, what: string, instead: string])[] = [
   [/^ELDHISTOGRAM$/, 'measurements by a real clock', clock],
 ]
 
-/** These types use a thread, or work synchronously if the caller asks for it. */
+/** The async resource types that use the thread pool, unless the caller uses their synchronous API. */
 const inThreads = /^(ARGON2|PBKDF2|SCRYPT|HASH|CIPHER|DERIVEBITS|SIGNREQ|VERIFY|KEYEXPORT|CHECKPRIME|ZLIB)/
 
 /** The resource types of Node that a handler may start, each with the reason. */
@@ -57,7 +57,7 @@ const ownTypes = new Set([
 ])
 
 /**
- * Describes a resource of the host's event loop that the seed does not decide, such as a timer or a file. Returns undefined for all others.
+ * Describes a nondeterministic async resource, such as a timer or a file. Returns undefined for harmless resources.
  */
 export function realWork(type: string): RealWork | undefined {
   if (!ownTypes.has(type) || type in ALLOWED_RESOURCES) return undefined

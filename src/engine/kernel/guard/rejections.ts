@@ -23,8 +23,7 @@ let queueBefore = hostGlobals.queueMicrotask
 let inPlace = false
 
 /**
- * Keeps uncaught errors of handlers away from the host, which would end its process. These errors belong to the run. All other events of
- * the host pass unchanged.
+ * Intercepts uncaught errors of handlers, which belong to the run and would otherwise end the Node process. All other `process` events pass unchanged.
  */
 export function catchRejections(): void {
   if (inPlace || typeof process?.emit !== 'function') return
@@ -36,7 +35,7 @@ export function catchRejections(): void {
   hostGlobals.queueMicrotask = queueCaught
 }
 
-/** Restores the host's function, unless other code has replaced it meanwhile. */
+/** Restores `process.emit` and `queueMicrotask`, unless other code has replaced them meanwhile. */
 export function releaseRejections(): void {
   if (!inPlace || process?.emit !== filtered) return
   inPlace = false
@@ -64,7 +63,7 @@ function queueCaught(callback: () => void): void {
   })
 }
 
-/** Lets the host finish the processing that an error has interrupted, before anything else happens. */
+/** Runs the ticks and microtasks that an uncaught error has left queued, before anything else happens. */
 export function finishInterrupted(): void {
   while (round.interrupted) {
     round.interrupted = false
@@ -77,17 +76,17 @@ export function finishInterrupted(): void {
   }
 }
 
-/** Returns whether an error has ended the ticks or promises of a handler that took too many steps. That has been reported. */
+/** Returns whether an error only unwinds a handler that exceeded the step limit. That violation has already been reported. */
 const stoppedHandler = (error: unknown): boolean =>
   error === CRASH_SIGNAL && actingTurn()?.steps.hasStopped === true
 
-/** Handles an error that has interrupted the host's ticks. Returns false if it belongs to no turn. */
+/** Handles an uncaught error that has interrupted Node's tick queue. Returns false if no simulated event is in progress. */
 function runThrew(error: unknown): boolean {
   if (actingTurn() !== null) round.interrupted = true
   return passToRun(error)
 }
 
-/** Passes an uncaught error of a turn to the host of its program, or else to its world. */
+/** Passes an uncaught error to the host of the running program, or else to the running world. */
 function passToRun(error: unknown): boolean {
   const turn = actingTurn()
   if (turn === null) return false
@@ -97,7 +96,7 @@ function passToRun(error: unknown): boolean {
   return true
 }
 
-/** The last ranges of the host's resources that lightly watched runs have started. A close watch marks each resource instead. */
+/** The latest ranges of async ids that runs under a light guard have created. A close guard marks each resource instead. */
 const ranges: (readonly [first: number, last: number])[] = []
 const MOST_RANGES = 1000
 
@@ -114,9 +113,9 @@ function realWorkThrew(error: unknown): boolean {
 /** Passes the rejection of a promise that nobody awaits to its run. Returns false if it belongs to none. */
 function runRejected(reason: unknown, promise: Promise<unknown>): boolean {
   if (stoppedHandler(reason)) return true
-  // Without marks on promises, a close watch lets them settle after each event.
+  // Without async hooks, a close guard lets promises settle after each event, so the current event is the origin.
   const site = tracksPromises ? originOf(promise) : (currentSite() ?? undefined)
-  // The host reports a rejection before it runs other code. So one during a batch belongs to that batch.
+  // The runtime reports a rejection before it runs other code. So a rejection during a batch of macrotasks belongs to that batch.
   const owner = actingStory() ?? (Ours.owner(promise) as WatchedLightly | WatchedStory | undefined)
   const guard = owner ?? present.guard
   const turn = actingTurn()
@@ -127,7 +126,7 @@ function runRejected(reason: unknown, promise: Promise<unknown>): boolean {
   return true
 }
 
-/** Keeps the host from warning about a promise of a run that gets a handler after its rejection was reported. */
+/** Suppresses Node's warning about a run's promise that gets a handler after its rejection was reported. */
 function runHandledLate(promise: Promise<unknown>): boolean {
   actingHost()?.handledLate?.(promise)
   return actingTurn() !== null || actingStory() !== null

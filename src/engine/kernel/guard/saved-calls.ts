@@ -11,11 +11,11 @@ import { clock, forbidden, IMPORT_FIRST } from './forbidden.js'
 import { builtinModule, hostGlobals } from './host.js'
 import { unwrapped } from './wrappers.js'
 
-/** A call of a function whose result the seed does not decide. */
+/** A detected call of a nondeterministic function. */
 export interface SavedCall {
-  /** Names the function and the user's line. */
+  /** A message that names the function and the user's source line. */
   readonly sentence: string
-  /** False for code that may call it without harm, such as a check. */
+  /** Whether a handler made the call. Other code, such as a check, may make it without harm. */
   readonly byHandler: boolean
 }
 
@@ -27,7 +27,7 @@ interface Original {
 
 let known: Map<unknown, Original> | undefined
 
-/** Returns the clocks and sources of randomness. Saved timers and `fetch` start real work, which every run notices. */
+/** Returns the original clock and random functions. Timers and `fetch` are omitted: they create async resources, which every run detects. */
 function originals(): ReadonlyMap<unknown, Original> {
   if (known !== undefined) return known
   known = new Map()
@@ -66,8 +66,8 @@ interface Vm {
 let watches = 0
 
 /**
- * Watches the runs of `work`. Returns the first call by a handler, or else the first one by other code of the user. Returns undefined if there
- * is none, or if the host has no inspector.
+ * Runs `work` with breakpoints on clock and random functions. Returns the first call by a handler, or else the first call by other user
+ * code. Returns undefined if there is none, or if the runtime has no inspector.
  *
  * @param work - gets a function that returns whether a handler has made a call
  */
@@ -92,19 +92,19 @@ export async function findSavedCall(
   }
 }
 
-/** Reports each call of an original function. Returns a function that ends this; undefined if the host cannot do it. */
+/** Sets breakpoints that report each call of a clock or random function. Returns a function that removes them; undefined without an inspector. */
 function breakAtOriginals(onCall: (original: Original) => void): (() => void) | undefined {
   const inspector = builtinModule<Inspector>('node:inspector')
   if (inspector === undefined) return undefined
   const session = new inspector.Session()
-  // A condition runs in the scope of the call, which may hide common names such as `Symbol`.
+  // A breakpoint condition runs in the scope of the call, which may shadow common names such as `Symbol`.
   const name = `seedbed$savedCalls${watches++}`
   const all = [...originals()]
   // The inspector works in the main context. jest runs tests in another one.
   const shared = builtinModule<Vm>('node:vm')!.runInThisContext('globalThis')
   shared[name] = all.map(([target, original]) => ({
     target,
-    // A date with arguments reads no clock. As the condition of a breakpoint, this never pauses.
+    // `new Date(value)` reads no clock. This breakpoint condition returns undefined, so it never pauses.
     called: (given: number) => void ((original.holder !== globalThis || given === 0) && onCall(original)),
   }))
   const stop = (): void => {
@@ -143,11 +143,11 @@ function callOf({ call, instead }: Original, byHandler: boolean, byMember: boole
   stacks.stackTraceLimit = stackTraceLimit
   const folder = packageFolderOf(frameOf(lines[1] ?? '')?.path ?? '') ?? ''
   const isOuter = ({ path }: Frame): boolean => !isOwnCode(path, folder) && !path.startsWith('node:')
-  // The frames of the condition and of the original function come first.
+  // Skip the frames of the breakpoint condition and of the original function.
   const below = lines.slice(lines.findIndex((line) => /^\s+at eval\b/.test(line)) + 2)
   const frames = below.flatMap((line) => frameOf(line) ?? [])
   if (isReporting()) return undefined
-  // Proxies pass the call on.
+  // Skip the frames of proxies that only forward the call.
   while (frames.length > 0 && !isOuter(frames[0]) && /\b(apply|construct)$/.test(frames[0].call ?? ''))
     frames.shift()
   const end = frames.findIndex((frame) => !isOuter(frame))

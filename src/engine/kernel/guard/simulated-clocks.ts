@@ -1,4 +1,4 @@
-/** Programs reach their virtual time through the same properties that fake timers replace. During runs, the fakes are therefore set aside. */
+/** Hosted programs read virtual time through the same properties that a test runner's fake timers replace. The fakes are therefore removed during runs. */
 import { builtinModule, sharedByRealms } from './host.js'
 
 type Holder = Record<string, unknown>
@@ -14,7 +14,7 @@ const TIMERS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kin
 /** The clocks and timers that programs need, by global object. Empty unless programs are loaded. */
 const simulated = sharedByRealms('clocks', (realm) => new realm.WeakMap<object, readonly Slot[]>())
 
-/** Gives each property the value of its slot. Returns the former values of those that differed. */
+/** Assigns each slot's value to its property. Returns the previous values of the properties that changed. */
 function exchange(slots: readonly Slot[]): Slot[] {
   return slots
     .filter(({ holder, key, value }) => holder[key] !== value)
@@ -31,7 +31,7 @@ export function setFakesAside(): () => void {
   return () => void exchange(fakes)
 }
 
-/** Calls the code that replaces Node's clocks. Fakes of vitest or sinon stay on top, and leave the replacements behind when they are removed. */
+/** Calls `replace`, which installs the simulated clocks. Fake timers of vitest or sinon stay active, and restore the simulated clocks when uninstalled. */
 export function simulateClocks(replace: () => void, realm: object = globalThis): void {
   const promises = builtinModule<Holder>('node:timers/promises')
   const holders: [holder: unknown, keys: string[], list?: string][] = [

@@ -2,31 +2,31 @@ import type { RealWork } from './real-work.js'
 import { EventKind } from '../observer.js'
 import { toMillis, type Micros } from '../time.js'
 
-/** A world under a light watch. */
+/** The interface of a light guard, which only detects that a run may be nondeterministic. */
 export interface WatchedLightly {
-  /** Whether one of its handlers called the running code. */
+  /** Whether a handler of the guarded world called the running code. */
   readonly handles: boolean
   suspect(): void
-  /** Ignores this number of resources that the host was asked to start. */
+  /** Excludes this many async resources from the guard's count. */
   discount(started: number): void
   strayRejection(error: unknown, promise: Promise<unknown>): void
 }
 
-/** A story, as the guard uses it. */
+/** The interface of the determinism guard of a story (scripted test). */
 export interface WatchedStory {
-  /** Whether it must avoid functions that the seed does not decide. */
+  /** Whether the story must avoid nondeterministic functions. */
   readonly isOn: boolean
-  /** Reports the call of such a function, and throws. @param instead - the replacement for handlers */
+  /** Reports a call of a nondeterministic function, and throws. @param instead - the advice that a handler would get */
   refuse(call: string, instead: string): never
-  /** Reports a look at the real clock, which is allowed: a story may measure its own time. */
+  /** Reports a read of the real clock, which is allowed: a story may measure its own duration. */
   readClock(call: string): void
   startedRealWork(work: RealWork): void
   strayRejection(error: unknown): void
 }
 
-/** The world whose handlers are watched, as the guard uses it. */
+/** The interface of a close guard, which reports the node and the event that caused nondeterminism. */
 export interface Watched {
-  /** Whether its run has ended. */
+  /** Whether the guarded run has ended. */
   readonly over: boolean
   /** The event in progress at a node, if there is one. */
   site(): Site | null
@@ -45,14 +45,14 @@ export interface Watched {
  * class, and hardly any is ever read. It therefore keeps only the data of the description, and builds the text on request.
  */
 export class Site {
-  /** Whether its handler has returned a promise. If so, the handler may later await work that it has started. */
+  /** Whether the event's handler has returned a promise. If so, the handler may later await work that it has started. */
   waits = false
 
   constructor(
     readonly world: Watched,
     readonly node: string,
     readonly incarnation: number,
-    /** The record of the event's beginning. */
+    /** The trace id of the event. */
     readonly id: number,
     private readonly kind: EventKind,
     /** The sender, if the event is a message. */
@@ -60,7 +60,7 @@ export class Site {
     private readonly time: Micros,
   ) {}
 
-  /** A text such as `while handling a message from n2 at 153 ms`. */
+  /** A string such as `while handling a message from n2 at 153 ms`. */
   get during(): string {
     return `while handling ${this.event} at ${toMillis(this.time)} ms`
   }

@@ -6,7 +6,7 @@ import { outlives } from './guard.js'
 import type { RealWork } from './real-work.js'
 import type { WatchedStory } from './site.js'
 
-/** Receives the findings about a story. */
+/** Receives the violations, warnings and errors that the guard detects in a story (scripted test). */
 interface StoryListener {
   nondeterministic(sentence: string): void
   doubt(sentence: string): void
@@ -14,7 +14,7 @@ interface StoryListener {
   failed(error: unknown): void
 }
 
-/** The replacement for stories, by a word in the replacement for handlers. */
+/** Maps an `env` method in the advice for handlers to the equivalent advice for stories. */
 const REPLACEMENTS: readonly (readonly [word: string, instead: string])[] = [
   ['env.random', 'draw from sim.random'],
   ['env.sleep', 'use sim.advance(ms) or sim.until(condition)'],
@@ -24,18 +24,18 @@ const REPLACEMENTS: readonly (readonly [word: string, instead: string])[] = [
 const forStory = (instead: string): string =>
   REPLACEMENTS.find(([word]) => instead.includes(word))?.[1] ?? 'do it before the story'
 
-/** Checks that the code of a story depends only on the seed, and catches the errors of its promises. */
+/** Checks that a story (scripted test) is deterministic, and catches its unhandled rejections. */
 export class StoryGuard implements WatchedStory {
   private hasReadClock = false
 
-  /** @param world - the guard of the story's world. A light one counts the resources that the story starts */
+  /** @param world - the guard of the story's world. A light guard counts the async resources that the story creates */
   constructor(
     private readonly world: Batch,
     readonly isOn: boolean,
     private readonly listener: StoryListener,
   ) {}
 
-  /** Calls code that resumes the story, and watches all code until its promises have settled. The host runs nothing else in a batch. */
+  /** Calls `resume`, and guards all code until the story's promises have settled. The runtime runs no unrelated code meanwhile. */
   batch(resume: () => void, around: Batch): Promise<void> {
     const begins = (): void => {
       this.world.begins()
@@ -50,7 +50,7 @@ export class StoryGuard implements WatchedStory {
     return inTurns(() => (resume(), false), { begins, ends })
   }
 
-  /** Watches a function of the story, such as a condition. */
+  /** Calls a callback of the story, such as a wait condition, under the determinism guard. */
   call<T>(code: () => T): T {
     const { story, depth } = present
     enterStory(this)

@@ -62,12 +62,12 @@ const made = new WeakMap<object, unknown>()
 const talking = ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table', 'group', 'assert']
 
 let places: Forbidden[] = []
-/** The holders of clocks at the time when `places` was listed. Fake timers replace them. */
+/** `performance` and `process.hrtime` at the time when `places` was computed. Fake timers replace them, which invalidates `places`. */
 let holders: unknown[] | undefined
 let installed: Trap[] = []
 let restoreFakes: (() => void) | undefined
 
-/** Replaces all functions whose results the seed does not decide. Outside of handlers, each trap does the same as its function. */
+/** Replaces all nondeterministic functions by traps. Outside of handlers, a trap just calls the original function. */
 export function installTraps(): void {
   restoreFakes = setFakesAside()
   const { process, performance } = hostGlobals
@@ -86,7 +86,7 @@ export function installTraps(): void {
   trapImports()
 }
 
-/** Wraps a fake `nextTick`, which would never call a handler or a story back. */
+/** Wraps a fake `nextTick` so that handlers and stories get the real one. The fake would never run their callbacks. */
 function realInRuns(fake: AnyFunction): unknown {
   return new Proxy(fake, {
     apply(target, self, given: unknown[]) {
@@ -96,7 +96,7 @@ function realInRuns(fake: AnyFunction): unknown {
   })
 }
 
-/** Wraps a function that ends the host's process. In a handler it throws an error instead. The host of a program ends only that program. */
+/** Wraps a function such as `process.exit`, so that it throws in a handler. In a hosted program, it ends only that program. */
 function ending(original: AnyFunction, name: string): unknown {
   return new Proxy(original, {
     apply(target, self, given: unknown[]) {
@@ -111,7 +111,7 @@ function ending(original: AnyFunction, name: string): unknown {
  * handlers a trap does the same as its function. A module of Node that is first imported later has the original functions.
  */
 function trapImports(): void {
-  // Node would also copy the fakes into named imports, where they would outlive their test.
+  // Node would also copy fake timers into named imports, where they would outlive their test.
   if (hasFakeTimersModule()) return
   builtinModule<{ syncBuiltinESMExports?(): void }>('node:module')?.syncBuiltinESMExports?.()
 }
@@ -126,7 +126,7 @@ function aside(original: AnyFunction, name: string): unknown {
   })
 }
 
-/** Reads `Date` again each time, because tests of the host may have replaced it with their own clock. */
+/** Traps `Date`. The caller looks it up each time, because a test may have replaced it with a fake clock. */
 function installInDate(date: DateConstructor | undefined): void {
   if (date === undefined) return
   const members = date as unknown as Record<string, unknown>
@@ -167,7 +167,7 @@ function trapOfFormat(original: AnyFunction, name: string): unknown {
 /** Restores all functions except those that other code has replaced meanwhile. */
 export function removeTraps(): void {
   for (const { holder, key, trap, before } of installed.reverse()) {
-    // The getter of `format` throws for its prototype.
+    // The getter `format` throws when it is read on the prototype itself.
     const now =
       key === 'format' ? (Object.getOwnPropertyDescriptor(holder, key) as { get?: unknown }).get : holder[key]
     // The runner has removed or renewed its fake timers meanwhile.

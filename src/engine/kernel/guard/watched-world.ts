@@ -4,7 +4,7 @@ import type { SimNode, WorldListener } from '../sim-node.js'
 import type { Micros } from '../time.js'
 import type { Turn } from '../turn.js'
 
-/** The parts of a world that a guard uses. */
+/** The members of `World` that the determinism guard uses. */
 export interface WatchedWorld {
   readonly turn: Turn
   readonly roster: Roster
@@ -16,20 +16,23 @@ export interface WatchedWorld {
 
 /** Checks that the handlers of one world depend only on the seed, and leave no work behind. */
 export interface WorldGuard extends Batch {
-  /** Whether a light watch has found something that a close watch should check. */
+  /** Whether a light guard suspects nondeterminism, so that the run should be repeated with a close guard. */
   readonly suspected: boolean
-  /** Whether an event has waited for a tick, or a stray promise has ended a node. Only a close watch does so, so the run may differ under a light one. */
+  /**
+   * Whether an event has waited for `nextTick`, or an unawaited promise has ended a node. Only a close guard does this, so the run may differ
+   * under a light guard.
+   */
   readonly hasDeferred: boolean
-  /** Whether it has reported the error of a promise that a handler neither returned nor awaited. Only a close watch does so. */
+  /** Whether the guard has reported the rejection of a promise that a handler neither returned nor awaited. Only a close guard does this. */
   readonly hasStrayError: boolean
   /**
-   * Whether promises settle after each event, even if its handler returned none. In a worker of a browser, this is how a close watch knows
-   * which event started the code of a promise.
+   * Whether promises settle after each event, even if its handler returned none. In a web worker, this is how a close guard attributes promise
+   * callbacks to events.
    */
   readonly settlesEach: boolean
-  /** Runs the loop and watches the calls of handlers. */
+  /** Runs the world's event loop, and checks its handlers for nondeterministic calls. */
   spin(loop: () => boolean): boolean
-  /** Watches promises as well, until `work` has ended. */
+  /** Keeps the traps and the promise tracking active until `work` has ended. */
   attend<T>(work: () => Promise<T>): Promise<T>
   /** Waits after the end of a run until its remaining promises have settled. Anything later is ignored. */
   rest(): Promise<void>

@@ -26,8 +26,8 @@ import type { Turn } from '../turn.js'
 import { startedSoFar } from './host.js'
 
 /**
- * Reports everything on which the handlers of one world depend besides the seed, with the event and the node. It records for each promise
- * which handler started it.
+ * The precise determinism guard: reports each source of nondeterminism in a world's handlers, with its event and node. It records which
+ * handler created each promise.
  */
 class CloseGuard implements WorldGuard, Watched {
   readonly suspected = false
@@ -57,7 +57,7 @@ class CloseGuard implements WorldGuard, Watched {
   }
 
   spin(loop: () => boolean): boolean {
-    // In a browser, the watch may have ended after the last turn.
+    // In a browser, the guard may have been suspended after the previous macrotask.
     if (this.settlesEach) enter(this)
     return this.on ? guarded(this, loop) : loop()
   }
@@ -91,7 +91,7 @@ class CloseGuard implements WorldGuard, Watched {
 
   defers(): void {
     const { turn } = this.world ?? {}
-    // The events of programs wait anyway.
+    // Events of hosted programs always wait for ticks and microtasks, so only plain processes need this.
     if (turn?.node?.env?.host === null) this.hasDeferred = turn.unsettled = true
   }
 
@@ -138,7 +138,7 @@ class CloseGuard implements WorldGuard, Watched {
   }
 
   strayError(): boolean {
-    // A callback outside of events belongs to real work or to a stray promise. Both have been reported.
+    // A callback outside of events comes from real I/O or an unawaited promise. Both have already been reported.
     return this.on && currentSite() !== null
   }
 
@@ -167,8 +167,9 @@ class CloseGuard implements WorldGuard, Watched {
 }
 
 /**
- * Returns whether the error of an incarnation that has ended is a bug. The host reports a rejection only when the loop waits, and a fault may
- * crash the node before that. An error is ignored if the node went down within its own code, because that may have caused it.
+ * Returns whether an error from a process that has since crashed is a bug. The runtime reports a rejection only when the event loop yields,
+ * and a fault may crash the node before that. The error is ignored if the node went down during its own handler, which may have caused the
+ * error.
  */
 function cameBeforeCrash(error: unknown, node: SimNode, { incarnation }: Site): boolean {
   if (error === CRASH_SIGNAL || error instanceof DiskError || node.lastEnv?.host) return false
@@ -189,7 +190,7 @@ class LightGuard implements WorldGuard, WatchedLightly {
   readonly hasStrayError = false
   readonly settlesEach = false
   private spinning = false
-  /** The count of the host's resources at the beginning of the batch, and this count with the ignored ones. */
+  /** The async resource count at the start of the batch. `started` also includes the resources that are ignored. */
   private first = 0
   private started = 0
 
@@ -259,8 +260,7 @@ class LightGuard implements WorldGuard, WatchedLightly {
 }
 
 /**
- * How a world is watched for behaviour that the seed does not decide. A close watch reports what happened and where. A light watch costs
- * less, and reports only that something may have happened.
+ * The mode of the determinism guard. `close` reports what happened and where. `light` costs less, and reports only that the run may be nondeterministic.
  * @internal
  */
 export type Watch = 'close' | 'light' | 'none'

@@ -1,6 +1,6 @@
 import { sharedByRealms } from './host.js'
 
-/** Traps and the hosts of programs put proxies around clocks and sources of randomness. A breakpoint needs the function itself. */
+/** Maps each proxy around a clock or random function to its target, because a breakpoint must be set on the original function. */
 const targets = sharedByRealms('wrapped-functions', (realm) => new realm.WeakMap<object, unknown>())
 
 /** Records that a proxy passes its calls on to a function, and returns the proxy. */

@@ -16,7 +16,7 @@ interface ExploredOperation {
 /** The operations of the clients and their outcomes. */
 export class ClientHistory {
   private operationList: readonly Operation[] | null = null
-  /** The histories that follow this one, by client and event. */
+  /** Caches the successors of this history, by client and event. */
   readonly next = new Map<string, ClientHistory>()
 
   constructor(

@@ -50,7 +50,7 @@ class ExploredDisk implements Disk {
 /** The properties of the world that an environment needs. */
 export interface Surroundings {
   readonly roles: Readonly<Record<string, readonly NodeId[]>>
-  /** The possible results of each draw. If empty, drawing is rejected. */
+  /** The values to explore for each random number. If empty, using random numbers is an error. */
   readonly random: readonly number[]
   /** The time that all clocks show, ms. */
   readonly now: number | undefined
@@ -176,7 +176,7 @@ export class ExploredEnv implements ClientEnv {
     )
   }
 
-  /** Returns the step that records an effect. It is not the current one if the handler goes on after its crash. */
+  /** Returns the step in which to record an effect: the current one, or a throwaway if the handler continues after its crash. */
   private step(): Step {
     if (this.current === null)
       throw new Error(

@@ -7,7 +7,7 @@ import type { LocalState } from './local-state.js'
 import type { LocalOutcome } from './local-state.js'
 import type { Ghosts, Remembered, WorldNode } from './world-state.js'
 
-/** The values of the ghosts. Each value is stored once. */
+/** Interns the values of the ghost (history) variables. */
 export class GhostMemory {
   readonly initial: Remembered
   private readonly known = new Map<string, Remembered>()

@@ -12,7 +12,7 @@ import { PLAIN_STATE, PlainStyleError } from './snapshots.js'
 import { type Step } from './step.js'
 import type { ExploredEnv } from './explored-env.js'
 
-/** A process during an event. */
+/** The mutable copy of a process that handles the current event. */
 interface Live {
   process: Process | null
   /** The number of operations that a client has received. */
@@ -28,7 +28,7 @@ export class Handlers {
     private readonly atOnce: boolean,
   ) {}
 
-  /** @param copy - returns the form in which the process gets a message */
+  /** Calls the process's handler for an event. @param copy - transforms a message before the process receives it */
   handle(site: Site, event: LocalEvent, step: Step, live: Live, copy = (message: unknown) => message): void {
     switch (event.kind) {
       case 'start':
@@ -90,7 +90,7 @@ export interface Site {
   readonly env: ExploredEnv
   /** The operations of a client, in order. */
   readonly operations: readonly unknown[]
-  /** The number of its first operation, and the distance to the next one. The numbers are unique, and increase for each client. */
+  /** The id of the client's first operation, and the increment to the next. Ids are unique, and increase for each client. */
   readonly firstId: number
   readonly idStep: number
 }

@@ -12,9 +12,9 @@ export class Keys {
   private readonly identities = new WeakMap<object, number>()
   private identified = 0
 
-  /** Whether two values with one key have had different orders. */
+  /** Whether two values with the same key have differed in the order of their fields, Map entries or Set items. */
   hasMerged = false
-  /** Whether values in reverse order are being compared, which no state of the world has. */
+  /** Whether the current values are reversed copies from `Mirror`, which are not reachable states. */
   isMirrored = false
   private readonly ordered: Keys | undefined
   private readonly orders = new Map<string, string>()

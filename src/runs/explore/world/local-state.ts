@@ -3,7 +3,7 @@ import type { ClientEvent, DiskContents, Note } from './step.js'
 /** The result of an event at a node. */
 export interface LocalOutcome {
   readonly node: LocalState
-  /** The numbers of the messages sent, in order. */
+  /** The indexes of the sent messages in `Messages.all`, in order. */
   readonly sent: readonly number[]
   readonly clientEvents: readonly ClientEvent[]
   readonly notes: readonly Note[]
@@ -24,9 +24,9 @@ export interface LocalContent {
   readonly disk: DiskContents
   /** The number of operations that a client has received. */
   readonly asked: number
-  /** Whether one of these operations is in progress. */
+  /** Whether the client has an operation in progress. */
   readonly open: boolean
-  /** The uncaught error of a handler. The node stays down for good. */
+  /** The uncaught error of a handler. The node stays down permanently. */
   readonly failure: string | null
 }
 
@@ -43,7 +43,7 @@ export class LocalState implements LocalContent {
   declare readonly asked: number
   declare readonly open: boolean
   declare readonly failure: string | null
-  /** The results by event, such as the number of a message. */
+  /** Caches the outcomes of each event in this state, by event key. */
   readonly outcomes = new Map<string, readonly LocalOutcome[]>()
 
   constructor(

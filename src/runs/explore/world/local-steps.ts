@@ -8,11 +8,11 @@ import type { Mirror } from './mirror.js'
 import type { Messages } from './messages.js'
 import { PLAIN_STATE, PlainStyleError, type Snapshots } from './snapshots.js'
 
-/** The budgets of timers. */
+/** The limits on how often timers may expire. */
 export interface TimerLimits {
   /** The number of times that the timers of each budget may expire at one node; Infinity if only the world's budget limits them. */
   readonly each: readonly number[]
-  /** Returns the budget of a timer; -1 if it has none. */
+  /** Returns the index of a timer's budget; -1 if it has none. */
   of(timer: string): number
 }
 
@@ -26,7 +26,7 @@ export class LocalSteps {
     private readonly keys: Keys,
     private readonly messages: Messages,
     private readonly timers: TimerLimits,
-    /** The number of possible results of a draw. */
+    /** The number of values that are explored for each random number. */
     private readonly choices: number,
     private readonly handlers: Handlers,
     private readonly mirror: Mirror,
@@ -148,7 +148,8 @@ export class LocalSteps {
   }
 
   /**
-   * Runs a handler again, in reverse order and then as before. Results are stored for good, so they must depend only on the state and the event.
+   * Checks that a handler is deterministic: reruns it with reversed collections, and then unchanged. Outcomes are cached, so they must depend
+   * only on the state and the event.
    */
   private confirm(one: LocalOutcome, again: (isMirrored: boolean) => LocalOutcome): void {
     const { keys, sites, mirror } = this
@@ -170,7 +171,7 @@ export class LocalSteps {
 
   private uncaught(site: Site, error: unknown): string {
     const text = error instanceof Error ? error.message : String(error)
-    // The error texts of the engines for access to a private field. They occur because the object was copied field by field.
+    // Match the engines' errors for access to a `#private` field, which a field-by-field copy of the process lacks.
     const hidden = error instanceof TypeError && /private (member|field|name|method)/i.test(text)
     if (hidden)
       throw new PlainStyleError(site.id, `a private field cannot be copied (${text}); ${PLAIN_STATE}`)

@@ -5,18 +5,18 @@ import { EFFECT, MOST_STEPS, StepLimit } from '../../../engine/kernel/steps.js'
 import { PlainStyleError } from './snapshots.js'
 import { Step } from './step.js'
 
-/** The most effects of one event. Each write copies its file, so a loop of writes would take hours to reach the limit of steps. */
+/** The maximum number of effects per event. Each write copies its file, so a loop of writes would take hours to reach the step limit. */
 const MOST_EFFECTS = 10_000
-/** The most draws of one event if each has several results. A loop that draws until it likes the result has endless variants. */
+/** The maximum number of random draws per event, if each has several values. A rejection sampling loop would branch forever. */
 const MOST_DRAWS = 1_000
 
-/** Ends the loops of one node's handlers by counting. An endless loop is an error of the exploration, because its event leads to no state. */
+/** Stops infinite loops in a node's handlers by counting steps. Such a loop is an error of the exploration, because its event leads to no state. */
 export class LoopGuard {
   private readonly limit: StepLimit
   private step!: Step
   private event = 0
   private readonly remains = new Remains()
-  /** Receives the effects of a handler that goes on after its step is over. */
+  /** Absorbs the effects of a handler that continues after a crash or an unsupported call. */
   private scratch: Step | undefined
 
   /** @param hasChoices - whether a draw has several results */
@@ -31,7 +31,7 @@ export class LoopGuard {
     )
   }
 
-  /** The stream of a handler that goes on after its step is over. */
+  /** The random stream for a handler that continues after a crash or an unsupported call. */
   get random(): RandomStream {
     return this.remains.random
   }
@@ -48,7 +48,7 @@ export class LoopGuard {
     counter.withoutWorld = undefined
   }
 
-  /** Gives compiled code more steps, or stops it. */
+  /** Grants instrumented code more steps, or stops it at the step limit. */
   refill(offset: number): void {
     if (this.step.isOver) throw CRASH_SIGNAL
     this.limit.refill(offset)
@@ -62,13 +62,13 @@ export class LoopGuard {
       step.refuse(this.endless(`sent or written more than ${MOST_EFFECTS} times`))
     if (this.hasChoices && step.taken.length > MOST_DRAWS)
       step.refuse(this.endless(`drawn more than ${MOST_DRAWS} random numbers`))
-    // Code that counts no steps itself is stopped here.
+    // Charge steps for each `env` call, so that uninstrumented code is stopped too.
     if ((counter.left -= EFFECT) < 0) this.limit.refill(Infinity)
     return step
   }
 
   private afterEnd({ disk, refusal }: Step): Step {
-    // A loop that counts its steps ends in its next round.
+    // Make an instrumented loop stop in its next iteration.
     counter.left = 0
     if (this.remains.throwsIn(this.event)) throw refusal ?? CRASH_SIGNAL
     return (this.scratch ??= new Step(new Set(), disk, true, [], Infinity))

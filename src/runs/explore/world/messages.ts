@@ -19,7 +19,7 @@ export class Messages {
     private readonly snapshots: Snapshots,
   ) {}
 
-  /** Returns the number of a message between two nodes. */
+  /** Interns a message between two nodes, and returns its index. */
   number(from: number, to: number, message: unknown): number {
     if (typeof message === 'object' && message !== null) this.snapshots.isImmutable(message)
     const key = `${from}>${to}:${this.keys.of(message)}`
@@ -36,7 +36,7 @@ export class Messages {
 /** The messages in flight: their numbers in ascending order. A number is repeated if several copies are in flight. Immutable. */
 export type Flight = readonly number[]
 
-/** Returns the flight with one more message. If the network is a set, a message that is already in flight is not added again. */
+/** Adds a message to a copy of the messages in flight. If the network is a set, a message that is already in flight is not added again. */
 export function withMessage(flight: Flight, message: number, asSet: boolean): Flight {
   let at = flight.length
   while (at > 0 && flight[at - 1] > message) at--
@@ -44,7 +44,7 @@ export function withMessage(flight: Flight, message: number, asSet: boolean): Fl
   return [...flight.slice(0, at), message, ...flight.slice(at)]
 }
 
-/** Returns the flight without one copy of a message. */
+/** Returns the messages in flight, minus one copy of this message. */
 export function withoutMessage(flight: Flight, message: number): Flight {
   const at = flight.indexOf(message)
   return at < 0 ? flight : [...flight.slice(0, at), ...flight.slice(at + 1)]

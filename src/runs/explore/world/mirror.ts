@@ -3,17 +3,18 @@ import { RandomStream } from '../../../engine/kernel/index.js'
 import type { Snapshots } from './snapshots.js'
 
 /**
- * Finds out whether the order of fields, Maps and Sets has an effect. States that differ only in this order count as one, which saves most
- * states of a protocol that collects votes. So handlers and properties also get each state in reverse order, and must give the same results.
+ * Detects whether the iteration order of fields, Maps and Sets affects behaviour. States that differ only in this order count as one, which
+ * saves most states of a protocol that collects votes. So handlers and properties also get a reversed copy of each state, and must give the
+ * same results.
  */
 export class Mirror {
-  /** Whether a handler or a property has given another result in reverse order. */
+  /** Whether a handler or a property has given a different result for a state with reversed iteration order. */
   orderMatters = false
   private readonly known = new WeakMap<object, unknown>()
 
   constructor(private readonly snapshots: Snapshots) {}
 
-  /** Compares a result with the one that the reverse order gives. */
+  /** Sets `orderMatters` if the reversed iteration order gives a different result. */
   compare(result: unknown, inReverse: () => unknown): void {
     try {
       this.orderMatters ||= inReverse() !== result
@@ -22,14 +23,14 @@ export class Mirror {
     }
   }
 
-  /** Returns a copy in reverse order of a value that never changes. */
+  /** Like `copy`, but cached. The value must be immutable. */
   of<T>(value: T): T {
     if (typeof value !== 'object' || value === null) return value
     if (!this.known.has(value)) this.known.set(value, this.copy(value))
     return this.known.get(value) as T
   }
 
-  /** Returns a new copy in reverse order. */
+  /** Returns a deep copy in which fields, Map entries and Set items are in reverse order. */
   copy<T>(value: T, seen = new Map<object, unknown>()): T {
     const { snapshots } = this
     if (typeof value !== 'object' || value === null) return value

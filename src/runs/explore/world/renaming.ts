@@ -18,7 +18,7 @@ class RenamedValues {
     private readonly names: ReadonlyMap<NodeId, NodeId>,
   ) {}
 
-  /** Returns plain data, such as a message, with other names. The result is sealed like the original. */
+  /** Returns a copy of plain data, such as a message, with permuted node names. The copy is frozen like the original. */
   of<T>(value: T): T {
     if (typeof value !== 'object' || value === null) return this.leaf(value) as T
     let renamed = this.known.get(value)
@@ -35,7 +35,7 @@ class RenamedValues {
     return renamed as T
   }
 
-  /** Converts the process of one node to that of another. */
+  /** Converts a process snapshot of the node `from` to the equivalent snapshot of the node `to`. */
   process<T extends object | null>(snapshot: T, from: number, to: number): T {
     if (snapshot === null) return snapshot
     const { sites, snapshots } = this.space
@@ -50,7 +50,7 @@ class RenamedValues {
     return snapshots.take(live, sites[to].id)
   }
 
-  /** Replaces names within a live object, in place. */
+  /** Replaces node names within a mutable object, in place. */
   private rename(value: object, given: ReadonlyMap<unknown, unknown>, seen: Set<object>, node: NodeId): void {
     if (seen.has(value)) return
     seen.add(value)
@@ -80,7 +80,7 @@ class RenamedValues {
     } else {
       const fields = value as Fields
       const entries = Object.entries(fields).map(([key, item]) => [this.name(key), part(item)] as const)
-      // Names that are keys may be swapped. All of them are therefore removed before the new ones are added.
+      // Two keys may swap their node names, so delete all old keys before adding the new ones.
       for (const key of Object.keys(fields)) if (this.names.has(key)) Reflect.deleteProperty(fields, key)
       for (const [key, item] of entries) fields[key] = item
     }

@@ -112,7 +112,7 @@ export class Snapshots {
     return this.copy(value, new Map(), true) as T
   }
 
-  /** Returns a live copy of a process, for one event. */
+  /** Returns a mutable copy of a process snapshot, for one event. */
   materialise<T>(snapshot: T): T {
     return this.copy(snapshot, new Map(), false) as T
   }

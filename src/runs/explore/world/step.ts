@@ -19,7 +19,7 @@ export class Step {
   readonly clientEvents: ClientEvent[] = []
   /** The number of effects: sends, writes and flushes. */
   effects = 0
-  /** The index of the result of each draw. Draws beyond `choices` get the first result. */
+  /** For each random draw so far, the index of the chosen value. Draws beyond `choices` get the first value. */
   readonly taken: number[] = []
   /** The reason why the process cannot be explored. It is stored because the process may catch the exception. */
   refusal: Error | null = null
@@ -41,12 +41,12 @@ export class Step {
     throw CRASH_SIGNAL
   }
 
-  /** Whether the result of the step is settled, although its handler may have caught the error and go on. */
+  /** Whether a crash or an unsupported call has ended the step. The handler may have caught the error and still be running. */
   get isOver(): boolean {
     return this.crashed || this.refusal !== null
   }
 
-  /** Returns the index of the next draw's result. */
+  /** Returns the index of the value for the next random draw. */
   choose(): number {
     const choice = this.choices[this.taken.length] ?? 0
     this.taken.push(choice)
@@ -59,7 +59,7 @@ export class Step {
   }
 }
 
-/** Files by name, each a list of records. Immutable. */
+/** Files by name, each an array of records. Immutable. */
 type Files = Readonly<Record<string, readonly unknown[]>>
 
 /**

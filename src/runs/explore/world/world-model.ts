@@ -17,8 +17,8 @@ export interface WorldModel extends Model<WorldState, WorldAction> {
 
 /**
  * Creates a model of a world of processes. It contains every order of deliveries and timers, with the losses, duplicates and crashes that
- * the budgets allow. The same processes run in a simulation, but they must have the plain style: their state consists of fields with plain
- * data, Maps, Sets and arrays, they use only named timers, and no handler returns a promise.
+ * the budgets allow. The same processes run in a simulation, but model checking restricts them to a plain style: their state consists of
+ * fields with plain data, Maps, Sets and arrays, they use only named timers, and no handler returns a promise.
  *
  * A delivery without any effect is not a step: the message stays in flight, as if it were late. A message to a node that is down also
  * waits. A message that is never delivered is equivalent to a lost one, so no behaviour is missed.
@@ -85,7 +85,7 @@ export function worldModel(options: WorldModelOptions): WorldModel {
   }
 }
 
-/** The objects that share one numbering of states and messages. */
+/** The components of a world model. They share state and message indexes, so they must be replaced together. */
 interface Parts {
   readonly space: WorldSpace
   readonly successors: Successors

@@ -23,7 +23,7 @@ export interface WorldBudgets {
   readonly duplication?: number
   /** The number of times that servers may crash. A server may restart at any time, with the flushed contents of its disk. */
   readonly crashes?: number
-  /** Whether a crash may also strike between two effects of one handler. Default: false. */
+  /** Whether a crash may also happen in the middle of a handler, between two sends, writes or flushes. Default: false. */
   readonly betweenEffects?: boolean
   /**
    * The number of times that each named timer may expire. A name such as `branch/*` limits all timers with that prefix together. An active
@@ -125,7 +125,7 @@ const BUDGETS: Record<keyof WorldBudgets, true> = {
   timers: true,
 }
 
-/** A misspelt word would leave out steps, and the exploration would pass without them. */
+/** Rejects unknown options and values. A typo would omit transitions, and the exploration would pass without them. */
 function checkWords(options: WorldModelOptions): void {
   refuseUnknownFields('worldModel', options, FIELDS)
   const { budgets = {}, network, timing, clients } = options
@@ -151,7 +151,7 @@ export const DUPLICATION = 1
 export const CRASHES = 2
 const TIMERS = 3
 
-/** The budgets of a world, and the remaining amounts. */
+/** The limits on losses, duplicates, crashes and timer expirations in a world model. */
 export class Budgets {
   readonly betweenEffects: boolean
   readonly timers: TimerLimits
@@ -196,7 +196,7 @@ export class Budgets {
     return found
   }
 
-  /** @throws InputError if a budget fits no timer that was set, and such a timer has a similar name and no budget */
+  /** @throws InputError if a timer budget is unused, while a timer with a similar name has no budget */
   assertNoneMisspelt(): void {
     const used = new Set(this.known.values())
     const without = [...this.known.keys()].filter((timer) => this.known.get(timer) === -1)

@@ -69,7 +69,7 @@ export class WorldSpace {
     return this.lastViews.views[Number(isMirrored)]
   }
 
-  /** Returns the answer of a function for a state. Also finds out whether the order within the state has an effect on it. */
+  /** Evaluates a property in a state. Also checks whether reversing the state's iteration order changes the result. */
   ask(state: WorldState, holds: (view: WorldView) => boolean): boolean {
     const answer = holds(this.view(state))
     this.mirror.compare(answer, () => holds(this.view(state, true)))
@@ -137,7 +137,7 @@ export class WorldSpace {
   }
 }
 
-/** Returns the prototype of a node. It refuses a field of the process, because `node.leader` would always be undefined. */
+/** Creates the prototype of a `WorldNode`. It throws when a process field is read on the node, because `node.leader` would always be undefined. */
 function withoutFieldsOf(process: object | null): object {
   const get = (plain: object, key: string | symbol, node: unknown): unknown => {
     if (process === null || typeof key === 'symbol' || !Object.hasOwn(process, key))

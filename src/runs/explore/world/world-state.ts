@@ -10,7 +10,7 @@ export interface WorldNode<P = any> {
   readonly id: NodeId
   readonly role: string
   readonly up: boolean
-  /** null while the node is down. */
+  /** The node's process; null while the node is down. */
   readonly process: P | null
   /** Returns the records of a file on its disk. If the node is down, these are the records that survived. */
   readDisk<R>(file: string): readonly R[]
@@ -21,7 +21,7 @@ export interface WorldView<G = any> {
   readonly nodes: readonly WorldNode[]
   /** The operations of the clients and their outcomes. Empty if no history is kept. */
   readonly history: readonly Operation[]
-  /** The value of the ghosts. */
+  /** The value of the ghost (history) variables. */
   readonly ghosts: G
   /** The messages in flight. */
   readonly flight: readonly { readonly from: NodeId; readonly to: NodeId; readonly message: any }[]
@@ -29,7 +29,7 @@ export interface WorldView<G = any> {
   readonly failures: readonly { readonly node: NodeId; readonly error: string }[]
 }
 
-/** A property of all states, or of some. @public */
+/** A property that must hold in all states of a world model, or in at least one. @public */
 export interface WorldProperty<G = any> {
   readonly name: string
   /** `always` (the default): the property must hold in every state. `sometimes`: it must hold in at least one state. */
@@ -48,7 +48,7 @@ export interface Ghosts<G = any> {
   after(ghosts: G, node: WorldNode, notes: readonly Note[]): G
 }
 
-/** A value of the ghosts. It is stored once. */
+/** An interned value of the ghost (history) variables. */
 export interface Remembered {
   readonly index: number
   readonly value: unknown
@@ -94,7 +94,7 @@ export type WorldAction =
   | { readonly kind: 'crash'; readonly node: number }
   | { readonly kind: 'restart'; readonly node: number; readonly crashAfter?: number; readonly choice: number }
 
-/** Numbers from this value on need several characters, of which the first is 0xffff. */
+/** In a state key, numbers from this value on take three characters, of which the first is 0xffff. */
 const LONG = 0xffff
 
 /**

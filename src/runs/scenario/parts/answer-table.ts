@@ -4,17 +4,17 @@ import { checkRequestId, operationIn } from '../../../engine/kernel/request-id.j
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
-/** The number and the answer of the last request in a session. */
+/** The serial number and the result of a client's last request. */
 export interface Session {
   readonly serial: number
   readonly result: Json
   /** The number of the client's session, if sessions expire. */
   readonly session?: number
-  /** The time of its last use, by the clock of the log. */
+  /** The time at which the session was last used, by the timestamps in the replicated log. */
   readonly time?: number
   /**
-   * The numbers that `once` has executed, as series of first, last and step: [2, 8, 3] means 2, 5 and 8. Without it, all numbers up to `serial`
-   * count as executed, as in the tables of version 1.1.
+   * The serial numbers that `once` has executed, as triples of first, last and step: [2, 8, 3] means 2, 5 and 8. If absent, all numbers up to
+   * `serial` count as executed, as in the tables of version 1.1.
    */
   readonly executed?: number[]
 }
@@ -24,7 +24,7 @@ export type Table = Record<string, Session>
 export const emptyTable = (): Table => Object.create(null) as Table
 
 /**
- * Calls `execute`, unless the tables have this request.
+ * Calls `execute`, unless the session tables show that this request id has already been executed.
  *
  * @param tables - returns the tables, the newest first. `execute` may change them
  * @param keep - stores a new last request of a session
@@ -53,7 +53,7 @@ export function executeOnce<R>(
       'once: its function has returned a promise; expected the answer. Wait before or after once, or use Pending',
     )
   const result = copyOf(answer) as Json
-  // A request that a later one has overtaken is kept like an id of the user's own.
+  // A request that arrives out of order gets its own entry, like a user-defined id.
   if (operation?.isOfClient && operation.serial > (sessionsOf(operation.client).at(0)?.serial ?? -1)) {
     const { client, serial } = operation
     keep(client, { serial, result, executed: [serial, serial, 1] })
@@ -71,7 +71,7 @@ function hasExecuted(session: Session, serial: number): boolean {
   return false
 }
 
-/** Returns the session that consists of an earlier and a later part, which may overlap. It changes the list `executed` of the earlier one. */
+/** Merges an earlier and a later record of a session, which may overlap. It mutates `earlier.executed`. */
 export function joined(earlier: Session | undefined, later: Session): Session {
   if (earlier === undefined || later.executed === undefined) return withOwnList(later)
   const executed = seriesOf(earlier)
@@ -91,7 +91,7 @@ export function joined(earlier: Session | undefined, later: Session): Session {
 export const withOwnList = (session: Session): Session =>
   session.executed === undefined ? session : { ...session, executed: [...session.executed] }
 
-/** Returns a copy that later changes of an answer do not reach. It copies plain data, and keeps all other objects. */
+/** Deep-copies a result, to protect it from later mutation. It copies plain data, and shares all other objects. */
 export function copyOf<T>(value: T, copies?: Map<unknown, unknown>): T {
   if (typeof value !== 'object' || value === null) return value
   if (isUint8Array(value)) return Uint8Array.prototype.slice.call(value) as T

@@ -10,16 +10,16 @@ interface QuorumOptions<R> {
   readonly id?: string
 }
 
-/** An answer that did not count, or the error that a node has thrown. */
+/** A response that `counts` has rejected, or the error that a node has thrown. */
 type Refused<R> = { readonly from: NodeId } & ({ readonly answer: R } | { readonly error: object })
 
 /**
- * Sends a request to several nodes with `env.call`, and resolves to the first answers as soon as there are enough. Later answers are ignored.
+ * Sends a request to several nodes with `env.call`, and resolves to the first responses as soon as there are enough. Later responses are ignored.
  *
- * @param options - `timeout` and `id` as for `env.call`. `need` is the number of answers, by default a majority of `nodes`. With `counts`, an
- * answer counts only if this function returns a true value
- * @throws (rejects) the `CallTimeoutError` or `RemoteError` after which enough answers can no longer come. Its field `refusals` lists
- * `{ from, answer }` for each answer so far that did not count, and `{ from, error: { message, leader } }` for each node that threw an error
+ * @param options - `timeout` and `id` as for `env.call`. `need` is the number of responses, by default a majority of `nodes`. With `counts`, a
+ * response counts only if this function returns a true value
+ * @throws (rejects) the `CallTimeoutError` or `RemoteError` after which enough responses can no longer come. Its field `refusals` lists
+ * `{ from, answer }` for each response so far that did not count, and `{ from, error: { message, leader } }` for each node that threw an error
  *
  * @example
  * ```ts
@@ -43,7 +43,7 @@ export function callQuorum<R = any, M = any>(
   request: M,
   options: QuorumOptions<R>,
 ): Promise<R[]>
-/** With an `EnvOf`, the request and the answers have the types of `serve`. @public */
+/** With an `EnvOf`, the request and the responses have the types of `serve`. @public */
 export function callQuorum<N, To extends string, const Q>(
   env: EnvOf<N>,
   nodes: readonly Known<To, NameOf<N>>[],
@@ -78,7 +78,7 @@ export function callQuorum<R>(
     const refusals: Refused<R>[] = []
     let spare = nodes.length - need
     const isOpen = (): boolean => answers.length < need && spare >= 0
-    // Only the deciding refusal gets an error, because its stack costs more than the call.
+    // Create an error only for the rejection that makes the quorum unreachable, because a stack trace costs more than the call.
     const lost = (errorOf: () => Error): void => {
       if (spare-- === 0) reject(Object.assign(errorOf(), { refusals }))
     }

@@ -7,7 +7,7 @@ import { afterMove, type Answers, noAnswers, readAnswers, recordsOf, withSession
 
 /** The number of writes to each file of a disk. */
 const writesByDisk = new WeakMap<Disk, Map<string, { count: number }>>()
-/** The writes to the file of a `Durable`, and the number of them that it knows. */
+/** For each `Durable`, its file's write count, and the count that this instance last saw. They differ if another instance has written. */
 const writesOf = new WeakMap<object, { readonly all: { count: number }; known: number }>()
 
 /**
@@ -34,7 +34,7 @@ export class Durable<T> {
   private isChanging = false
 
   /**
-   * @param file - a file of the disk for this value alone. Its first record is the value. `once` also uses the file with the further ending `.answers`
+   * @param file - a disk file for this value alone. Its first record is the value. `once` also uses a second file with the suffix `.answers`
    * @param initial - the value until the first change
    */
   constructor(
@@ -72,7 +72,7 @@ export class Durable<T> {
   /** Replaces some fields of an object, with one write. @param options - `delete` names fields to remove, such as a row of a table */
   update(
     fields: T extends readonly unknown[] ? never : Partial<T & object>,
-    // `rows.forEach(table.update, table)` passes an index.
+    // A number is accepted because `rows.forEach(table.update, table)` passes an index.
     options: { readonly delete?: readonly (keyof T | number)[] } | number = {},
   ): void {
     for (const part of [this.stored, fields])
@@ -86,8 +86,8 @@ export class Durable<T> {
   }
 
   /**
-   * Does the same as `once` of `Sessions`, and keeps the answer on the disk. The changes that `execute` makes to this value are written together
-   * with the answer, when it has returned. If it throws, they are undone.
+   * Does the same as `once` of `Sessions`, and keeps the result on the disk. The changes that `execute` makes to this value are written together
+   * with the result, when it has returned. If it throws, they are undone.
    */
   once<R>(id: string, execute: () => R): R {
     refuseOutdated(this, this.file)

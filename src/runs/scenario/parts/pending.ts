@@ -11,9 +11,9 @@ interface Waiting<R> {
 }
 
 /**
- * The requests that a server answers in a later event, such as the one that commits their entries.
+ * The requests to which a server responds in a later event, such as the one that commits their log entries.
  *
- * @typeParam R - the answers
+ * @typeParam R - the responses
  * @example
  * ```ts
  * import { Pending } from 'seedbed'
@@ -27,7 +27,7 @@ interface Waiting<R> {
 export class Pending<R = any> {
   private readonly waiting = new Map<string, Waiting<R>>()
 
-  /** Returns the promise that `serve` returns. All copies of a request get the same one. Call it before any code that may answer at once. */
+  /** Returns the promise for `serve` to return. Duplicates of a request get the same promise. Call it before any code that may respond at once. */
   wait(id: string): Promise<R> {
     checkRequestId('Pending.wait', id)
     const known = this.waiting.get(id)
@@ -40,7 +40,7 @@ export class Pending<R = any> {
     return answer
   }
 
-  /** Answers a request with a copy of the value as it is now. It does nothing if none waits with this id, so followers may call it too. */
+  /** Responds to a request with a copy of the value. It does nothing if no request with this id is waiting, so followers may call it too. */
   answer(id: string, answer: R): void {
     checkRequestId('Pending.answer', id)
     this.waiting.get(id)?.resolve(copyOf(answer))
@@ -50,7 +50,7 @@ export class Pending<R = any> {
   /**
    * Ends all waiting requests with an error, as a leader does when it steps down.
    *
-   * @param reason - with a text, the outcome is unknown. A `Refusal` promises that the request has had no effect, and will have none
+   * @param reason - with a string, the outcome is unknown. A `Refusal` promises that the request has had no effect, and will have none
    * @param options - `id` ends only this request
    */
   abandon(

@@ -17,12 +17,12 @@ import { emptyTable, executeOnce, joined, type Json, type Session, withOwnList }
  */
 export class Sessions {
   private latest = emptyTable()
-  /** The clock of a ready-made log whose sessions expire: the latest time in an entry. */
+  /** The latest timestamp in a log entry. The built-in replicated logs use it to expire sessions. */
   time = 0
 
   /**
-   * Calls `execute` if the id is new, even if ids arrive out of order. Otherwise it returns a copy of the earlier answer. For each client of
-   * `callers`, only the last answer is kept, so a copy of an older request gives undefined. The answers for all other ids are kept for ever.
+   * Calls `execute` if the id is new, even if ids arrive out of order. Otherwise it returns a copy of the earlier result. For each client of
+   * `callers`, only the last result is kept, so a copy of an older request gives undefined. The results for all other ids are kept forever.
    *
    * @param execute - must not be async. If it throws, the request counts as not executed
    */
@@ -31,7 +31,7 @@ export class Sessions {
     return executeOnce(() => [this.latest], id, execute, keep)
   }
 
-  /** Returns the last request of a client. Only ready-made logs need this method, `record` and `expire`. */
+  /** Returns a client's last request. Only the built-in replicated logs need this method, `record` and `expire`. */
   of(client: string): Session | undefined {
     return this.latest[client]
   }
