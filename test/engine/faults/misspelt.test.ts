@@ -16,7 +16,7 @@ const wrong: [given: () => unknown, message: string][] = [
   [() => scenario({ ...idle, checks: [undefined] } as never), 'scenario "idle": checks[0] is required'],
   [() => scenario({ ...idle, checks: [linearizable] } as never), 'call it: linearizable(…)'],
   [() => scenario({ ...idle, checks: [[]] } as never), 'scenario "idle": checks[0] is a nested array'],
-  [() => linearizable(kv as never), 'found the function kv'],
+  [() => linearizable(kv as never), 'Call it, and pass its result: kv()'],
   [() => linearizable(kv(), { step: 5 } as never), 'did you mean "steps"?'],
 ]
 
