@@ -10,7 +10,7 @@ import type { SimulationOptions } from './simulation-options.js'
 /**
  * Adds the servers and clients of a scenario to a world. Returns their disks.
  *
- * @param faults - say which nodes get a twin. A story may start that of any server, if the fault model has twins
+ * @param faults - determine which nodes get a twin (a second instance with the same name). With a story, all servers get one if the fault model allows twins
  */
 export function addNodes(
   world: World,

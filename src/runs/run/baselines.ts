@@ -4,17 +4,17 @@ import { fieldsOf, type Plan, planOf } from './plan.js'
 import type { Subject } from './subject.js'
 import type { RunResult } from './run-result.js'
 
-/** Changes the parts of a scenario for one run. */
+/** Transforms the scenario options for one run. */
 export type Adapt = (parts: ScenarioOptions) => ScenarioOptions
 
-/** The last idle run of each scenario. It does not depend on the seed, so programs need not be loaded twice for each run. */
+/** Caches each scenario's last baseline run without requests. That run does not depend on the seed, so programs need not be loaded twice per run. */
 const idleRuns = new WeakMap<
   Scenario,
   { key: string; mutant: Mutant | undefined; view: RunView | undefined }
 >()
 
 /**
- * Runs the baselines of all checks that have one. They follow from the plan, so a failure replays and shrinks like any other.
+ * Executes the baseline (comparison) run of each check that has one. Baselines derive from the plan, so a failure replays and shrinks like any other.
  *
  * @returns a function that gives these checks their baselines
  */

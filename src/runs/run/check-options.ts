@@ -1,17 +1,17 @@
-/** The rules for the options of runs and campaigns. Every entry of the library, the tests and the command uses them. */
-import { InputError, isObject, refuseUnknownFields, shown } from '../../engine/input/index.js'
+/** Validates run and campaign options. The library, the test adapters and the CLI all use these rules. */
+import { InputError, invalidValue, isObject, refuseUnknownFields } from '../../engine/input/index.js'
 import { isScenario } from '../scenario/scenario.js'
 
-/** Returns the value of an option in the form that the code uses; undefined if it is absent. @throws InputError */
+/** Validates an option and returns its normalised value; undefined if the option is absent. @throws InputError */
 export type Rule = (found: unknown, field: string) => unknown
 
-/** The largest number of seeds of a campaign that gives a verdict. */
+/** The maximum number of seeds in a campaign that returns a verdict. */
 export const MOST_SEEDS = 1e9
 
 /**
- * Checks options by one rule for each field, and returns them without the absent ones.
+ * Validates an options object with one rule per field, and returns a copy without the absent fields.
  *
- * @param entry - the function that has received them
+ * @param entry - the name of the public function that received the options
  * @throws InputError for an unknown field or an invalid value
  */
 export function checkedOptions<T extends object>(
@@ -20,7 +20,7 @@ export function checkedOptions<T extends object>(
   rules: Readonly<Record<string, Rule>>,
 ): T {
   if (Array.isArray(options) || isPromise(options))
-    throw new InputError(entry, `${described(options)} is not an object of options`)
+    throw new InputError(entry, invalidOption('options', 'an object', options).message)
   refuseUnknownFields(entry, options, rules as never)
   const checked: Record<string, unknown> = {}
   for (const [field, rule] of Object.entries(rules)) {
@@ -30,22 +30,27 @@ export function checkedOptions<T extends object>(
   return checked as T
 }
 
-/** Reads a whole number, or its digits from a command line or an environment variable. @throws InputError */
+/**
+ * Parses an integer, which may be a string of digits from a command line or an environment variable.
+ *
+ * @param others - the other valid values, appended to the range in the error message
+ * @throws InputError
+ */
 export function wholeNumber(field: string, found: unknown, least: number, most: number, others = ''): number {
   const value = typeof found === 'string' && /^\d+$/.test(found) ? Number(found) : found
   if (Number.isSafeInteger(value) && (value as number) >= least && (value as number) <= most)
     return value as number
-  throw new InputError(field, `${shown(found)} is not a whole number from ${least} to ${most}${others}`)
+  throw invalidValue(field, `an integer from ${least} to ${most}${others}`, found)
 }
 
 /** @throws InputError if the value is neither a number of seeds nor `auto` */
 export const seedsIn = (field: string, found: unknown): number | 'auto' =>
-  found === 'auto' ? found : wholeNumber(field, found, 1, MOST_SEEDS, ', nor "auto"')
+  found === 'auto' ? found : wholeNumber(field, found, 1, MOST_SEEDS, ', or "auto"')
 
 /** @throws InputError if `seed` is not a valid seed */
 export function checkSeed(seed: unknown): void {
   if (!(Number.isSafeInteger(seed) && (seed as number) >= 0)) {
-    throw new InputError('seed', `${shown(seed)} is not a whole number from 0 to ${Number.MAX_SAFE_INTEGER}`)
+    throw invalidValue('seed', `an integer from 0 to ${Number.MAX_SAFE_INTEGER}`, seed)
   }
 }
 
@@ -57,14 +62,18 @@ export const fieldOf = (value: unknown, name: PropertyKey): unknown =>
 export const hasMethod = (value: unknown, name: PropertyKey): boolean =>
   typeof fieldOf(value, name) === 'function'
 
-const described = (value: unknown): string => (isPromise(value) ? 'a promise without await' : shown(value))
+/** Like `invalidValue`, but names a promise, which would be printed as `{}`. */
+const invalidOption = (field: string, expected: string, found: unknown): InputError =>
+  isPromise(found)
+    ? new InputError(field, `${field} must be ${expected}, but got a promise without await.`, '')
+    : invalidValue(field, expected, found)
 
 /** Returns the rule for a field that must be present. */
 export const required =
   (expected: string, accepts: (found: unknown) => boolean): Rule =>
   (found, field) => {
     if (accepts(found)) return found
-    throw new InputError(field, `${described(found)} is not ${expected}`)
+    throw invalidOption(field, expected, found)
   }
 
 /** Returns the rule for a field that may be absent or null. */
@@ -73,24 +82,29 @@ export function optional(expected: string, accepts: (found: unknown) => boolean)
   return (found, field) => (found === undefined || found === null ? undefined : rule(found, field))
 }
 
-/** Returns the rule for a whole number that may be absent. */
+/** Returns the validation rule for an optional integer. */
 export const whole =
   (least: number, most = Number.MAX_SAFE_INTEGER): Rule =>
   (found, field) =>
     found === undefined ? undefined : wholeNumber(field, found, least, most)
 
-/** Returns the rule for a required number of runs. With `Infinity`, only a signal or a finding ends them. */
+/** Returns the validation rule for a required run count. With `Infinity`, only an abort signal or a failure ends the runs. */
 export const runsFrom =
   (least: number): Rule =>
   (found, field) => {
     if (found === Infinity || (found === 0 && least === 0)) return found
-    const hint = found === 'auto' ? '; judgeCampaign of seedbed/campaign accepts "auto"' : ''
-    return wholeNumber(field, found, 1, Number.MAX_SAFE_INTEGER, hint)
+    if (found !== 'auto') return wholeNumber(field, found, 1, Number.MAX_SAFE_INTEGER)
+    throw invalidValue(
+      field,
+      'a positive integer',
+      found,
+      'For "auto", use judgeCampaign from seedbed/campaign.',
+    )
   }
 
 export const flag = optional('true or false', (found) => typeof found === 'boolean')
 export const callback = optional('a function', (found) => typeof found === 'function')
-export const text = optional('a text', (found) => typeof found === 'string')
+export const text = optional('a string', (found) => typeof found === 'string')
 export const record = optional('an object', (found) => isObject(found) && !isPromise(found))
 /** The rule for a field that other code checks, or that only seedbed sets. */
 export const anything: Rule = (found) => found
@@ -111,7 +125,7 @@ export const CODE = {
   mutant: (found, field) =>
     found === undefined || found === null || found === false ? undefined : requiredMutant(found, field),
   strategy: optional(
-    'a strategy, nor the name of one',
+    'a strategy or its name',
     (found) => typeof found === 'string' || hasMethod(found, 'plan'),
   ),
 } satisfies Record<string, Rule>

@@ -10,21 +10,21 @@ import type { PlannedOperation } from './plan.js'
 /** The pause before a client retries after an immediate failure, or while it cannot send requests. */
 const PAUSE: Micros = 100_000
 
-/** An operation that a story has added. */
+/** A client operation that a story (scripted test) has requested. */
 interface StoryRequest extends PlannedOperation {
   ended(outcome: Outcome, output: unknown): void
 }
 
-/** The requests that a client sends without end. */
+/** An endless sequence of requests from one client. */
 export interface ClientLoad {
-  /** Returns the time of the next request after this time. A client that was busy leaves out the earlier ones. */
+  /** Returns the time of the first request after `now`. A client skips the requests that were due while it was busy. */
   nextAfter(now: Micros): Micros
   ended(input: unknown, begun: Micros, isOk: boolean): void
 }
 
 /** Runs the operations of one client, one after the other, and records their outcomes. */
 export class ClientDriver {
-  /** The time of the last answer `ok`, ms. */
+  /** The time of the last `ok` response, ms. */
   answered: number | null = null
   /** The next operation of the plan; undefined after the last one. */
   private upcoming: PlannedOperation | undefined
@@ -32,24 +32,24 @@ export class ClientDriver {
   /** The requests of a story that have not begun, and the one in progress. */
   private readonly requests: StoryRequest[] = []
   private request: StoryRequest | undefined
-  /** The numbers of planned operations follow those of a story. */
+  /** The number of operation ids that the story has used. The ids of planned operations are offset by this number. */
   idsOfStory = 0
   private open: number | null = null
   private nextProbe: (() => unknown) | null = null
   private probing = false
   private load: ClientLoad | undefined
   private input: unknown
-  /** Probes are not part of the plan. Their numbers are higher than those of all planned operations. */
+  /** The id of the next probe (a request that tests recovery). Probes are not in the plan, and their ids exceed all planned ids. */
   private probeId = 1_000_000_000
   /** The start of the current or the last operation. */
   private begun: Micros = 0
-  /** The earliest time of the next probe. */
+  /** The earliest time of the next recovery probe. */
   private probeFrom: Micros = 0
   private incarnations = 0
-  /** The number of the next scheduled start, if there is one. Earlier starts are cancelled. */
+  /** The serial number of the scheduled operation start, if any. Starts with lower numbers are cancelled. */
   private due: number | null = null
   private schedules = 0
-  /** The place in the queue that the next operation would have got, had the plan listed one. */
+  /** The scheduler sequence number that the next operation would have had if the plan had listed it. */
   private sequence = 0
   private cause = NONE
   private idle: (() => void) | undefined
@@ -70,7 +70,7 @@ export class ClientDriver {
     })
   }
 
-  /** Lets the client send only probes from now on, until one is answered `ok`. With a load, it goes on at the times of that load. */
+  /** Makes the client send only recovery probes, until one gets an `ok` response. With a load, the client keeps sending at the load's times. */
   probe(draw: () => unknown, load?: ClientLoad): void {
     this.load = load
     this.upcoming = undefined
@@ -86,7 +86,7 @@ export class ClientDriver {
     this.due = null
   }
 
-  /** Gives the client further operations, unless some of its earlier ones have not begun. */
+  /** Gives the client additional operations, unless some of its earlier operations have not begun. */
   continueWith(operations: Iterator<PlannedOperation, void>): void {
     if (this.upcoming !== undefined) return
     this.operations = operations
@@ -99,7 +99,7 @@ export class ClientDriver {
     return this.open === null ? Infinity : this.begun
   }
 
-  /** Whether the client has no operation in progress, and none ahead. */
+  /** Whether the client has no operation in progress and none scheduled. */
   get isIdle(): boolean {
     return this.open === null && this.due === null
   }
@@ -109,12 +109,12 @@ export class ClientDriver {
     this.idle = idle
   }
 
-  /** Whether an operation can name the server that the client asks. A client that is down may have that ability. */
+  /** Whether an operation can choose the client's target server. Assumed to be true while the client is down. */
   get choosesServers(): boolean {
     return this.choice !== undefined || !this.node.up
   }
 
-  /** Returns whether an operation can tell the client to ask this server. */
+  /** Returns whether an operation can direct the client to this server. */
   canAsk(server: string): boolean {
     const { names = [] } = this.choice ?? {}
     return names.length > 1 && names.includes(server)
@@ -203,7 +203,7 @@ export class ClientDriver {
     this.begun = world.now
     this.input = input
     this.operates(true, { client: node.id, input })
-    // A story has seen the answers of all clients, so its next request is not concurrent with them.
+    // A story has seen the responses of all clients, so its next request is not concurrent with their operations.
     if (this.request !== undefined) this.history.separate(toMillis(world.now))
     this.open = this.history.invoke(this.process, input, toMillis(world.now))
     world.invoke(

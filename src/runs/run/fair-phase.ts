@@ -2,7 +2,7 @@ import { isLeader, stateOf } from '../../engine/kernel/member-state.js'
 import type { FairPhase, Recovery, RecoveryRequest, ServerState } from '../../checks/check/index.js'
 import type { Injector } from '../../engine/faults/index.js'
 import type { HistoryRecorder } from '../../checks/history/index.js'
-import { InputError, thrownAt } from '../../engine/input/index.js'
+import { invalidValue, thrownAt } from '../../engine/input/index.js'
 import { RandomStreams, toMillis, type World } from '../../engine/kernel/index.js'
 import type { Network } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
@@ -14,16 +14,16 @@ import type { Monitors } from './monitors.js'
 import type { Plan } from './plan.js'
 import type { Orchestrator } from './orchestrator.js'
 
-/** The numbers of polls are higher than those of planned operations and probes. */
+/** The first operation id for polling requests. It exceeds the ids of planned operations and probes. */
 const FIRST_POLL = 2_000_000_000
 
-/** The number of single requests at the end of a load. A workload may mix reads with the writes that matter. */
+/** The number of isolated requests after a load ends. Several are needed, because a workload may mix reads with the relevant writes. */
 const SINGLE_REQUESTS = 12
 
 /** The time after the faults in which a member must start, and a change of the cluster must complete. */
 const MAX_WAIT_MS = 60_000
 
-/** The parts of a simulation that its story and its fair phase use. */
+/** The simulation components that the story and the recovery phase use. */
 export interface RunSite {
   readonly world: World
   readonly parts: ScenarioOptions
@@ -38,11 +38,11 @@ export interface RunSite {
 }
 
 /**
- * The second phase of a run: faults end, a core with a quorum recovers, and each client sends requests until one is answered. If the plan
- * excludes these requests, the servers have half of the phase to recover.
+ * The recovery phase of a run: faults end, at least a quorum of servers (the core) recovers, and each client sends requests until one succeeds.
+ * If the plan disables these requests, the servers have half of the phase to recover.
  */
 export class FairPhaseRun {
-  /** The clients of the scenario. A crowd has left by now. */
+  /** The scenario's own clients. The extra clients of `plan.crowd` send nothing in this phase. */
   private readonly drivers: readonly (readonly [string, ClientDriver])[]
 
   /** The number of requests that each client has made after the faults. */
@@ -68,7 +68,7 @@ export class FairPhaseRun {
     if (orchestrator?.pending !== undefined && !(await this.waitOut(() => orchestrator.pending)))
       return undefined
     if (length === 0 || this.site.monitors.violations.length > 0) return undefined
-    // The shares of successes can be compared only if all nodes are back.
+    // Success rates are comparable only if all nodes have recovered.
     if (this.order?.when === 'before' && this.site.injector.lost.size === 0) await this.runLoad(this.order)
     if (this.site.monitors.violations.length > 0) return undefined
     const phase: FairPhase = {
@@ -79,10 +79,10 @@ export class FairPhaseRun {
       ...(this.order?.when === 'during' && { hasLoad: true }),
     }
     const { core, from } = phase
-    // Nodes restart here, and their effects must belong to a turn.
+    // Nodes restart here, and their side effects must happen inside a scheduled event.
     world.schedule(world.now, () => this.begin(phase))
     await world.run(from)
-    // Clients that were killed, or whose disks are damaged, need not get an answer.
+    // Clients that were killed, or whose disks are damaged, need not get a response.
     const drivers = this.drivers.filter(([client]) => !this.site.injector.lost.has(client))
     const unanswered = (): boolean => drivers.some(([, driver]) => driver.answered === null)
     const hasOnlyPolls = this.site.plan.probes === false && parts.clients?.workload.poll !== undefined
@@ -111,12 +111,12 @@ export class FairPhaseRun {
     }
   }
 
-  /** Checks skip a member without state. So a run passes only if each member that can recover has completed its last start. */
+  /** Waits until each recoverable cluster member has completed its last start. Checks skip a member without state, so the run must not pass earlier. */
   async awaitStarts(recovery: Recovery | undefined): Promise<void> {
     const { world, injector, monitors } = this.site
     const isComplete =
       injector.lost.size === 0 && (recovery?.core ?? this.survivors()).length === this.survivors().length
-    // A start may wait for a member that stays away.
+    // A starting member may be waiting for another member that never comes back.
     if (!isComplete || monitors.undecided.length > 0) return
     const starting = world.nodes.filter(
       ({ up, exitReason, withdrawn, lastEnv }) =>
@@ -127,7 +127,7 @@ export class FairPhaseRun {
     await world.guard.rest()
   }
 
-  /** Ends all faults, and runs until a problem has gone. Returns whether it has. If not, the run is undecided. */
+  /** Ends all faults, and runs until `problem` returns undefined. On a timeout, marks the run as undecided and returns false. */
   private async waitOut(problem: () => string | undefined): Promise<boolean> {
     const { world, monitors, parts, injector } = this.site
     const from = toMillis(world.now)
@@ -142,7 +142,7 @@ export class FairPhaseRun {
     return false
   }
 
-  /** Replaces the load by single requests, if its order says so. Before each request, the checks get their whole time limit. */
+  /** Replaces the load by isolated requests if `tapersOff` is set. Before each request, the checks get their whole time limit. */
   private async taperOff(length: number): Promise<void> {
     if (this.order?.tapersOff !== true) return
     const { world, monitors } = this.site
@@ -159,7 +159,7 @@ export class FairPhaseRun {
     }
   }
 
-  /** Ends the faults, and lets the clients go on until the system has recovered. The time limits of checks begin afterwards. */
+  /** Ends the faults, and keeps the clients sending until the system has recovered. The time limits of checks begin afterwards. */
   private async runLoad(order: LoadOrder): Promise<void> {
     const { world, parts } = this.site
     const load = new Load(
@@ -178,7 +178,7 @@ export class FairPhaseRun {
 
   private begin(phase: FairPhase): void {
     const { site, order } = this
-    // Without a quorum no core is chosen, so there is no reason to cut off a server that is left.
+    // The core is empty if no quorum can recover. In that case, heal all surviving servers.
     if (!this.isHealed) this.heal(phase.core.length > 0 ? phase.core : this.survivors())
     site.monitors.beginFairPhase(phase)
     if (order?.when === 'during') this.send(new Load(site, order, []))
@@ -203,9 +203,10 @@ export class FairPhaseRun {
     const { parts, streams } = this.site
     const { workload } = parts.clients!
     if (typeof workload.probe !== 'function')
-      throw new InputError(
+      throw invalidValue(
         'clients.workload.probe',
-        'it is missing; expected a function that returns the request after the faults',
+        'a function that returns the request to send after the faults',
+        workload.probe,
       )
     const request: Workload['probe'] = isLoad
       ? furtherRequestsOf(workload)!.request

@@ -16,11 +16,11 @@ import type { SimulationOptions } from './simulation-options.js'
 import type { Strategy } from './strategies/strategy.js'
 import type { Subject } from './subject.js'
 
-/** The facts by which the search adapts to the processes of a scenario. */
+/** The properties of a scenario's processes to which the search adapts. */
 interface Traits {
-  /** Whether a run may take seconds. The search then makes few runs, and keeps what a second run would show. */
+  /** Whether a run may take seconds. The search then makes few runs, and records details at once instead of rerunning. */
   readonly isCostly: boolean
-  /** Whether each node has its own modules and options. Nodes then share no variables, show no state, and cannot take each other's place. */
+  /** Whether each node has its own modules and options. Nodes then share no variables, expose no state, and are not interchangeable. */
   readonly isIsolated: boolean
   /** Whether incidents may last longer than the scenario. */
   readonly hasLongIncidents: boolean
@@ -29,9 +29,9 @@ interface Traits {
 }
 
 export interface Hosting extends Traits {
-  /** Begins to watch a run whose world has not started. */
+  /** Starts observing the programs of a run, before the simulation starts. */
   watch(site: WatchSite): ProgramWatch
-  /** Adds to a trace what reports need to read the messages of programs. */
+  /** Adds to a trace the data that reports need to decode the programs' messages. */
   inspect(trace: Trace, parts: ScenarioOptions): void
   /** Returns the outcome for users. It may repeat the run to find the lines that explain a violation. */
   explain(
@@ -49,7 +49,7 @@ export interface Hosting extends Traits {
   /** Returns the plans of the standard outages. */
   outages(subject: Subject): Promise<readonly { outage: string; node: string; plan: Plan }[]>
   /**
-   * Returns the groups of databases that a campaign must reach, and the sentence that offers further incidents.
+   * Returns the database groups that a campaign must reach, and a message that suggests additional incident kinds.
    *
    * @param strategies - the names of the strategies that have planned its runs
    */
@@ -76,13 +76,13 @@ export interface WatchSite {
 
 /** Watches the programs of one run. */
 export interface ProgramWatch extends Pick<WorldListener, 'sent' | 'noted'> {
-  /** Set if the watch itself judges this run. Only these checks apply then, and `settle` replaces the fair phase. */
+  /** Set if this observer decides the run's verdict. Only these checks then apply, and `settle` replaces the recovery phase. */
   readonly judge?: { readonly checks: readonly Check[]; settle(site: RunSite): Promise<void> }
   /** Called in a run with a trace, after each event of a node. */
   looked(node: SimNode, trace: Trace, events: number): void
-  /** Called before the checks judge the end, because they may end the transactions of programs. */
+  /** Called before the end-of-run checks, because those may end the programs' transactions. */
   beforeChecks(): void
-  /** Returns its observations. It may add violations to the monitors. */
+  /** Returns the observations of the run, and may add violations to the monitors. */
   end(site: RunSite, recovery: Recovery | undefined): Pick<Outcome, 'traffic' | 'observed'>
 }
 
@@ -93,6 +93,6 @@ export const WITHOUT_PROGRAMS: Traits = {
   mostRestarts: Infinity,
 }
 
-/** Returns the hosting of a scenario. Processes that use `Env` need none, so their scenario has only the traits. */
+/** Returns a scenario's plug-in for hosted programs. Processes that use `Env` need no plug-in, so their scenario gets only the default traits. */
 export const hostingOf = ({ servers, clients }: ScenarioOptions): Traits & Partial<Hosting> =>
   (plugInOf([servers.process, clients?.process]) as Hosting | undefined) ?? WITHOUT_PROGRAMS

@@ -1,4 +1,4 @@
-/** Lets a run with a trace record what a reader needs besides its events. */
+/** Records the debugging data of a traced run: call stacks, console output and process state. */
 import { nearStack } from '../../engine/kernel/guard/calling-line.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import { type SimNode, toMillis, type World } from '../../engine/kernel/index.js'
@@ -14,13 +14,13 @@ import { hostingOf } from './hosting.js'
 /** The number of calls whose stacks every trace records. Later calls get one only within the window of `states`, or with `onStep`. */
 const FIRST_CALLS = 4_000
 
-/** The additional frames between the code of a member and the kernel. */
+/** The additional stack frames between a cluster member's code and the kernel. */
 const MEMBER_FRAMES = 14
 
-/** The least number of last calls whose stacks are kept for a page. */
+/** The minimum number of recent calls whose stacks are kept for the HTML report. */
 const MOST_CALLS = 10_000
 
-/** The most reads of variables in closures during a run. A read costs about a hundred events. */
+/** The maximum number of closure variable reads per run. A read costs as much as about a hundred events. */
 const MOST_READS = 2_000
 
 const RESULTS = new Set<TraceEvent['kind']>(['note', 'log', 'complete'])
@@ -28,7 +28,7 @@ const RESULTS = new Set<TraceEvent['kind']>(['note', 'log', 'complete'])
 const STEPS = new Set<TraceEvent['kind']>(['start', 'deliver', 'timeout', 'wake', 'invoke', 'operate'])
 
 /**
- * Within the window of `states`, it also records the variables of closures, which only a page shows.
+ * Installs the hooks that record debugging data. Within the `states` window, they also record closure variables for the HTML report.
  *
  * @returns the function to call after each step of a node
  */
@@ -46,7 +46,7 @@ export function inspect(
   processes.grader = parts.grader ?? []
   processes.privateFieldsOf = privateFields()
   processes.liveness = new Map(parts.checks.map(({ name, fairPhase }) => [name, fairPhase]))
-  // The positions of calls do not apply to an excerpt.
+  // Call positions are invalid in a partial trace.
   const states = traceAround === undefined ? window : undefined
   const isInWindow = (): boolean =>
     states !== undefined && toMillis(world.now) >= states.from && toMillis(world.now) <= states.to
@@ -54,7 +54,7 @@ export function inspect(
   /** @param frames - the number of the caller's own frames, in addition to the usual ones */
   const captureStack = (frames = 0): Error | undefined => {
     const host = turn.node?.lastEnv?.host
-    // A program in a file writes and sends through Node's modules, far from its own line.
+    // A hosted program does its I/O through Node's modules, so its own frame is too deep in the stack.
     if (turn.node === null || (host && !host.sharesModules)) return undefined
     if (stacksLeft-- <= 0 && onStep === undefined && !isInWindow()) return undefined
     return nearStack(1 + frames + (host ? MEMBER_FRAMES : 0))

@@ -15,19 +15,19 @@ import { kindOfRequest, type Supply, valuesIn } from './trial.js'
 
 type Wanted = 'read' | 'write' | 'any'
 
-/** The requests that clients may send for some time-outs, between their probes. */
+/** The client modes: which requests clients send between probes. Each mode lasts a few server timeouts. */
 const HABITS: readonly (Wanted | 'nothing')[] = ['nothing', 'read', 'write', 'any']
 
-/** The part of the runs in which clients send nothing but probes. */
+/** The fraction of runs in which clients send only probes. */
 const ONLY_PROBES = 0.5
 
-/** The part of the probes that write at the server that has changed. The others write where their clients were, often at the former leader. */
+/** The fraction of probes that write to the server whose role changed. The rest write to the client's current server, often the former leader. */
 const AIMED = 0.6
 
-/** The longest time without a probe, in time-outs. It lets servers give up on each other while no client writes. */
+/** The maximum time between probes, in server timeouts. It lets servers time out on each other while no client writes. */
 export const PROBE_PERIOD = 2.5
 
-/** The number of its next requests among which a client chooses. It skips those before the chosen one. */
+/** The number of upcoming requests from which a client chooses. The client skips the requests before the chosen one. */
 const CHOICES = 6
 
 interface Request {
@@ -39,15 +39,15 @@ interface Request {
 interface Client {
   readonly id: NodeId
   readonly driver: ClientDriver
-  /** The requests that it has neither sent nor skipped. */
+  /** The requests that the client has neither sent nor skipped. */
   readonly requests: Request[]
-  /** The reads that the workload has drawn more than once for it. They have no id, so it may send them at any time. */
+  /** The reads that the workload generated more than once for this client. They contain no unique id, so they may be sent at any time. */
   readonly repeatable: readonly Request[]
 }
 
 /**
- * Clients fall silent, only read, or only write. After a change of role they *probe*: one writes at the server that has changed, and then all read,
- * each at another server.
+ * Schedules client requests during a run. Clients stay silent, only read, or only write. After a server changes its role, they *probe*: one client
+ * writes to that server, and then each client reads from a different server.
  */
 export class LiveClients {
   /** The operations with fixed times, and those that were sent so far. */
@@ -55,11 +55,11 @@ export class LiveClients {
   private readonly supplied: readonly PlannedOperation[]
   private readonly clients: ReadonlyMap<NodeId, Client>
   private readonly random: RandomStream
-  /** The clients whose write belongs to a probe, and the servers that they have asked. */
+  /** The clients with a probe write in progress, and the target server of each. */
   private readonly writers = new Map<Client, NodeId | undefined>()
   /** The values of the last write, such as its key. Reads with the same values are preferred. */
   private focus: readonly unknown[] = []
-  /** The time until which takeovers, and restarts, cause no further probe. */
+  /** For leader changes and for restarts, the time until which they trigger no additional probe. */
   private readonly resting = new Map<Moment['cause'], number>()
   private lastId: number
   private left: number
@@ -91,7 +91,7 @@ export class LiveClients {
     )
   }
 
-  /** Lets the times of the plan count from this time. @param ofStory - the operations so far */
+  /** Starts the clients. Plan times are relative to `origin`. @param ofStory - the operations that the story has sent */
   beginAt(origin: Micros, ofStory: readonly { readonly input: unknown }[]): void {
     const { random, supply } = this
     this.origin = origin
@@ -101,7 +101,7 @@ export class LiveClients {
       const counts = isTakeover(moment) || (afterStart && moment.cause === 'start')
       if (counts && this.now >= supply.from) this.probeSoon(moment)
     })
-    // A write would cover the damage that earlier operations have left.
+    // Read first: a write could hide corruption that earlier operations have caused.
     const earlier = [...ofStory, ...this.operations]
     this.focus = valuesIn(earlier.map(({ input }) => input))
     if (earlier.length > 0) this.at(supply.from, () => this.readAll(undefined))
@@ -134,7 +134,7 @@ export class LiveClients {
     this.at(this.lastProbe + period, () => this.probeRegularly())
   }
 
-  /** A new leader needs about a round trip until it serves. Its work for a probe looks like a change of role, so the next probe has to wait. */
+  /** Schedules a probe after about a round trip, which a new leader needs before it serves. Handling a probe looks like a role change, so a cooldown follows. */
   private probeSoon({ node: server, cause }: Moment): void {
     const { timeout, roundTrip } = this.supply
     if (this.now < (this.resting.get(cause) ?? 0)) return
@@ -148,7 +148,7 @@ export class LiveClients {
     const { world } = this
     this.lastProbe = this.now
     const idle = this.random.shuffle([...this.clients.values()].filter(({ driver }) => driver.isIdle))
-    // A client of the user's own chooses its server itself.
+    // A custom client chooses its server itself.
     const asksThere = ({ id }: Client): boolean => world.nodeIds[world.nodeNamed(id).contacted] === server
     const writer = [...idle.filter(asksThere), ...idle].find((one) => this.send(one, 'write', server))
     if (writer === undefined) this.readAll(server)
@@ -160,7 +160,7 @@ export class LiveClients {
     if (this.writers.delete(client)) this.readAll(server)
   }
 
-  /** @param written - the server that has got the write. It is the least likely to give an old value */
+  /** @param written - the server that received the write, and is therefore the least likely to return a stale value */
   private readAll(written: NodeId | undefined): void {
     const servers = this.random.shuffle(this.world.nodesOf('server').filter((id) => id !== written))
     for (const client of this.clients.values())
@@ -183,7 +183,7 @@ export class LiveClients {
     return true
   }
 
-  /** Takes the next write, or the read that has most values of the last write. Requests keep their order. */
+  /** Takes the next write, or the read that shares the most values with the last write. Requests keep their order. */
   private choose({ requests, repeatable }: Client, wanted: Wanted): Request | undefined {
     const { read, areIndependent } = this.supply
     if (wanted === 'any' || read === undefined || !areIndependent) return requests.shift()
@@ -200,7 +200,7 @@ export class LiveClients {
   }
 }
 
-/** A server that answers a message with a new broadcast has usually won an election. */
+/** Detects a leader change: a server that responds to a message with a new broadcast has usually won an election. */
 const isTakeover = ({ isNew, cause, receivers }: Moment): boolean =>
   isNew && cause === 'message' && receivers.length > 1
 

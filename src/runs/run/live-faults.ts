@@ -17,12 +17,12 @@ import { postponed } from './story/plan-times.js'
 import { hostingOf } from './hosting.js'
 import { STORAGE_STALLS } from '../../engine/kernel/storage-event.js'
 
-/** Returns whether faults may be added to a run in progress. A baseline runs first, and needs all faults in advance. */
+/** Returns whether faults may be added to a run in progress. They may not if a check has a baseline run, which needs all faults in advance. */
 export function allowsLiveFaults({ checks }: ScenarioOptions): boolean {
   return checks.every(({ baseline }) => baseline === undefined)
 }
 
-/** Returns the nemeses of a scenario that leave their faults to a generator. */
+/** Returns the scenario's nemeses whose faults may be generated during the run. */
 export function openNemeses(parts: ScenarioOptions): readonly OpenNemesis[] {
   return typeof parts.faults === 'function' && allowsLiveFaults(parts) ? (parts.faults.open ?? []) : []
 }
@@ -73,7 +73,7 @@ export class LiveFaults {
       this.added.push(fault)
       return fault
     }
-    // During a story, only the rare paths that the scenario lists are taken.
+    // During a story, a rare code path is taken only if the scenario lists it.
     const listed = parts.story ? settingsIn(parts.faults).map(({ name }) => name) : []
     let mayStall: boolean | undefined
     this.settings = new Settings(planned, {
@@ -85,7 +85,7 @@ export class LiveFaults {
       used: (fault, isDrawn) => injector.note(isDrawn ? add(fault) : fault),
     })
     if (parts.schedules === false) this.settings.valueOf(GOROUTINE_DELAYS.longest, [0])
-    // Clients with a supply need only the moments that the adversary notices.
+    // With `plan.supply`, clients need the adversary only to detect role changes and restarts.
     const { generator, nemesis = 0, usage } = live ?? {}
     if (generator === undefined && supply === undefined) return
     const { groups } = parts.servers
@@ -105,7 +105,7 @@ export class LiveFaults {
     this.adversary = new Adversary(start, world, random, scope, pace, inject)
   }
 
-  /** Lets faults strike from this time on. */
+  /** Enables fault injection from this time on. */
   beginAt(time: Micros): void {
     this.origin = time
     if (this.adversary !== undefined) this.adversary.origin = time

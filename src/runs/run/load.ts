@@ -1,19 +1,19 @@
-/** Lets the clients go on after the faults, at the rate of their workload, and counts their successes. */
+/** Keeps the clients sending requests after the faults, at their workload's rate, and counts the successes. */
 import { type Micros, RandomStreams, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
 import type { ClientDriver, ClientLoad } from './client-driver.js'
 
-/** The load of one simulation. */
+/** The configuration of the client load after the faults. */
 export interface LoadOrder {
-  /** `before` and `during` refer to the time in which checks wait. `together`: all clients send at the same moments. */
+  /** Whether the load runs before or during the time limits of liveness checks. With `together`, all clients send simultaneously. */
   readonly when: 'before' | 'during'
   readonly together: boolean
   /** The mean time between two requests of a client, ms. */
   readonly gap: number
   /** The time that the system has to recover, ms. */
   readonly within: number
-  /** The successes at which it has recovered. Without them, the load goes on for the whole time. */
+  /** The success counts that indicate recovery. Without them, the load continues for the whole time. */
   readonly goal?: Successes
-  /** The number of requests after that time whose successes are counted. */
+  /** The number of requests after the recovery deadline whose successes are counted. */
   readonly judged: number
   /** Whether the load ends with single requests, after each of which the checks must hold without traffic. */
   readonly tapersOff?: boolean
@@ -23,30 +23,30 @@ export interface LoadOrder {
 export const NEEDS_ADDED_REQUESTS =
   '\nThis occurs only with the requests that seedbed adds after the faults. To switch them off, add recovers({ within, load: false }) to the checks'
 
-/** The end of a load in which the system has not recovered. */
+/** The result of a load during which the system did not recover. */
 export interface Unrecovered {
   /** The times at which the faults and the load have ended, ms. */
   readonly from: number
   readonly until: number
-  /** The successes until the time for recovery was over, and afterwards. */
+  /** The successes before and after the recovery deadline. */
   readonly early: Successes
   readonly late: Successes
-  /** Whether the limit of requests has come before the time for recovery was over. */
+  /** Whether the request limit was reached before the recovery deadline. */
   readonly isCutShort: boolean
 }
 
-/** The kind that all requests have. */
+/** The request category that includes all requests. */
 export const ALL = ''
 
-/** The largest number of kinds that are counted, and of requests in a load. */
+/** The maximum number of request categories to count, and of requests in a load. */
 const MOST_KINDS = 200
 const MOST_REQUESTS = 20_000
 
-/** The number of requests from which a share of successes is read, and the part of the goal that counts as reached. */
+/** The number of requests per success rate sample, and the fraction of the target rate that counts as recovered. */
 const WINDOW = 16
 const NEAR = 0.85
 
-/** Counts requests and their successes by kind. Each short value in a request makes a kind, such as `f "put"` or `key "k1"`. */
+/** Counts requests and successes by category. Each short field value in a request defines a category, such as `f "put"` or `key "k1"`. */
 export class Successes {
   private readonly counts = new Map<string, { ok: number; all: number }>()
 
@@ -69,7 +69,7 @@ export class Successes {
     return all === 0 ? 0 : ok / all
   }
 
-  /** Returns the kinds of which at least so many requests were sent, and at least half have succeeded. */
+  /** Returns the request categories with at least `least` requests and a success rate of at least 50 %. */
   usualKinds(least: number): string[] {
     return [...this.counts.keys()].filter((kind) => this.of(kind).all >= least && this.share(kind) >= 0.5)
   }
@@ -106,7 +106,7 @@ export class Load {
     this.from = site.world.now
   }
 
-  /** Returns the load of a client. Its times have a stream of their own, which shrinking does not change. */
+  /** Returns the load of one client. The request times use a separate random stream, which shrinking does not change. */
   of(client: string): ClientLoad {
     const { order, from } = this
     const random = new RandomStreams(this.site.world.streams.seed).get(`load/${order.together ? '' : client}`)
@@ -123,7 +123,7 @@ export class Load {
     }
   }
 
-  /** Runs the world until the successes are near the goal, and then returns undefined. */
+  /** Runs until the success rate is near the target, and returns undefined. If that never happens, returns the success counts. */
   async untilRecovered(): Promise<Unrecovered | undefined> {
     const { world, monitors } = this.site
     const { early, late, order, drivers } = this
@@ -138,7 +138,7 @@ export class Load {
         toMillis(world.now) + Math.max((WINDOW / 4) * perRequest, (toMillis(world.now) - from) / 50, 1),
       )
       if (monitors.violations.length > 0) return undefined
-      // A window without a client that is stuck would look too good.
+      // Wait for stuck clients: without their requests, the success rate would be too high.
       if (this.recent.of(ALL).all < WINDOW || drivers.some((driver) => driver.openSince < since)) continue
       if (this.isNearGoal()) return undefined
       this.recent = new Successes()

@@ -39,10 +39,10 @@ export const currentCheck = { isRunning: false }
 
 type AnyWatcher = Watcher<Monitor> | Watcher<SometimesMonitor>
 
-/** A function of a monitor. */
+/** A callback of a check's monitor. */
 interface Hook {
   readonly watcher: AnyWatcher
-  /** Whether it looks for a state, and not for a violation. */
+  /** Whether the hook detects a `sometimes` state rather than a violation. */
   readonly isOfState: boolean
   readonly call: (given?: unknown, kind?: string, data?: unknown) => unknown
   calls: number
@@ -57,11 +57,11 @@ export class Monitors {
   errorStack: string | undefined
   readonly undecided: string[] = []
   readonly reached = new Set<string>()
-  /** The states that are recognised by notes which the processes need not write. */
+  /** The `sometimes` states that depend on notes which the processes are not required to emit. */
   readonly optionalStates: string[] = []
-  /** Sentences about possible mistakes in the story, and about its names and filters that have matched nothing. */
+  /** Warnings about possible mistakes in the story, and about story names and filters that matched nothing. */
   readonly ofStory = { doubts: new Set<string>(), idle: new Set<string>() }
-  /** The error of the first check that returned a value of the wrong type. The run cannot be judged. */
+  /** The error of the first check that returned a value of the wrong type. The run then has no verdict. */
   unusable: InputError | undefined
   overdue: Outcome['overdue']
   private readonly vacuousChecks: string[] = []
@@ -70,7 +70,7 @@ export class Monitors {
   private readonly versions: number[]
   private readonly checks: Watcher<Monitor>[] = []
   private readonly states: Watcher<SometimesMonitor>[] = []
-  /** The functions of the checks, and then those of the states. `wrote` includes those that are called after every event. */
+  /** The hooks of the checks, followed by those of the `sometimes` states. `wrote` includes the `changed` hooks. */
   private readonly hooks: Record<HookName, Hook[]> = {
     changed: [],
     wrote: [],
@@ -81,12 +81,12 @@ export class Monitors {
     end: [],
   }
   private readonly operating: NonNullable<Monitor['operates']>[] = []
-  /** The receivers of each kind of fact. */
+  /** The hooks that receive each kind of note. */
   private readonly receiversByKind = new Map<string, readonly Hook[]>()
   private readonly notedKinds = new Set<string>()
   private readonly run: { -readonly [K in keyof RunView]: RunView[K] }
 
-  /** @param origin - the line of the scenario */
+  /** @param origin - the source location of the scenario */
   constructor(
     private readonly world: World,
     checks: readonly Check[],
@@ -166,7 +166,7 @@ export class Monitors {
     this.ask(isSent ? this.hooks.sent : this.hooks.received, nodes[isSent ? from : to], message)
   }
 
-  /** Calls hooks after an event of a node, and reads their answers. */
+  /** Calls hooks after a node's event, and evaluates their return values. */
   private ask(hooks: readonly Hook[], node: SimNode, given: unknown, kind?: string, data?: unknown): void {
     const acting = this.world.turn.beginLooking()
     for (const hook of hooks) {
@@ -260,7 +260,7 @@ export class Monitors {
   }
 
   add(violation: Violation, node?: SimNode, error?: unknown): void {
-    // `place` shows that the stack has been formatted already, so reading it runs no code of the host.
+    // If `place` is set, the stack is already formatted, so reading it runs no source map code.
     if (this.violations.length === 0 && violation.place !== undefined)
       this.errorStack = (error as Error | undefined)?.stack
     const { check, message, ...thrown } = violation
@@ -269,7 +269,7 @@ export class Monitors {
     this.world.stop()
   }
 
-  /** Calls the checks that judge the whole run, unless a violation has ended it early. */
+  /** Calls the end-of-run checks, unless a violation has ended the run early. */
   end(run: RunEnd): void {
     const acting = this.world.turn.beginLooking()
     this.checkAtEnd(run)
@@ -309,7 +309,7 @@ export class Monitors {
       : {}
   }
 
-  /** Returns what may be a mistake in the checks, as sentences. A violation shows that they can fail. */
+  /** Returns warnings about possible mistakes in the checks; none after a violation, which shows that the checks can fail. */
   doubts(): Pick<RunResult, 'doubts' | 'idleChecks'> {
     if (this.violations.length > 0) return {}
     const { checks, states, ofStory } = this
@@ -341,7 +341,7 @@ export class Monitors {
     this.drop(({ watcher, isOfState }) => isOfState && watcher.name === name)
   }
 
-  /** Replaces the lists of hooks, because one of them may be in use. */
+  /** Removes hooks. It creates new arrays, because a caller may be iterating over the old ones. */
   private drop(isDropped: (hook: Hook) => boolean): void {
     for (const name of Object.keys(this.hooks) as HookName[])
       this.hooks[name] = this.hooks[name].filter((hook) => !isDropped(hook))

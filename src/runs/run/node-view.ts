@@ -57,7 +57,7 @@ export class CurrentNodeView implements NodeView {
 
   get process(): unknown {
     const { process } = this.#node
-    // For checks, a member of a cluster runs when it has its first view.
+    // Checks see a cluster member as running only once its state is available.
     return this.#isOfCluster && (process as HostedProcess | null)?.isStarting ? null : process
   }
 

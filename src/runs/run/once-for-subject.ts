@@ -1,6 +1,6 @@
 import type { Subject } from './subject.js'
 
-/** Returns a function that does the same as `observe`, but only once for each scenario, mutant and set of parameters. This only saves time. */
+/** Memoises `observe` by scenario, mutant and parameters. The cache affects only speed. */
 export function onceForSubject<T, S extends Subject = Subject>(
   observe: (subject: S) => Promise<T>,
 ): (subject: S) => Promise<T> {

@@ -1,7 +1,7 @@
 import type { Fault } from '../../engine/faults/index.js'
 import type { ClusterCommand, Site, Touch } from '../../engine/faults/kinds/site.js'
 import { absenceOf } from '../../engine/faults/most-down.js'
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
 import { type SimNode, toMicros, toMillis } from '../../engine/kernel/index.js'
 import {
   type ClusterRole,
@@ -22,7 +22,7 @@ const COMMANDS: readonly string[] = ['join', 'leave', 'replace', 'deploy', 'roll
 
 const POLL_MS = 10
 const DEFAULT_GRACE_MS = 1000
-/** The time after which a member is asked again if it has refused a change, and if it has not answered. */
+/** The retry delays for a membership change: after a member rejected it, and after a member did not respond. */
 const RETRY_MS = { refused: 250, unanswered: 5000 }
 
 /** The argument of a command. */
@@ -34,7 +34,7 @@ interface CommandOptions {
   readonly between?: readonly [number, number]
 }
 
-/** Yields the reason each time that it has to wait. */
+/** A coroutine that yields a description of what it is waiting for. */
 type Task<Result = void> = Generator<string, Result>
 
 /** The last request to a member to accept a change. */
@@ -81,7 +81,7 @@ export class Orchestrator {
     return COMMANDS.includes(command) && this.roles.some(({ names }) => names.includes(node))
   }
 
-  /** With `mostDown`, no fault stops a server during a command, which may stop another one. */
+  /** Returns whether to skip a fault. With `mostDown`, faults must not stop a server during a command, because the command may stop another server. */
   skips(fault: Fault): boolean {
     return this.isDisrupting && absenceOf(fault, this.site.world.nodesOf('server')) !== undefined
   }
@@ -174,7 +174,7 @@ export class Orchestrator {
     yield* this.stop([node], grace)
   }
 
-  /** Repeats a change until one member has accepted it. All running members must have answered, and so must one that leaves. */
+  /** Retries a membership change until one member accepts it. All running members and the leaving member must have responded. */
   private *announce(change: MembershipChange, members: readonly SimNode[]): Task {
     const { world, lost } = this.site
     const requests = new Map<SimNode, Request>()
@@ -259,9 +259,11 @@ function readOptions(
   const field = `operate("${node}", "${command}")`
   const installs = command === 'deploy' || command === 'roll-back'
   if (typeof given !== 'object' || given === null)
-    throw new InputError(
+    throw invalidValue(
       field,
-      `found the argument ${shown(given)}; expected none, or options. seedbed carries out ${COMMANDS.join(', ')} itself: give your own command another name`,
+      'called with an options object or no argument',
+      given,
+      `The commands ${COMMANDS.join(', ')} are built in: give your own command another name.`,
     )
   refuseUnknownFields(
     field,
@@ -271,11 +273,12 @@ function readOptions(
   const options: CommandOptions = given
   const { grace = 0, between = [1, 1] } = options
   if (!(Number.isFinite(grace) && grace >= 0))
-    throw new InputError(`${field}.grace`, `found ${shown(grace)}; expected a number of ms, 0 or more`)
+    throw invalidValue(`${field}.grace`, 'a non-negative number of milliseconds', grace)
   if (!(Array.isArray(between) && between[0] >= 1 && between[1] >= between[0]))
-    throw new InputError(
+    throw invalidValue(
       `${field}.between`,
-      `found ${shown(between)}; expected numbers of members, such as [3, 5]`,
+      'the minimum and maximum number of members, such as [3, 5]',
+      between,
     )
   if (!installs) return options
   if (versions === undefined)

@@ -9,14 +9,14 @@ import type { Subject } from './subject.js'
 export interface Outcome extends Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan'>, Installed {
   /** The faults that were drawn during the run. */
   readonly added?: readonly Fault[]
-  /** The operations that were sent, if the plan had a supply. */
+  /** The operations that were sent, if their times were chosen during the run (`plan.supply`). */
   readonly sent?: Plan['operations'] | undefined
   readonly storyEnd?: StoryEnd | undefined
   readonly hasRealServers?: boolean
   /** Whether clients have sent a steady load after the faults. */
   readonly hasAddedRequests?: boolean | undefined
   readonly unrecovered?: Unrecovered | undefined
-  /** The first check that has failed because an event was overdue, with its option `load`. */
+  /** The first liveness check that missed its deadline, with its `load` option. */
   readonly overdue?: { readonly check: string; readonly load: boolean | undefined } | undefined
 }
 
@@ -25,7 +25,7 @@ export const withDoubt = (outcome: Outcome, doubt: string): Outcome => ({
   doubts: [...(outcome.doubts ?? []), doubt],
 })
 
-/** Appends text to the message of the first violation. A message that is computed on demand stays so. */
+/** Appends text to the first violation's message. A lazily computed message stays lazy. */
 export function withRemark(outcome: Outcome, remark: string): Outcome {
   const [first, ...others] = outcome.violations
   const fields = Object.getOwnPropertyDescriptors(first)

@@ -1,4 +1,5 @@
-/** Decides whether an overdue liveness check only lacked requests, as a circuit breaker does that needs traffic to close. */
+/** Decides whether a liveness check missed its deadline only for lack of requests. For example, a circuit breaker needs traffic to close. */
+import { withCode } from '../../engine/input/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import type { LoadOrder } from './load.js'
 import { type Outcome, withDoubt, withRemark } from './outcome.js'
@@ -9,7 +10,7 @@ export type Variation = Pick<SimulationOptions, 'load' | 'ignoredChecks'>
 export type Attempt = (variation: Variation) => Promise<Outcome>
 
 /**
- * Runs a plan without added requests. If a liveness check is overdue, runs it again with them. A pass excuses only that check.
+ * Runs a plan without added requests. If a liveness check misses its deadline, reruns the plan with them. A passing rerun exempts only that check.
  *
  * @param load - undefined if the clients cannot send more requests
  * @param excused - the checks that have already passed with added requests
@@ -29,7 +30,7 @@ export async function retryOverdueChecks(
     return withRemark(quiet, '. Clients stop after their first answer, so it got no further requests')
   if (loaded.verdict !== 'pass') return withRemark(quiet, '. It also fails if the clients go on')
   if (overdue.load !== true) {
-    // A closed breaker stays closed without traffic. A batch without a flush timer is stuck again after the next request.
+    // Stop the traffic again. A closed circuit breaker stays closed, but a batch without a flush timer is stuck again after the next request.
     const ignoredChecks = parts.checks.map(({ name }) => name).filter((name) => name !== check)
     const tapered = await attempt({ load: { ...load, tapersOff: true }, ignoredChecks }).catch(
       () => undefined,
@@ -45,6 +46,9 @@ export async function retryOverdueChecks(
   const passed = (ofOtherChecks.doubts ?? [])
     .filter((text) => !loaded.doubts?.includes(text))
     .reduce(withDoubt, loaded)
-  const warning = `the check ${check} holds only if clients go on with their requests. Give it { load: true } if that is right, or { load: false } to make it a violation`
+  const warning = withCode(
+    'liveness-needs-load',
+    `the check ${check} holds only if clients keep sending requests. Give it { load: true } if that is intended, or { load: false } to make it a violation`,
+  )
   return overdue.load === true ? passed : withDoubt(passed, warning)
 }

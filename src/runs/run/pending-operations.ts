@@ -1,4 +1,4 @@
-import { InputError, shown, sameInCopies } from '../../engine/input/index.js'
+import { invalidValue, sameInCopies } from '../../engine/input/index.js'
 import type { Timetable } from '../scenario/index.js'
 
 /** One operation of a client. It starts at `at` ms, or later when the client's previous operation has ended. @public */
@@ -8,11 +8,11 @@ export interface PlannedOperation {
   readonly client: string
   readonly at: number
   readonly input: unknown
-  /** The server that a client of `callers` asks first, if its list has that name. Default: the client goes on where it is. */
+  /** The server that a `callers` client tries first, if it is one of that client's servers. Default: the client's current server. */
   readonly server?: string
 }
 
-/** A timetable, and the inputs that it has generated so far. They are kept, because a plan may run several times. */
+/** A client's request times, and the inputs generated so far. Inputs are cached, because a plan may run several times. */
 interface Row extends Timetable {
   readonly client: string
   readonly inputs: unknown[]
@@ -25,7 +25,7 @@ export class PendingOperations {
     private readonly move: (at: number) => number,
   ) {}
 
-  /** @throws InputError if the times of a client are not ascending numbers from 0 on */
+  /** @throws InputError if a client's times are not non-negative and ascending */
   static of(timetables: ReadonlyMap<string, Timetable>): PendingOperations {
     const rows = [...timetables].map(([client, { times, input }]) => ({ client, times, input, inputs: [] }))
     for (const row of rows) validateTimes(row)
@@ -104,8 +104,10 @@ function countBefore(times: ArrayLike<number>, at: number, inclusive: boolean): 
 function validateTimes({ client, times }: Row): void {
   for (let n = 0, least = 0; n < times.length; least = times[n++])
     if (!(times[n] >= least && times[n] < Infinity))
-      throw new InputError(
+      throw invalidValue(
         `times[${n}] of ${client}`,
-        `found ${shown(times[n])}; expected a number of ms, ${least} or more`,
+        `a number of milliseconds, at least ${least}`,
+        times[n],
+        'List the times in ascending order.',
       )
 }

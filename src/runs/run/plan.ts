@@ -10,7 +10,7 @@ import {
 import { asData } from '../../engine/faults/combine.js'
 import type { Delay, Loss, Schedule } from '../../engine/network/index.js'
 import * as v from 'valibot'
-import { InputError, schemaError, shown, unknownWord, sharedByCopies } from '../../engine/input/index.js'
+import { invalidValue, schemaError, unknownWord, sharedByCopies } from '../../engine/input/index.js'
 import { clientIds, type ScenarioOptions } from '../scenario/index.js'
 import { faultNames, quorumOf } from '../scenario/node-ids.js'
 import { timetableOf } from '../scenario/workload.js'
@@ -25,27 +25,27 @@ export type { PlannedOperation }
 /** All decisions that make up a run. A seed generates the plan. It can be saved, edited, and run again. @public */
 export interface Plan {
   readonly faults: readonly Fault[]
-  /** More than 10,000 operations of a workload with `onDemand` are generated when this field is first read. A run does not read it. */
+  /** The client operations. If an `onDemand` workload has more than 10,000, they are generated when this field is first read. A run does not read it. */
   readonly operations: readonly PlannedOperation[]
   /**
-   * The time during which faults strike and clients send requests, ms. Default and maximum: the duration of the scenario; with programs, up to two hours more. Delays and losses
-   * of messages that are sent later have no effect.
+   * The time during which faults are injected and clients send requests, ms. Default and maximum: the scenario's duration; with hosted programs, the
+   * maximum is two hours more. Delays and losses of messages that are sent later have no effect.
    */
   readonly duration?: number
-  /** The number of clients in addition to those of the scenario, whose names they continue. They send no requests in the fair phase. Default: 0. */
+  /** The number of extra clients, numbered after the scenario's own. They send no requests in the recovery phase. Default: 0. */
   readonly crowd?: number
-  /** The time at which the scenario's story has ended, ms. If it ends at another time, all times of the plan move with it. Default: 0. */
+  /** The time at which the scenario's story (scripted test) ended, ms. If the story ends at another time, all plan times shift with it. Default: 0. */
   readonly storyEnd?: number
-  /** Faults that may strike while the story runs. Their times do not move with its end. Once one has begun, an error of the story only ends the story. */
+  /** Additional faults that may be injected during the story. Their times do not shift with its end. Once one has begun, an error in the story only ends the story. */
   readonly furtherFaults?: readonly Fault[]
-  /** Single decisions that replace those of the seed. */
+  /** Individual random values that replace those of the seed. */
   readonly overrides?: readonly Override[]
   /**
    * Delays of single messages in addition to their latency. The schedule decides about all other messages. Messages that are sent after the
    * faults have ended are not delayed.
    */
   readonly delays?: readonly Delay[]
-  /** Single messages that are lost. Messages that are sent after the faults have ended are not. */
+  /** Individual messages to drop. Messages that are sent after the faults have ended are never dropped. */
   readonly losses?: readonly Loss[]
   /** The only places at which programs receive a TCP write in two parts. Default: the seed decides. */
   readonly splits?: readonly Split[]
@@ -55,24 +55,24 @@ export interface Plan {
   readonly calm?: boolean
   /** The seed for all decisions that the plan does not contain. Default: the seed of the run. */
   readonly chanceOf?: number
-  /** Whether clients send requests in the fair phase, after the operations of the plan. Default: true. */
+  /** Whether clients send requests in the recovery phase, after the planned operations. Default: true. */
   readonly probes?: boolean
   /**
-   * Whether clients go on after the faults, at the rate of their workload. With `steady`, they do until the system has recovered; with
-   * `together`, they also send at the same moments. With all three values, a run in which an event of a check is overdue is repeated with
-   * clients that go on. Default: they stop after their first answer.
+   * Whether clients keep sending requests after the faults, at their workload's rate. With `steady`, they send until the system has recovered; with
+   * `together`, they also send simultaneously. With all three values, a run in which a liveness check misses its deadline is repeated with
+   * continued requests. Default: each client stops after its first successful response.
    */
   readonly load?: 'steady' | 'together' | 'if-needed'
-  /** Whether this is the smoke test of a campaign of programs. It judges only whether they start and answer; see `smokeTest`. Default: false. */
+  /** Whether this is the smoke test of hosted programs, which checks only that they start and respond; see `smokeTest`. Default: false. */
   readonly smoke?: boolean
   /** The versions of installed programs that the nodes use, such as `{ db: 'PostgreSQL 15.18' }`. Default: the preferred ones. */
   readonly software?: Readonly<Record<string, string>>
   /**
-   * The defaults that programs get from Node, such as `{ highWaterMark: 16384 }`. A missing entry has the value of the releases that recorded none.
+   * The Node defaults that programs get, such as `{ highWaterMark: 16384 }`. A missing entry has the value used by the seedbed releases that did not record it.
    * Default: those of the running Node.
    */
   readonly nodeDefaults?: NodeDefaults
-  /** The checks that do not judge this run, because it violates them by accepted bugs before it shows another one. Default: none. */
+  /** The checks to disable, because accepted bugs violate them before the run reaches another bug. Default: none. */
   readonly ignoredChecks?: readonly string[]
   /** The date at which programs see the run begin. Default: that of the scenario, or `2030-01-01` if the scenario has a list. */
   readonly startDate?: string
@@ -85,12 +85,12 @@ export interface Plan {
 /** The parts of a plan that depend on what is installed, and not on the seed. */
 export type Installed = Pick<Plan, 'software' | 'nodeDefaults'>
 
-/** Says what is drawn while a run is in progress. Settings always are. @internal */
+/** Selects the faults to generate while a run is in progress. Settings are always generated then. @internal */
 export interface Live {
   readonly generator?: GeneratorName
-  /** The position of the nemesis, among the open ones, whose options limit the generator. */
+  /** The index in `openNemeses` of the nemesis whose options limit the generator. */
   readonly nemesis?: number
-  /** The links at which the generator aims. Default: those between servers. */
+  /** The links that the fault generator targets. Default: the links between servers. */
   readonly usage?: Usage
 }
 
@@ -99,7 +99,7 @@ export interface PlanFields extends Omit<Plan, 'operations'> {
   readonly operations: Plan['operations'] | PendingOperations
 }
 
-/** The largest number of operations that are generated before a run in any case. Their plan is plain data. */
+/** Up to this many operations are always generated before the run, so that the plan is plain data. */
 const MOST_EAGER_OPERATIONS = 10_000
 
 /** The operations of plans whose field `operations` is a getter. */
@@ -133,7 +133,7 @@ export function fieldsOf(plan: Plan): PlanFields {
 /**
  * Returns the operations of each of these clients, in order.
  *
- * @param servers - the servers that they may name. Default: these names have been checked
+ * @param servers - the servers that operations may name. Default: server names are not validated
  * @throws InputError if an operation has another client or server, or an invalid time
  */
 export function operationsByClient(
@@ -152,25 +152,28 @@ export function operationsByClient(
 }
 
 const whole = v.pipe(
-  v.number('a whole number'),
-  v.integer('a whole number from 0 on'),
-  v.minValue(0, 'a whole number from 0 on'),
+  v.number('an integer'),
+  v.integer('a non-negative integer'),
+  v.minValue(0, 'a non-negative integer'),
 )
 const ms = v.pipe(
-  v.number('a number of ms, 0 or more'),
-  v.finite('a number of ms, 0 or more'),
-  v.minValue(0, 'a number of ms, 0 or more'),
+  v.number('a non-negative number of milliseconds'),
+  v.finite('a non-negative number of milliseconds'),
+  v.minValue(0, 'a non-negative number of milliseconds'),
 )
 const window = v.pipe(
-  v.number('a number of ms above 0'),
-  v.finite('a number of ms above 0'),
-  v.gtValue(0, 'a number of ms above 0'),
+  v.number('a positive number of milliseconds'),
+  v.finite('a positive number of milliseconds'),
+  v.gtValue(0, 'a positive number of milliseconds'),
 )
 
 const operation = v.strictObject({
-  id: v.pipe(v.number('a whole number'), v.integer('a whole number')),
+  id: v.pipe(v.number('an integer'), v.integer('an integer')),
   client: v.string('the name of a client'),
-  at: v.pipe(v.number('a number of ms, 0 or more'), v.minValue(0, 'a number of ms, 0 or more')),
+  at: v.pipe(
+    v.number('a non-negative number of milliseconds'),
+    v.minValue(0, 'a non-negative number of milliseconds'),
+  ),
   input: v.optional(v.unknown()),
   server: v.optional(v.string('the name of a server')),
 })
@@ -198,10 +201,10 @@ const schedule = v.variant(
       kind: v.literal('pct'),
       window,
       depth: v.pipe(
-        v.number('a whole number from 1 to 100'),
-        v.integer('a whole number from 1 to 100'),
-        v.minValue(1, 'a whole number from 1 to 100'),
-        v.maxValue(100, 'a whole number from 1 to 100'),
+        v.number('an integer from 1 to 100'),
+        v.integer('an integer from 1 to 100'),
+        v.minValue(1, 'an integer from 1 to 100'),
+        v.maxValue(100, 'an integer from 1 to 100'),
       ),
       until: v.optional(window),
     }),
@@ -210,9 +213,9 @@ const schedule = v.variant(
   'a schedule of kind "pct" or "pos"',
 )
 
-/** Returns the schema of an optional whole number within limits. */
+/** Returns the schema of an optional integer within limits. */
 function amount(unit: string, least: number, most: number) {
-  const expected = `a whole number of ${unit} from ${least} to ${most}`
+  const expected = `an integer number of ${unit} from ${least} to ${most}`
   return v.optional(
     v.pipe(v.number(expected), v.integer(expected), v.minValue(least, expected), v.maxValue(most, expected)),
   )
@@ -223,37 +226,37 @@ const bytes = amount('bytes', 1, 2 ** 30)
 const nodeDefaults = v.strictObject({
   highWaterMark: bytes,
   http2HighWaterMark: bytes,
-  autoSelectFamilyAttemptTimeout: amount('ms', 10, 2 ** 31 - 1),
+  autoSelectFamilyAttemptTimeout: amount('milliseconds', 10, 2 ** 31 - 1),
   bufferPoolSize: bytes,
   storageModel: v.optional(v.picklist([1, 2], '1 or 2')),
 })
 
-/** The parts of a plan that contain single decisions, as plain data. */
+/** The schemas of the plan fields that control individual messages and random values. */
 const decisionSchemas = {
-  overrides: v.optional(v.array(override, 'a list of overrides')),
-  delays: v.optional(v.array(delay, 'a list of delays')),
-  losses: v.optional(v.array(loss, 'a list of lost messages')),
-  splits: v.optional(v.array(split, 'a list of split writes')),
+  overrides: v.optional(v.array(override, 'an array of overrides')),
+  delays: v.optional(v.array(delay, 'an array of delays')),
+  losses: v.optional(v.array(loss, 'an array of lost messages')),
+  splits: v.optional(v.array(split, 'an array of split writes')),
   schedule: v.optional(schedule),
   calm: v.optional(v.boolean('true or false')),
-  chanceOf: v.optional(v.pipe(whole, v.safeInteger('a whole number from 0 on'))),
+  chanceOf: v.optional(v.pipe(whole, v.safeInteger('a non-negative integer'))),
   nodeDefaults: v.optional(nodeDefaults),
 }
 
 /** A plan from a file. Its faults and clients are compared with the scenario later. */
 export const planSchema = v.strictObject({
-  faults: v.array(v.unknown(), 'a list of faults'),
-  operations: v.array(operation, 'a list of operations'),
+  faults: v.array(v.unknown(), 'an array of faults'),
+  operations: v.array(operation, 'an array of operations'),
   duration: v.optional(window),
   crowd: v.optional(whole),
   storyEnd: v.optional(whole),
-  furtherFaults: v.optional(v.array(v.unknown(), 'a list of faults')),
+  furtherFaults: v.optional(v.array(v.unknown(), 'an array of faults')),
   probes: v.optional(v.boolean('true or false')),
   load: v.optional(v.picklist(['steady', 'together', 'if-needed'], '"steady", "together" or "if-needed"')),
   smoke: v.optional(v.boolean('true or false')),
   software: v.optional(v.record(v.string(), v.string('the name and version of a program'))),
   startDate: v.optional(v.string('a date')),
-  ignoredChecks: v.optional(v.array(v.string('the name of a check'), 'a list of names')),
+  ignoredChecks: v.optional(v.array(v.string('the name of a check'), 'an array of names')),
   ...decisionSchemas,
 })
 
@@ -272,7 +275,7 @@ export const PARTS_OF_PLANS: Readonly<Record<string, string>> = {
 const schema = v.object(decisionSchemas)
 
 /**
- * Checks the single decisions of a plan: their numbers must be valid, and the links of delays must exist.
+ * Validates the plan fields that control individual messages and random values: numbers must be in range, and links must exist.
  *
  * @param nodes - all nodes of the run
  * @throws InputError naming the field, what was found, and what is allowed
@@ -295,7 +298,7 @@ export function validateDecisions(plan: Plan, nodes: readonly string[], field = 
     const where = `${within}${entry}.link`
     // A program may connect to itself.
     if (ends.length !== 2 || (ends[0] === ends[1] && !entry.startsWith('splits')))
-      throw new InputError(where, `${shown(link)} is not a link from one node to another, such as "n1>n2"`)
+      throw invalidValue(where, 'a link from one node to another, such as "n1>n2"', link)
     for (const id of ends)
       if (!nodes.includes(withoutTwin(id))) throw unknownWord(where, id, nodes, 'a node of this run')
   }
@@ -312,13 +315,12 @@ export function validateOperations(
   clients: readonly string[],
   field = 'operations',
 ): void {
-  if (!Array.isArray(operations as unknown))
-    throw new InputError(field, `${shown(operations)} is not a list of operations`)
+  if (!Array.isArray(operations as unknown)) throw invalidValue(field, 'an array of operations', operations)
   operations.forEach(({ client, at }, index) => {
     if (!clients.includes(client))
       throw unknownWord(`${field}[${index}].client`, client, clients, 'a client of this run')
     if (!(at >= 0 && at < Infinity)) {
-      throw new InputError(`${field}[${index}].at`, `found ${shown(at)}; expected a number of ms, 0 or more`)
+      throw invalidValue(`${field}[${index}].at`, 'a non-negative number of milliseconds', at)
     }
   })
 }
@@ -337,7 +339,7 @@ export function validateAskedServers(
 /**
  * Generates the plan of a seed for a scenario.
  *
- * @param evenly - whether the nemesis draws from all families with equal weights, if it can, instead of a profile for each run
+ * @param evenly - whether the nemesis weights all fault families equally, if it can, instead of choosing random weights for each run
  * @public
  */
 export function drawPlan(options: ScenarioOptions, seed: number, evenly = false): Plan {

@@ -26,7 +26,7 @@ const HIDES = Symbol.for('seedbed.hidesPrivateFields')
 
 const known = new WeakMap<object, readonly string[]>()
 
-/** Returns the private names that the class of a prototype and those that it extends use. The inspector is slow, so it reads no objects without any. */
+/** Returns the `#private` names used by a prototype's class and its superclasses. Objects without any skip the slow inspector. */
 function namesIn(prototype: object | null): readonly string[] {
   if (prototype === null) return []
   let names = known.get(prototype)
@@ -84,7 +84,7 @@ class Reader {
     })
   }
 
-  /** In the same thread, the inspector answers before `post` returns. */
+  /** Sends an inspector request. In the same thread, the response arrives before `post` returns. */
   private post(method: string, parameters: object): Answer {
     let answer: Answer | undefined
     this.session.post(method, parameters, (_error, found) => (answer = found))
@@ -104,7 +104,7 @@ function read(value: object, kind: Kind = 'privateProperties'): Entries {
   }
 }
 
-/** The number of times that one run asks the inspector. Each takes as long as about a hundred events. */
+/** The maximum number of inspector reads per run. Each takes as long as about a hundred events. */
 const MOST_READS = 1_000
 
 /** Returns a function that gives the private fields of an object, for one run. */
@@ -131,7 +131,7 @@ export function variablesOf(handler: object, env: unknown): Variables {
   const scopes = Array.from((found ?? []) as ArrayLike<{ description: string; object: Variables }>)
     .filter(({ description }) => /^(Closure|Block)/.test(description))
     .map(({ object }) => object)
-  // The scopes around the one with the environment belong to all processes.
+  // All processes share the scopes outside the scope that holds `env`.
   const last = scopes.findIndex((scope) => Object.values(scope).includes(env))
   return Object.assign({}, ...scopes.slice(0, Math.max(0, last) + 1).reverse()) as Variables
 }

@@ -1,3 +1,4 @@
+import { withCode } from '../../engine/input/index.js'
 import type { SimNode } from '../../engine/kernel/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import type { Plan } from './plan.js'
@@ -34,7 +35,7 @@ export function factsOfPrograms(
   }
 }
 
-/** Returns whether a run has used installed servers. If one has done what the seed has not decided, `doubted` replaces the findings, which would not replay. */
+/** Returns whether a run used real installed servers. If one behaved nondeterministically, `doubted` replaces the violations, which would not replay. */
 export function realServersOf(
   nodes: readonly SimNode[],
   { violations, ofStory }: Monitors,
@@ -44,7 +45,8 @@ export function realServersOf(
 } {
   const all = nodes.flatMap(({ belongings }) => [...belongings.values()])
   const inaccuracies = all.flatMap((one) => one.$inaccuracy ?? [])
-  for (const warning of [...inaccuracies, ...all.flatMap((one) => one.$warning ?? [])])
+  const replayWarnings = inaccuracies.map((text) => withCode('persist-cannot-replay', text))
+  for (const warning of [...replayWarnings, ...all.flatMap((one) => one.$warning ?? [])])
     ofStory.doubts.add(warning)
   const [reason] = [
     ...all.flatMap((one) => one.doubt?.() ?? []),
@@ -56,5 +58,5 @@ export function realServersOf(
   return { hasRealServers, ...(reason !== undefined && { doubted: { violations: [], undecided: [reason] } }) }
 }
 
-/** A hosted program has no handlers that its author knows, so only the node is named. */
+/** Names the source of an error. For a hosted program, it names only the node, because the author wrote no handlers. */
 export const whoThrows = ({ id, lastEnv }: SimNode): string => (lastEnv?.host ? id : `a handler of ${id}`)

@@ -1,12 +1,12 @@
-/** Counts operations by their kinds, because one kind that never succeeds hardly changes the share of all. */
+/** Counts operations by kind, because one kind that never succeeds hardly changes the overall success rate. */
 import type { Operation } from '../../checks/history/index.js'
 import { LONGEST_WORD, NAMING_FIELDS } from '../../engine/kernel/label.js'
 
-/** For each kind, such as `get`, the number of operations that have ended as `ok`, and that of all. */
+/** For each operation kind, such as `get`, the successful count and the total count. */
 export type RequestKinds = Readonly<Record<string, readonly [ok: number, all: number]>>
 
 const FIELDS = ['f', ...NAMING_FIELDS]
-/** A field with more values is data, and names no kind. */
+/** A request field with more distinct values than this is treated as data, not as an operation kind. */
 const MOST_KINDS = 20
 
 function kindOf(input: unknown): string | undefined {
@@ -17,7 +17,7 @@ function kindOf(input: unknown): string | undefined {
   return undefined
 }
 
-/** Returns undefined if the operations name no kinds. */
+/** Counts a history's operations by kind; undefined if no input has a field that names a kind. */
 export function requestKindsOf(history: readonly Operation[]): RequestKinds | undefined {
   const kinds = new Map<string, [number, number]>()
   for (const { input, outcome } of history) {

@@ -34,13 +34,13 @@ export interface RunResult {
   readonly virtualMs: number
   /** The date at which programs saw the run begin, if the scenario sets it. */
   readonly startDate?: string
-  /** Long timers of programs by node and place, and whether they have fired; absent if there were none. */
+  /** Whether each long timer of a hosted program has fired, by node and source location; absent if there were none. */
   readonly longTimers?: Readonly<Record<string, boolean>>
   /** The time zones of programs, by node, if the run has a start date. Default: UTC. */
   readonly timeZones?: Readonly<Record<string, string>>
   /** The number of modules that programs loaded, counted at each start. It estimates the cost of the run. @internal */
   readonly loadedModules?: number
-  /** The answers by route and status, and the servers that no request reached; absent if no server is a program. */
+  /** The HTTP responses by route and status, and the servers that no request reached; absent if no server is a program. */
   readonly traffic?: Traffic
   /** Data that the code which hosts programs has collected during the run. The core passes it on unread. @internal */
   readonly observed?: unknown
@@ -48,24 +48,24 @@ export interface RunResult {
   readonly discarded?: true
   /** The checks that had nothing to check, if the run is undecided only for that reason. @internal */
   readonly vacuousChecks?: readonly string[]
-  /** Sentences about the calls of a story that have matched no message or timer. @internal */
+  /** Messages about story calls that matched no message or timer. @internal */
   readonly idleRules?: readonly string[]
-  /** Sentences about possible mistakes in checks, such as a text that may be a name or a sentence. @internal */
+  /** Warnings about possible mistakes in checks, such as a returned string that could be a name or an error message. @internal */
   readonly doubts?: readonly string[]
-  /** Sentences about the checks that have had nothing to judge. @internal */
+  /** Warnings about checks that had nothing to evaluate. @internal */
   readonly idleChecks?: readonly string[]
-  /** Whether an assertion of its story has failed after a further fault. That is no violation. @internal */
+  /** Whether a story assertion failed after an additional fault, which does not count as a violation. @internal */
   readonly failedAssertion?: true
-  /** The further faults with which its story has passed. @internal */
+  /** Counts of the additional faults with which the story passed. @internal */
   readonly tried?: Tally
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */
   readonly outsideModel: readonly FaultKind[]
   /** The names of the `sometimes` states that were reached. */
   readonly reached: readonly string[]
-  /** The states that were written for other processes than those of this run. A campaign need not reach these. */
+  /** The `sometimes` states that were written for a different implementation. A campaign need not reach them. */
   readonly optionalStates?: readonly string[]
-  /** The conformance rules that did not judge this run, because they were written for other processes; absent if there are none. */
+  /** The conformance rules that were skipped because they were written for a different implementation; absent if there are none. */
   readonly skippedRules?: readonly string[]
   readonly history: readonly Operation[]
   /** Errors of service methods that their callers received as failures, by the line that threw them; absent if there were none. */
@@ -74,8 +74,8 @@ export interface RunResult {
   readonly silenced?: true
   readonly plan: Plan
   /**
-   * The parts of the plan that had no effect; absent if there are none. The message of a delay or loss was not sent before the faults ended,
-   * and the number of an override was not drawn.
+   * The plan entries that had no effect; absent if there are none. These are delays and losses whose message was not sent before the faults ended,
+   * and overrides whose random value was never drawn.
    */
   readonly unused?: Pick<Plan, 'delays' | 'losses' | 'overrides'>
   /** All events of the run, if requested. */
@@ -86,11 +86,11 @@ export interface RunResult {
   readonly strategy?: string
   /** Hashes of the coverage, if requested: sequences of kinds of events, and abstract states. */
   readonly coverage?: readonly number[]
-  /** Hashes of the situations that processes were in, for a sample of the seeds. @internal */
+  /** Hashes of the abstract states that processes reached. Only a sample of the seeds records them. @internal */
   readonly situations?: readonly number[]
-  /** The decisions about each sent message, if requested. */
+  /** The latency and additional delay of each sent message, if requested. */
   readonly decisions?: MessageDecisions
-  /** The split writes that the seed has decided, if `decisions` are requested. @internal */
+  /** The TCP writes that the seed has split, if `decisions` are requested. @internal */
   readonly splits?: Plan['splits']
 }
 
@@ -98,15 +98,15 @@ export interface RunResult {
 export interface SmokeResult {
   /** `skipped` if the scenario has `smokeTest({ skip: true })`. */
   readonly verdict: 'pass' | 'fail' | 'undecided' | 'skipped'
-  /** The reason why it did not pass, in several lines, with the last output of programs. */
+  /** The reason why the smoke test did not pass, in several lines, with the programs' last output. */
   readonly message?: string
   /** Whether the programs do so little that no seed was run. */
   readonly endsCampaign: boolean
-  /** Sentences about parts of the system that the campaign tests little or not at all. */
+  /** Warnings about parts of the system that the campaign tests little or not at all. */
   readonly warnings: readonly string[]
-  /** The servers that have answered only before the first request of a client. @internal */
+  /** The servers that responded only before the first client request. @internal */
   readonly usedOnlyAtStart?: readonly string[]
-  /** Whether it has failed because a program does not start. @internal */
+  /** Whether the smoke test failed because a program does not start. @internal */
   readonly failsAtStart?: boolean
   readonly traffic?: Traffic
   /** The run with its last events, if it did not pass. `failureOf` makes its failure file. */
@@ -136,7 +136,7 @@ export interface RunSummary {
   readonly optionalStates?: readonly string[]
   /** As in `RunResult`. */
   readonly skippedRules?: readonly string[]
-  /** As in `RunResult`. From seed 100 on, a protocol's run that passes has it only if the seed is a multiple of seven. */
+  /** As in `RunResult`. From seed 100 on, a passing run without hosted programs has this field only if the seed is a multiple of seven. */
   readonly thrown?: readonly ThrownError[]
   readonly silenced?: true
   /** The installed programs that nodes used, such as `{ db: 'PostgreSQL 15.18' }`. */
@@ -243,7 +243,7 @@ export interface ThrownError {
   readonly times: number
 }
 
-/** The largest number of lines that are counted separately. */
+/** The maximum number of source lines whose errors are counted separately. */
 const MOST = 100
 
 /** Counts errors by the line that threw them. */
@@ -263,7 +263,7 @@ export class ThrownErrors {
     this.byFrame.set(frame, { error: errorText(error), ...(place !== undefined && { place }), times: 1 })
   }
 
-  /** Formats one stack for each position in the code. Servers may refuse thousands of requests, and test runners apply source maps to each stack. */
+  /** Returns an error's innermost frame, cached by code position. Servers may reject thousands of requests, and test runners apply source maps to each stack. */
   private frameOf(error: unknown): string {
     const position = positionOf(error)
     if (position === undefined) return innermostFrame(error)

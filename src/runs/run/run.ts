@@ -13,7 +13,7 @@ import { usageOf } from './usage-run.js'
 import { serversTalk } from '../../engine/faults/usage.js'
 import { isBuiltInNemesis } from '../../engine/faults/nemesis.js'
 import { validateDrawnFaults } from '../../engine/faults/validate.js'
-import { InputError, shown } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 import { anything, checkedOptions, CODE, flag, record, type Rule, checkSeed } from './check-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import {
@@ -30,7 +30,7 @@ import { hostingOf } from './hosting.js'
 
 /** Options of `run`. @public */
 export interface RunOptions<G = Parameters> {
-  /** An integer from 0 on, which determines the whole run. */
+  /** A non-negative integer that determines the whole run. */
   readonly seed: number
   /** Parameters of the scenario that replace the defaults. */
   readonly parameters?: G
@@ -70,7 +70,7 @@ export interface RunOptions<G = Parameters> {
 function times(found: unknown): unknown {
   const isTime = (at: unknown): boolean => typeof at === 'number' && at >= 0
   if (found === undefined || (Array.isArray(found) && found.length > 0 && found.every(isTime))) return found
-  throw new InputError('run.traceAround', `${shown(found)} is not a list of one or more times from 0 ms on`)
+  throw invalidValue('run.traceAround', 'a non-empty array of non-negative times in milliseconds', found)
 }
 
 export const OPTIONS_OF_RUNS: Record<keyof RunOptions, Rule> = {
@@ -121,8 +121,8 @@ export async function run(scenario: Scenario, options: RunOptions): Promise<RunR
 }
 
 /**
- * Prepares many runs of a scenario. The returned function runs one seed. Call it with ascending seeds: then seeds that learn from others do
- * not run those again.
+ * Prepares many runs of a scenario. The returned function runs one seed. Call it with ascending seeds, so that coverage-guided seeds can reuse
+ * the earlier runs that they depend on.
  *
  * @throws InputError for an unknown or invalid option
  *
@@ -179,12 +179,12 @@ export function seedPlanner(
   return (seed) => runner.plan(seed)
 }
 
-/** The number of remembered runs: more than any strategy needs at once. */
+/** The number of cached runs for coverage guidance: more than any strategy needs at once. */
 const REMEMBERED = 64
 
 /**
- * Runs seeds of one subject with one strategy. It remembers the coverage of earlier runs for seeds that learn from them. This changes only
- * the speed, not the results.
+ * Runs seeds of one configured scenario with one strategy. It caches the coverage of earlier runs for coverage-guided seeds. The cache affects only
+ * speed, not results.
  */
 export class Runner {
   private readonly lessons = new Map<number, Lesson>()
@@ -195,16 +195,16 @@ export class Runner {
   private usage: Trial | undefined
 
   constructor(
-    /** Creates the subject anew for each run, so that no run can affect another. */
+    /** Creates a fresh scenario instance for each run, so that no run can affect another. */
     private readonly subject: () => Subject,
     private readonly given: Strategy,
-    /** Whether later seeds will learn from others. */
+    /** Whether to cache coverage for later coverage-guided seeds. */
     private readonly remembers: boolean,
-    /** The parts from which plans are drawn. Default: those of the subject, which trial runs use in any case. */
+    /** The scenario options from which plans are generated. Default: the options of `subject`, which trial runs always use. */
     private readonly drawsFrom?: ScenarioOptions,
   ) {}
 
-  /** Programs and their packages read stack traces. */
+  /** Whether the scenario hosts programs. Their runs need stack traces, because programs and their packages read them. */
   private get hostsPrograms(): boolean {
     return (this.isIsolated ??= hostingOf(this.subject().parts).isIsolated)
   }
@@ -219,7 +219,7 @@ export class Runner {
   async run(seed: number, options: SimulateOptions): Promise<RunResult> {
     const lessons = await this.lessonsFor(seed)
     const teaches = this.remembers && lessons.length === 0 && this.teaches(seed)
-    // Recording situations takes time, so two seeds of ten are a sample.
+    // Recording abstract states takes time, so only two seeds in ten do it.
     const situations = seed % 10 === 3 || seed % 10 === 6
     const all = Object.assign({}, options, { situations, confirms: true }, teaches && { coverage: true })
     const quick =

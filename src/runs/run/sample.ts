@@ -3,6 +3,6 @@ export const FIRST_SAMPLED = 100
 
 /**
  * Returns whether a campaign first runs a seed without stack traces. If that run does not pass, it is repeated with them. The other seeds are
- * the sample in which the errors of `serve` are counted. Seven is a prime, so that all strategies are in it.
+ * the sample in which the errors of `serve` are counted. The interval of seven is prime, so that the sample includes all strategies.
  */
 export const lacksStacks = (seed: number): boolean => seed >= FIRST_SAMPLED && seed % 7 !== 0

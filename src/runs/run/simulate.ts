@@ -1,5 +1,5 @@
 import type { Violation } from '../../checks/check/index.js'
-import { InputError, shown } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 import { lightWatchWorks } from '../../engine/kernel/guard/index.js'
 import type { Watch } from '../../engine/kernel/index.js'
 import type { Scenario, ScenarioOptions } from '../scenario/index.js'
@@ -20,18 +20,18 @@ import { clusterOf, type GlobalsUse } from '../../engine/kernel/member-state.js'
 export interface SimulateOptions extends SimulationOptions {
   /** Whether to check that only the seed decides what happens. Default: true. */
   readonly guard?: boolean
-  /** Whether to begin with a close watch. A light one may repeat the run, which then sees what the first has left. */
+  /** Whether the determinism guard starts in `close` mode. In `light` mode it may repeat the run, and the repetition sees state left by the first run. */
   readonly watchesClosely?: boolean
   /** Whether a failure with real servers counts only if it occurs again. */
   readonly confirms?: boolean
-  /** Set for a baseline, which has no baselines itself. */
+  /** Transforms the scenario options of a baseline run. Such a run has no baselines of its own. */
   readonly adapt?: Adapt
 }
 
-/** Scenarios that a light watch suspects without reason, for example because their handlers use the host's `process.nextTick`. */
+/** Scenarios for which the determinism guard's `light` mode gives false alarms, for example because handlers use the real `process.nextTick`. */
 const needsCloseWatch = new WeakSet<Scenario>()
 
-/** For each scenario whose members have loaded modules, whether these have ever changed a global or a built-in object. */
+/** For each scenario whose cluster members load modules, whether those modules have ever changed a global or a built-in object. */
 const changesGlobals = new WeakMap<Scenario, boolean>()
 
 /**
@@ -66,7 +66,7 @@ async function runIsolatingOnDemand(
   return skipsIsolation && hasChanges ? outcomeOf(subjectOf(scenario, subject), plan, seed, options) : outcome
 }
 
-/** Runs a plan with one kind of load. Most runs consist of step 3 alone. */
+/** Runs a plan with one load configuration. Most runs need only step 3 below. */
 async function outcomeOf(
   subject: Subject,
   plan: Plan,
@@ -85,7 +85,7 @@ async function outcomeOf(
     simulate(subjectOf(scenario, subject), other, seed, { guard, quiet: true, adapt, placesOfCalls: false })
   const adapt = options.adapt ?? (await withBaselines(subject, plan, baseline))
 
-  // 3. The run itself. It gets a light watch if possible, because a close watch records the origin of each promise, which takes a quarter more time.
+  // 3. The run itself. The determinism guard uses `light` mode if possible: `close` mode records each promise's origin, which takes 25 % more time.
   let watch = firstWatchOf(subject, options)
   const placesOfCalls = options.placesOfCalls ?? (onStep !== undefined || hosting.isCostly)
   const simulation = (of: Subject, changes?: SimulationOptions): Simulation => {
@@ -106,14 +106,14 @@ async function outcomeOf(
     return undefined
   })
 
-  // 4. A close watch, if the light one suspects that more than the seed decides. Only a close watch can name the cause.
+  // 4. A rerun in `close` mode, if `light` mode suspects nondeterminism. Only `close` mode can name the cause.
   if (outcome === undefined || first.guard.suspected) {
     watch = 'close'
     const second = again()
     const light = outcome
     outcome = await second.run()
     if (!second.guard.hasStrayError && !outcome.violations.some(explainsSuspicion)) {
-      // 5. A comparison, if it finds no cause. Only a close watch waits for ticks, so a run with ticks is compared with another close one.
+      // 5. A digest comparison, if no cause was found. Only `close` mode waits for ticks, so a run with ticks is compared with another `close` run.
       const other = second.guard.hasDeferred && light?.digest !== outcome.digest ? await again().run() : light
       if (other?.digest !== outcome.digest) return unrepeatable(outcome)
       needsCloseWatch.add(scenario)
@@ -139,7 +139,7 @@ async function outcomeOf(
   return outcome
 }
 
-/** A debugger must not stop in a run that is repeated, so `onStep` gets a close watch at once. Programs start resources that a light watch always suspects. */
+/** Returns the determinism guard's initial mode. `onStep` needs `close`, because a debugger must not stop in a run that is repeated. So do programs, whose resources always alarm `light` mode. */
 function firstWatchOf(
   { scenario, parts }: Subject,
   { guard, onStep, watchesClosely }: SimulateOptions,
@@ -159,7 +159,7 @@ const hasNoPlace = ({ check, place }: Violation): boolean =>
 const isDoubted = ({ hasRealServers, violations }: Outcome): boolean =>
   hasRealServers === true && violations.some(({ check }) => check !== 'determinism')
 
-/** Reports that the second run of a seed differs, because something from the first run no longer exists. */
+/** Adds a `determinism` violation for a seed whose second run differed from its first. */
 function unrepeatable(outcome: Outcome): Outcome {
   const message =
     'two runs of this seed differed: a handler has left state that outlives its run, such as a variable of a module; --verify (verifyRun of seedbed/search) shows the first event that differs'
@@ -172,11 +172,11 @@ function unconfirmed(outcome: Outcome): Outcome {
   return { ...outcome, verdict: 'undecided', violations: [], undecided: [reason] }
 }
 
-/** The time by which the plan of a long incident may be longer than its scenario, ms. */
+/** The maximum time by which a plan with a long incident may exceed the scenario's duration, ms. */
 const MOST_ADDED = 2 * 3_600_000
 
 /**
- * Returns the parts of a scenario with the duration of a plan.
+ * Returns the scenario options with the plan's duration.
  *
  * @throws InputError if the duration of the plan is 0, or too long
  */
@@ -189,8 +189,6 @@ export function withDurationOf(
   const added = hostingOf(parts).hasLongIncidents ? MOST_ADDED : 0
   const own = Math.max(parts.duration, (furtherFaults && parts.story?.replaced?.duration) ?? 0)
   if (typeof duration === 'number' && duration > 0 && duration <= own + added) return { ...parts, duration }
-  throw new InputError(
-    field,
-    `found ${shown(duration)}; expected a number of ms above 0, at most ${added > 0 ? 'two hours more than ' : ''}the scenario's ${own}`,
-  )
+  const limit = `${added > 0 ? 'two hours more than ' : ''}the scenario's ${own}`
+  throw invalidValue(field, `a positive number of milliseconds, at most ${limit}`, duration)
 }

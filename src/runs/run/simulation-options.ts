@@ -15,9 +15,9 @@ export type OnStep = (event: TraceEvent, process: object | null) => void
 /** The data to keep in addition to the verdict, and whether faults may exceed the fault model. `RunOptions` describes the public fields. */
 export interface SimulationOptions {
   readonly trace?: boolean
-  /** Whether to keep a trace of the events alone, which costs far less. */
+  /** Whether to record only the events, which costs far less than a full trace. */
   readonly events?: boolean
-  /** Needs a trace. The run is then never repeated to explain it. */
+  /** Called before each event, and requires a trace. With this callback, the run is never repeated for diagnostics. */
   readonly onStep?: OnStep | undefined
   readonly traceAround?: readonly number[]
   readonly states?: StateWindow
@@ -34,13 +34,13 @@ export interface SimulationOptions {
   readonly seals?: boolean
   /** Replaces `validateFaults`, for faults that need less than a full validation. */
   readonly readFaults?: (faults: readonly Fault[], bounds: PlanBounds) => readonly Fault[]
-  /** A word of the hosting for what it should observe in its programs. */
+  /** A keyword that tells the hosting plug-in what to observe in its programs. */
   readonly observes?: string
   readonly steering?: Steering
-  /** The requests with which clients go on after the faults. */
+  /** The requests that clients keep sending after the faults. */
   readonly load?: LoadOrder | undefined
   readonly globalsUse?: GlobalsUse
-  /** The names of checks to leave out. The fair phase keeps its length. */
+  /** The names of checks to skip. The recovery phase keeps its length. */
   readonly ignoredChecks?: readonly string[]
   /** Called before the run, and before each repetition. */
   readonly observe?: (site: RunSite, trace: Trace | null) => void

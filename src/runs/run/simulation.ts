@@ -54,7 +54,7 @@ import type { Outcome } from './outcome.js'
 import { createOrchestrator, type Orchestrator } from './orchestrator.js'
 import { skipsOf, WarmUp } from './warm-up.js'
 
-/** One run of a scenario: creates a world from a plan and a seed, runs it to its end, and judges it. */
+/** One run of a scenario: creates the simulated world from a plan and a seed, runs it to the end, and evaluates the checks. */
 export class Simulation implements WorldListener {
   private readonly streams: RandomStreams
   private readonly recorder: Recorder
@@ -205,7 +205,7 @@ export class Simulation implements WorldListener {
     this.world.end()
     const { reached, unusable, errorStack } = this.monitors
     if (this.recorder.trace !== null) this.recorder.trace.processes.errorStack = errorStack
-    // A forbidden call explains why a member has not started.
+    // A determinism violation takes precedence, because it explains why a cluster member did not start.
     const isExplained = !hasRealServers && this.monitors.violations[0]?.check === 'determinism'
     const { violations, undecided } = isExplained ? this.monitors : (doubted ?? this.monitors)
     const optionalStates = [...this.monitors.optionalStates, ...this.layout.optionalStates()]
@@ -339,7 +339,7 @@ export class Simulation implements WorldListener {
     this.waits?.set(arrival, { turn, refused })
   }
 
-  /** Reports only the first occurrence, because it may cause the later ones. */
+  /** Reports nondeterminism. Only the first occurrence counts, because it may cause the later ones. */
   nondeterministic(node: NodeId | undefined, sentence: string): void {
     if (this.monitors.violations.some(({ check }) => check === 'determinism')) return
     this.monitors.violated('determinism', sentence, node === undefined ? node : this.world.nodeNamed(node))
@@ -358,7 +358,7 @@ export class Simulation implements WorldListener {
     this.programs?.looked(node, recorder.trace!, recorder.events)
   }
 
-  /** The waits of the trace. An excerpt has none, so that its memory does not depend on the length of the run. */
+  /** The trace's record of queued requests. A partial trace has none, so that its memory use does not grow with the run. */
   private get waits(): Trace['waits'] | undefined {
     return this.options.traceAround === undefined ? this.recorder.trace?.waits : undefined
   }

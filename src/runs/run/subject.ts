@@ -8,7 +8,7 @@ import {
   type ScenarioOptions,
 } from '../scenario/index.js'
 
-/** The subject of a run: a scenario with its parameters, its parts, and perhaps a mutant. */
+/** The system under test: a scenario with its parameters, its resolved options (`parts`), and an optional mutant. */
 export interface Subject {
   readonly scenario: Scenario
   readonly parameters: Parameters
@@ -16,7 +16,7 @@ export interface Subject {
   readonly parts: ScenarioOptions
 }
 
-/** Creates the subject of a run. @throws InputError for an invalid parameter, or a mutant of another protocol */
+/** Applies parameters and a mutant to a scenario. @throws InputError for an invalid parameter, or a mutant of another protocol */
 export function subjectOf(
   scenario: Scenario,
   options: { readonly parameters?: Parameters; readonly mutant?: Mutant },

@@ -1,6 +1,6 @@
 import type { Operation } from '../../checks/history/index.js'
 
-/** The numbers of the operations that have ended in a span of time. */
+/** The successful and total counts of the operations that ended in a time range. */
 export interface Span {
   readonly from: number
   readonly until: number

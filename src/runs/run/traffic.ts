@@ -1,22 +1,22 @@
-/** The counts of HTTP answers in the results of runs, and their sums in campaigns. */
+/** Counts HTTP responses per run, and sums them per campaign. */
 
-/** The answers of one server to the HTTP requests of one route. @public */
+/** One server's HTTP responses for one route. @public */
 export interface RouteAnswers {
   readonly server: string
   /** The method and the path without its query. Parts of the path that contain a digit are replaced: `GET /v1/orders/:id`. */
   readonly route: string
   /** Whether clients or other servers sent the requests. */
   readonly from: 'clients' | 'servers'
-  /** The number of answers by status. `none` counts the requests without an answer. */
+  /** The number of responses by status. `none` counts the requests without a response. */
   readonly statuses: Readonly<Record<string, number>>
 }
 
-/** The requests and answers of a run or a campaign of programs. @public */
+/** The HTTP requests and responses of hosted programs in a run or a campaign. @public */
 export interface Traffic {
   readonly answers: readonly RouteAnswers[]
   /**
-   * The bodies of HTTP/1 answers with a status from 500 on, the most frequent first: at most 50, each of at most 200 characters. `*` stands for a word
-   * with a digit that differs between the answers. Absent if there are none.
+   * The bodies of HTTP/1 responses with status 500 or above, the most frequent first: at most 50, each of at most 200 characters. `*` stands for a word
+   * with a digit that differs between the responses. Absent if there are none.
    */
   readonly reasons?: readonly {
     readonly server: string
@@ -26,17 +26,17 @@ export interface Traffic {
   }[]
   /** The servers that no request reached. A program without a port is listed if it never connected to another node. */
   readonly unreached: readonly string[]
-  /** The number of runs in which the last answer of every client was a status from 500 on, and the client accepted it. Absent if 0. */
+  /** The number of runs in which every client's last response had status 500 or above, and the client accepted it. Absent if 0. */
   readonly endedInErrors?: number
 }
 
 /** The largest number of routes of one server that are counted separately. */
 const MOST_ROUTES = 25
 
-/** The route under which all further routes of a server are counted. */
+/** The name under which a server's routes beyond the limit are counted. */
 export const OTHER_ROUTES = 'other routes'
 
-/** Counts answers by server, route and status. */
+/** Counts HTTP responses by server, route and status. */
 export class AnswerCounts {
   private readonly bySource = new Map<string, Map<string, RouteAnswers>>()
 
@@ -73,7 +73,7 @@ export function addTraffic(sum: Traffic | undefined, more: Traffic): Traffic {
   }
 }
 
-/** The answers of one server with one status from 500 on, and one body. */
+/** The count of one server's error responses (status 500 or above) with the same status and body. */
 export interface Reason {
   readonly server: string
   readonly status: number
@@ -81,7 +81,7 @@ export interface Reason {
   readonly times: number
 }
 
-/** The largest number of reasons that a run counts, and of the most frequent ones that a result keeps. */
+/** The maximum number of distinct error bodies that a run counts, and that a result keeps (the most frequent). */
 const COUNTED = 1000
 const KEPT = 50
 
@@ -108,7 +108,7 @@ export class ReasonCounts {
     this.byKey.set(key, { ...known, body: merged.join(''), times: known.times + reason.times })
   }
 
-  /** Returns the field of a `Traffic`. */
+  /** Returns the `reasons` field of a `Traffic`. */
   field(): { readonly reasons?: readonly Reason[] } {
     const reasons = [...this.byKey.keys()].sort().map((key) => this.byKey.get(key)!)
     return reasons.length === 0 ? {} : { reasons: reasons.sort((a, b) => b.times - a.times).slice(0, KEPT) }

@@ -1,4 +1,4 @@
-/** The facts that a trial run shows about a scenario, such as which of its requests read. That only selects requests, and never decides a verdict. */
+/** Properties of a scenario inferred from a trial run, such as which requests are reads. They guide request selection, and never affect a verdict. */
 import type { Operation } from '../../checks/history/index.js'
 import type { Usage } from '../../engine/faults/usage.js'
 import { isObject } from '../../engine/input/index.js'
@@ -7,17 +7,17 @@ import type { PlannedOperation } from './pending-operations.js'
 
 /** The facts about the requests of a workload. @internal */
 export interface RequestKinds {
-  /** The kind of the requests that read; absent if all requests are alike, or none gets different answers. */
+  /** The kind of the read requests; absent if all requests have one kind, or no kind gets varying responses. */
   readonly read?: string
-  /** Whether each kind may come first, and may follow each kind. Only then may a client skip a request: `cancel` may need its `order`. */
+  /** Whether request kinds may occur in any order. Only then may a client skip a request: `cancel` may need its `order`. */
   readonly areIndependent: boolean
 }
 
-/** Says that the operations of a plan from some time on are only a supply of requests. @internal */
+/** Marks a plan's operations from time `from` on as a pool of requests, whose send times are chosen during the run. @internal */
 export interface Supply extends RequestKinds {
   /** ms */
   readonly from: number
-  /** The time after which servers give up on each other, and the usual time from a message until its answer, ms. */
+  /** The time after which servers consider each other failed, and the typical round-trip time, ms. */
   readonly timeout: number
   readonly roundTrip: number
   /** Whether clients send nothing but probes. Default: the seed decides. */
@@ -39,7 +39,7 @@ export function kindOfRequest(input: unknown): string {
   return `${name} ${Object.keys(input).join()}`
 }
 
-/** Returns the numbers, texts and other single values in a request. */
+/** Returns all primitive values in a request. */
 export function valuesIn(input: unknown, values: unknown[] = []): unknown[] {
   if (typeof input !== 'object' || input === null) values.push(input)
   else for (const part of Object.values(input)) valuesIn(part, values)
@@ -58,7 +58,7 @@ export function requestKindsOf(
   return { ...(read !== undefined && { read }), areIndependent: followEachOther(samples) }
 }
 
-/** A read gets different answers, and has no value to write. So it is the smallest of the requests whose answers differ. */
+/** Guesses which request kind is the read: the smallest one whose responses vary, because a read carries no value to write. */
 function readIn(history: readonly Operation[]): string | undefined {
   const kinds = new Map<string, { size: number; answers: Set<string> }>()
   for (const { input, outcome, output } of history) {

@@ -1,7 +1,8 @@
-/** Decides how the clients of a plan go on after the faults, and compares their successes with those of a run without faults. */
+/** Chooses the client load after the faults, and compares its success rate with that of a run without faults. */
 import type { Violation } from '../../checks/check/index.js'
 import { showValue } from '../../checks/check/values.js'
 import type { Operation } from '../../checks/history/index.js'
+import { withCode } from '../../engine/input/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 import { furtherRequestsOf } from '../scenario/workload.js'
 import { hostingOf } from './hosting.js'
@@ -16,23 +17,27 @@ import { describeSuccesses } from './successes-over-time.js'
 
 type Run = (subject: Subject, plan: Plan, seed: number, options: SimulationOptions) => Promise<Outcome>
 
-/** The number of requests that are judged, and the fewest of one kind from which a difference counts. */
+/** The number of requests that are evaluated, and the minimum per request kind for a difference to count. */
 const JUDGED = 64
 const FEWEST = 12
 
-/** The first seed that may have a steady load. Lower ones keep the runs of earlier releases, which tests often name. */
+/** The first seed that may have a steady load. Lower seeds give the same runs as in earlier releases, because tests often name them. */
 const FIRST_SEED = 20
 
-/** The part of the share without faults below which the system has not recovered. */
+/** The system has not recovered if its success rate is below this fraction of the fault-free rate. */
 const FAR = 0.75
 
-const NOT_CHECKED_UNDER_LOAD =
-  'recovers was not checked under load in some runs: the workload has no more requests, or the added requests exceeded a limit'
+const NOT_CHECKED_UNDER_LOAD = withCode(
+  'load-unavailable',
+  'recovers was not checked under load in some runs: the workload has no more requests, or the added requests exceeded a limit',
+)
 
-const EXHAUSTED_BY_LOAD =
-  'recovers was not checked under load in some runs: the added requests also fail without faults, as they do when a stock is used up'
+const EXHAUSTED_BY_LOAD = withCode(
+  'load-exhausts-system',
+  'recovers was not checked under load in some runs: the added requests also fail without faults, as they do when a stock is used up',
+)
 
-/** Returns whether the clients of a scenario can make further requests. Those of programs, of stories and of other workloads cannot. */
+/** Returns whether the workload can generate additional requests. This is false for hosted programs, stories, and workloads without that support. */
 const canGoOn = (parts: ScenarioOptions): boolean =>
   parts.clients !== undefined &&
   furtherRequestsOf(parts.clients.workload) !== undefined &&
@@ -47,7 +52,7 @@ const limitOf = ({ checks }: ScenarioOptions): number | undefined =>
 export const leastLoad = (parts: ScenarioOptions): Plan['load'] =>
   canGoOn(parts) && parts.checks.some(({ mayNeedLoad }) => mayNeedLoad) ? 'if-needed' : undefined
 
-/** Returns the field `load` of a seed. About a quarter of the seeds have a steady load, but none from which other seeds learn. */
+/** Returns `plan.load` for a seed. About a quarter of the seeds have a steady load, but none whose coverage guides other seeds. */
 export function loadOfSeed(parts: ScenarioOptions, seed: number): Plan['load'] {
   const turn = seed + Math.floor(seed / 20)
   const hasTurn = seed >= FIRST_SEED && seed % 10 >= 3 && turn % 3 === 0
@@ -86,7 +91,7 @@ export async function withLoad(
     ? retryOverdueChecks(attempt, parts, orderOf(parts, plan, 'during'))
     : attempt({}))
   const outcome = loaded === undefined ? plain : combine(plain, loaded)
-  // Code that observes or steers a simulation keeps the last one, which must be the one that is returned.
+  // `observe` and `steering` keep the data of the last simulation, so the returned simulation must run last.
   if ((options.observe ?? options.steering) && attempts.at(-1)!.digest !== outcome.digest)
     await attempt(attempts.find(({ digest }) => digest === outcome.digest)!.variation)
   return outcome
@@ -140,7 +145,7 @@ function runWithoutFaults({ run, subject, plan, seed, order }: LoadedRun): Promi
   return run(unchecked, plan, seed, { quiet: true, outsideModel: true, load: order }).catch(() => undefined)
 }
 
-/** Returns a function that gives the usual successes of a subject: those of seed 0 without faults. They tell when a load may end. */
+/** Returns a memoised function that measures a scenario's normal success rate, with seed 0 and no faults. A load may end when it nears that rate. */
 const goalsOf = () =>
   onceForSubject(async ({ order, run, ...subject }: Subject & { order: LoadOrder; run: Run }) => {
     const plan = withoutFaults(drawPlan(subject.parts, 0), {})
@@ -175,7 +180,7 @@ function withoutFaults(plan: Plan, { added = [], sent }: Pick<Outcome, 'added' |
   })
 }
 
-/** Adds to an outcome the judgement of its load, in which the system has not reached the usual successes. */
+/** Compares a load that missed the normal success rate with a fault-free run, and adds any resulting violation or warning to the outcome. */
 function comparedWith(outcome: Outcome, calm: Unrecovered | undefined, within: number): Outcome {
   const load = outcome.unrecovered!
   const [own, usual] = [load, calm].map((one) => (one?.isCutShort ? one.early : one?.late))
@@ -183,13 +188,13 @@ function comparedWith(outcome: Outcome, calm: Unrecovered | undefined, within: n
   if (calm === undefined || kind === undefined) return outcome
   const requests = kind === ALL ? 'requests' : `requests with ${kind}`
   const ofRun = (successes: Successes): string => `${successes.of(kind).ok} of ${successes.of(kind).all}`
-  // Successes that also fall without faults may be used up, as the stock of a shop is.
+  // If the success rate also falls without faults, a resource may be exhausted, such as a shop's stock.
   if (load.isCutShort || calm.late.share(kind) < FAR * calm.early.share(kind)) {
     const why = load.isCutShort
-      ? 'the load has reached its limit before the time for recovery was over'
-      : 'they also become fewer without faults'
-    const doubt = `recovers cannot tell whether the system is back: fewer ${requests} succeed after the faults than without them, but ${why}`
-    return withDoubt(outcome, doubt)
+      ? 'the load reached its request limit before the recovery deadline'
+      : 'the success rate also falls without faults'
+    const warning = `recovers cannot tell whether the system has recovered: fewer ${requests} succeed after the faults than without them, but ${why}`
+    return withDoubt(outcome, withCode('recovery-inconclusive', warning))
   }
   const last = outcome.history.findLast(
     ({ outcome: end, completed = Infinity }) => end !== 'ok' && completed <= load.until,
@@ -206,14 +211,14 @@ function comparedWith(outcome: Outcome, calm: Unrecovered | undefined, within: n
   return { ...outcome, verdict: 'fail', violations: [violation, ...outcome.violations], undecided: [] }
 }
 
-/** Returns a kind of request that no longer succeeds, or else `ALL` if the share of all is too low. */
+/** Returns a request kind that no longer succeeds, or else `ALL` if the overall success rate is too low. */
 export function missingKind(own: Successes, usual: Successes): string | undefined {
   const dead = usual.usualKinds(FEWEST).find((kind) => own.of(kind).all >= FEWEST && own.of(kind).ok === 0)
   if (dead !== undefined && own.share() > 0) return dead
   const a = own.of(ALL)
   const b = usual.of(ALL)
   if (Math.min(a.all, b.all) < FEWEST || own.share() >= FAR * usual.share()) return undefined
-  // The difference must be four times as large as chance would make it.
+  // The difference must exceed four standard errors.
   const both = (a.ok + b.ok) / (a.all + b.all)
   const chance = Math.sqrt(both * (1 - both) * (1 / a.all + 1 / b.all))
   return usual.share() - own.share() > 4 * chance ? ALL : undefined

@@ -17,13 +17,13 @@ import { simulate } from './simulate.js'
 /** The number of round trips that are measured. */
 const SAMPLES = 200
 
-/** The part of the run after which the servers are cut off from each other, and the most servers for which this is done. */
+/** The fraction of the trial run after which all servers are partitioned, and the maximum server count for doing so. */
 const [CALM, MOST_SERVERS] = [0.75, 32]
 
-/** The number of seeds, and of their operations, that show in which orders a workload draws its requests. */
+/** The number of seeds and operations that are sampled to learn in which orders a workload generates requests. */
 const [SAMPLED_SEEDS, SAMPLED_OPERATIONS] = [40, 2_000]
 
-/** Does the same as `observeUsage`, once for each subject. */
+/** `observeUsage`, memoised by scenario, mutant and parameters. */
 export const usageOf = onceForSubject(observeUsage)
 
 /** Runs the operations of seed 0 without checks, and without faults until the servers are cut off. */
@@ -51,7 +51,7 @@ export async function observeUsage(subject: Subject): Promise<Trial> {
   const { history } = await simulate(unchecked, plan, 0, { quiet: true, outsideModel: true, observe })
   const { patience } = traffic
   const times = traffic.roundTrips.sort((a, b) => a - b)
-  // The later messages in the other direction are often no answers, so the lower quartile counts.
+  // Use the lower quartile, because a late message in the opposite direction is often not a response.
   const roundTrip = Math.max(0.01, 2 * usualLatency(parts), times[times.length >> 2] ?? 0)
   const longestWait = Math.max(1.25 * (patience ?? 0), longest.server || longest.client, 5 * roundTrip)
   const timeout = Math.min(parts.duration / 8, longestWait)
@@ -64,7 +64,7 @@ export async function observeUsage(subject: Subject): Promise<Trial> {
   }
 }
 
-/** Returns nothing for a workload that is too large to be generated in advance. */
+/** Returns the operations of the first seeds; none if the workload is too large to generate in advance. */
 function sampledOperations(parts: ScenarioOptions): Plan['operations'][] {
   const samples: Plan['operations'][] = []
   for (let count = 0; count < SAMPLED_OPERATIONS && samples.length < SAMPLED_SEEDS;) {
@@ -80,7 +80,7 @@ class LinkTraffic {
   readonly pairs = new Map<string, Usage['pairs'][number]>()
   readonly roundTrips: number[] = []
   patience: number | undefined
-  /** The kinds of messages between servers in the second half of the time before the cut. */
+  /** The message types that servers exchanged in the second half of the period before the partition. */
   private readonly usual = new Set<string>()
   private readonly servers: ReadonlySet<string>
   private readonly groups = new Map<string, readonly string[]>()

@@ -13,7 +13,7 @@ import {
 import type { SimNode, World } from '../../engine/kernel/index.js'
 import type { Check } from '../../checks/check/check.js'
 
-/** Formats a thrown value for a sentence. */
+/** Formats a thrown value for a message. */
 export function errorText(error: unknown): string {
   return isError(error) ? `${error.name}: ${reasonOf(error)}` : reasonOf(error)
 }
@@ -23,7 +23,7 @@ export function violationOfError(check: string, who: string, error: unknown, nod
   const at = thrownAt(error)
   const plain = withPlace(`${who} ${errorText(error)}`, at)
   const message = node === undefined ? plain : withHint(plain, error, Boolean(node.lastEnv?.host))
-  // The package is no part of the message, because stored failures are recognised by their words.
+  // The message omits the package name, because stored failures are matched by their message.
   const inside = throwingPackage(error)
   const below = at ? { lines: [at.stack] } : remarksOn(error)
   const stack = [...(inside ? [`in ${inside.text}`] : []), ...below.lines].join('\n')
@@ -32,11 +32,11 @@ export function violationOfError(check: string, who: string, error: unknown, nod
   return { check, message, ...at, ...(stack && { stack }), ...(Object.keys(origin).length > 0 && { origin }) }
 }
 
-/** Returns the violation for an error of a check. A check that was written for servers fails at the start of the first client. */
+/** Returns the violation for an error that a check threw. Adds a hint if a check that was written for servers seems to have failed on a client. */
 export function violationOfCheck(check: string, error: unknown, node: SimNode | undefined): Violation {
   const plain = violationOfError(check, `the check ${check} threw:`, error, node)
   const origin = { ...plain.origin, thrownByCheck: /^\w+/.exec(errorText(error))?.[0] }
-  // Users compare violations without a stack field by field, so these get no further field.
+  // Users compare violations without a stack field by field, so those must not get an additional field.
   const violation = plain.stack === undefined ? plain : { ...plain, origin }
   if (node?.role !== 'client' || !(error instanceof TypeError)) return violation
   const hint = `${node.id} is a client, and this check sees clients too. Test the node's role, or use a check of typed(), which sees only servers`
@@ -88,7 +88,7 @@ export function violationOfRun(check: string, result: Failed): Violation {
   })
 }
 
-/** The kind of the note of a server that refuses other nodes because it listens only at `localhost`. */
+/** The note kind that a server emits when it refuses a connection because it listens only on `localhost`. */
 export const UNREACHABLE = 'seedbed/unreachable'
 
 export interface Unreachable {
@@ -121,12 +121,12 @@ export function judgeReliance(
   if (violations.length > 0) return
   for (const type of unsent)
     undecided.push(
-      `faults of this scenario strike messages of type "${type}", and none was sent in the whole run: ` +
+      `faults of this scenario target messages of type "${type}", and none was sent in the whole run: ` +
         'servers of your own must give their messages the types that `seedbed list` shows under "relies on"',
     )
 }
 
-/** The checks that no scenario lists. */
+/** The built-in checks, which apply without being listed in a scenario. */
 export const CHECKS_OF_ALL_RUNS: readonly string[] = [
   'no-uncaught-errors',
   'handlers-return',

@@ -2,8 +2,8 @@ import type { Check, Monitor, RunView } from '../../checks/check/index.js'
 import { toMicros } from '../../engine/kernel/index.js'
 
 /**
- * Returns the function that says whether a check needs more of the fair phase. A check without `waits` cannot tell when its events have
- * happened, so it gets the whole phase that it has requested.
+ * Returns a predicate for whether a check needs the recovery phase to continue. A check without `waits` cannot signal that it is
+ * done, so it gets the whole phase that it requested.
  */
 export function waitsOf({ fairPhase }: Check, monitor: Monitor, run: RunView): Monitor['waits'] {
   if (monitor.waits !== undefined) return monitor.waits.bind(monitor)

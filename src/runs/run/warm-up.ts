@@ -12,11 +12,11 @@ type Condition = NonNullable<NemesisOptions['after']>
 
 /** The first part of a run, in which `nemesis({ after })` skips faults. Enforcing it here also covers the plans of searches and of shrinking. */
 export class WarmUp {
-  /** The time at which all functions had returned true, ms. */
+  /** The time at which all `after` predicates first returned true, ms. */
   private formedAt: number
   private readonly earliestEnd: number
 
-  /** Returns undefined if no nemesis has the option. */
+  /** Creates the warm-up; undefined if no nemesis has the `after` option. */
   static of(parts: ScenarioOptions): WarmUp | undefined {
     const nemeses = typeof parts.faults === 'function' ? (parts.faults.builtIn ?? []) : []
     const conditions = nemeses.flatMap(({ after }) => after ?? [])
@@ -31,7 +31,7 @@ export class WarmUp {
     this.formedAt = conditions.some((one) => typeof one === 'function') ? Infinity : 0
   }
 
-  /** The time from which faults strike, ms; Infinity while that is unknown. */
+  /** The time from which faults are injected, ms; Infinity while that is unknown. */
   get end(): number {
     return Math.max(this.earliestEnd, this.formedAt)
   }
@@ -68,7 +68,7 @@ export class WarmUp {
   }
 }
 
-/** Returns a function that skips a fault if one of these does. */
+/** Combines fault filters: a fault is skipped if any filter skips it. */
 export function skipsOf(...all: readonly (Pick<WarmUp, 'skips'> | undefined)[]): (fault: Fault) => boolean {
   const skips = (fault: Fault): boolean => all.some((one) => one?.skips(fault))
   return skips

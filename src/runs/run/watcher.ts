@@ -2,22 +2,22 @@ import { isWrongAnswer, asInputError, UnusableCheck } from '../../checks/check/a
 import { checkedMonitor, JUDGING_HOOKS, uncalledMethods } from '../../checks/check/hooks.js'
 import type { Check, Monitor, RunView, Sometimes, SometimesMonitor } from '../../checks/check/index.js'
 import { isUnclearText, TEXT_AT_ONCE } from '../../checks/check/predicate.js'
-import { InputError, thrownAt, withPlace } from '../../engine/input/index.js'
+import { InputError, thrownAt, withCode, withPlace } from '../../engine/input/index.js'
 import { errorText } from './violations.js'
 import type { Origin } from '../../checks/check/origin.js'
 
-/** A check or a state with its monitor for one run. */
+/** A check or a `sometimes` state, with its monitor for one run. */
 export class Watcher<M extends Monitor | SometimesMonitor> {
   readonly name: string
   readonly monitor: M
-  /** The answer with which a state was reached, if its function had given no other one before. */
+  /** The return value that marked a `sometimes` state as reached, if it came from the hook's first call. */
   firstAnswer: unknown
   private readonly origin: Origin | undefined
 
   /**
-   * @param field - the part of the scenario that lists it
-   * @param listedAt - the line of the scenario
-   * @throws InputError if it throws, or returns no monitor
+   * @param field - the scenario option that lists the check or state
+   * @param listedAt - the source location of the scenario
+   * @throws InputError if `given.monitor` throws, or returns no monitor
    */
   constructor(
     private readonly field: 'checks' | 'sometimes',
@@ -39,13 +39,13 @@ export class Watcher<M extends Monitor | SometimesMonitor> {
     }
   }
 
-  /** Returns the error that the user sees for a wrong answer. */
+  /** Returns the user-facing error for a check's invalid return value. */
   refusal(error: Error, when = ''): InputError {
     const placed = Object.assign(new UnusableCheck(error.message + when), { stack: error.stack })
     return asInputError(placed, this.field, `the check ${this.name}`, this.origin) as InputError
   }
 
-  /** Returns what may be a mistake in the check, as sentences. */
+  /** Returns warnings about possible mistakes in the check. */
   doubts(): string[] {
     return this.placed([
       ...((this.monitor as Monitor).doubts?.() ?? []),
@@ -55,27 +55,38 @@ export class Watcher<M extends Monitor | SometimesMonitor> {
   }
 
   /**
-   * Returns why the check has had nothing to judge, as sentences.
+   * Returns warnings that explain why the check had nothing to evaluate.
    *
-   * @param noted - the kinds of the notes of the run
-   * @param isMissing - returns whether the run has looked for a state in vain
+   * @param noted - the note kinds that processes emitted in the run
+   * @param isMissing - returns whether a monitored `sometimes` state was never reached
    */
   idle(noted: ReadonlySet<string>, isMissing: (state: string) => boolean): string[] {
     const monitor = this.monitor as Monitor
     const kinds = [monitor.kinds ?? []].flat()
     const own = monitor.idle?.()
     const { kind, reaches, fairPhase } = this.given as Check
-    // Ready checks list the states that they need, and those of protocols have a kind.
+    // Warn only about user-defined checks: built-in checks have `reaches`, and protocol checks have a `kind`.
     const isUnheard =
       (kind ?? reaches ?? own) === undefined && kinds.length > 0 && !kinds.some((one) => noted.has(one))
-    // A check may only keep the fair phase going.
+    // A check without hooks is valid if its purpose is to extend the recovery phase.
     const isEmpty = !fairPhase && !('waits' in monitor) && !JUDGING_HOOKS.some((hook) => monitor[hook])
     return this.placed([
-      ...(isEmpty ? ['has no function, so it can report nothing'] : []),
+      ...(isEmpty
+        ? [
+            withCode(
+              'monitor-without-hooks',
+              'has no function in its monitor, so it cannot report a violation',
+            ),
+          ]
+        : []),
       ...(own ?? []),
-      ...(isUnheard ? [`has got no note: no process has noted ${kinds.join(' or ')}`] : []),
+      ...(isUnheard
+        ? [withCode('check-without-notes', `received no notes: no process has noted ${kinds.join(' or ')}`)]
+        : []),
       ...(kind === undefined ? (reaches ?? []) : []).flatMap(({ name }) =>
-        isMissing(name) ? `has judged nothing: no run has reached the state "${name}"` : [],
+        isMissing(name)
+          ? withCode('check-state-unreached', `had nothing to check: no run has reached the state "${name}"`)
+          : [],
       ),
     ])
   }
@@ -84,6 +95,8 @@ export class Watcher<M extends Monitor | SometimesMonitor> {
     if (found.length === 0) return found
     const place = this.origin?.place
     const who = this.field === 'checks' ? `the check ${this.name}` : `the state "${this.name}"`
-    return found.map((text) => `${who} ${text}${place === undefined ? '' : `. See ${place}`}`)
+    const location = place === undefined ? '' : `. See ${place}`
+    // The warning code stays at the end, after the source location.
+    return found.map((text) => `${who} ${text}`.replace(/( \[[a-z\d-]+\])?$/, (code) => location + code))
   }
 }

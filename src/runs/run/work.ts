@@ -6,7 +6,7 @@ import type { RunResult } from './run-result.js'
  */
 export const MOST_WORK = 1_100_000
 
-/** The work of preparing and judging a run, in events. */
+/** The fixed cost of setting up and checking a run, in events. */
 export const START = 500
 
 /** The number of runs that `MOST_WORK` always allows, however long they are. */
@@ -16,8 +16,8 @@ const FEWEST_RUNS = 40
 const ENDLESS_RUNS = 6
 
 /**
- * Estimates the work of a run. Long histories count more, because checking them takes longer. The start of a program may do work that no
- * number shows, so each run of programs counts as much.
+ * Estimates the work (CPU cost) of a run. Long histories count more, because checking them takes longer. A program's start-up may do work that no
+ * counter shows, so each run with programs has a high fixed cost.
  *
  * @param isCostly - whether ordinary programs ran on the nodes
  */

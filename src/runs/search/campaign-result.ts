@@ -30,9 +30,9 @@ export interface CampaignResult {
   faults: FaultCounts
   /** The number of runs that reached each `sometimes` state. */
   readonly reached: Record<string, number>
-  /** The states that need not be reached, because they were written for other processes. */
+  /** The `sometimes` states that need not be reached, because they were written for a different implementation. */
   optionalStates?: readonly string[]
-  /** The conformance rules that did not judge the runs, because they were written for other processes. */
+  /** The conformance rules that were skipped, because they were written for a different implementation. */
   skippedRules?: readonly string[]
   readonly operations: { ok: number; fail: number; info: number; open: number }
   /** Errors of service methods that their callers received as failures. For a protocol, the sum is over the seeds below 100 and each seventh seed after them. */
@@ -43,40 +43,40 @@ export interface CampaignResult {
   software: Readonly<Record<string, string>>
   /** Long timers of programs, and whether they have fired in a run. */
   longTimers: Readonly<Record<string, boolean>>
-  /** The answers by route and status, and the servers that no request reached in any run; absent if no server is a program. */
+  /** The HTTP responses by route and status, and the servers that no request reached in any run; absent if no server is a program. */
   traffic?: Traffic
   /**
    * The run without faults with which a campaign of programs begins. If it does not pass, it counts as a run with seed 0 and is among the
    * `failures`, unless a seed has failed too.
    */
   smokeTest?: SmokeResult
-  /** A sentence that offers the kinds of incidents which the fault model does not name yet, with the line to change. */
+  /** A message that suggests incident kinds that the fault model does not include yet, with the line to change. */
   offer?: string
-  /** The states without which a check of programs has judged nothing. @internal */
+  /** The `sometimes` states without which a check of hosted programs has nothing to evaluate. @internal */
   statesOfChecks?: readonly string[]
-  /** The check whose fair phase has replaced the default check `recovers`. @internal */
+  /** The check whose recovery phase replaced the default `recovers` check. @internal */
   replacesRecovers?: string
-  /** The states that require an effect of custom faults. @internal */
+  /** The `sometimes` states that are reached when a custom fault has an effect. @internal */
   statesOfFaults?: readonly string[]
-  /** Sentences about the fields that a check reads and nothing has, and about other mistakes in its use of data. @internal */
+  /** Warnings about checks that read nonexistent fields, or misuse their data in other ways. @internal */
   unknownFields?: readonly string[]
-  /** Sentences about the calls of a story that have matched nothing in any run. @internal */
+  /** Messages about story calls that matched nothing in any run. @internal */
   idleRules?: readonly string[]
-  /** The doubts about checks that any run has raised, and those of their examination. @internal */
+  /** Warnings about checks, from any run and from testing the checks with altered data. @internal */
   doubts?: readonly string[]
-  /** Sentences about the checks that have had nothing to judge in any run. @internal */
+  /** Warnings about checks that had nothing to evaluate in any run. @internal */
   idleChecks?: readonly string[]
   /** @internal */
   requestKinds?: RequestKinds
-  /** The further faults with which a story has passed, summed over its seeds. @internal */
+  /** Counts of the additional faults with which a story passed, summed over its seeds. @internal */
   tried?: Tally
-  /** Groups of servers, of each of which requests must reach one. @internal */
+  /** Groups of database servers. Requests must reach at least one server in each group. @internal */
   databases?: readonly (readonly string[])[]
   /** The number of runs that each strategy planned, and the number of failures among them. */
   readonly strategies: Record<string, { runs: number; failures: number }>
   /**
-   * The different situations that processes were in, in a sample of the runs: how many, how many of them first occurred in the last quarter
-   * of the seeds, and the last seed with a new one. Absent for programs, whose state is not visible.
+   * The distinct abstract states that processes reached in a sample of the runs: their number, how many first occurred in the last quarter
+   * of the seeds, and the last seed with a new state. Absent for hosted programs, whose state is not visible.
    */
   situations?: { readonly reached: number; readonly late: number; readonly lastNewSeed: number }
   /** All runs that did not pass, in the order of seeds. */
@@ -85,7 +85,7 @@ export interface CampaignResult {
   interrupted: boolean
 }
 
-/** The number of runs from which on a state that was never reached shows that the campaign did not test what it claims to test. @public */
+/** The minimum number of runs at which an unreached `sometimes` state shows that the campaign did not test what it claims to test. @public */
 export const ENOUGH_RUNS = 100
 
 /** Returns the number of runs that were not discarded. */
@@ -100,7 +100,7 @@ export function unreached(result: CampaignResult): string[] {
 }
 
 /**
- * Returns the states that checks of programs need, and that no run has reached. Such a campaign is undecided for any number of runs, because
+ * Returns the `sometimes` states that checks of hosted programs need and that no run reached. Such a campaign is undecided at any size, because
  * campaigns of programs are often small. @internal
  */
 export function unjudged(result: CampaignResult): string[] {
@@ -111,7 +111,7 @@ export function unjudged(result: CampaignResult): string[] {
 
 /** Returns the databases that no request has reached. */
 export function unreachedDatabases({ databases = [], traffic, smokeTest }: CampaignResult): string[] {
-  // With faults, programs start at any time. So only the smoke test can tell their start from requests, and only for its own routes.
+  // With faults, programs restart at any time. Only the smoke test can distinguish start-up queries from request traffic, and only for its own routes.
   const known = servedRoutes(smokeTest?.traffic)
   const isTypical = known.length > 0 && servedRoutes(traffic).every((route) => known.includes(route))
   const idle = [...(traffic?.unreached ?? []), ...((isTypical && smokeTest!.usedOnlyAtStart) || [])]
@@ -153,7 +153,7 @@ export function emptyResult(scenario: string, from: number, states: readonly str
   }
 }
 
-/** Adds a run. Sums of fractions and the order of names depend on the order of these calls. */
+/** Adds a run to a campaign result. Floating-point sums and key order depend on the order of these calls. */
 export function addRun(result: CampaignResult, summary: RunSummary): void {
   const { strategy } = summary
   const verdict = spoilsPass(summary) ? summary.verdict : 'pass'
@@ -192,7 +192,7 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
   if (verdict === 'fail') planned.failures++
 }
 
-/** Keeps the sentences of a list that all runs so far have. */
+/** Keeps only those messages in `result[list]` that all runs so far have reported. */
 export function keepCommon(result: CampaignResult, list: 'idleRules' | 'idleChecks', run: RunSummary): void {
   if (run.discarded) return
   const before = keptRuns(result) === 1 ? run[list] : result[list]

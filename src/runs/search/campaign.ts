@@ -1,5 +1,5 @@
 import { keepingTraps } from '../../engine/kernel/guard/guard.js'
-import { InputError } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 import {
   anything,
   callback,
@@ -47,7 +47,7 @@ export type SeedsRunner = (
 
 /** Options of `campaign`. @public */
 export interface CampaignOptions {
-  /** The number of seeds. With 0, a campaign of programs makes only its smoke test. */
+  /** The number of seeds. With 0, a campaign with hosted programs runs only its smoke test. */
   readonly seeds: number
   /** The first seed. Default: 0. */
   readonly from?: number
@@ -79,7 +79,7 @@ export interface CampaignOptions {
   readonly tolerates?: (summary: RunSummary) => boolean
   /** The result of the smoke test, if it has already run. @internal */
   readonly smokeTest?: SmokeResult | undefined
-  /** Called when all seeds have run. It returns the number of further seeds, and is called again after these. @internal */
+  /** Called when all seeds have run. Returns the number of additional seeds, and is called again after those. @internal */
   readonly more?: ((result: CampaignResult) => number) | undefined
 }
 
@@ -89,7 +89,7 @@ const rules: Record<keyof CampaignOptions, Rule> = {
   ...CODE,
   runner: callback,
   concurrency: whole(1),
-  known: optional('a list of runs', (found) => hasMethod(found, Symbol.iterator)),
+  known: optional('an array of run summaries', (found) => hasMethod(found, Symbol.iterator)),
   onRun: callback,
   confirm: callback,
   signal,
@@ -99,7 +99,7 @@ const rules: Record<keyof CampaignOptions, Rule> = {
   more: callback,
 }
 
-/** The number of consecutive seeds that may learn from each other. Each task consists of such a group, so that no seed has to run twice. */
+/** The number of consecutive seeds per task. Coverage-guided seeds depend only on seeds of the same batch, so no seed has to run twice. */
 const STRETCH = 10
 
 /**
@@ -136,13 +136,13 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
   }
   const result = await campaignRuns(scenario, { ...options, known, onRun })
   if (seeds === 0 && (result.smokeTest?.verdict ?? 'skipped') === 'skipped')
-    throw new InputError('seeds', '0 would make no run; expected a whole number from 1 on')
+    throw invalidValue('seeds', 'a positive integer', seeds)
   const failure =
     runner === undefined && result.failures.length === 0 ? await repetition.failure() : undefined
   return failure === undefined ? result : withFailure(result, failure)
 }
 
-/** Runs the smoke test and the seeds of a campaign whose options have been checked. It repeats no pass. @internal */
+/** Runs a campaign's smoke test and seeds with validated options. It does not rerun passing seeds to test determinism. @internal */
 export async function campaignRuns(scenario: Scenario, options: CampaignOptions): Promise<CampaignResult> {
   const { seeds, from = 0, concurrency = 1, onRun, signal = { aborted: false }, bail = false } = options
   const subject = subjectOf(scenario, options)
@@ -196,7 +196,7 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
     const stretches = stretchesOf(begin, count, (seed) => ordered.has(seed))
     const lanes = (): Promise<unknown> =>
       Promise.all(Array.from({ length: concurrency }, () => lane(stretches)))
-    // Programs change built-in objects, so each of their runs installs its own traps.
+    // Hosted programs change built-in objects, so each of their runs reinstalls the determinism guard's patches.
     await (hostingOf(subject.parts).isIsolated ? lanes() : keepingTraps(lanes))
     count = result.runs < end - from || last < Infinity ? 0 : (options.more?.(result) ?? 0)
   }

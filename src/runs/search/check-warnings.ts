@@ -1,11 +1,12 @@
-/** Says what the checks of a campaign may have judged less than they should. These sentences leave the verdict unchanged. */
+/** Collects warnings that a campaign's checks may have tested less than intended. Warnings never change the verdict. */
+import { withCode } from '../../engine/input/index.js'
 import { counted, grouped } from '../run/further/tally.js'
 import type { CampaignResult } from './campaign-result.js'
 
 /** The number of seeds in which the portfolio uses each of its strategies. */
 export const ONE_ROUND = 20
 
-/** The share of operations that must succeed. Checks of histories learn little from the others. */
+/** The fraction of operations that must succeed to avoid a warning. History checks learn little from failed operations. */
 const ENOUGH_SUCCESS = 0.25
 
 export function checkWarnings(result: CampaignResult): string[] {
@@ -22,16 +23,22 @@ export function successPercent(result: CampaignResult): number | undefined {
   return all === 0 ? undefined : Math.floor((100 * result.operations.ok) / all)
 }
 
-/** Returns warnings if few operations have succeeded, or none of one kind. If none at all has, a default state reports that. */
+/** Returns warnings if few operations succeeded, or none of one kind. If none succeeded at all, a default `sometimes` state reports that instead. */
 function successWarnings(result: CampaignResult): string[] {
   const { ok } = result.operations
   if (result.failures.length > 0 || result.runs < ONE_ROUND || ok === 0) return []
-  const few = `only ${successPercent(result)} % of ${counted(allOperations(result), 'operation')} succeeded, so the checks had little to judge. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`
+  const few = withCode(
+    'few-successes',
+    `only ${successPercent(result)} % of ${counted(allOperations(result), 'operation')} succeeded, so the checks had little to evaluate. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`,
+  )
   return [
     ...(ok < ENOUGH_SUCCESS * allOperations(result) ? [few] : []),
     ...Object.entries(result.requestKinds ?? {}).flatMap(([kind, [succeeded, sent]]) =>
       succeeded === 0 && sent >= ONE_ROUND
-        ? `none of ${grouped(sent)} operations "${kind}" succeeded, so no check has seen an answer to one`
+        ? withCode(
+            'operation-never-succeeds',
+            `none of ${grouped(sent)} operations "${kind}" succeeded, so no check has seen a response to one`,
+          )
         : [],
     ),
   ]

@@ -1,5 +1,5 @@
 /**
- * Exploration has its own entry. Programs that import it from here keep working.
+ * Deprecated re-exports of `seedbed/explore`, so that existing imports from `seedbed/search` keep working.
  *
  * @packageDocumentation
  */

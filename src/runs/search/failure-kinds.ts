@@ -15,7 +15,7 @@ interface GrowingKind extends FailureKind {
   readonly includes: (other: Violation) => boolean
 }
 
-/** The most kinds for one check and line of code. Without a limit, messages that contain names of things would make a kind each. */
+/** The maximum number of failure groups per check and source line. Without a limit, each message that contains a name would form its own group. */
 const MOST_WORDINGS = 4
 
 /** Sorts failed runs into kinds, one run at a time. @internal */
@@ -42,7 +42,7 @@ export class FailureKinds {
   }
 }
 
-/** Returns the beginning of a message that says what is wrong, without the evidence after a colon or in further sentences. */
+/** Returns the beginning of a message that says what is wrong, without the evidence after a colon or in later sentences. */
 export function firstStatement(message: string): string {
   const [line] = message.slice(0, 1_000).split('\n', 1)
   // Errors and names of nodes are followed by a colon too, so a statement has at least four words.

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import type { Violation } from '../../checks/check/index.js'
 import { validateFaults } from '../../engine/faults/index.js'
 import { refuseTooMany } from '../../engine/faults/plan-limits.js'
-import { InputError, parseJson, schemaError, shown, withLine } from '../../engine/input/index.js'
+import { InputError, invalidValue, parseJson, schemaError, withLine } from '../../engine/input/index.js'
 import { validateOperations, type Plan, type RunResult } from '../run/index.js'
 import { clientIds, configure, type Mutant, type Scenario, serverIds } from '../scenario/index.js'
 import { planBounds, withCrowd } from '../scenario/node-ids.js'
@@ -29,26 +29,26 @@ export interface Failure {
   readonly seed: number
   /** The strategy that made the plan. `seedbed replay --nearby` runs fresh seeds of it. */
   readonly strategy?: string
-  /** Present if the run could not be judged. Its `violation` then has the name `undecided` and contains the reason. */
+  /** Present if the run was undecided. Its `violation` then has the check name `undecided` and contains the reason. */
   readonly verdict?: 'undecided'
   readonly digest: string
   readonly violation: Violation
   readonly plan: Plan
-  /** The steps that lead to the violation, without times, and the lengths of timers. They guide similar plans after a change of the code. */
+  /** The steps that lead to the violation, without times, and the timer durations. They guide the search for similar plans after a code change. */
   readonly situation?: {
     readonly steps: readonly { readonly text: string; readonly after: readonly number[] }[]
     readonly waits: Readonly<Record<string, number>>
   }
-  /** The test that has found it. Its file is relative to the failure file. */
+  /** The test that found the failure. The test's path is relative to the failure file. */
   readonly test?: FoundBy
   /** Two hexadecimal digits for each of the first ten million events. They show where another run first differs from this one. */
   readonly trail: string
 }
 
 const seed = v.pipe(
-  v.number('a whole number'),
-  v.safeInteger('a whole number'),
-  v.minValue(0, 'a whole number from 0 on'),
+  v.number('an integer'),
+  v.safeInteger('an integer'),
+  v.minValue(0, 'a non-negative integer'),
 )
 
 const failureSchema = v.strictObject({
@@ -58,7 +58,7 @@ const failureSchema = v.strictObject({
   scenario: v.string('the name of a scenario, or its file'),
   parameters: v.record(
     v.string(),
-    v.union([v.number(), v.string(), v.boolean()], 'a number, a text or a truth value'),
+    v.union([v.number(), v.string(), v.boolean()], 'a number, a string or a boolean'),
   ),
   mutant: v.optional(v.string('the name of a mutant')),
   seed,
@@ -68,12 +68,12 @@ const failureSchema = v.strictObject({
   violation: v.object({
     check: v.string('the name of a check'),
     kind: v.optional(v.literal('conformance', '"conformance", or no kind at all')),
-    message: v.string('a sentence'),
-    at: v.optional(v.number('a number of ms')),
+    message: v.string('a string'),
+    at: v.optional(v.number('a number of milliseconds')),
     node: v.optional(v.string('the name of a node')),
     place: v.optional(v.string('a file and a line')),
-    stack: v.optional(v.string('the calls that led to an error')),
-    waiting: v.optional(v.array(v.string('a line of text'), 'a list of lines')),
+    stack: v.optional(v.string('a stack trace')),
+    waiting: v.optional(v.array(v.string('a line of text'), 'an array of lines')),
   }),
   plan: planSchema,
   situation: v.optional(situationSchema),
@@ -81,8 +81,8 @@ const failureSchema = v.strictObject({
   trail: v.pipe(
     v.string('hexadecimal digits'),
     // A regular expression with a repeated group would overflow the stack for long runs.
-    v.regex(/^[0-9a-f]*$/, 'hexadecimal digits, two an event'),
-    v.check(({ length }) => length % 2 === 0, 'hexadecimal digits, two an event'),
+    v.regex(/^[0-9a-f]*$/, 'hexadecimal digits, two per event'),
+    v.check(({ length }) => length % 2 === 0, 'hexadecimal digits, two per event'),
   ),
 })
 
@@ -129,8 +129,8 @@ export function failureOf(result: RunResult, scenario: string): Failure {
 }
 
 /**
- * Returns the plan of a stored failure. Without recorded versions of programs, nodes would use the preferred ones, which earlier releases did not have.
- * Without recorded defaults, programs would get those of the running Node. @internal
+ * Returns a stored failure's plan, with empty `software` and `nodeDefaults` if it has none. Otherwise nodes would use the preferred software
+ * versions, which earlier releases did not have, and the defaults of the running Node. @internal
  */
 export const storedPlan = ({ plan }: Pick<Failure, 'plan'>): Plan => ({
   ...plan,
@@ -152,17 +152,17 @@ function violationOf({ verdict, violations, undecided }: RunResult): Violation |
  */
 export function parseFailure(text: string): Failure {
   if (!/^\uFEFF?\s*[{[/#]/.test(text.slice(0, 1_000)))
-    throw new InputError('', 'this is not a failure file: it is not whole JSON that begins with {')
+    throw new InputError('', 'this is not a failure file: it is not valid JSON that begins with {')
   const data = parseJson(text)
   const failure = namingLines(text, () => failureIn(data))
   texts.set(failure.plan.faults, text)
   return failure
 }
 
-/** The text of each failure that was read, by its list of faults, which copies of the failure share. */
+/** The source text of each parsed failure. The key is the faults array, which copies of the failure share. */
 const texts = new WeakMap<object, string>()
 
-/** Adds the line in the text of a file to an error about one of its fields. */
+/** Calls `check`, and adds the line number in the file to any InputError that it throws. */
 function namingLines<T>(text: string | undefined, check: () => T): T {
   try {
     return check()
@@ -171,7 +171,7 @@ function namingLines<T>(text: string | undefined, check: () => T): T {
   }
 }
 
-/** Reads a failure from its data. @throws InputError as `parseFailure` does @internal */
+/** Validates the parsed JSON of a failure file. @throws InputError as `parseFailure` does @internal */
 export function failureIn(data: unknown): Failure {
   const { seedbed, version, plan } = (data ?? {}) as {
     seedbed?: unknown
@@ -179,9 +179,14 @@ export function failureIn(data: unknown): Failure {
     plan?: { faults?: unknown }
   }
   if (seedbed !== 'failure')
-    throw new InputError('seedbed', 'this is no failure file: it does not say "seedbed": "failure"', '')
+    throw new InputError('seedbed', 'this is not a failure file: it lacks the field "seedbed": "failure"', '')
   if (version !== FAILURE_VERSION)
-    throw new InputError('version', `found ${shown(version)}; this release reads version ${FAILURE_VERSION}`)
+    throw invalidValue(
+      'version',
+      String(FAILURE_VERSION),
+      version,
+      'This release of seedbed reads no other failure file format.',
+    )
   if (Array.isArray(plan?.faults)) refuseTooMany(plan.faults, 'plan.faults')
   const result = v.safeParse(failureSchema, data, { abortEarly: true })
   if (result.success) return result.output as Failure

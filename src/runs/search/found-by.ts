@@ -4,7 +4,7 @@ import * as v from 'valibot'
 /** The options of Node that a replay may switch on, without `--experimental-`. */
 export const NODE_FEATURES = ['vm-modules', 'strip-types', 'transform-types', 'test-module-mocks'] as const
 
-/** The runner of a test. Its paths are relative to the package of the test. It has no commands, free flags or variables. */
+/** The test runner's configuration. Paths are relative to the test's package. It contains no commands, arbitrary flags or environment variables. */
 export interface TestRunner {
   readonly name: 'vitest' | 'jest' | 'node'
   /** The working directory. Default: the folder of the package. */
@@ -18,23 +18,23 @@ export interface TestRunner {
   readonly file?: string
   /** The runner's own name for the test. Default: the name under which its failures are stored. */
   readonly title?: string
-  /** The values of these options of Node. A module is a package, or a path that begins with a dot. */
+  /** The values of Node's options with the same names. A module is a package name, or a path that begins with a dot. */
   readonly conditions?: readonly string[]
   readonly import?: readonly string[]
   readonly require?: readonly string[]
   readonly loader?: readonly string[]
   readonly features?: readonly (typeof NODE_FEATURES)[number][]
-  /** Present if the runner may have had further options that change the loaded code. */
+  /** Present if the runner may have had additional options that change the loaded code. */
   readonly partial?: true
 }
 
-/** The facts that a test stores with a failure. */
+/** The metadata that a test stores with a failure. */
 export interface Marks {
-  /** Hashes of the scenario when the failure was stored. They tell tests of one name apart, and find a test that has a new name. */
+  /** Hashes of the scenario when the failure was stored. They distinguish tests with the same name, and identify a renamed test. */
   readonly owner?: string | undefined
   /** Present if several tests of the file have this name. */
   readonly shared?: true | undefined
-  /** The kinds of faults and requests that the plan has from its scenario. If the scenario loses one, the plan is outdated. */
+  /** The scenario's fault and request kinds that the plan uses. If the scenario drops one, the plan is outdated. */
   readonly uses?: readonly string[] | undefined
   readonly runner?: TestRunner | undefined
 }
@@ -45,16 +45,16 @@ export interface FoundBy extends Marks {
   readonly name: string
   /** The test file, relative to the root of its workspace. */
   readonly path?: string | undefined
-  /** The name of its scenario. */
+  /** The name of the test's scenario. */
   readonly scenario?: string | undefined
 }
 
 const matching = (pattern: RegExp, what: string) => v.pipe(v.string(what), v.regex(pattern, what))
-const text = v.optional(matching(/^[^\0]*$/, 'a text'))
+const text = v.optional(matching(/^[^\0]*$/, 'a string'))
 const path = v.optional(matching(/^\.[^\0]*$/, 'a relative path that begins with a dot'))
 export const MODULE = /^(\.\.?\/[^\0]+|@?\w[\w.-]*(\/\w[\w.-]*)*)$/
 export const CONDITION = /^[\w@#][\w@#/:.-]*$/
-const modules = v.optional(v.array(matching(MODULE, 'a package or a relative path'), 'a list of modules'))
+const modules = v.optional(v.array(matching(MODULE, 'a package or a relative path'), 'an array of modules'))
 
 const runnerSchema = v.strictObject({
   name: v.picklist(['vitest', 'jest', 'node'], '"vitest", "jest" or "node"'),
@@ -65,18 +65,18 @@ const runnerSchema = v.strictObject({
   mode: text,
   file: path,
   title: text,
-  conditions: v.optional(v.array(matching(CONDITION, 'the name of a condition'), 'a list of conditions')),
+  conditions: v.optional(v.array(matching(CONDITION, 'the name of a condition'), 'an array of conditions')),
   import: modules,
   require: modules,
   loader: modules,
-  features: v.optional(v.array(v.picklist(NODE_FEATURES, `one of ${NODE_FEATURES.join(', ')}`), 'a list')),
+  features: v.optional(v.array(v.picklist(NODE_FEATURES, `one of ${NODE_FEATURES.join(', ')}`), 'an array')),
   partial: v.optional(v.literal(true, 'true')),
 })
 
 export const MARKS = {
   owner: text,
   shared: v.optional(v.literal(true, 'true')),
-  uses: v.optional(v.array(v.string('a text'), 'a list of texts')),
+  uses: v.optional(v.array(v.string('a string'), 'an array of strings')),
   runner: v.optional(runnerSchema),
 }
 

@@ -20,7 +20,7 @@ export interface Hunt {
   readonly mutant: Mutant
   /** The run in which the named check found the mutant; undefined if there was none. */
   readonly caught?: RunResult
-  /** The number of runs until then, or the number of all runs. */
+  /** The number of runs until the mutant was caught, or else the total. */
   readonly runs: number
   /** The number of runs that another check ended first, by the name of the check. Undecided runs are counted as `undecided`. */
   readonly others: Readonly<Record<string, number>>
@@ -47,7 +47,7 @@ const rules: Record<keyof HuntOptions, Rule> = {
 }
 
 /**
- * Runs a mutant with consecutive seeds, until the check that must find it does.
+ * Runs a mutant (a deliberately broken protocol) with consecutive seeds, until the check named in its `caughtBy` fails.
  *
  * @throws InputError for an unknown or invalid option
  * @public

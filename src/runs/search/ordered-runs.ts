@@ -3,8 +3,8 @@ import { digestOf } from '../../engine/trace/index.js'
 import { addRun, type CampaignResult } from './campaign-result.js'
 
 /**
- * Adds up the runs of a campaign in the order of their seeds, because sums of fractions and the order of names depend on it. Of a run that
- * has passed, it keeps only the digest, so that millions of them fit into memory.
+ * Sums a campaign's runs in seed order, because floating-point sums and key order depend on it. For a passing run,
+ * only the digest is kept, so that millions of runs fit into memory.
  */
 export class OrderedRuns {
   /** Runs that have ended before a run with a lower seed. */
@@ -12,7 +12,7 @@ export class OrderedRuns {
   private readonly digestList: string[] = []
   /** The runs that did not pass, with their positions in `digestList`. They are added at the end, when they have been confirmed. */
   private readonly failures: { readonly summary: RunSummary; readonly position: number }[] = []
-  /** The first seed that reached each situation. */
+  /** The first seed that reached each abstract process state. */
   private readonly firstSeeds = new Map<number, number>()
   /** The checks that had nothing to check in every run so far, and those runs. */
   private vacuousChecks: readonly string[] | undefined

@@ -15,12 +15,12 @@ export interface OutageResult {
   readonly verdict: 'pass' | 'fail' | 'undecided'
   /** Set if the outage has not affected the node, so that a pass says nothing. */
   readonly isNotApplied?: true
-  /** Its failure file, unless the run passed. */
+  /** The contents of the failure file, unless the run passed. */
   readonly failure?: Failure
 }
 
 /**
- * Runs the standard outages of a scenario with programs: for each server and each outage, the requests of seed 0 without other faults. Servers on which programs depend also get long outages and faults of connections. Returns an empty list for
+ * Runs the standard outages of a scenario with programs: for each server and each outage, the requests of seed 0 without other faults. Servers on which programs depend also get long outages and connection faults. Returns an empty array for
  * other scenarios.
  *
  * @example

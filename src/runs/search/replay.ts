@@ -39,7 +39,7 @@ export async function replay(failure: Failure, scenario: Scenario, mutant?: Muta
 }
 
 /**
- * Returns the plan with the keys of its requests and commands in the order that the scenario gives them; undefined if they are. A digest
+ * Restores the scenario's key order in a plan's requests and commands; undefined if the order is already the same. A digest
  * depends on that order, and some tools sort the keys of JSON.
  */
 function withDrawnKeyOrder({ plan, seed }: Failure, parts: ScenarioOptions): Plan | undefined {
@@ -50,7 +50,7 @@ function withDrawnKeyOrder({ plan, seed }: Failure, parts: ScenarioOptions): Pla
     if (typeof value === 'object' && value !== null) Object.values(value).forEach(learn)
   }
   const { faults, operations } = drawPlan(parts, seed)
-  // The order of their own fields has no effect.
+  // Only nested values matter: the key order of the fault or operation itself has no effect.
   for (const item of [...faults, ...operations]) Object.values(item).forEach(learn)
   const text = JSON.stringify(plan, (_, value: unknown) => {
     const keys = isObject(value) && orders.get(setOf(value))
@@ -93,7 +93,7 @@ export async function replayOnce(
     trace: true,
     onStep,
   })
-  // The failures that a test stores have no trail.
+  // Failures that a test stores have no per-event hashes (`trail`).
   const index = trail === '' ? undefined : partingOf(trail, result.trace!.trail.toString())
   const isSame =
     failure.verdict === 'undecided'
@@ -126,7 +126,7 @@ async function hiddenViolation(
   if (!endedEarly) return undefined
   const withOneCheck: Scenario['options'] = (given) => {
     const parts = scenario.options(given)
-    // The other checks keep their fair phases, so that the run stays the same.
+    // The other checks keep their recovery phases, so that the run stays the same.
     return {
       ...parts,
       checks: parts.checks.map((check) =>

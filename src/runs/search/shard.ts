@@ -1,4 +1,4 @@
-import { InputError, shown } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 
 /** One of several parts of a campaign that run separately, in the notation of test runners: `2/5` is the second of five. @public */
 export interface Shard {
@@ -23,11 +23,11 @@ const MOST = 100_000
 export function parseShard(text: string, field = 'shard'): Shard {
   const [, index, count] = (/^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? []).map(Number)
   if (index >= 1 && index <= count && count <= MOST) return { index, count }
-  throw new InputError(field, `${shown(text)} is no shard, such as 2/5: the second of five`)
+  throw invalidValue(field, 'INDEX/COUNT, such as 2/5 for the second of five shards', text)
 }
 
 /**
- * Returns the seeds of a shard. They are consecutive, so that seeds stay together with those from which they learn. Each seed of a campaign
+ * Returns the seeds of a shard. They are consecutive, so that coverage-guided seeds stay with the seeds that they depend on. Each seed of a campaign
  * belongs to exactly one shard, and the sizes of the shards differ by at most one.
  *
  * @example

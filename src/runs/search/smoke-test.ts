@@ -20,7 +20,7 @@ export function looksEmpty(scenario: Scenario, result: RunResult): 'wholly' | 'p
   )
 }
 
-/** Returns whether programs without clients have done their work in a run with written faults. @internal */
+/** Returns whether programs without clients have done their work in a run with hand-written faults. @internal */
 export async function worksAsScripted(
   code: { readonly scenario: Scenario; readonly mutant?: Mutant | undefined },
   result: RunResult,

@@ -21,11 +21,11 @@ export interface Reason {
 
 /** The facts about a campaign that its runs do not show. */
 export interface Circumstances {
-  /** The standard outages that have failed by causes that are not accepted, each as `db is cut off`. */
+  /** The standard outages that failed for a cause that the user has not accepted, each like `db is cut off`. */
   readonly outages?: readonly string[]
   /** The reason why requested seeds have not run. */
   readonly cutShort?: string | undefined
-  /** The runs that must have reached the states and databases. Absent if the campaign has ended too early to tell. */
+  /** The result in which all `sometimes` states and databases must have been reached. Absent if the campaign ended too early to tell. */
   readonly coverage?: CampaignResult | undefined
 }
 
@@ -101,7 +101,7 @@ export function gapsOf(result: CampaignResult): Reason[] {
   ]
 }
 
-/** A story must keep one seed in so many. */
+/** At least one in this many seeds must not be discarded by `sim.assume`. */
 const KEPT_ONE_IN = 10
 
 const tooManyDiscarded = (result: CampaignResult): string[] =>

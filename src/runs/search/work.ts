@@ -1,14 +1,14 @@
 import { START } from '../run/work.js'
 import type { CampaignResult } from './campaign-result.js'
 
-/** The work of the default campaign. */
+/** The work budget (estimated CPU time) of a campaign with the default seed count. */
 export const DEFAULT_WORK = 6_000_000
 
 /** The number of seeds to which the size of the default campaign is rounded. */
 const STEP = 20
 
 /**
- * Returns the number of seeds that the default campaign adds: none after a run that did not pass, or when its work is done. It at most doubles,
+ * Returns the number of seeds to add to a default-sized campaign: none after a run that did not pass, or when the budget is spent. The count at most doubles,
  * because few runs give a poor estimate of the work of a run.
  */
 export function furtherSeeds(

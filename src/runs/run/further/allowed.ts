@@ -1,4 +1,4 @@
-/** Decides which further faults a scenario claims to survive. Any other fault could break correct code. */
+/** Decides which additional faults a scenario claims to tolerate. Any other fault could break correct code. */
 import { combine, settingsIn, sourcesOf } from '../../../engine/faults/combine.js'
 import { recordOf } from '../../../engine/faults/fault.js'
 import { defaultFaultModel, type Fault, type Nemesis } from '../../../engine/faults/index.js'
@@ -20,21 +20,21 @@ import { type Scale, Sizes } from './sizes.js'
 import type { Step } from './steps.js'
 import type { Survey } from './survey.js'
 
-/** The number of seeds that show the faults of operators, of `defineFault` and of nemeses of the user's own. */
+/** The number of seeds that are sampled to discover operator commands, `defineFault` faults and the faults of custom nemeses. */
 const SAMPLED = 20
 
-/** The largest number of such faults of one kind that are tried at a step. */
+/** The maximum number of sampled faults of one kind that are tried at a step. */
 const MOST_OF_KIND = 2
 
-/** The facts about a scenario that further faults need. */
+/** The scenario data needed to generate additional faults. */
 export interface Surroundings {
-  /** For a story with further faults, these have the faults and the workload that the story has replaced. */
+  /** The scenario options. For a story with `furtherFaults`, they include the faults and workload that the story replaced. */
   readonly parts: ScenarioOptions
   readonly allowed: AllowedFaults
   readonly requests: Trial['requests']
 }
 
-/** A story asks for further faults itself. So its scenario needs no nemesis, and the fault model decides without one. */
+/** Returns the data needed to generate additional faults. A story with `furtherFaults` needs no nemesis: the fault model then decides what is allowed. */
 export const surroundingsOf = onceForSubject(async (subject): Promise<Surroundings> => {
   const { story } = subject.parts
   const parts = story?.furtherFaults ? { ...subject.parts, ...story.replaced } : subject.parts
@@ -43,10 +43,10 @@ export const surroundingsOf = onceForSubject(async (subject): Promise<Surroundin
   return { parts, allowed, requests: trial.requests }
 })
 
-/** The number of operations of a seed among which further requests are chosen. */
+/** The maximum number of a seed's operations from which additional requests are chosen. */
 const MOST_REQUESTS = 500
 
-/** Returns the operations of a seed that may be sent at other times. A baseline needs all operations in advance. */
+/** Returns a seed's operations that may be rescheduled. Returns none if a check has a baseline run, which needs all operations in advance. */
 export const movableOperations = (parts: ScenarioOptions, seed: number): readonly PlannedOperation[] =>
   parts.clients?.workload.keepsTimes || !allowsLiveFaults(parts)
     ? []
@@ -57,7 +57,7 @@ export class AllowedFaults {
   private readonly scale: Scale
   private readonly drawn: readonly Further[]
 
-  /** @param withoutNemesis - the options that apply if the scenario has no `nemesis()`. Default: it allows only the faults that it draws */
+  /** @param withoutNemesis - the options that apply if the scenario has no `nemesis()`. Default: only faults that the scenario generates are allowed */
   constructor(
     private readonly parts: ScenarioOptions,
     private readonly trial: Trial,
@@ -72,7 +72,7 @@ export class AllowedFaults {
     this.drawn = mixing.length > 0 ? this.drawnBy(combine(mixing)) : []
   }
 
-  /** Returns the further faults at a step of a run that has these faults. */
+  /** Returns the additional faults that are allowed at a step, given the run's planned faults. */
   at(step: Step, planned: readonly Fault[], run: Survey): Candidate[] {
     const sizes = new Sizes(this.scale, run)
     const listed = this.nemeses.flatMap((options) =>
@@ -85,7 +85,7 @@ export class AllowedFaults {
     return [...listed, ...drawn.map((further) => ({ further, weight: 1 }))]
   }
 
-  /** Returns the other values of the settings that a run has read, unless the scenario fixes them. Delays of goroutines belong to the schedule. */
+  /** Returns the untried values of the settings that a run has read, unless the scenario fixes them. Goroutine delays are excluded: they belong to the schedule. */
   settingsOf({ untried }: Survey): Further[] {
     if (!allowsLiveFaults(this.parts)) return []
     const fixed = settingsIn(this.parts.faults).map(({ name }) => name)
@@ -96,7 +96,7 @@ export class AllowedFaults {
     )
   }
 
-  /** Returns whether two allowed faults may also strike in one run. */
+  /** Returns whether two individually allowed faults may be injected in the same run. */
   allowsBoth(first: Further, second: Further, planned: readonly Fault[]): boolean {
     const most = Math.min(...this.nemeses.map((options) => options.most ?? Infinity))
     const before = [...planned, ...first]
@@ -121,7 +121,7 @@ export class AllowedFaults {
     return new Scope(limited, { ...nodes, model, planned, usage, duration: Infinity, mostRestarts: Infinity })
   }
 
-  /** Returns the drawn faults of the kinds that no `nemesis()` has. Faults of one kind and time belong together, such as a command to all servers. */
+  /** Samples the faults of kinds that no `nemesis()` generates. Faults with the same kind and time form a group, such as a command to all servers. */
   private drawnBy(faults: Nemesis): Further[] {
     const { clients, ...parts } = this.parts
     const listed = new Set(this.nemeses.flatMap((options) => this.scopeOf(options, []).kinds))
@@ -137,7 +137,7 @@ export class AllowedFaults {
     return [...groups.values()]
   }
 
-  /** Moves the first drawn faults that concern the node to its step. */
+  /** Returns the first sampled faults that affect the step's node, moved to the time of the step. */
   private drawnAt({ node, at }: Step): Further[] {
     const kinds = new Map<string, Further[]>()
     for (const further of this.drawn) {
@@ -152,13 +152,13 @@ export class AllowedFaults {
   }
 }
 
-/** Returns the faults as the nemesis would draw them; undefined unless it allows all. */
+/** Returns the faults as the nemesis would generate them; undefined if the nemesis forbids any of them. */
 function admittedBy(scope: Scope, further: Further): Further | undefined {
   const admitted = further.flatMap((fault) => scope.admit(fault) ?? [])
   return admitted.length < further.length ? undefined : admitted.map(withDowntime)
 }
 
-/** The end of a crash between two effects must not cut short the downtime that the nemesis promises. */
+/** Extends a crash by its `restartAfter`, so that the fault's end does not shorten the downtime that the nemesis guarantees. */
 const withDowntime = (fault: Fault): Fault =>
   fault.fault === 'crash' && fault.restartAfter !== undefined && fault.until !== undefined
     ? { ...fault, until: rounded(fault.until + fault.restartAfter) }

@@ -1,4 +1,4 @@
-/** Runs a story that has passed again, with further faults at its steps. */
+/** Reruns a passing story (scripted test) with additional faults injected at its steps. */
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { hostingOf } from '../hosting.js'
 import { PROBE_PERIOD } from '../live-clients.js'
@@ -11,14 +11,14 @@ import { movableOperations, surroundingsOf } from './allowed.js'
 import { type Centre, Neighbourhood } from './neighbourhood.js'
 import { survey } from './survey.js'
 
-/** The work that the pairs of one seed may take. */
+/** The work budget (estimated CPU time) per seed for runs with two additional faults. */
 const WORK_OF_PAIRS = 2 * MOST_WORK
 
 /**
- * Returns the first run that does not pass. If all pass, returns the given result with the numbers of further faults.
+ * Reruns a story with additional faults, and returns the first run that does not pass. If all pass, returns `passed` with the fault counts.
  *
  * @param passed - the result of the story alone
- * @param options - apply to the result
+ * @param options - the options for the returned run
  */
 export async function withFurtherFaults(
   subject: () => Subject,
@@ -53,7 +53,7 @@ async function* runsOf(
 }
 
 const UNREPEATED =
-  'a run with further faults did not pass, but its repetition did: code keeps state between runs, which --verify shows'
+  'a run with further faults did not pass, but passed when it was repeated: the code keeps state between runs. Use --verify to find that state'
 
 const NO_FAULT =
   'the story has the option furtherFaults, but the scenario allows none at its steps. Widen its nemesis or its faultModel, or remove the option'

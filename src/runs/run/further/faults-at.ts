@@ -1,4 +1,4 @@
-/** Lists the single faults that could strike at a step. */
+/** Lists the single faults that could be injected at a step of a run. */
 import type { Fault } from '../../../engine/faults/index.js'
 import { rounded } from '../../../engine/faults/kinds/kind.js'
 import type { Effect } from '../../../engine/faults/live/run-context.js'
@@ -9,19 +9,19 @@ import { constant } from '../../../engine/network/index.js'
 import { LONGEST_JUMP, type Sizes } from './sizes.js'
 import type { Received, Step } from './steps.js'
 
-/** One further fault. Some need several entries of a plan, such as a torn write and its crash. */
+/** One additional fault. It may need several plan entries, such as a torn write and its crash. */
 export type Further = readonly Fault[]
 
 export interface Candidate {
   readonly further: Further
-  /** With twice the weight, a fault is tried as early as one at a step that is twice as far from the accident. */
+  /** The priority; lower weights are tried first. Doubling the weight equals doubling the step's distance from the original failure. */
   readonly weight: number
 }
 
 /** The smallest step of virtual time, ms. A fault begins before all other events of its time. */
 const TICK = 0.001
 
-/** The number of first effects of a step between which the node crashes. Among later ones, it crashes after so many writes and flushes. */
+/** A crash is tried after each of a step's first N side effects, and after up to N later writes and flushes. */
 const MOST_EFFECTS = 8
 
 const during = (at: number, ms: number, ...effects: readonly Effect[]): Further =>
@@ -30,12 +30,12 @@ const during = (at: number, ms: number, ...effects: readonly Effect[]): Further 
 const weighted = (weight: number, all: readonly Further[]): Candidate[] =>
   all.map((further) => ({ further, weight }))
 
-/** Many fixes rely on memory, so restarts after steps come before nearly all other faults. */
+/** Gives faults the highest priority. It is used for restarts after steps, because many fixes rely on in-memory state. */
 const first = (...all: Further[]): Candidate[] => weighted(0.05, all)
 const usual = (...all: Further[]): Candidate[] => weighted(1, all)
 const later = (...all: Further[]): Candidate[] => weighted(3, all)
 
-/** Returns the faults of the nodes and links that a nemesis may strike. It may not allow their kinds. */
+/** Returns candidate faults for the nodes and links that a nemesis may target. The caller must filter out forbidden fault kinds. */
 export function faultsAt(step: Step, scope: Scope, sizes: Sizes): Candidate[] {
   const received = step.received.filter(({ sent }) => scope.allowsLink(sent.node!, sent.peer!))
   const ofTarget = [restartsAt, ofWrites, outagesAt, jumpsAt]
@@ -45,7 +45,7 @@ export function faultsAt(step: Step, scope: Scope, sizes: Sizes): Candidate[] {
   ].filter(({ further }) => further.length > 0)
 }
 
-/** Restarts the node after the step, before its message arrives, and between its effects. */
+/** Returns faults that restart the node after the step, before the step's message arrives, and between the step's side effects. */
 function restartsAt({ node, at, effects, received }: Step): Candidate[] {
   const crash = { fault: 'crash', node } as const
   const counts = effects
@@ -61,7 +61,7 @@ function restartsAt({ node, at, effects, received }: Step): Candidate[] {
   ]
 }
 
-/** Damages the writes of a step, and tests the recovery from them. */
+/** Returns faults that damage a step's disk writes, or that test recovery from those writes. */
 function ofWrites({ node, at, effects }: Step, { scale }: Sizes, scope: Scope): Candidate[] {
   const counts = effects.flatMap(({ kind }, i) => (kind === 'write' ? i + 1 : [])).slice(0, MOST_EFFECTS)
   if (counts.length === 0) return []
@@ -86,7 +86,7 @@ function ofWrites({ node, at, effects }: Step, { scale }: Sizes, scope: Scope): 
   ]
 }
 
-/** Cuts the node off before its messages leave, pauses it, and keeps it down. */
+/** Returns faults that isolate the node before its messages leave, pause it, or keep it down. */
 function outagesAt({ node, at }: Step, sizes: Sizes, scope: Scope): Candidate[] {
   const { outage } = sizes
   const away = (ms: number): Further[] => [
@@ -102,10 +102,10 @@ function outagesAt({ node, at }: Step, sizes: Sizes, scope: Scope): Candidate[] 
   ]
 }
 
-/** Moves the clock of the node forward and back, past each timer. */
+/** Returns clock jumps for the node, forwards and backwards, that exceed each of the timers. */
 function jumpsAt({ node, at }: Step, sizes: Sizes): Candidate[] {
   const reading = sizes.nextReading(node, rounded(at + TICK))
-  // Without a reading, only the recovery after the faults can notice a jump.
+  // If the node does not read its clock again, only the recovery after the faults can notice a jump.
   const jump = (by: number): Further => [
     { fault: 'clock-jump', node, by, at: reading ?? rounded(Math.max(at, sizes.end - 1)) },
   ]
@@ -117,7 +117,7 @@ function jumpsAt({ node, at }: Step, sizes: Sizes): Candidate[] {
   ]
 }
 
-/** Loses, repeats and holds a message, and cuts its link. */
+/** Returns faults that drop, duplicate or delay a message, or cut its link. */
 function ofMessage({ sent, arrived }: Received, sizes: Sizes, scope: Scope): Candidate[] {
   const { node, peer, at, payload } = sent
   const { timeout, roundTrip, isFifo } = sizes.scale
@@ -128,7 +128,7 @@ function ofMessage({ sent, arrived }: Received, sizes: Sizes, scope: Scope): Can
   const hold = (ms: number): Further =>
     canOvertake ? during(at, TICK, late(ms)) : during(at, Math.ceil(ms), { fault: 'clog', ...link })
   const twice: Effect = { fault: 'duplicate', ...link, rate: 1 }
-  // The copy arrives in time, and the message itself later.
+  // The duplicate arrives on time, and the original message arrives late.
   const lateCopy = (ms: number): Further => (canOvertake ? during(at, TICK, twice, late(ms)) : [])
   // The message comes after one timer has expired, and perhaps before a longer one.
   const pastShort = sizes.pastTimers.filter((ms) => ms < 1.5 * timeout).slice(0, 2)

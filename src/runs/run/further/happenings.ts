@@ -9,14 +9,14 @@ export interface Happening {
   readonly event: TraceEvent
   /** Such as `n2 gets vote from n1`. */
   readonly text: string
-  /** Whether it disturbs the system: an operation, or the effect of a fault. */
+  /** Whether the event is an outside stimulus: a client operation, or the effect of a fault. */
   readonly disturbs: boolean
 }
 
 /** The largest number of events that are read. A shrunk run has far fewer. */
 export const MOST_EVENTS = 50_000
 
-/** A message is late if it takes so many times as long as the median message. */
+/** A message counts as late if its latency exceeds the median by this factor. */
 const LATE_FACTOR = 4
 
 const OF_LIFE: Partial<Record<TraceEvent['kind'], string>> = {
@@ -39,17 +39,17 @@ interface Envelope {
 export class Happenings {
   readonly events: TraceEvent[] = []
   readonly all: Happening[] = []
-  /** The name of each message, by the event of its sending. */
+  /** The name of each message, by the id of its send event. */
   readonly names = new Map<number, string | undefined>()
   /** The median time that a message takes, ms. */
   readonly latency: number
   private readonly calls = new Map<string, string>()
   private readonly arrived = new Set<number>()
-  /** The beginning of the operation that has caused each event. */
+  /** For each event id, the invocation of the client operation that caused the event. */
   private readonly operations: (TraceEvent | undefined)[] = []
-  /** The arrivals that each operation has caused. They tell a retry from the next operation. */
+  /** The message deliveries that each operation has caused. They distinguish a retry from the next operation. */
   private readonly caused = new Set<string>()
-  /** The nodes of programs. Their hosts use timers and files for their own work. */
+  /** The nodes that host programs. Their timer and file events are ignored, because the hosting layer also causes such events. */
   private readonly hosts = new Set<string | undefined>()
 
   constructor(trace: Trace) {
@@ -64,7 +64,7 @@ export class Happenings {
     for (const event of events) this.describe(event)
   }
 
-  /** Returns the lengths of the first and the longest wait of each timer, and the latency, ms. */
+  /** Returns the first and the longest duration of each timer, and the median latency, ms. */
   waits(): Record<string, number> {
     const waits = new Map([['latency', this.latency]])
     for (const event of this.events) {
@@ -93,7 +93,7 @@ export class Happenings {
   private describe(event: TraceEvent): void {
     const { id, kind, node, cause = -1, payload } = event
     const operation = kind === 'invoke' ? event : this.operations[cause]
-    // Any step may set the timer of a server anew.
+    // Any step may reset a server's timer, so its expiry is not attributed to an operation.
     this.operations[id] = kind === 'timeout' && node !== operation?.node ? undefined : operation
     if (kind === 'deliver' || kind === 'drop') this.describeArrival(event)
     else if (kind === 'fault') this.describeFault(event)
@@ -106,7 +106,7 @@ export class Happenings {
       this.add(event, `${node} writes ${patternOf((payload as { file: string }).file)}`)
   }
 
-  /** The faults of programs act within their connections and machines, where no other event shows them. */
+  /** Describes a fault of a hosted program. Such faults act inside connections and machines, so no other event shows them. */
   private describeFault(event: TraceEvent): void {
     const { fault, node } = event.payload as { readonly fault?: string; readonly node?: string }
     if (this.hosts.has(node) && fault !== undefined) this.add(event, `${node} has the fault ${fault}`, true)
@@ -130,7 +130,7 @@ export class Happenings {
     this.add(event, text)
   }
 
-  /** Returns undefined for a segment of TCP that no program notices. */
+  /** Returns the name of a sent message; undefined for a TCP segment that no program notices. */
   private nameOfSent({ node, peer, payload }: TraceEvent): string | undefined {
     const { type, id, body, data, error } = (payload ?? {}) as Envelope
     if (type === 'seedbed/reply')
@@ -142,7 +142,7 @@ export class Happenings {
     }
     if (typeof type !== 'string' || !type.startsWith('tcp ')) return nameOf(payload) ?? 'a message'
     this.hosts.add(node)
-    // Other parts of the data may be private.
+    // Keep only the HTTP method, because the rest of the payload may be private.
     if (type === 'tcp data') return /^(?:GET|POST|PUT|PATCH|DELETE)(?= )/.exec(String(data))?.[0] ?? 'data'
     return type === 'tcp rst' ? 'a reset' : undefined
   }
@@ -151,7 +151,7 @@ export class Happenings {
 const MOST_WAITS = 13
 const FIELDS = ['method', ...NAMING_FIELDS, 'f']
 
-/** Returns the word that names a message. The names of its fields do not count, because edits add and rename them. */
+/** Returns a message's type or method name. Field names are not used, because code changes add and rename fields. */
 function nameOf(message: unknown): string | undefined {
   if (typeof message !== 'object' || message === null) return undefined
   for (const field of FIELDS) {
@@ -161,10 +161,10 @@ function nameOf(message: unknown): string | undefined {
   return undefined
 }
 
-/** The number of equal operations or crashes of one node that count. Later ones are mostly probes. */
+/** The maximum number of equal operations or crashes that count per node. Later ones are mostly recovery probes. */
 const MOST_ALIKE = 3
 
-/** Returns the happenings that tell this run from others: `last`, then those that disturb, then the rarest. */
+/** Returns the events that distinguish this run from others: `last`, then operations and fault effects, then the rarest events. */
 export function mostDistinctive(all: readonly Happening[], last?: Happening): Happening[] {
   const counts = new Map<string, number>()
   for (const { text } of all) counts.set(text, (counts.get(text) ?? 0) + 1)
@@ -173,7 +173,7 @@ export function mostDistinctive(all: readonly Happening[], last?: Happening): Ha
   return withoutRepetitions(all, last).sort((a, b) => rank(a) - rank(b))
 }
 
-/** Leaves out repetitions, unless something new has disturbed the system in between. A repeated write is often the bug itself, and never counts. */
+/** Omits repeated events, unless a new operation or fault came in between. A repeated write is always omitted, because it is often the bug itself. */
 function withoutRepetitions(all: readonly Happening[], last: Happening | undefined): Happening[] {
   const counts = new Map<string, number>()
   const lately = new Set<string>()

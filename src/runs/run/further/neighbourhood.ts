@@ -1,4 +1,4 @@
-/** Runs a plan that passes again and again, each time with one or two further faults at its steps. */
+/** Reruns a passing plan many times, each time with one or two additional faults at its steps. */
 import type { Fault } from '../../../engine/faults/index.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
 import { serverIds } from '../../scenario/index.js'
@@ -14,51 +14,51 @@ import { countSteps, type Step, stepsOf } from './steps.js'
 import { runNear, type Survey, survey } from './survey.js'
 import type { Tally } from './tally.js'
 
-/** A plan that goes on after its accident or its story. */
+/** The base plan to which faults are added. It continues past the original failure or the end of the story. */
 export interface Centre {
-  /** Its times count from the end of the story. It has `furtherFaults` if they may strike the story too. */
+  /** The plan, with times relative to the end of the story. It has `furtherFaults` if faults may also be injected during the story. */
   readonly plan: Plan & { readonly duration: number }
-  /** The time of the run at which the accident is complete, ms. Default: the end of the story. */
+  /** The time of the last step of the original failure, ms. Default: the end of the story. */
   readonly accident?: number
   /** The longest duration of a plan, ms. */
   readonly longest: number
-  /** The time after which servers give up on each other, ms. */
+  /** The time after which servers consider each other failed, ms. */
   readonly timeout: number
-  /** The largest numbers of new steps until the end of the accident or the story, and after it. */
+  /** The maximum number of distinct steps before and after the end of the original failure or the story. */
   readonly mostSteps: { readonly until: number; readonly after: number }
   readonly allowed: AllowedFaults
   readonly subject: () => Subject
   readonly seed: number
 }
 
-/** The time for which a run goes on after its last further fault has begun, in time-outs. Clients probe while the fault holds, and after it. */
+/** How long a run continues after its last additional fault begins, in server timeouts. Clients send probes during and after the fault. */
 const AFTERMATH = 2 * PROBE_PERIOD + 1
 
-/** The largest number of the steps that a first fault causes at which second ones are tried. */
+/** The maximum number of steps caused by a first fault at which a second fault is tried. */
 const MOST_CAUSED = 8
 
-/** The largest number of repeated steps that write or change a role, until the end of the accident or the story. */
+/** The maximum number of repeated steps with a write or a role change, before the end of the original failure or the story. */
 const MOST_REPEATED = 100
 
-/** The largest numbers of restarts and of settings in a sample. */
+/** The maximum number of restarts and of settings that `runSample` tries. */
 const SAMPLED = { restarts: 48, settings: 8 }
 
 export class Neighbourhood {
-  /** Those nearest to the end of the accident or the story come first. */
+  /** The steps at which faults are injected, sorted by distance from the end of the original failure or the story. */
   private readonly steps: readonly Step[]
   private readonly skippedSteps: number
   private readonly settings: readonly Further[]
-  /** The settings and the faults at the steps. A test may have no time for all, so the most promising come first. */
+  /** All single faults and setting changes to try. The most promising come first, because a test may not have time for all. */
   private readonly singles: readonly Further[]
   private readonly storyEnd: number
   private readonly texts: ReadonlySet<string>
   private readonly serversTalk: boolean
   private readonly servers: ReadonlySet<string | undefined>
-  /** The single faults that have led to new events among the servers, by their own kind and the kinds of these events. */
+  /** The single faults that caused new server events, grouped by the kind of the fault and the kinds of those events. */
   private readonly causing = new Map<string, Further[]>()
   private readonly done = { singles: 0, pairs: 0, failedAssertions: 0 }
 
-  /** @param base - the run of the plan of the centre */
+  /** @param base - the run of the base plan, without additional faults */
   constructor(
     private readonly centre: Centre,
     base: Survey,
@@ -92,7 +92,7 @@ export class Neighbourhood {
     return { steps: steps.length, listed: singles.length, ...this.done, skippedSteps }
   }
 
-  /** Runs each single fault. @param beforePairs - whether to note the steps that each has caused, which takes time */
+  /** Runs each single fault. @param beforePairs - whether to record the steps that each fault causes, which takes time */
   async *runSingles(beforePairs: boolean): AsyncGenerator<RunResult, void> {
     for (const further of this.singles) {
       const result = await this.runWith(further, beforePairs)
@@ -107,7 +107,7 @@ export class Neighbourhood {
     }
   }
 
-  /** Runs pairs, after all single faults. Two of three have their second fault at a step that the first one has caused. */
+  /** Runs fault pairs, after all single faults. In two of three pairs, the second fault is at a step that the first fault caused. */
   async *runPairs(): AsyncGenerator<RunResult, void> {
     const caused = this.causedPairs()
     const independent = this.independentPairs()
@@ -123,7 +123,7 @@ export class Neighbourhood {
     }
   }
 
-  /** Runs restarts after steps, other settings, and one fault of each other kind. They notice a change of code that only faults reach. */
+  /** Runs restarts after steps, other settings, and one fault of each other kind. These runs detect changes in code that only faults reach. */
   async *runSample(): AsyncGenerator<RunResult, void> {
     const followsStep = ({ fault, at }: Fault): boolean =>
       fault === 'crash' && this.steps.some((step) => at > step.at && at < step.at + 0.0015)
@@ -134,10 +134,10 @@ export class Neighbourhood {
       yield runNear(this.centre, this.planWith(further), false)
   }
 
-  /** Many faults have the same consequences, such as an election. So each set of consequences has its turn before any has a second one. */
+  /** Yields pairs whose second fault is at a step that the first caused. Many faults have equal consequences, such as an election, so it cycles through the distinct consequences. */
   private async *causedPairs(): AsyncGenerator<Further, undefined> {
     const random = new RandomStreams(this.centre.seed).get('further')
-    // Neighbouring steps are much alike, so only the first turn goes to the nearest fault.
+    // Neighbouring steps are similar, so each group starts with its nearest fault and continues in random order.
     const groups = [...this.causing.values()].map(([nearest, ...others]) => [
       nearest,
       ...random.shuffle(others),
@@ -160,7 +160,7 @@ export class Neighbourhood {
       }
   }
 
-  /** Returns the first of each event of a server that the plan alone does not have. Retries of clients would crowd out all others. */
+  /** Returns the first occurrence of each server event that the base run lacks. Client events are ignored, because retries would outnumber all others. */
   private causedIn(run: Happenings, result: RunResult): Happening[] {
     const seen = new Set(this.texts)
     return beforeFairPhase(run, result).filter(({ text, disturbs, event: { node, peer = node } }) => {
@@ -187,7 +187,7 @@ export class Neighbourhood {
     return all.filter(({ further }) => further.every(({ at }) => at < this.lastTime + 0.005))
   }
 
-  /** The faults of the plan, with the times of its run. Settings do not count towards the limits of a nemesis. */
+  /** The plan's faults, with absolute times. Settings are excluded, because they do not count towards a nemesis's limits. */
   private get planned(): Fault[] {
     const { faults, furtherFaults = [] } = this.centre.plan
     const own = faults.filter(({ fault }) => fault !== 'setting')
@@ -231,7 +231,7 @@ const lastEffectOf = (fault: Fault): number =>
 
 const isBrief = (fault: Fault): boolean => lastEffectOf(fault) - fault.at < 0.0015
 
-/** Tells the cut of a link from the cut of a node, besides the kinds of faults. */
+/** Returns a grouping key for a fault: its kind, and a node count that distinguishes a cut link from an isolated node. */
 const formOf = ([first]: Further): string =>
   `${first.fault} ${'groups' in first ? first.groups.flat().length : ''}`
 

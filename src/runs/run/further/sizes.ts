@@ -1,8 +1,8 @@
-/** Takes the lengths of further faults from the run that they disturb. */
+/** Derives the durations of additional faults from the run into which they are injected. */
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { RoleChange, Survey } from './survey.js'
 
-/** The facts about a scenario that give faults their lengths, ms. */
+/** The scenario's timing, from which fault durations are derived, ms. */
 export interface Scale {
   readonly timeout: number
   readonly roundTrip: number
@@ -11,17 +11,17 @@ export interface Scale {
   readonly isFifo: boolean
 }
 
-/** The length of a cut and of a pause, in time-outs. The others give up on the node, and clients probe before it is back. */
+/** The duration of a partition or pause, in server timeouts. Other servers consider the node failed, and clients send probes before it returns. */
 const OUTAGE = 3
 
-/** The largest jump of a clock that a nemesis draws, ms. It also passes time limits that have no timer. */
+/** The largest clock jump that a nemesis generates, ms. It also exceeds deadlines that code checks without a timer. */
 export const LONGEST_JUMP = 60_000
 
-/** The largest number of changes of role after which one message arrives. The third ends a round such as follower, candidate, leader, follower. */
+/** The maximum number of role changes by which a message is delayed. Three complete a cycle such as follower, candidate, leader, follower. */
 const MOST_ROLES = 3
 
 export class Sizes {
-  /** The length of a cut, a pause or a downtime, ms. */
+  /** The duration of a partition, a pause or a downtime, ms. */
   readonly outage: number
   /** Times that just exceed a timer of the scenario or the run, ms, in ascending order. Timers of one order of magnitude count once. */
   readonly pastTimers: readonly number[]
@@ -37,7 +37,7 @@ export class Sizes {
     this.pastTimers = this.past([...scale.timers, ...[...survey.timers.values()].flatMap((all) => [...all])])
   }
 
-  /** Returns the length of a fault that outlasts the longest timer of this node and the servers, if it exceeds `usual` and may be that long. */
+  /** Returns a fault duration that outlasts the longest timer of this node and the servers; none unless it exceeds `usual` and is allowed. */
   pastLongTimer(node: string, usual: number): number[] {
     const timers = [node, 'server'].flatMap((owner) => [...(this.survey.timers.get(owner) ?? [])])
     return this.past(timers)
@@ -83,7 +83,7 @@ export class Sizes {
   }
 }
 
-/** Returns the first different times. A field with data may change far more often than a role, so the fields take turns. */
+/** Returns the first distinct times of role changes. It cycles through the fields, because a data field may change far more often than a role. */
 function firstTimesOf(changes: readonly RoleChange[]): number[] {
   const counts = new Map<string, number>()
   const ranked = changes.map(({ field, at }) => {

@@ -1,4 +1,4 @@
-/** Finds the steps of a run at which further faults may strike. */
+/** Finds the steps of a run at which additional faults may be injected. */
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { mostDistinctive } from './happenings.js'
 import type { Survey } from './survey.js'
@@ -8,9 +8,9 @@ export interface Step {
   readonly node: string
   /** ms */
   readonly at: number
-  /** Its sends, writes and flushes. */
+  /** The step's sends, writes and flushes. */
   readonly effects: readonly TraceEvent[]
-  /** The messages that it gets. */
+  /** The messages that the node receives in this step. */
   readonly received: readonly Received[]
 }
 
@@ -19,13 +19,13 @@ export interface Received {
   readonly arrived: TraceEvent
 }
 
-/** A part of a run, ms, and the largest numbers of its steps. */
+/** A time range of a run, ms, and the maximum number of steps to select from it. */
 interface Span {
   readonly from: number
   readonly until: number
-  /** For steps that differ from earlier ones. Rare ones are preferred. */
+  /** The limit for steps that differ from all earlier steps. Rare steps are preferred. */
   readonly mostNew: number
-  /** For the other steps that write or change a role. They are spread evenly. */
+  /** The limit for repeated steps with a write or a role change. They are sampled evenly. */
   readonly mostRepeated: number
 }
 
@@ -33,10 +33,10 @@ type Place = Pick<TraceEvent, 'node' | 'at'>
 
 const EFFECTS: ReadonlySet<TraceEvent['kind']> = new Set(['send', 'write', 'flush'])
 
-/** The events that do not show that their node has acted. */
+/** The event kinds that can occur without their node running any code. */
 const PASSIVE: ReadonlySet<TraceEvent['kind']> = new Set(['drop', 'fault'])
 
-/** The largest number of remaining steps in a span that are not worth skipping. */
+/** If at most this many steps of a time range would be skipped, all steps are selected. */
 const FEW = 4
 
 const keyOf = ({ node, at }: Place): string => `${at} ${node}`

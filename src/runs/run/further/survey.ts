@@ -1,4 +1,4 @@
-/** Runs a plan, and observes the facts from which further faults take their times and sizes. */
+/** Runs a plan, and records the data from which the times and durations of additional faults are derived. */
 import type { Choice, Settings } from '../../../engine/faults/settings.js'
 import { type Micros, type SimNode, toMillis } from '../../../engine/kernel/index.js'
 import type { StateChange } from '../../../engine/trace/index.js'
@@ -15,7 +15,7 @@ interface Seeded {
   readonly seed: number
 }
 
-/** A new value of a field that holds a word or a boolean. Roles, phases and known leaders are such fields. Their names are not used. */
+/** A change of a process field that holds a word or a boolean, such as a role, a phase or the known leader. The field's name does not matter. */
 export interface RoleChange {
   readonly node: string
   /** ms */
@@ -27,15 +27,15 @@ export interface Survey {
   readonly result: RunResult
   readonly run: Happenings
   readonly roleChanges: readonly RoleChange[]
-  /** The lengths of the timers that were set, ms: those of each client by its name, and those of all servers by `server`. */
+  /** The durations of all timers, ms. The key is a client's name, or `server` for all servers together. */
   readonly timers: ReadonlyMap<string, ReadonlySet<number>>
   /** The times at which each node has read its wall clock, ms. Programs have no entry, because they may read it unobserved. */
   readonly readings: ReadonlyMap<string, readonly number[]>
-  /** The choices of settings and rare paths that the run has not made. */
+  /** The setting values and rare code paths that the run did not choose. */
   readonly untried: ReadonlyMap<string, readonly Choice[]>
 }
 
-/** Runs a plan for its verdict, and perhaps its events. Errors of protocols have no stacks, which saves time; programs may read theirs. */
+/** Runs a plan for its verdict, and optionally its events. To save time, only hosted programs get stack traces, because they may read them. */
 export function runNear(
   { subject, seed }: Seeded,
   plan: Plan,
@@ -89,7 +89,7 @@ function roleChangesIn(changes: readonly StateChange[]): RoleChange[] {
   return found
 }
 
-/** Returns the words of a value as the log of states shows it: the value itself, or those in the fields of a small object. */
+/** Extracts the words from a formatted state value: the value itself, or the field values of a small object. */
 function wordsIn(text: string): string {
   if (/^[a-z][\w -]*$/i.test(text)) return text
   return /^\{[a-z][^[{]*\}$/i.test(text) ? (text.match(/(?<=: )[a-z][\w -]*/gi) ?? []).join() : ''

@@ -1,12 +1,12 @@
-/** The numbers of further faults that have been tried. @internal */
+/** Counts of the additional faults that have been tried. @internal */
 export interface Tally {
   readonly steps: number
-  /** The number of single further faults that the steps have. */
+  /** The number of possible single faults at all steps. */
   readonly listed: number
-  /** The number of those that have run. */
+  /** The number of single faults that have been run. */
   readonly singles: number
   readonly pairs: number
-  /** The number of steps without further faults, because they repeat others or exceed a limit. Journals of 1.1.0 lack it. */
+  /** The number of steps that got no additional faults, because they repeat others or exceed a limit. Absent in journals of 1.1.0. */
   readonly skippedSteps?: number
   /** The number of runs in which an assertion of the story has failed. Journals of 1.1.0 lack it. */
   readonly failedAssertions?: number
@@ -40,7 +40,7 @@ export function wordsOf({ steps, listed, singles, pairs, skippedSteps = 0 }: Tal
   ]
 }
 
-/** Describes the further faults of a story that has passed. */
+/** Describes the additional faults with which a story has passed. */
 export function describeTried(tried: Tally): string {
   const { failedAssertions = 0 } = tried
   const broken = failedAssertions === 0 ? '' : `; ${grouped(failedAssertions)} broke an assertion`

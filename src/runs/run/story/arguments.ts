@@ -1,5 +1,11 @@
 /** Checks the arguments of a story's calls, because test runners do not check types. */
-import { InputError, refuseUnknownFields, shown, thrownAt } from '../../../engine/input/index.js'
+import {
+  InputError,
+  invalidValue,
+  refuseUnknownFields,
+  shown,
+  thrownAt,
+} from '../../../engine/input/index.js'
 import type { Within } from '../../scenario/sim.js'
 import { Call } from './call.js'
 
@@ -11,30 +17,37 @@ export function limitIn(options: Within | undefined = {}, method: string): numbe
   return checkedTime(`sim.${method}.within`, options.within ?? PATIENCE)
 }
 
-/** Refuses unknown fields. A list, a promise or a pattern has none, and would pass for an empty object. */
+/** Rejects unknown fields, and non-plain objects: an array, a promise or a RegExp would otherwise pass as an empty object. */
 export function checkFields(method: string, given: unknown, known: Readonly<Record<string, true>>): void {
   const kind = Object.prototype.toString.call(given).slice('[object '.length, -1)
   if (typeof given === 'object' && given !== null && kind !== 'Object')
     throw new InputError(
       `sim.${method}`,
-      `found an instance of ${kind}; expected an object with some of ${Object.keys(known).join(', ')}`,
+      `the argument must be a plain object with any of the fields ${Object.keys(known).join(', ')}, but got an instance of ${kind}`,
     )
   refuseUnknownFields(`sim.${method}`, given, known)
 }
 
 export function checkText(field: string, text: unknown, expected: string): void {
-  if (typeof text !== 'string') throw new InputError(field, `found ${shown(text)}; expected ${expected}`)
+  if (typeof text !== 'string') throw invalidValue(field, expected, text)
+}
+
+/** Validates the string that follows the node in a call. */
+export function checkSecondArgument(field: string, found: unknown, name: string): void {
+  if (typeof found !== 'string')
+    throw new InputError(field, invalidValue(`the ${name} after the node`, 'a string', found).message)
 }
 
 export function checkedTime(field: string, ms: number): number {
   if (typeof ms === 'number' && ms >= 0 && ms < Infinity) return ms
-  throw new InputError(field, `found ${shown(ms)}; expected a number of ms, 0 or more`)
+  throw invalidValue(field, 'a non-negative number of milliseconds', ms)
 }
 
-const LATER = 'it takes only one node. To end a fault later, use sim.advance(ms) and its method end'
-const UNTIL_END = 'it lasts until you call the method end of its result'
+const LATER =
+  'it takes only one node. To end the fault later, await sim.advance(ms) and call end() on the fault'
+const UNTIL_END = 'it lasts until you call end() on the return value'
 
-/** The methods for which a further argument is a likely mistake: the number of their arguments, the name of the last, and advice. */
+/** The methods for which an extra argument is a likely mistake: the argument count, the name of the last argument, and advice. */
 const LAST_ARGUMENTS: Readonly<Record<string, readonly [count: number, last: string, advice: string]>> = {
   crash: [1, 'the node', LATER],
   pause: [1, 'the node', LATER],
@@ -42,8 +55,8 @@ const LAST_ARGUMENTS: Readonly<Record<string, readonly [count: number, last: str
   hold: [1, 'the filter', UNTIL_END],
   loseAll: [1, 'the filter', UNTIL_END],
   inject: [2, 'the fields', UNTIL_END],
-  assume: [1, 'the premise', 'it takes only that'],
-  heal: [0, '', 'it takes no arguments. To end one fault, call the method end of its result'],
+  assume: [1, 'the premise', 'it takes only one argument'],
+  heal: [0, '', 'it takes no arguments. To end one fault, call end() on that fault'],
 }
 
 function refuseMore(method: string, given: readonly unknown[]): void {
@@ -52,17 +65,17 @@ function refuseMore(method: string, given: readonly unknown[]): void {
   if (given[count] !== undefined)
     throw new InputError(
       `sim.${method}`,
-      `found ${shown(given[count])}${last && ` after ${last}`}; ${advice}`,
+      `unexpected argument ${shown(given[count])}${last && ` after ${last}`}; ${advice}`,
     )
 }
 
-/** Recognises the error by its name, because the command has its own copy of the class. */
+/** Recognises an InputError by its name, because the CLI has its own copy of the class. */
 export function isInputError(error: unknown): error is InputError {
   const { name, field } = Object(error) as InputError
   return name === 'InputError' && typeof field === 'string'
 }
 
-/** Lets the methods of `sim` report invalid arguments before they throw. A story could take the error for a failed request, and catch it. */
+/** Wraps the methods of `sim` to report invalid arguments before they throw. A story could otherwise catch the error as if a request had failed. */
 export function reportingMistakes<S extends object>(sim: S, report: (error: InputError) => void): S {
   const methods = Object.getOwnPropertyDescriptors(Object.getPrototypeOf(sim) as object)
   for (const [name, { value: method }] of Object.entries(methods)) {
@@ -73,7 +86,7 @@ export function reportingMistakes<S extends object>(sim: S, report: (error: Inpu
         return Reflect.apply(method as () => unknown, sim, given)
       } catch (error) {
         if (!isInputError(error)) throw error
-        // Below many calls of seedbed, the stack may have lost the line of the story.
+        // The stack may be truncated before the story's frame if many seedbed frames precede it.
         if (thrownAt(error) === undefined) error.stack = new Call(name).error(error.message).stack!
         // A story may use `sim.node` to find out whether a node exists.
         if (name !== 'node') report(error)
@@ -85,14 +98,14 @@ export function reportingMistakes<S extends object>(sim: S, report: (error: Inpu
   return sim
 }
 
-/** Refuses values that always count as true, although they look like a condition. */
+/** Rejects arguments of `sim.assume` that look like a condition but are always truthy. */
 export function checkPremise(premise: unknown): void {
   const found =
     typeof premise === 'function'
       ? 'a function; call it'
       : typeof (premise as Promise<unknown> | null)?.then === 'function'
         ? 'a promise; write await before it'
-        : Array.isArray(premise) && premise.length === 0 && 'an empty list; write list.length > 0'
+        : Array.isArray(premise) && premise.length === 0 && 'an empty array; write array.length > 0'
   if (found)
     throw new InputError('sim.assume', `the premise would always count as true, because it is ${found}`)
 }

@@ -1,11 +1,11 @@
 import { thrownAt, withPlace } from '../../../engine/input/index.js'
 
-/** The error of a call that the state of the run has prevented. It is no assertion of the story. */
+/** Thrown when the state of the run makes a `sim` call impossible. It does not count as a failed story assertion. */
 export class Prevented extends Error {}
 
-/** A call that a story has made. */
+/** A story's call of a `sim` method, with its source location. */
 export class Call {
-  /** Its stack is formatted only if it is read. */
+  /** Captures the call's stack, which is formatted only when it is read. */
   private readonly origin = new Error()
 
   /** @param text - the call as a message shows it */
@@ -14,19 +14,19 @@ export class Call {
     private readonly text = method === 'end' ? 'end()' : `sim.${method}()`,
   ) {}
 
-  /** Returns a sentence that ends with the line of the call. */
+  /** Appends the call's source location to a message. */
   placed(sentence = this.text): string {
     return withPlace(sentence, thrownAt(this.origin))
   }
 
-  /** Returns an error that the call seems to have thrown. */
+  /** Returns an error with the stack trace of this call. */
   error(message: string): Error {
     const frames = (this.origin.stack ?? '').replace(/.*/, '')
     return Object.assign(new Prevented(message), { stack: `Error: ${message}${frames}` })
   }
 }
 
-/** A promise that tells when it is awaited. */
+/** A promise that calls back when it is awaited. */
 export class Watched<T> implements Promise<T> {
   readonly [Symbol.toStringTag] = 'Promise'
 

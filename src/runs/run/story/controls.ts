@@ -6,7 +6,7 @@ import type { Messages } from './messages.js'
 import type { Spelling } from './spelling.js'
 import type { Waits } from './waits.js'
 
-/** The parts of a run through which its story acts. */
+/** The interface through which a story (scripted test) controls its run. */
 export interface Controls {
   readonly site: RunSite
   readonly waits: Waits
@@ -15,14 +15,14 @@ export interface Controls {
   readonly spelling: Spelling
   readonly notes: readonly Note[]
   readonly nodes: readonly NodeView[]
-  /** Whether each rule that must stop a message has done so. */
+  /** For each `hold` or `loseAll` call that must match a message, whether it has matched one. */
   readonly rules: Map<Call, boolean>
-  /** The functions that select messages, by their source. Each has its first call until it answers with another value than undefined. */
+  /** The message filter functions, by source text. The value is the filter's first call, until the filter returns something other than undefined. */
   readonly filters: Map<string, Call | undefined>
   called(method: string): Call
   /** Ends the run without a verdict. */
   discard(call: Call): never
-  /** Warns if the first answer of a condition or a filter is a text that may stand for false. */
+  /** Warns if the first return value of a condition or filter is a string that may be meant as false. */
   doubtText(call: Call, answer: unknown): void
   consult<T>(call: () => Call, ask: () => T): { readonly value: T; readonly isTrue: boolean }
 }

@@ -2,7 +2,7 @@ import { assertFunction } from '../../../checks/check/answers.js'
 import type { NodeView, Note } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, invalidValue, shown, withCode } from '../../../engine/input/index.js'
 import {
   type Process,
   type RandomStream,
@@ -12,7 +12,14 @@ import {
 } from '../../../engine/kernel/index.js'
 import { handedOver } from '../../../engine/kernel/seal.js'
 import type { Answer, Lasting, MessageFilter, Sim, SimMessage, Truthy, Within } from '../../scenario/sim.js'
-import { checkedTime, checkFields, checkPremise, checkText, limitIn } from './arguments.js'
+import {
+  checkedTime,
+  checkFields,
+  checkPremise,
+  checkSecondArgument,
+  checkText,
+  limitIn,
+} from './arguments.js'
 import { Call, Prevented } from './call.js'
 import type { Controls } from './controls.js'
 import { matcherOf } from './filters.js'
@@ -24,9 +31,9 @@ interface Addressed {
 }
 
 const EMPTY_LIST =
-  'an empty list counts as true. Write list.length > 0 or list !== undefined in the condition of sim.until()'
+  'an empty array counts as true. Write array.length > 0 or array !== undefined in the condition of sim.until()'
 
-/** Matches the timers that a program has set itself. Its machine has others. */
+/** Matches the names of timers that a program has set itself, as opposed to those of its simulated machine. */
 const OF_PROGRAM = /of (?!0 ms)/
 
 /** Checks the arguments of a story's calls, and passes them to the run. */
@@ -83,12 +90,12 @@ export class DrivenSim implements Sim {
 
   step(count = 1, options?: Within): Promise<boolean> {
     if (!(Number.isInteger(count) && count >= 0))
-      throw new InputError('sim.step', `found ${shown(count)}; expected a whole number of events, 0 or more`)
+      throw invalidValue('sim.step', 'called with a non-negative integer number of events', count)
     const { turn } = this.#controls.site.world
     let left = count
     let seen = -1
     const look = (): { value: boolean } | undefined => {
-      // The story's own faults and requests come before the first look, and do not count.
+      // The story's own faults and requests run before the first evaluation, and do not count as steps.
       if (seen !== -1 && seen !== turn.progress) left--
       seen = turn.progress
       return left === 0 ? { value: true } : undefined
@@ -103,7 +110,7 @@ export class DrivenSim implements Sim {
   expire(node: Node, name: string): Promise<boolean> {
     const { world } = this.#controls.site
     const own = world.nodeNamed(this.#nodes.one(node, 'expire').id)
-    checkText('sim.expire', name, 'the name of a timer after the node')
+    checkSecondArgument('sim.expire', name, 'timer name')
     if (own.lastEnv?.host)
       throw new InputError('sim.expire', `${own.id} runs a program; use sim.nextTimer or sim.advance`)
     const call = this.#controls.called('expire')
@@ -127,9 +134,9 @@ export class DrivenSim implements Sim {
     let looks = 0
     const ask = (): unknown => {
       value = condition()
-      // `exports?.charges` may wait for a list to exist, and gives the same list each time. `filter` gives a new one.
+      // `exports?.charges` may wait for an array to exist, and returns the same array each time. `filter` returns a new array.
       if (!Array.isArray(value) || value.length > 0 || condition() !== value) return value
-      this.#controls.site.monitors.ofStory.doubts.add(call.placed(EMPTY_LIST))
+      this.#controls.site.monitors.ofStory.doubts.add(withCode('until-empty-array', call.placed(EMPTY_LIST)))
       return true
     }
     const look = (): { value: Truthy<T> } | undefined => {
@@ -175,7 +182,7 @@ export class DrivenSim implements Sim {
 
   operate(node: Node, command: string, given?: unknown): void {
     const { id, up, process } = this.#nodes.one(node, 'operate') as NodeView<Process>
-    checkText('sim.operate', command, 'the name of a command after the node')
+    checkSecondArgument('sim.operate', command, 'command name')
     const needsProcess = this.#controls.site.orchestrator?.handles({ node: id, command }) !== true
     if (needsProcess && !up)
       throw new Prevented(`sim.operate cannot give "${command}" to ${id}, which is down`)
@@ -229,7 +236,7 @@ export class DrivenSim implements Sim {
     if (groups.length < 2)
       throw new InputError(
         'sim.partition',
-        `found ${groups.length} of the two or more lists of nodes that it needs`,
+        `at least two arrays of nodes are required, but got ${groups.length}`,
       )
     return this.#inject(
       'partition',
@@ -241,7 +248,7 @@ export class DrivenSim implements Sim {
     if (typeof fields !== 'object' || fields === null)
       throw new InputError(
         'sim.inject',
-        `found ${shown(fields)} after the kind; expected an object of fields`,
+        invalidValue('the second argument', "an object with the fault's fields", fields).message,
       )
     const { node } = fields as { readonly node?: Node }
     const named = node === undefined ? fields : { ...fields, node: this.#nodes.one(node, 'inject').id }
@@ -249,7 +256,7 @@ export class DrivenSim implements Sim {
       if (time in fields)
         throw new InputError(
           `sim.inject.${time}`,
-          'the fault begins now, and lasts until you call its method end',
+          'remove this field. The fault begins now, and lasts until you call end() on the return value',
         )
     return this.#inject('inject', at(this.now).fault(kind as FaultKind, named))
   }
@@ -337,7 +344,7 @@ export class DrivenSim implements Sim {
         `sim.${method}.server`,
         `${client} chooses its servers itself. Only clients of callers(names, …) can be sent to one`,
       )
-    // This refuses an input that is not plain data, while the line of the call is known.
+    // Reject an input that is not plain data now, while the call's source location is known.
     seal(input)
     const answer: Answer = { outcome: undefined, output: undefined }
     const id = ++this.#requests

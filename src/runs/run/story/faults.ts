@@ -17,13 +17,13 @@ import { CurrentNodeView } from '../node-view.js'
 import { Prevented } from './call.js'
 import { furtherFaultsOf } from './plan-times.js'
 
-/** A node that refuses to be read while its crash or restart is due, because a story would see the former process. */
+/** A node view that throws while a crash or restart is pending, because the story would otherwise see the old process. */
 export class StoryNodeView extends CurrentNodeView {
   isOutdated = false
 
   constructor(node: SimNode, worldNow: () => Micros) {
     super(node, worldNow)
-    // A story keeps results across its waits. So it gets a copy, where a check gets the list of the disk itself.
+    // A story keeps values across awaits, so it gets a copy of the records. A check gets the disk's own array.
     Object.assign(this, { readDisk: (file: string) => node.disk.peek(file).map(handedOver) })
   }
 
@@ -47,7 +47,7 @@ export class StoryNodeView extends CurrentNodeView {
 }
 
 interface Lasting {
-  /** Absent for a rule about messages. */
+  /** Undefined for a message rule (`hold` or `loseAll`). */
   readonly fault: Fault | undefined
   readonly end: () => void
 }
@@ -57,7 +57,7 @@ export class StoryFaults {
   private readonly lasting = new Set<Lasting>()
   /** All faults so far, as a plan would list them. */
   private readonly planned: Fault[] = []
-  /** Whether a further fault has begun. */
+  /** Whether one of `plan.furtherFaults` has begun. */
   isDisturbed = false
 
   constructor(
@@ -65,7 +65,7 @@ export class StoryFaults {
     private readonly nodes: readonly StoryNodeView[],
   ) {}
 
-  /** Schedules the further faults of the plan. One that would stop too many servers is left out. @throws InputError */
+  /** Schedules `plan.furtherFaults`. A fault that would stop too many servers is skipped. @throws InputError */
   planFurther(): void {
     const { world, injector, parts, plan } = this.site
     for (const fault of furtherFaultsOf(plan, parts)) {

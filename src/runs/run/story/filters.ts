@@ -22,7 +22,8 @@ export function matcherOf(run: Controls, filter: MessageFilter, method: string, 
   if (run.messages.isMessage(filter)) return (message) => message === filter
   checkFields(method, filter, { from: true, to: true, type: true, kind: true })
   const { type, kind } = filter
-  if (type !== undefined) checkText(`sim.${method}.type`, type, 'a text; for several types, use a function')
+  if (type !== undefined)
+    checkText(`sim.${method}.type`, type, 'a string (for several types, use a filter function)')
   if (type !== undefined) run.spelling.uses('type', type, call)
   const kinds = ['message', 'request', 'reply']
   if (kind !== undefined && !kinds.includes(kind)) throw unknownWord(`sim.${method}.kind`, kind, kinds)

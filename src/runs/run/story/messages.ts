@@ -1,4 +1,4 @@
-/** Gives a story control of the messages that are under way. It acts when they are about to arrive, so it changes no random numbers. */
+/** Gives a story control of in-flight messages. Messages are intercepted just before delivery, so no random numbers change. */
 import type { World } from '../../../engine/kernel/index.js'
 import { labelOf } from '../../../engine/kernel/label.js'
 import { Queued, type QueuedEvent } from '../../../engine/kernel/scheduler.js'
@@ -12,7 +12,7 @@ export type Matches = (message: SimMessage) => boolean
 interface Rule {
   readonly action: 'hold' | 'loseAll'
   readonly matches: Matches
-  /** Called for each message that it stops. */
+  /** Called for each message that the rule holds or drops. */
   readonly applied: () => void
 }
 
@@ -21,9 +21,9 @@ export class Messages {
   private readonly held = new Set<QueuedEvent>()
   /** The deliveries that are still in the queue, although the story has delivered or lost their messages. */
   private readonly taken = new Set<QueuedEvent>()
-  /** The messages that `loseAll` has lost before their time of arrival, by the event of their sending. */
+  /** The send event ids of the messages that `loseAll` dropped before their arrival time. */
   private readonly lost = new Set<number>()
-  /** The messages that each `loseAll` has let pass. Its filter may count or draw, so it is asked only once. */
+  /** The messages that each `loseAll` rule has let pass. A filter may be stateful or random, so it is called only once per message. */
   private readonly spared = new WeakMap<Rule, Set<number>>()
   private readonly views = new WeakMap<QueuedEvent, SimMessage>()
   private readonly deliveries = new WeakMap<object, QueuedEvent>()
@@ -35,7 +35,7 @@ export class Messages {
     private readonly fail: (error: unknown) => void,
   ) {}
 
-  /** Returns the messages that are under way, in the order in which they were sent. */
+  /** Returns the matching in-flight messages, in the order in which they were sent. */
   list(matches: Matches): SimMessage[] {
     return [...this.held, ...this.travelling()]
       .sort((a, b) => a.cause - b.cause || a.sequence - b.sequence)
@@ -71,7 +71,7 @@ export class Messages {
     )
   }
 
-  /** Adds a rule, and returns a function that ends it. A rule that loses messages loses all that are under way or held at any time until then. */
+  /** Adds a rule, and returns a function that ends it. A `loseAll` rule drops each matching message that is in flight or held while the rule is active. */
   add(rule: Rule): () => void {
     this.world.traffic.intercept = this.intercept
     if (rule.action === 'loseAll') this.spared.set(rule, new Set())
@@ -157,6 +157,6 @@ function simMessageOf(from: string, to: string, payload: unknown): SimMessage {
   return Object.assign(message, { type: labelOf(message.body) })
 }
 
-/** Leaves out a node's messages to itself, and those that the story is delivering. */
+/** Returns whether an event is an in-flight message. Excludes a node's messages to itself, and those that the story is delivering. */
 const isOnLink = ({ kind, node, peer, sequence }: QueuedEvent): boolean =>
   kind === Queued.delivery && node !== peer && sequence >= 0

@@ -2,14 +2,14 @@ import type { NodeView } from '../../../checks/check/index.js'
 import { unknownWord } from '../../../engine/input/index.js'
 import { Prevented } from './call.js'
 
-/** A node as a story names it. */
+/** A node argument of a `sim` method: a node view or a node name. */
 export type Node = NodeView | string
 
 /** Finds the nodes that the arguments of a story's calls name. */
 export class NamedNodes {
   constructor(private readonly all: readonly NodeView[]) {}
 
-  /** A search for a node may find none because of a bug. So that fails the run, while an unknown name is invalid input. */
+  /** Resolves a node argument. An unknown name is invalid input. Null or undefined fails the run, because a bug may make the story's search find no node. */
   one(node: Node, method: string, role: 'node' | 'client' | 'server' = 'node'): NodeView {
     if (node === undefined || node === null)
       throw new Prevented(`sim.${method} got ${String(node)} instead of a ${role}`)

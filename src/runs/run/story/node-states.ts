@@ -26,7 +26,7 @@ export function stateLines(nodes: readonly SimNode[], condition: string): string
   return servers.length > lines.length ? [...lines, `and ${servers.length - lines.length} more`] : lines
 }
 
-/** Returns the fields of a process, or the view or the exports of a program, as short texts. */
+/** Returns a process's fields, or a program's view or exports, as short strings. */
 function fieldsOf({ id, role, timers, process, env }: SimNode): Map<string, string> {
   const log = new ProcessLog()
   const hasView = env?.host?.shownState !== undefined

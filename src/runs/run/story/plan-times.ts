@@ -1,13 +1,13 @@
-/** The plan of a story follows that story. A run counts its times from the end of the story, and people read them as times of the run. */
+/** Converts plan times. A plan starts after its story, so the simulation uses times relative to the story's end, while users see absolute times. */
 import { type Fault, validateFaults } from '../../../engine/faults/index.js'
 import { rounded } from '../../../engine/faults/kinds/kind.js'
-import { InputError } from '../../../engine/input/index.js'
+import { InputError, invalidValue } from '../../../engine/input/index.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { planBounds } from '../../scenario/node-ids.js'
 import { withOperationsMoved } from '../pending-operations.js'
 import { fieldsOf, type Plan, planOf } from '../plan.js'
 
-/** Keeps a value that is no number, so that the validation of the plan can name it. */
+/** Shifts a time. A non-numeric value is returned unchanged, so that plan validation can report it. */
 const later = (time: number, ms: number): number => (typeof time === 'number' ? rounded(time + ms) : time)
 
 /** Returns a fault that comes `ms` later. A setting holds for the whole run. */
@@ -43,15 +43,16 @@ export function fromEndOfStory(plan: Plan, parts: ScenarioOptions): Plan {
     const items: readonly ({ readonly at: number; readonly fault?: string } | null)[] = plan[list]
     const i = items.findIndex((one) => one !== null && one.at < storyEnd && one.fault !== 'setting')
     if (i !== -1)
-      throw new InputError(
+      throw invalidValue(
         `plan.${list}[${i}].at`,
-        `found ${items[i]!.at}; expected a time after the story, ${storyEnd} ms or more`,
+        `a time after the story, ${storyEnd} ms or more`,
+        items[i]!.at,
       )
   }
   return moved(plan, -storyEnd)
 }
 
-/** Reads the faults of a plan that may strike during its story. @throws InputError */
+/** Validates and returns the faults that a plan injects during its story. @throws InputError */
 export function furtherFaultsOf({ furtherFaults }: Plan, parts: ScenarioOptions): readonly Fault[] {
   const field = 'plan.furtherFaults'
   if (furtherFaults === undefined) return []
@@ -64,13 +65,13 @@ export function furtherFaultsOf({ furtherFaults }: Plan, parts: ScenarioOptions)
   return faults
 }
 
-/** The time at which a story has ended, in whole ms, and whether its run has gone on. */
+/** The time at which a story ended, in integer ms, and whether the run continued afterwards. */
 export interface StoryEnd {
   readonly at: number
   readonly isComplete: boolean
 }
 
-/** Returns a plan with the times of its run. If the run has ended during the story, only the parts that could affect it stay. */
+/** Converts a plan to absolute times. If the run ended during the story, keeps only the plan entries that could have affected it. */
 export function afterStory(plan: Plan, { at, isComplete }: StoryEnd, { duration }: ScenarioOptions): Plan {
   const whole = { duration, ...fieldsOf(plan) }
   if (isComplete) return moved(planOf(whole), at)

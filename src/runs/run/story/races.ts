@@ -1,7 +1,7 @@
 /**
- * Tells waits that have lost a race from those whose `await` is missing. Both are open when the story ends, and a wait cannot see who awaits it.
- * So the waits are counted. `Promise.race`, `any`, `all` and `allSettled` split the code that awaits them into one branch for each open promise.
- * When one of them settles, its open branches stay behind, each with one wait. Any further wait has no owner.
+ * Distinguishes `sim` promises that lost a race from those with a missing `await`. Both are pending when the story ends, and a promise cannot see
+ * who awaits it, so they are counted. `Promise.race`, `any`, `all` and `allSettled` split the awaiting code into one branch per pending promise.
+ * When a combinator settles, each of its pending branches accounts for one pending `sim` promise. Any additional one lacks an `await`.
  */
 import type { Batch } from '../../../engine/kernel/macrotask.js'
 import { Call, Watched } from './call.js'
@@ -11,18 +11,18 @@ type Combine = (promises: Iterable<unknown>) => Promise<unknown>
 const NAMES = ['race', 'any', 'all', 'allSettled'] as const
 const statics = Promise as unknown as Record<(typeof NAMES)[number], Combine>
 
-/** Replaces the four functions while the code of a story runs. */
+/** Replaces `Promise.race`, `any`, `all` and `allSettled` while a story's code runs. */
 export class Races implements Batch {
   /** The races whose promises the story has not used. */
   readonly unawaited = new Set<Call>()
-  /** The open promises that the functions have received. */
+  /** The pending promises that were passed to the promise combinators. */
   private readonly branches = new Set<Promise<unknown>>()
-  /** The number of open promises that they have returned. */
+  /** The number of pending promises that the combinators have returned. */
   private splits = 0
   private originals: Combine[] = []
   private readonly traps = NAMES.map((name, i) => this.trapOf(name, i))
 
-  /** The number of waits that may be open because they have lost a race. */
+  /** The number of `sim` promises that may still be pending because they lost a race. */
   get losers(): number {
     return Math.max(0, this.branches.size - this.splits)
   }

@@ -1,4 +1,4 @@
-/** Finds names of timers and types of messages that a story has misspelt. Such a name matches nothing, so the story could pass without its accident. */
+/** Finds misspelt timer names and message types in a story. Such a name matches nothing, so the story could pass without causing its intended failure. */
 import { nearest } from '../../../engine/input/index.js'
 import type { World } from '../../../engine/kernel/index.js'
 import { labelOf } from '../../../engine/kernel/label.js'
@@ -30,14 +30,14 @@ export class Spelling {
     this.used[what].set(name, call())
   }
 
-  /** Returns a sentence for each name that some calls have used, and that this run has not seen. A campaign keeps those that all its runs have. */
+  /** Returns a message for each name that the story used but that never occurred in this run. A campaign keeps the messages common to all runs. */
   sentences(isMeant: (method: string) => boolean): string[] {
     return this.unseen().flatMap(([what, name, call]) =>
       isMeant(call.method) ? `${call.placed()}: ${UNSEEN[what]} "${name}" in any run` : [],
     )
   }
 
-  /** Returns a sentence for each name that this run has not seen, and that is similar to one that it has. It may explain why a story fails. */
+  /** Returns a "Did you mean" hint for each unmatched name that resembles a name in this run. The hint may explain why a story fails. */
   hints(): string[] {
     return this.unseen().flatMap(([what, name, call]) => {
       const near = similarTo(name, [...this.seen[what]])
@@ -54,6 +54,6 @@ export class Spelling {
   }
 }
 
-/** In a short name, two swapped letters are too much for `nearest`. */
+/** Returns a similar name. It also tries anagrams, because `nearest` misses two swapped letters in a short name. */
 const similarTo = (name: string, seen: readonly string[]): string | undefined =>
   nearest(name, seen) ?? seen.find((one) => String([...one].sort()) === String([...name].sort()))

@@ -2,7 +2,7 @@ import { truthOf, isWrongAnswer } from '../../../checks/check/answers.js'
 import type { Note } from '../../../checks/check/index.js'
 import { isUnclearText, TEXT_AT_ONCE } from '../../../checks/check/predicate.js'
 import { showValue } from '../../../checks/check/values.js'
-import { InputError, thrownAt, withPlace } from '../../../engine/input/index.js'
+import { InputError, thrownAt, withCode, withPlace } from '../../../engine/input/index.js'
 import { NondeterminismError, outsideHandlers, StoryGuard } from '../../../engine/kernel/guard/index.js'
 import { type SimNode, toMillis } from '../../../engine/kernel/index.js'
 import type { Recorder } from '../../../engine/trace/index.js'
@@ -32,7 +32,7 @@ export class StoryRun implements Controls {
   readonly nodes: readonly StoryNodeView[]
   private readonly guard: StoryGuard
   private hasThrown = false
-  /** Whether an assertion has failed after a further fault. */
+  /** Whether a story assertion has failed after one of `plan.furtherFaults`. */
   private hasFailedAssertion = false
   /** The reason why this seed is discarded. */
   private discarded: string | undefined
@@ -94,7 +94,7 @@ export class StoryRun implements Controls {
     try {
       const result = script(reportingMistakes(new DrivenSim(this), (error) => this.fail(error)))
       const returned: unknown = await result
-      // The value of `(sim) => sim.ask(…)` is an answer of the system, and no verdict of the story.
+      // `(sim) => sim.ask(…)` returns the system's response, not the story's verdict.
       const doubt = result instanceof Watched ? undefined : judgeReturned(returned, this.waits.results)
       if (doubt !== undefined) this.site.monitors.ofStory.doubts.add(doubt)
     } catch (error) {
@@ -103,7 +103,7 @@ export class StoryRun implements Controls {
     this.isOver = true
   }
 
-  /** Calls a condition or a filter, and reads its answer. A wrong answer ends the run even if the story catches the error. */
+  /** Calls a condition or filter, and evaluates its return value. An invalid return value ends the run even if the story catches the error. */
   consult<T>(call: () => Call, ask: () => T): { readonly value: T; readonly isTrue: boolean } {
     const value = this.guard.call(ask)
     try {
@@ -124,21 +124,21 @@ export class StoryRun implements Controls {
   }
 
   discard(call: Call): never {
-    // After a further fault, the error only ends the story.
+    // After an additional fault, the error only ends the story.
     if (!this.faults.isDisturbed && !this.hasThrown)
       this.discarded = `this seed is discarded, because the premise of ${call.placed()} does not hold`
     this.hasThrown = true
     throw call.error('the premise does not hold')
   }
 
-  /** Adds to the judgement of a run what its story has shown. Call it once, at the end. */
+  /** Adds the story's warnings and hints to the run's result. Call it once, at the end. */
   conclude(): Pick<RunResult, 'idleRules' | 'discarded' | 'failedAssertion'> {
     const { monitors } = this.site
     if (this.discarded !== undefined && monitors.violations.length === 0) {
       monitors.undecided.unshift(this.discarded)
       return { discarded: true }
     }
-    // A bug or a further fault may keep a process from using a name.
+    // Spelling hints are uncertain: a bug or an additional fault may keep a process from using a name.
     const [violation] = monitors.violations
     if (!this.faults.isDisturbed && violation?.check === 'story')
       monitors.violations[0] = {
@@ -146,14 +146,16 @@ export class StoryRun implements Controls {
         message: [violation.message, ...this.spelling.hints()].join('\n'),
       }
     const unanswered = [...this.filters.values()].flatMap((call) =>
-      call ? `the filter of ${call.placed()} has only returned undefined. Return true or false` : [],
+      call
+        ? withCode(
+            'filter-returns-undefined',
+            `the filter of ${call.placed()} has only returned undefined. Return true or false`,
+          )
+        : [],
     )
-    for (const sentence of [
-      ...unanswered,
-      ...this.spelling.sentences((method) => method !== 'expire'),
-      ...this.spelling.hints(),
-    ])
-      monitors.ofStory.idle.add(sentence)
+    const unmatched = [...this.spelling.sentences((method) => method !== 'expire'), ...this.spelling.hints()]
+    for (const warning of [...unanswered, ...unmatched.map((text) => withCode('story-unmatched-name', text))])
+      monitors.ofStory.idle.add(warning)
     const idleRules = [...this.idleRules(), ...this.spelling.sentences((method) => method === 'expire')]
     return {
       ...(idleRules.length > 0 && { idleRules }),
@@ -161,7 +163,7 @@ export class StoryRun implements Controls {
     }
   }
 
-  /** Returns sentences about `hold` or `loseAll` that have stopped no message. */
+  /** Returns a message for each `hold` or `loseAll` call that matched nothing. */
   private idleRules(): string[] {
     const linesOf = (hasApplied: boolean): string[] =>
       [...this.rules].flatMap(([call, has]) => (has === hasApplied ? call.placed() : []))
@@ -196,7 +198,7 @@ export class StoryRun implements Controls {
   private fail(error: unknown): void {
     const isFirst = !this.hasThrown
     this.hasThrown = true
-    // The story was written for a run without this fault. So its error only ends it, and the checks judge the run.
+    // The story was not written for the additional fault. Its error therefore only ends the story, and the checks decide the verdict.
     if (this.faults.isDisturbed && !(error instanceof NondeterminismError)) {
       this.hasFailedAssertion ||= isFirst && isAssertion(error)
       return
@@ -209,7 +211,7 @@ export class StoryRun implements Controls {
     const { monitors } = this.site
     const at = thrownAt(error)
     if (isInputError(error))
-      monitors.unusable ??= new InputError(error.field, withPlace(error.message, at), '')
+      monitors.unusable ??= new InputError(error.field, withPlace(error.message.replace(/\.$/, ''), at), '')
     const remarks = [...this.waits.unawaited].map((call) => `${call.placed()} was not awaited by then`)
     // Test runners colour their messages if they write to a terminal.
     // eslint-disable-next-line no-control-regex -- the codes of colours begin with this character
@@ -234,7 +236,7 @@ function comparedValues(error: unknown): string[] {
       ([name, value]) => `${name}: ${showValue(value).slice(0, LONGEST_VALUE)}`,
     )
   } catch {
-    // A process contains itself.
+    // The value may be a process, which has circular references.
     return []
   }
 }

@@ -1,4 +1,4 @@
-/** Lets a story and its world take turns. While the story runs, the world stands still. */
+/** Alternates between a story and the simulation. The simulation is paused while the story runs. */
 import { InputError } from '../../../engine/input/index.js'
 import { outsideHandlers, type StoryGuard } from '../../../engine/kernel/guard/index.js'
 import { type Micros, toMicros, toMillis, type World } from '../../../engine/kernel/index.js'
@@ -7,11 +7,11 @@ import { Races } from './races.js'
 
 /** The event for which a call waits. */
 interface Goal<T> {
-  /** ms. */
+  /** The timeout, ms. */
   readonly within: number
   /** Called between events. Returns undefined while the call has to wait. */
   readonly look?: () => { readonly value: T } | undefined
-  /** Called when the time is over. */
+  /** Called on timeout. */
   expire(): T
 }
 
@@ -21,7 +21,7 @@ interface Wait {
   readonly deadline: Micros
   readonly resolve: (value: never) => void
   readonly reject: (error: unknown) => void
-  /** Settles its promise. It is set when the wait is over. */
+  /** Settles the call's promise. Set once the wait is over. */
   settle?: () => void
 }
 
@@ -58,7 +58,7 @@ export class Waits {
     turn.beginLooking()
     await this.guard.batch(begin ?? this.resume, this.races)
     turn.endLooking(null)
-    // A story may keep the promise of a request, and do other things before it awaits the answer.
+    // A story may keep a request's promise, and do other things before it awaits the response.
     for (const call of this.unawaited) if (call.method !== 'ask') throw forgotten(call)
   }
 
@@ -77,7 +77,7 @@ export class Waits {
     for (const wait of this.open) if (wait.deadline === deadline) this.attempt(wait, true)
   }
 
-  /** @throws InputError if the story has ended without waiting for one of its calls. Those that have lost a race may be open */
+  /** @throws InputError if the story ended without awaiting one of its calls. Calls that lost a race may still be pending */
   assertNoneLeft(): void {
     for (const call of [...this.unawaited, ...this.races.unawaited]) throw forgotten(call)
     const { losers } = this.races

@@ -40,8 +40,8 @@ interface Site {
 type FaultMutation = (faults: readonly Fault[], by: Site) => readonly Fault[]
 
 /**
- * Returns a plan that differs a little from a successful one. It usually keeps the random numbers of its parent, so that both runs are the
- * same up to the first difference. Faults are mixed only if their nemesis allows it.
+ * Returns a small mutation of a plan with good coverage. It usually keeps the parent's random numbers, so that both runs are the
+ * same up to the first difference. Faults are mutated only if their nemesis allows it.
  */
 function mutatePlan(parent: Lesson, by: Site): Plan {
   const { random, seed, site } = by
@@ -105,7 +105,7 @@ const stretch = changeOne((fault, { random }) =>
     : { ...fault, until: fault.at + (fault.until - fault.at) * logUniform(random, 0.2, 4) },
 )
 
-/** Lets a crash happen after another effect of its node. */
+/** Changes the number of side effects after which a crash happens. */
 const moveCrashPoint: FaultMutation = (faults, by) => {
   const crashes = faults.filter(canFollowEffects)
   if (crashes.length === 0) return move(faults, by)
@@ -160,7 +160,7 @@ export function guidedBy(base: Strategy, block: number, fresh: number): Strategy
       const random = new RandomStreams(seed).get('plan/guided')
       const parent = drawParent(random, lessons)
       const plan = mutatePlan(parent, { random, seed, site })
-      // The seeds of earlier releases keep their runs.
+      // The strategies of earlier releases have no `usage`. They keep duplicate plans, so that their seeds give the same runs.
       return site.usage !== undefined && repeats(plan, parent) ? base.plan(seed, site) : plan
     },
   }
@@ -178,7 +178,7 @@ function repeats(plan: Plan, parent: Lesson): boolean {
   )
 }
 
-/** The strategy `swarm`, with learning in blocks of twenty seeds. @public */
+/** The `swarm` strategy with coverage guidance, in blocks of twenty seeds. @public */
 export const guided = guidedBy(swarm, 20, 10)
 
 /** Draws one of the runs. Runs with rare coverage are more likely. */

@@ -8,10 +8,10 @@ import { drawAimedPlan, fieldsOf, planOf } from '../plan.js'
 import { swarm } from './scheduled.js'
 import type { Strategy } from './strategy.js'
 
-/** The part of the runs that keep the few faults that the nemesis draws in advance. Only these have every kind of fault. */
+/** The fraction of runs that also keep the nemesis's pre-generated faults. Only those faults include every kind. */
 const WITH_USUAL_FAULTS = 0.2
 
-/** Returns whether a nemesis may have few kinds that generators use. Its usual faults then always stay, so that no run is idle. */
+/** Returns whether a nemesis may allow few of the fault kinds that generators use. Its pre-generated faults are then always kept, so that no run lacks faults. */
 function isNarrow({ options }: OpenNemesis, { faultModel = defaultFaultModel }: ScenarioOptions): boolean {
   const { survives } = faultModel
   return (

@@ -10,8 +10,8 @@ import { unknownWord } from '../../../engine/input/index.js'
 import { hostingOf } from '../hosting.js'
 
 /**
- * Learns from the first three seeds of each ten. Recording coverage makes a run longer, and three runs give about as much information as
- * nine.
+ * The portfolio's coverage-guided strategy, which learns from the first three of every ten seeds. Recording coverage slows a run, and three runs
+ * give about as much information as nine.
  */
 export const learner = guidedBy(swarm, 10, 3)
 
@@ -53,11 +53,11 @@ export const dense: readonly Strategy[] = [
   reactive,
 ]
 
-/** The defaults of earlier releases. Their journals and studio links depend on these seeds. */
+/** The default strategies of earlier releases. Stored journals and studio links depend on the runs of their seeds. */
 const firstPortfolio = inTurn('portfolio-1', sparse)
 const secondPortfolio = inTurn('portfolio-2', [...sparse, ...dense])
 
-/** The first seeds need no trial run before them, so that a single run and a small campaign cost nothing more. */
+/** Returns a portfolio that targets the links seen in a trial run. Its first seeds skip the trial run, so that single runs and small campaigns cost nothing extra. */
 const aimedAfterFirstSeeds = (name: string, table: readonly Strategy[]): Strategy =>
   inTurn(
     name,
@@ -67,10 +67,10 @@ const aimedAfterFirstSeeds = (name: string, table: readonly Strategy[]): Strateg
 
 const aimedSparse = [swarm, swarm, swarm, rounds, pct, pos, random, rounds, rounds, learner]
 
-/** For servers that send each other nothing. They have no leader, so `reactive` has little to react to. */
+/** The dense strategies for servers that send each other nothing. Such servers have no leader, so `reactive` has little to react to. */
 const denseOfClients = [storm, rounds, links, rounds, outages, rounds, rounds, rounds, reactive, rounds]
 
-/** The seeds among each twenty that `probing` has instead of the strategies of `portfolio-3`. */
+/** The positions in each block of twenty seeds at which `probing` replaces the strategy of `portfolio-3`. */
 const PROBING = [1, 2, 9, 16, 18, 19]
 
 const withProbing = (table: readonly Strategy[]): Strategy[] =>
@@ -78,7 +78,7 @@ const withProbing = (table: readonly Strategy[]): Strategy[] =>
 
 const thirdPortfolio = aimedAfterFirstSeeds('portfolio-3', [...aimedSparse, ...dense])
 
-/** It has the plans of `portfolio`, but `Runner` gives them no load after the faults. */
+/** Generates the same plans as `portfolio`, but `Runner` adds no client load after the faults. */
 const fourthPortfolio = aimedAfterFirstSeeds('portfolio-4', withProbing([...aimedSparse, ...dense]))
 
 /** Uses all strategies in turn, because none of them finds every bug first. @public */
@@ -98,7 +98,7 @@ export function fitted(strategy: Strategy, parts: ScenarioOptions): Strategy {
   return strategy === secondPortfolio ? strategy : (hostingOf(parts).portfolio?.(parts) ?? strategy)
 }
 
-/** Gives each seed an incident of production. Only programs have incidents. */
+/** Injects one typical production incident per seed. Incidents apply only to hosted programs. */
 const incidents: Strategy = {
   name: 'incidents',
   prepare: async (subject) => hostingOf(subject.parts).incidents?.prepare?.(subject) ?? {},
@@ -124,7 +124,7 @@ export function strategyNamed(name: string, field = 'strategy'): Strategy {
   )
 }
 
-/** Returns a strategy that is given as an object, by name, or not at all. @throws InputError for an unknown name @public */
+/** Resolves a strategy object or name. Default: the portfolio. @throws InputError for an unknown name @public */
 export function chosen(strategy: Strategy | string | undefined): Strategy {
   return typeof strategy === 'string' ? strategyNamed(strategy) : (strategy ?? portfolio)
 }

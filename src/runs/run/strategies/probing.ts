@@ -6,7 +6,7 @@ import type { Strategy } from './strategy.js'
 
 const trouble = live('probing')
 
-/** Draws the workload during the run, as generators draw faults: clients ask when and where a bad state would show. See `LiveClients`. */
+/** Schedules the workload during the run: clients send requests when and where a bad state would be visible. See `LiveClients`. */
 export const probing: Strategy = {
   name: 'probing',
   needsUsage: true,

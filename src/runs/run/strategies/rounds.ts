@@ -9,12 +9,12 @@ import type { Strategy } from './strategy.js'
 
 const trouble = live('rounds')
 
-/** The part of the runs whose operations come in bursts. */
+/** The fraction of runs whose operations come in bursts. */
 const IN_BURSTS = 0.75
 
 /**
- * Loses and delays single messages by about a round trip, so that each quorum has other members. A protocol without a leader needs operations
- * that overlap as well, so most runs move them close together.
+ * Drops single messages or delays them by about a round trip, so that successive quorums have different members. Bugs in leaderless protocols also
+ * need overlapping operations, so most runs move operations close together.
  */
 export const rounds: Strategy = {
   name: 'rounds',

@@ -7,7 +7,7 @@ import { usualLatency } from '../live-faults.js'
 import { fieldsOf, planOf } from '../plan.js'
 import type { Strategy } from './strategy.js'
 
-/** Draws from all families of faults in every run, with equal weights. A nemesis of the scenario's own draws as usual. @public */
+/** Draws from all fault families in every run, with equal weights. A custom nemesis is unaffected. @public */
 export const random: Strategy = {
   name: 'random',
   plan: (seed, site) => site.draw(seed, true),
@@ -43,12 +43,12 @@ export const pct = scheduled(swarm, 'pct')
 /** Draws faults like `swarm`, and gives each message a priority (partial-order sampling). @public */
 export const pos = scheduled(swarm, 'pos')
 
-/** The longest window of a schedule, as a multiple of the usual latency. */
+/** The maximum delay that a schedule adds to a message, as a multiple of the median latency. */
 const LONGEST = 8
 
 const DEEPEST = 6
 
-/** The most nodes among which a link changes its priority. With more, that link would rarely carry a message, and choosing it takes longer than the run. */
+/** The maximum node count for PCT priority changes. With more nodes, the changed link would rarely carry a message, and choosing it takes longer than the run. */
 const MOST_NODES_WITH_CHANGES = 64
 
 /** Returns whether strategies may delay messages beyond their latency. The default is no for scenarios with only hand-written faults. */

@@ -24,9 +24,9 @@ export interface StrategySite {
   readonly lessons: readonly Lesson[]
   /** The observations that `prepare` has returned. @internal */
   readonly observed?: unknown
-  /** Whether all operations must be sent, in their order. A property of fast-check knows its list. @internal */
+  /** Whether all operations must be sent, in order, because a fast-check property relies on the array that it generated. @internal */
   readonly sendsAll?: boolean
-  /** Set if the strategy needs it. @internal */
+  /** The measurements of the trial run, if the strategy sets `needsUsage`. @internal */
   readonly usage?: Trial | undefined
 }
 
@@ -46,9 +46,9 @@ export interface Strategy {
    * Default: true for every seed that does not learn from others, if the strategy has `learnsFrom`.
    */
   teaches?(seed: number): boolean
-  /** Makes the trial runs on which its plans depend. If it finds nothing to strike, it may name a strategy that plans instead. @internal */
+  /** Executes the trial runs on which the strategy's plans depend. If it finds no fault targets, it may return a replacement strategy. @internal */
   prepare?(subject: Subject): Promise<{ readonly observed?: unknown; readonly instead?: Strategy }>
-  /** Whether its faults aim at the links that a trial run has used. @internal */
+  /** Whether the strategy's faults target the links that a trial run has used. @internal */
   readonly needsUsage?: boolean
   plan(seed: number, site: StrategySite): Plan
 }

@@ -60,11 +60,11 @@ function sentIn({ trace }: Awaited<ReturnType<typeof run>>): number {
 
 /** Options of `compare`. @public */
 export interface CompareOptions {
-  /** The parameter that differs between the sides. */
+  /** The name of the parameter whose values are compared. */
   readonly by: string
-  /** The value of the parameter on each side. Default: the choices that the scenario defines. */
+  /** The parameter values to compare. Default: the choices that the scenario defines. */
   readonly values?: readonly Parameters[string][]
-  /** The number of seeds for each side. */
+  /** The number of seeds for each value. */
   readonly seeds: number
   /** The first seed. Default: 0. */
   readonly from?: number
@@ -72,7 +72,7 @@ export interface CompareOptions {
   readonly parameters?: Parameters
   /** Default: `swarm`, which does not change the operations of the workload. */
   readonly strategy?: Strategy | string
-  /** The longest time in which an answer counts, ms. Default: 500. */
+  /** The maximum response time that counts as in time, ms. Default: 500. */
   readonly within?: number
   /** Called after each run with the number of completed runs, and awaited. */
   readonly onRun?: (runs: number) => void | Promise<void>
@@ -81,12 +81,12 @@ export interface CompareOptions {
 
 const rules: Record<keyof CompareOptions, Rule> = {
   by: required('the name of a parameter', (found) => typeof found === 'string'),
-  values: optional('a list of values', Array.isArray),
+  values: optional('an array of values', Array.isArray),
   seeds: runsFrom(1),
   from: whole(0),
   parameters: CODE.parameters,
   strategy: CODE.strategy,
-  within: optional('a number of ms above 0', (found) => typeof found === 'number' && found > 0),
+  within: optional('a positive number of milliseconds', (found) => typeof found === 'number' && found > 0),
   onRun: callback,
   signal,
 }
@@ -99,22 +99,22 @@ export interface Side {
   readonly failed: number
   /** The number of runs that violated each check. Checks without violations are absent. */
   readonly violated: Readonly<Record<string, number>>
-  /** The number of operations that were answered in time, by the servers that their clients could reach. */
+  /** The number of operations that got a response in time, grouped by how many servers the client could reach. */
   readonly answered: Readonly<Partial<Record<Reach, Answered>>>
-  /** The number of runs that kept each level of consistency, among those in which it could be judged. */
+  /** For each consistency level, the number of runs that satisfied it (`kept`) and in which it could be checked (`judged`). */
   readonly levels: Readonly<
     Partial<Record<ConsistencyLevel, { readonly kept: number; readonly judged: number }>>
   >
   readonly reads: number
-  /** The age of each outdated read, ms, in ascending order. */
+  /** The age of each stale read, ms, in ascending order. */
   readonly stale: readonly number[]
-  /** Absent if no client got an answer, or if a check is violated without any fault. */
+  /** The cost of an operation; absent if no client got a response, or if a check is violated without any fault. */
   readonly cost?: Cost
-  /** The run to show: the same seed on each side. */
+  /** The example run to display. It has the same seed for each compared value. */
   readonly shown: RunMeasures
 }
 
-/** The results of all sides. @public */
+/** The results for all compared parameter values. @public */
 export interface Comparison {
   readonly scenario: string
   readonly by: string
@@ -125,7 +125,7 @@ export interface Comparison {
 }
 
 /**
- * Runs a scenario with the same seeds for each value of one parameter, and measures the service for clients: answers in time, consistency,
+ * Runs a scenario with the same seeds for each value of one parameter, and measures what clients see: availability, consistency,
  * and the cost of an operation.
  *
  * @throws InputError for an unknown or invalid option
@@ -152,7 +152,7 @@ export async function compare(scenario: Scenario, given: CompareOptions): Promis
     ({ parameters: set }) => new Runner(() => subjectOf(scenario, { parameters: set }), strategy, true),
   )
   const measured: RunMeasures[][] = values.map(() => [])
-  // The runs go seed by seed, so that an interrupted comparison has run the same seeds on each side.
+  // Iterate over seeds first, so that an interrupted comparison has run the same seeds for each value.
   for (let run = 0; run < seeds && (run === 0 || !options.signal?.aborted); run++) {
     for (const [side, runner] of runners.entries()) {
       const result = await runner.run(from + run, { quiet: true })
@@ -207,7 +207,7 @@ function summed(runs: readonly RunMeasures[]): Omit<Side, 'value' | 'cost' | 'sh
 
 const staleIn = ({ wanted }: RunMeasures): number[] => wanted.flatMap(({ behind }) => behind ?? [])
 
-/** Returns the seed with the most outdated or unanswered operations, over all sides. */
+/** Returns the index of the run with the most stale reads and late responses, over all compared values. */
 function worstRun(measured: readonly (readonly RunMeasures[])[]): number {
   const badOperations = (run: number): number =>
     measured.reduce((sum, { [run]: one }) => {

@@ -13,11 +13,11 @@ export const consistencyLevels = ['linearizable', 'causal', 'read-your-writes', 
 /** @public */
 export type ConsistencyLevel = (typeof consistencyLevels)[number]
 
-/** Whether a history keeps each level; undefined if that cannot be judged. @public */
+/** Whether a history satisfies each consistency level; undefined if that cannot be decided. @public */
 export type KeptLevels = Readonly<Partial<Record<ConsistencyLevel, boolean>>>
 
 /**
- * Judges a history of a key-value store by each level. The weaker levels can be judged only for gets and puts, and only if no value is
+ * Checks a key-value history against each consistency level. The weaker levels can be checked only for gets and puts, and only if no value is
  * written to a key twice.
  */
 export function keptLevels(history: readonly Operation[]): KeptLevels {

@@ -65,7 +65,7 @@ export class Reaches {
 const link = (from: string, to: string): string => `${from}>${to}`
 const inside = (time: number, from: number, to: number): boolean => from < time && time < to
 
-/** The number of planned operations, and the number answered in time. @public */
+/** The number of planned operations, and the number that got a response in time. @public */
 export interface Answered {
   readonly wanted: number
   readonly answered: number
@@ -79,7 +79,7 @@ export interface Wanted {
   /** Absent if the client never started the operation. */
   readonly operation?: Operation
   readonly inTime: boolean
-  /** The age of the value that it read, at the time of the invocation, ms. */
+  /** For a stale read, how long its value had been outdated at the invocation, ms. */
   readonly behind?: number
 }
 
@@ -99,7 +99,7 @@ export interface RunMeasures {
   readonly levels: KeptLevels
 }
 
-/** @param within - the longest time in which an answer counts, ms */
+/** @param within - the maximum response time that counts as in time, ms */
 export function measureRun(result: RunResult, parts: ScenarioOptions, within: number): RunMeasures {
   const { seed, verdict, plan, history, violations } = result
   const duration = plan.duration ?? parts.duration
@@ -128,7 +128,7 @@ export function measureRun(result: RunResult, parts: ScenarioOptions, within: nu
   }
 }
 
-/** Returns the results of a client's planned operations, which are its first ones, in order. */
+/** Matches each planned operation with its result. A client's planned operations are its first operations in the history, in order. */
 function outcomes(
   { plan, history }: RunResult,
   within: number,
@@ -155,7 +155,7 @@ function outcomes(
   })
 }
 
-/** Returns the age of each outdated read. Only operations of a store can be judged. */
+/** Returns the age of each stale read, by operation id. Only the histories of stores can be checked. */
 function staleReads(history: readonly Operation[]): ReadonlyMap<number, number> {
   try {
     return new Map(

@@ -1,17 +1,17 @@
-/** Decides which altered data the next copy of a check gets. Each alteration of each path gets its turn, and then they are combined. */
+/** Chooses the altered data for the next copy of a check. Each alteration of each field path is tried alone first, and then in combinations. */
 import { type Alteration, alterationsOf, type Hints } from '../../../checks/check/altered/alterations.js'
 import type { Read, Viewer } from '../../../checks/check/altered/lens.js'
 import type { Path } from '../../../checks/check/altered/path.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
 
-/** An alteration, and the reads to which it applies. */
+/** A data alteration, and the field reads to which it applies. */
 class Altering {
-  /** The fields that it has been offered, up to the one that it alters. */
+  /** The distinct fields read so far, up to the field to alter. */
   private readonly offered: Read[] = []
 
   /**
-   * @param which - the number of the only field that it alters; undefined if it alters the path everywhere
-   * @param from - the number of the first event in which it does
+   * @param which - the index of the only field to alter; undefined to alter every field at this path
+   * @param from - the number of the first event in which the alteration applies
    */
   constructor(
     readonly alteration: Alteration,
@@ -19,7 +19,7 @@ class Altering {
     private readonly from = 1,
   ) {}
 
-  /** Gives the same answer for all reads of a field in one event. Otherwise even `x === x` could fail. */
+  /** Returns whether to alter a read. All reads of a field in one event get the same result; otherwise even `x === x` could fail. */
   appliesTo(read: Read, event: number): boolean {
     const { offered, which } = this
     if (read.path !== this.alteration.path || event < this.from) return false
@@ -29,9 +29,9 @@ class Altering {
   }
 }
 
-/** The alterations of one copy. */
+/** The data alterations that one copy of a check sees. */
 export class Attempt implements Viewer {
-  /** The altered objects of the current event. Two reads of one list must give the same list. */
+  /** Caches the altered objects of the current event. Two reads of one array must return the same array. */
   private readonly made = new Map<unknown, unknown>()
   private event = 0
 
@@ -45,7 +45,7 @@ export class Attempt implements Viewer {
     private readonly onRead: (read: Read, attempt: Attempt) => void,
   ) {}
 
-  /** Whether it only raises one flag of one object. */
+  /** Whether this attempt only sets one flag on one object. */
   get isFlag(): boolean {
     return this.parts.length === 1 && this.parts[0].which !== undefined && this.parts[0].alteration.isFlag
   }
@@ -71,27 +71,27 @@ export class Attempt implements Viewer {
   }
 }
 
-/** The attempts with one path so far. */
+/** The state of the alteration attempts for one field path. */
 interface Progress {
-  /** The alterations without which the check does not read it. */
+  /** The alterations that are needed to make the check read this path. */
   opener: readonly Altering[]
-  /** The alterations of the current round, and those that it has left. */
+  /** All alterations of the current round, and those not yet tried. */
   all: readonly Alteration[]
   waiting: [Alteration, isOfOne: boolean][]
   rounds: number
   attempts: number
 }
 
-/** The largest number of alterations that together open the way to a path. */
+/** The maximum number of combined alterations used to make a check read a field path. */
 const MOST_OPENING = 4
 
 export class Attempts {
   private readonly paths = new Map<Path, Progress>()
-  /** The paths that the unaltered copy has read in the current event. */
+  /** The field paths that the check has read with real data in the current event. */
   private readonly current = new Set<Path>()
-  /** The paths that only altered copies have read. */
+  /** The field paths that the check has read only with altered data. */
   private readonly hidden = new Set<Path>()
-  /** Whether only flags are left to try. */
+  /** Whether to try only the alterations that set a flag. */
   onlyFlags = false
 
   constructor(
@@ -111,7 +111,7 @@ export class Attempts {
     )
   }
 
-  /** Begins a first round for each path again, with the values that are known by now. */
+  /** Restarts the alterations of every field path, using the values known by now. */
   restart(hints: Omit<Hints, 'read'>): void {
     this.hints = hints
     for (const progress of this.paths.values()) Object.assign(progress, { waiting: [], rounds: 0 })
@@ -121,19 +121,19 @@ export class Attempts {
     this.current.clear()
   }
 
-  /** Records a read of the unaltered copy. */
+  /** Records a field read that the check made with real data. */
   read({ path, value }: Read): void {
     const isNew = path.record(value)
     this.current.add(path)
     if (this.hidden.delete(path) || !this.paths.has(path)) this.add(path, [])
-    // The first value of another type brings new alterations.
+    // The first value of a new type enables new alterations.
     else if (isNew) Object.assign(this.paths.get(path)!, { waiting: [], rounds: 0 })
   }
 
   /**
    * Returns an attempt for a path that the check reads in this event, if there is one.
    *
-   * @param mayRepeat - whether it may be a path whose alterations have all been tried
+   * @param mayRepeat - whether to accept a path whose alterations have all been tried
    */
   next(mayRepeat: boolean): Attempt | undefined {
     const isOpen = (path: Path): boolean => this.current.has(this.paths.get(path)!.opener[0].alteration.path)

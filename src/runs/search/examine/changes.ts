@@ -3,7 +3,7 @@ import type { Read } from '../../../checks/check/altered/lens.js'
 import { type Path, sizeOf } from '../../../checks/check/altered/path.js'
 import { shown } from '../../../engine/input/index.js'
 
-/** The values that a path has had at one node, in the first event in which the check has read it there. */
+/** The values of a field path on one node, during the first event in which the check read that path there. */
 interface First {
   readonly event: number
   readonly values: Set<unknown>
@@ -19,10 +19,10 @@ export class Changes {
     this.event++
   }
 
-  /** @param isLate - whether the servers have done more than start. If the check reads a field only then, something has led it there */
+  /** @param isLate - whether the servers have done more than start. A field that is first read that late implies that something has changed */
   read({ path, value, node }: Read, isLate: boolean): void {
     if (this.hasChanged) return
-    // Each message, note and operation is news.
+    // Reading any message, note or operation counts as a change.
     if (!path.isState)
       return void (this.hasChanged =
         /^an? (message|note|operation)$/.test(path.parent?.what ?? '') && path.key !== 'node')
@@ -40,7 +40,7 @@ export class Changes {
 
 const MOST_SHOWN = 4
 
-/** Returns a text such as `sales: up to 4 items; sales[].seat: 1, 2, 3`. The fields that no object has had come first. */
+/** Summarises what a check read, such as `sales: up to 4 items; sales[].seat: 1, 2, 3`. Fields that never existed come first. */
 export function describeReads(paths: readonly Path[]): string {
   const isData = (path: Path): boolean =>
     path.isState || path.parent?.what === undefined || !/node|run|moment/.test(path.parent.what)

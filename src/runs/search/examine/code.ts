@@ -1,4 +1,4 @@
-/** Reads the code of a check and of its system for values that are worth a try. Source text never decides more than that. */
+/** Scans the source of a check and of the system under test for values to try as altered data. The source text is used only as a hint. */
 import type { Hints } from '../../../checks/check/altered/alterations.js'
 import type { Path } from '../../../checks/check/altered/path.js'
 import type { NodeView } from '../../../checks/check/index.js'
@@ -7,12 +7,12 @@ import type { ScenarioOptions } from '../../scenario/index.js'
 import { OuterState } from '../verify/outer-state.js'
 import { isHosted } from '../../../engine/kernel/member-state.js'
 
-/** The texts that seedbed itself gives to checks, and the fields that its objects have only sometimes. */
+/** The strings that seedbed itself passes to checks, and the optional fields of its objects. */
 const OWN_TEXTS = ['ok', 'fail', 'info', 'message', 'request', 'reply']
 export const OPTIONAL = new Set(['call', 'error', 'output', 'outcome', 'completed', 'recovery', 'fairPhase'])
 
 const MOST_HINTS = 8
-/** A check may count up to an altered number, which must not take minutes. */
+/** The largest number that is taken from a check's source. A check may loop up to an altered number, which must not take minutes. */
 const LARGEST_LIMIT = 2 ** 31
 const TESTS_TYPES =
   /\b(typeof|instanceof|is(Array|Integer|SafeInteger|Finite|NaN)|toBe(Defined|Null|TypeOf))\b|[=!]= ?(null|undefined|void 0)|(null|void 0) ?[=!]=/
@@ -40,7 +40,7 @@ export class SystemCode {
   readonly fieldsOfServers = new Set<string>()
   /** Whether a server has handled any event besides its start. */
   hasActed = false
-  /** The same for the current run. */
+  /** Like `hasActed`, but only for the current run. */
   isUnderWay = false
   private hasPrograms = false
   private readonly sources = new Set<string>()
@@ -66,14 +66,14 @@ export class SystemCode {
     this.lookAt(process.view, 'view.', role)
   }
 
-  /** Returns whether a path is that of a process, or of the exports or the view of a program. */
+  /** Returns whether a field path refers to a process, or to a program's exports or view. */
   isProcess({ isProcess, key, parent }: Path): boolean {
     return (
       isProcess || (this.hasPrograms && parent?.isProcess === true && (key === 'exports' || key === 'view'))
     )
   }
 
-  /** Returns whether its code has this text. */
+  /** Returns whether the system's code contains this string constant. */
   hasText(text: string): boolean {
     const quoted = ["'", '"', '`'].map((quote) => quote + text + quote)
     return (
@@ -83,7 +83,7 @@ export class SystemCode {
     )
   }
 
-  /** Returns whether its code seems to set a field. A field that only a bug would set never exists in a correct system. */
+  /** Returns whether the system's code seems to assign a field. A field that only a bug would set never exists in a correct run. */
   maySet({ key, parent }: Path): boolean {
     if (parent === undefined || parent.what !== undefined) return OPTIONAL.has(key)
     const name = key.replace(/\W/g, '\\$&')
@@ -122,7 +122,7 @@ export class SystemCode {
   }
 }
 
-/** Returns whether a check may leave traces that cannot be undone: in a variable, a mock function, a test's result, a file or a rejected promise. */
+/** Returns whether a check may have irreversible side effects: on a variable, a mock function, a test's result or a file, or a rejected promise. */
 export const mayLeaveTraces = (check: OuterState): boolean =>
   check.mayAssign() ||
   check.functions().some((one) => 'mock' in one) ||
@@ -132,7 +132,7 @@ export const mayLeaveTraces = (check: OuterState): boolean =>
 export const mayNotTerminate = (check: OuterState): boolean =>
   check.sources().some((source) => UNBOUNDED_LOOP.test(source))
 
-/** Returns the texts and limits that occur in a check. A text counts only if the system has it too, because it may be misspelt. */
+/** Returns the strings and numeric limits in a check's code. A string counts only if the system's code has it too, because it may be misspelt. */
 export function hintsOf(check: OuterState, system: SystemCode): Omit<Hints, 'read'> {
   const sources = check.sources()
   const constants = constantsOf(check)

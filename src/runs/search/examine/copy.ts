@@ -5,7 +5,7 @@ import type { Check, Monitor, NodeView, Note, RunEnd, RunView } from '../../../c
 
 export type Hook = 'changed' | 'wrote' | 'noted' | 'sent' | 'received' | 'operates'
 
-/** The first parts of the paths of one check. Each event is a list of one, so that an alteration can lose or repeat it. */
+/** The roots of the field paths that a check can read. Each event is wrapped in an array, so that an alteration can drop or duplicate it. */
 export class Roots {
   readonly node = new Path('node', undefined, NODE)
   readonly run = new Path('run', undefined, 'the run')
@@ -30,19 +30,19 @@ export class Roots {
   }
 }
 
-/** The errors with which code trips over strange data. It has then not judged these data. */
+/** The errors that mean that a check crashed on unexpected data, rather than reporting a violation. */
 const TRIPS = new Set(['TypeError', 'RangeError', 'SyntaxError', 'DataCloneError'])
 
-/** A time after all limits of a check, ms. */
+/** A time beyond every deadline of a check, ms. */
 const MUCH_LATER = 1e9
 
-/** A monitor of a check that sees a run through a lens. Its answers decide nothing. */
+/** A copy of a check that reads a run through proxies, which may alter the data. Its results do not affect the verdict. */
 export class CheckCopy {
-  /** `objected` if it has reported a violation, and `over` if it has ended without one. */
+  /** `objected` if the copy has reported a violation, and `over` if it has ended without one. */
   state: 'watching' | 'objected' | 'over' = 'watching'
-  /** The complaint about an answer without a meaning. */
+  /** The error message if the check returned an invalid value. */
   wrongAnswer: string | undefined
-  /** Whether it uses an object that other checks may fill. */
+  /** Whether the check uses an object that other checks may write to. */
   shares = false
   readonly lens: Lens
   monitor: Monitor = {}
@@ -70,7 +70,7 @@ export class CheckCopy {
     this.ask(() => void (this.monitor = check.monitor(view)))
   }
 
-  /** Passes on an event. `given` is its node, its message, its note or the arguments of `operates`. */
+  /** Forwards an event to the check. `given` is the event's node, message or note, or the arguments of `operates`. */
   tell(hook: Hook, given: unknown): void {
     if (this.monitor[hook] === undefined) return
     this.ask(() => {
@@ -91,7 +91,7 @@ export class CheckCopy {
     return waits
   }
 
-  /** Lets it judge the end of the run. If it still waits for an event, its clock jumps past all time limits. */
+  /** Calls the check's `end` hook. If the check still waits for an event, its clock first jumps past all deadlines. */
   end(end: RunEnd): void {
     const { monitor, run, check } = this
     const waits = this.waits()
@@ -99,7 +99,7 @@ export class CheckCopy {
     const recovery = end.recovery && { ...end.recovery, until: end.recovery.until + this.delay }
     this.ask(() => {
       const result = monitor.end?.(this.lens.show({ ...end, ...(recovery && { recovery }) }, this.roots.end))
-      // Without a fair phase, a missing event is undecided. Ready checks also say so if they have had nothing to judge.
+      // Without a recovery phase, a missing event gives "undecided", which counts as failing. Built-in checks also return that if they had nothing to evaluate.
       const counts =
         check.origin === undefined || (monitor.waits !== undefined && run.fairPhase === undefined)
       return typeof result === 'object'
@@ -118,7 +118,7 @@ export class CheckCopy {
       const { isBegun, step } = lens.show(event as { isBegun: boolean; step: never }, roots.step)
       return monitor.operates!(isBegun, step)
     }
-    // `always` and its kin only keep a note for the next moment, where their predicate may read it.
+    // Checks such as `always` only store a note, and their predicate may read it at the next evaluation.
     const note = this.check.readsNodes
       ? ((event instanceof Copy ? event.of : event) as Note)
       : lens.show(event as Note, roots.note)

@@ -2,6 +2,7 @@ import { NO_HINTS } from '../../../checks/check/altered/alterations.js'
 import type { Viewer } from '../../../checks/check/altered/lens.js'
 import type { Path } from '../../../checks/check/altered/path.js'
 import type { Check, Monitor, NodeView, RunEnd, RunView } from '../../../checks/check/index.js'
+import { withCode } from '../../../engine/input/index.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
 import { counted } from '../../run/further/tally.js'
 import type { OuterState } from '../verify/outer-state.js'
@@ -14,7 +15,7 @@ import { Misuses } from './misuses.js'
 /** Limits in steps. A step is one call of a check, or one value that it reads. */
 const MOST_STEPS = { unaltered: 400_000, altered: 250_000, ofCopy: 30_000 }
 
-/** The steps that a new copy is expected to take. They are reserved until it has ended. */
+/** The expected cost of a new copy of the check, in steps. This budget is reserved until the copy ends. */
 const RESERVED = 200
 const MOST_COPIES = 48
 
@@ -23,24 +24,24 @@ interface Altered {
   readonly attempt: Attempt
 }
 
-/** Shows one check of the user real data and altered data, over some runs. */
+/** Tests whether a user-defined check can fail, by giving it real and altered data over several runs. */
 export class Examination {
   readonly misuses: Misuses
   private readonly roots = new Roots()
   private readonly changes = new Changes()
   private readonly attempts = new Attempts(new RandomStreams(0).get('altered data'), NO_HINTS)
-  /** The paths that the unaltered copy has read. */
+  /** The field paths that the check has read with real data. */
   private readonly read = new Set<Path>()
   private hasFailed = false
-  /** Whether one raised flag makes it fail. Such a flag never changes in a correct system. */
+  /** Whether setting a single flag makes the check fail. Such a flag never changes in a correct system. */
   private guardsFlag = false
-  /** Whether the attempts would prove nothing, or could do harm. */
+  /** Whether to skip altered data for this check, because that would prove nothing or could do harm. */
   private isExempt: boolean
-  /** The functions of a monitor that no event has called. They might be able to fail. */
+  /** The monitor hooks that no event has called yet. They might be able to fail. */
   private unheard = new Set<Hook>()
-  /** Whether the user has written a function `end`. It is called in each run, even if it reads nothing. */
+  /** Whether the user has written an `end` hook, which is called in every run even if it reads nothing. */
   private judgesEnd = false
-  /** Whether it gets a more exact warning. */
+  /** Whether the check already gets a more specific warning about its use of data. */
   private hasMisuse = false
   private wrongAnswer: string | undefined
   private steps = { unaltered: 0, altered: 0 }
@@ -49,12 +50,12 @@ export class Examination {
   private events = 300
 
   private watching: Altered[] = []
-  /** The copies that get no more events, and wait for the end of the run. */
+  /** The check copies that receive no more events, and wait for the end of the run. */
   private resting: Altered[] = []
-  /** The steps that altered copies may still take at this point of the run. */
+  /** The remaining step budget for check copies with altered data, at this point of the run. */
   private credit = 0
 
-  /** @param code - what the functions of the check can reach; undefined if the host cannot tell */
+  /** @param code - the variables and functions that the check can reach; undefined if the runtime has no inspector */
   constructor(
     private readonly check: Check,
     private readonly code: OuterState | undefined,
@@ -66,7 +67,7 @@ export class Examination {
       check.alteredData === false || code === undefined || mayLeaveTraces(code) || mayNotTerminate(code)
   }
 
-  /** Whether further attempts could change its warnings. */
+  /** Whether additional attempts could change the warnings about this check. */
   get isOpen(): boolean {
     const { steps } = this
     if (this.isExempt || this.hasMisuse) return false
@@ -130,11 +131,11 @@ export class Examination {
     }
   }
 
-  /** Called after each run, when variables outside of it still have their last values. */
+  /** Called after each run, while module and closure variables still have their final values. */
   afterRun(): void {
     this.hasMisuse = this.misuses.sentences().length > 0
     if (this.runs++ > 0 || this.isExempt || (this.hasFailed && !this.seemsConstant)) return
-    // The system gives its data to the check through such a variable, where they cannot be altered.
+    // If an outer variable changed, the system passes data to the check through that variable, where the data cannot be altered.
     this.isExempt = this.code!.changed().length > 0
     this.attempts.restart(hintsOf(this.code!, this.system))
   }
@@ -149,11 +150,14 @@ export class Examination {
       check.origin?.functions.some((one) => /\basync\b/.test(Function.prototype.toString.call(one)))
     )
       return [
-        `the check ${check.name} contains an async function. Its promise counts as true, and checks must answer at once${place}`,
+        withCode(
+          'async-in-check',
+          `the check ${check.name} contains an async function. Its promise counts as true, and checks must be synchronous${place}`,
+        ),
       ]
     if (this.isExempt || this.misuses.isOpaque) return []
     const reads = describeReads([...this.read])
-    const hasRead = `It has read ${reads || 'no number or text of a process, a message or a client'}`
+    const hasRead = `It has read ${reads || 'no number or string from a process, a message or a client'}`
     if (
       !this.hasFailed &&
       (attempts.count > 0 || this.judgesEnd) &&
@@ -166,16 +170,24 @@ export class Examination {
           ? ''
           : `: it has passed with ${counted(attempts.count, 'alteration')} of its data`
       const answer = this.wrongAnswer === undefined ? '' : `. With altered data, it ${this.wrongAnswer}`
-      return [`the check ${check.name} may be unable to fail${tried}. ${hasRead}${answer}${place}`]
+      return [
+        withCode(
+          'check-cannot-fail',
+          `the check ${check.name} may be unable to fail${tried}. ${hasRead}${answer}${place}`,
+        ),
+      ]
     }
     if (!this.seemsConstant || this.runs < this.mostRuns || (this.mostRuns < 5 && this.system.hasActed))
       return []
     return [
-      `the check ${check.name} has seen no change in ${this.runs} runs, so they may test nothing. ${hasRead}${place}`,
+      withCode(
+        'check-sees-no-change',
+        `the check ${check.name} has seen no change in ${this.runs} runs, so they may test nothing. ${hasRead}${place}`,
+      ),
     ]
   }
 
-  /** Gives an event to all copies, and starts further ones with it. */
+  /** Delivers an event to all copies of the check, and starts additional copies at this event. */
   private happen(
     check: Check,
     run: RunView,
@@ -204,7 +216,7 @@ export class Examination {
     }
   }
 
-  /** Gives an event to an altered copy. Returns whether it gets the next one too. */
+  /** Delivers an event to a check copy with altered data. Returns whether that copy also gets the next event. */
   private goesOn(one: Altered, give: (copy: CheckCopy, isNew: boolean) => void, isNew: boolean): boolean {
     const { copy, attempt } = one
     if (!this.isOpen) return false

@@ -1,5 +1,5 @@
 /**
- * Examines the user's own checks after a campaign has passed. In separate runs, copies of each check read through a lens. One gets the real
+ * Tests user-defined checks after a campaign has passed. In separate runs, copies of each check read their data through proxies. One copy gets the real
  * data, and shows what the check reads. The others get altered data, until one of them fails. The results are only warnings.
  */
 import type { Check } from '../../../checks/check/index.js'
@@ -14,31 +14,31 @@ import { Scopes } from '../verify/scopes.js'
 import { SystemCode } from './code.js'
 import { Examination } from './examination.js'
 
-/** The largest number of runs with altered data, and of those that wait for a process to get a field. */
+/** The maximum number of runs with altered data, and in total while waiting for a missing process field to appear. */
 const MOST_RUNS = { processes: { altered: 10, all: 20 }, programs: { altered: 2, all: 2 } }
 
 interface Options {
   readonly parameters?: Parameters
   readonly mutant?: Mutant
   readonly signal?: Signal
-  /** The state that the campaign has taken at its start. */
+  /** The snapshot of module and closure state from the start of the campaign. */
   readonly outer?: OuterState | undefined
 }
 
 /** The warnings about the checks of a scenario. */
 export interface Examined {
-  /** About unknown fields, and other mistakes in the use of data. */
+  /** Warnings about unknown fields and other misuses of data. */
   readonly unknownFields: readonly string[]
-  /** About checks that have never failed, or have seen no change. */
+  /** Warnings about checks that never failed, or whose data never changed. */
   readonly doubts: readonly string[]
 }
 
-/** Makes one run, and more while a check has not failed or a field is missing. @internal */
+/** Returns warnings about user-defined checks. It makes one run, and more while a check has not failed or a field is missing. @internal */
 export async function examineChecks(scenario: Scenario, options: Options): Promise<Examined> {
   const first = subjectOf(scenario, options)
   const own = ownChecksIn(first.parts.checks)
   if (own.length === 0) return { unknownFields: [], doubts: [] }
-  // A check may collect values for its test, which must not get those of these runs.
+  // A check may collect values for its test, and the test must not see the values from these extra runs.
   const outer = hostingOf(first.parts).isIsolated
     ? OuterState.of(own.map((i) => functionsOf(first.parts.checks[i])))
     : (options.outer ?? OuterState.latest(scenario, options.parameters))
@@ -50,7 +50,7 @@ export async function examineChecks(scenario: Scenario, options: Options): Promi
   }
 }
 
-/** Returns the first part of that result in the form of earlier releases, which exported this function. @internal */
+/** Returns the `unknownFields` of `examineChecks` in the format of earlier releases, which exported this function. @internal */
 export const findUnknownFields = async (
   scenario: Scenario,
   options: Options,
@@ -73,7 +73,7 @@ async function examine(first: Subject, own: readonly number[], options: Options)
     const { parts } = subject
     const checks = parts.checks.flatMap((check, i): Check[] => {
       const one = all[own.indexOf(i)]
-      // The other checks are needed only for the length of the fair phase.
+      // The other checks are needed only for the length of the recovery phase.
       if (one === undefined || !isOpen(one))
         return check.fairPhase !== undefined && !check.baseline ? [check] : []
       return [{ name: check.name, fairPhase: check.fairPhase, monitor: (run) => one.monitor(check, run) }]
@@ -87,10 +87,10 @@ async function examine(first: Subject, own: readonly number[], options: Options)
   return all
 }
 
-/** Returns the functions that the user has given to a ready check, or the whole of a check that is an object. */
+/** Returns the callbacks that the user passed to a built-in check, or the whole check if it is a hand-written object. */
 const functionsOf = (check: Check): object[] => check.origin?.functions ?? [check]
 
-/** Returns the positions of the checks that have a function of the user. */
+/** Returns the indices of the checks that contain user code. */
 function ownChecksIn(checks: readonly Check[]): number[] {
   const select = (isOwn: (code: object) => boolean): number[] =>
     checks.flatMap((check, i) => {
@@ -103,7 +103,7 @@ function ownChecksIn(checks: readonly Check[]): number[] {
   return ofUser ?? select(() => true)
 }
 
-/** Returns the function behind a bound one, which has no file. The ready-made scenarios bind the monitors of their conformance rules. */
+/** Returns the target of a bound function, which has no source file itself. Built-in scenarios bind the monitors of their conformance rules. */
 function unbound(code: object, scopes: Scopes): object {
   const target = scopes.hiddenFieldsOf(code).find(([name]) => name.includes('TargetFunction'))?.[1]
   return typeof target === 'function' ? unbound(target, scopes) : code

@@ -1,14 +1,14 @@
-/** Finds the fields that a check reads and nothing has, and other mistakes in its use of data. Each lets a check pass, and each may be intended. */
+/** Detects checks that read nonexistent fields or otherwise misuse their data. Each misuse can make a check pass, but may be intended. */
 import type { Use } from '../../../checks/check/altered/lens.js'
 import { ITEMS, NODE, type Path } from '../../../checks/check/altered/path.js'
 import type { NodeView } from '../../../checks/check/index.js'
-import { frameOf, nearest, placeOf } from '../../../engine/input/index.js'
+import { frameOf, nearest, placeOf, withCode } from '../../../engine/input/index.js'
 import { isOwnCode, packageFolderOf } from '../../../engine/kernel/own-code.js'
 import { OPTIONAL, type SystemCode } from './code.js'
 
 const OF_NODES = 'id, role, up, process, readDisk and a few others; the fields of your class are in process'
 
-/** A use that the user's own code has made. */
+/** A data access that the user's check has made. */
 interface Found {
   readonly use: Use
   readonly path: Path
@@ -19,9 +19,9 @@ interface Found {
 }
 
 export class Misuses {
-  /** Whether the check has got data that could not be altered. */
+  /** Whether the check received data that could not be altered. */
   isOpaque = false
-  /** The uses so far, as `use key`, by their path. Only the first of each needs a stack trace. */
+  /** The data accesses so far, as `use key`, by field path. Only the first occurrence of each needs a stack trace. */
   private readonly seen = new Map<Path, Set<string>>()
   private readonly found: Found[] = []
   /** The files that any node has written. */
@@ -66,7 +66,7 @@ export class Misuses {
     })
   }
 
-  /** Returns what the check does, and the rest of the sentence after its line; undefined if the use has turned out right. */
+  /** Returns the parts of the warning before and after the source location; undefined if the access turned out to be valid. */
   private problemOf(found: Found): [string, string] | undefined {
     const { use, path, key } = found
     const name = path.isProcess ? 'a process' : (path.what ?? `"${path.text}"`)
@@ -75,23 +75,32 @@ export class Misuses {
         return this.problemOfField(found)
       case 'disk':
         if (this.written.has(key) || this.system.hasText(key)) return undefined
-        return [`reads "${key}"`, '. No node has written this file']
+        return [`reads "${key}"`, withCode('check-unknown-file', '. No node has written this file')]
       case 'method':
         if (!this.system.isProcess(path) || this.seen.get(path)!.has(`call ${key}`)) return undefined
         return [
           `reads the method ${key}`,
-          '. It never calls it, so it gets the function instead of its result',
+          withCode(
+            'check-method-not-called',
+            '. It never calls the method, so it gets the function instead of the return value',
+          ),
         ]
       case 'write':
         return path.isProcess || path.isState
-          ? [`changes ${name}`, '. A check must only read, so work on a copy']
+          ? [
+              `changes ${name}`,
+              withCode('check-mutates-state', '. A check must only read, so work on a copy'),
+            ]
           : undefined
       case 'keys':
-        return [`lists the fields of ${name}`, '. A Map or a Set has none; use its method values']
+        return [
+          `lists the fields of ${name}`,
+          withCode('check-collection-fields', '. A Map or a Set has no fields; call its values() method'),
+        ]
       case 'promise':
         return [
           `gives an async function to ${key}`,
-          '. Its promise counts as true, and checks must answer at once',
+          withCode('async-in-check', '. Its promise counts as true, and checks must be synchronous'),
         ]
       default:
         return undefined
@@ -105,25 +114,34 @@ export class Misuses {
       if (OPTIONAL.has(key)) return undefined
       return [
         `reads "${key}" of ${parent.what}`,
-        `. It has only ${parent.what === NODE ? OF_NODES : others.join(', ')}`,
+        withCode(
+          'check-unknown-field',
+          `. It has only ${parent.what === NODE ? OF_NODES : others.join(', ')}`,
+        ),
       ]
     }
     if (!this.system.isProcess(parent)) {
       // A dictionary lacks most keys, so only a name that is similar to an existing one counts.
       const near = /^[A-Za-z_]{4,}$/.test(key) && !OPTIONAL.has(key) && nearest(key, others)
       if (!near || this.system.maySet(path)) return undefined
-      return [`reads the unknown field "${path.text}"`, `. Did you mean "${near}"?`]
+      return [
+        `reads the unknown field "${path.text}"`,
+        withCode('check-unknown-field', `. Did you mean "${near}"?`),
+      ]
     }
     if (this.system.fields.has(path.text) || this.system.maySet(path)) return undefined
     const known = [...this.system.fieldsOfServers].slice(0, 12).join(', ')
     return [
       `reads "${path.text}"`,
-      `, and no process has had this field${known && ` (servers have: ${known})`}. Correct the name, or give the field a value when the process is created`,
+      withCode(
+        'check-unknown-field',
+        `, and no process has had this field${known && ` (servers have: ${known})`}. Correct the name, or give the field a value when the process is created`,
+      ),
     ]
   }
 }
 
-/** Returns the line that has called a trap. Ready checks and other packages test for fields on purpose, and do not count. */
+/** Returns the source location that triggered a proxy trap. Built-in checks and packages are ignored, because they test for fields on purpose. */
 function readerOf(trap: object): string | undefined {
   const frames = ({ stack = '' }: { stack?: string }) =>
     stack.split('\n').flatMap((line) => frameOf(line) ?? [])

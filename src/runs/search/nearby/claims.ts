@@ -13,13 +13,13 @@ const MOST_ADDED = 4
 const sizeOf = ({ faults, delays = [], losses = [] }: Plan): number =>
   faults.length + delays.length + losses.length
 
-/** The faults that a scenario claims to survive, as its plans show them. A similar plan that asks for more could fail with correct code. */
+/** The faults that a scenario claims to tolerate, inferred from sampled plans. A plan with harsher faults could fail with correct code. */
 export class Claims {
   /** Whether faults are independent of each other, so that they may be added and reordered. */
   readonly mixes: boolean
   /** The faults that may be added. */
   readonly drawn: readonly Fault[]
-  /** The servers that faults strike alike. */
+  /** The servers that are interchangeable as fault targets. */
   readonly equals: readonly string[]
   /** The longest duration of a plan, ms. */
   readonly duration: number
@@ -51,7 +51,7 @@ export class Claims {
         )
   }
 
-  /** Returns whether a plan has no more and no longer faults than the stored or the drawn ones. A longer pause, for example, could break a correct lease. */
+  /** Returns whether a plan's faults stay within the count and durations of the stored and sampled plans. A longer pause, for example, could break a correct lease. */
   allows(plan: Plan): boolean {
     return (
       sizeOf(plan) <= this.mostItems &&

@@ -1,4 +1,4 @@
-/** Lets a shrunk plan go on after its accident. Shrinking ends a plan at the violation, which leaves no time for a further fault to act. */
+/** Extends a shrunk plan past its original failure. Shrinking ends a plan at the violation, which leaves no time for an additional fault to act. */
 import type { Surroundings } from '../../run/further/allowed.js'
 import type { Centre } from '../../run/further/neighbourhood.js'
 import type { Plan } from '../../run/index.js'
@@ -7,9 +7,9 @@ import { fixedSettingsOf, withSettings } from '../../scenario/fixed-settings.js'
 import { laterRequests } from './later-requests.js'
 
 /**
- * Returns the plan with more time, in which clients probe. Its own faults end when they did before.
+ * Returns the plan with extra time in which clients send probe requests. The existing faults keep their end times.
  *
- * @param plan - has times from the end of its story
+ * @param plan - a plan with times relative to the end of its story
  */
 export function continued(
   plan: Plan,

@@ -3,12 +3,12 @@ import type { Plan, PlannedOperation } from '../../run/index.js'
 import { clientIds, type ScenarioOptions } from '../../scenario/index.js'
 import { MOST_IN_CROWD, withCrowd } from '../../scenario/node-ids.js'
 
-/** The number of the first new request. Those of incidents and of the fair phase have lower ones. */
+/** The first sequence number for regenerated requests. Requests of incidents and of the recovery phase have lower numbers. */
 const FIRST_ASKED = 100_000
-/** The number of the first request of a double. A renewed request may have had the id that a double gets. */
+/** The first sequence number for the requests of duplicated clients. It is separate, because their operation ids may repeat those of regenerated requests. */
 const FIRST_OF_DOUBLES = 2 * FIRST_ASKED
 
-/** The further clients of a stored plan. The workload draws no operations for them, so similar plans keep the stored ones. */
+/** The extra clients of a stored plan (`plan.crowd`). The workload generates no operations for them, so similar plans keep the stored operations. */
 export class Crowd {
   private readonly own: readonly string[]
 
@@ -36,7 +36,7 @@ export class Crowd {
     return { ...operation, input }
   }
 
-  /** Gives each client a double that asks at the same times. Shrinking leaves just enough clients to fill a pool, so a larger pool would hide the bug. */
+  /** Duplicates each client, with the same request times. Shrinking leaves just enough clients to fill a pool, so a larger pool would hide the bug. */
   doubled(plan: Plan): Plan {
     const { parts, size } = this
     const crowd = Math.min(MOST_IN_CROWD, 2 * size + this.own.length)

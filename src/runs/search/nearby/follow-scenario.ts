@@ -1,4 +1,4 @@
-/** Adapts a stored plan to a scenario that has got further servers or another workload. */
+/** Adapts a stored plan to a scenario that now has more servers or a different workload. */
 import type { Fault } from '../../../engine/faults/index.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
 import type { Plan, PlannedOperation } from '../../run/index.js'
@@ -7,7 +7,7 @@ import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
 import { Crowd } from './crowd.js'
 
 /**
- * Returns a function that adapts the plan in another way each time. Some results keep a part as it is, because shrinking may have given it that form.
+ * Returns a function that randomly adapts a stored plan to the current scenario. Some results keep the faults or operations, because shrinking may have caused the difference.
  *
  * @param samples - plans that the scenario draws now
  */
@@ -16,7 +16,7 @@ export function follower(
   parts: ScenarioOptions,
   samples: readonly Plan[],
 ): (random: RandomStream) => Plan {
-  // Written faults leave out a node on purpose, and a nemesis may spare one.
+  // Hand-written faults omit nodes on purpose, and a nemesis may exclude a node.
   const drawn = typeof parts.faults === 'function' ? samples.flatMap(({ faults }) => faults) : []
   const partitioned = new Set(
     drawn.flatMap((fault) => (fault.fault === 'partition' ? fault.groups.flat() : [])),
@@ -44,7 +44,7 @@ export function follower(
   return (random) => (stored.crowd && random.chance(0.3) ? crowd.doubled(follow(random)) : follow(random))
 }
 
-/** The number of operations of each sample that show the requests of a workload. */
+/** The number of operations per sampled plan that are compared with the stored requests. */
 const MOST_COMPARED = 200
 
 /** Puts each server that a partition does not name on one of its sides. */
@@ -72,9 +72,9 @@ export function sharedValues(one: PlannedOperation, other: PlannedOperation): nu
 }
 
 /**
- * Gives each operation the drawn input of its client that shares most of its values. All come from one plan and keep their order, so unique values stay unique.
+ * Replaces each operation's input by the most similar generated input of its client. All inputs come from one plan and keep their order, so unique values stay unique.
  *
- * @param crowd - keeps its inputs, with ids above the drawn ones
+ * @param crowd - the extra clients, whose operations keep their inputs and get ids above the generated ones
  */
 export function redrawn(
   operations: readonly PlannedOperation[],

@@ -7,12 +7,12 @@ import { SAMPLED } from './similar-plans.js'
 
 type Operations = readonly PlannedOperation[]
 
-/** The size of the largest block of seeds within which a strategy gives one seed the operations of another. */
+/** The largest seed block within which a strategy reuses one seed's operations for another seed. */
 const BLOCK = 20
 
 /**
- * Returns the operations that the workload draws after the given ones of their client. A client gets none if the origin of its requests is unknown,
- * because a correct server may refuse request 2 after request 10.
+ * Returns the operations that the workload generates after each client's sent operations. A client gets none if the seed of its requests is unknown,
+ * because a correct server may reject request 2 after request 10.
  */
 export function laterRequests(sent: Operations, parts: ScenarioOptions, seed: number): PlannedOperation[] {
   const own = movableOperations(parts, seed)
@@ -40,13 +40,13 @@ export function laterRequests(sent: Operations, parts: ScenarioOptions, seed: nu
 const ofClient = (operations: Operations, id: string): Operations =>
   operations.filter(({ client }) => client === id)
 
-/** Returns the seeds from which a plan of this seed may have its operations: itself, its block, and the samples of similar plans. */
+/** Returns the seeds that may have generated a plan's operations: the plan's seed, the seeds of its block, and the seeds sampled for similar plans. */
 function originsOf(seed: number): Set<number> {
   const block = Array.from({ length: BLOCK }, (_, i) => seed - (seed % BLOCK) + i)
   return new Set([seed, ...block, ...Array.from({ length: SAMPLED }, (_, i) => i)])
 }
 
-/** Returns the length of the shortest beginning of `drawn` that has all sent requests in their order; undefined if there is none. */
+/** Returns the length of the shortest prefix of `drawn` that contains all sent requests in order; undefined if there is none. */
 function endIn(drawn: Operations, sent: Operations): number | undefined {
   let end = 0
   for (const { input } of sent) {

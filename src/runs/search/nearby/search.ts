@@ -28,23 +28,23 @@ import { progressIn } from './situation.js'
 import { type Subject, subjectOf } from '../../run/subject.js'
 import { hostingOf } from '../../run/hosting.js'
 
-/** The result of a first or deep search without a failure. With it, later searches are short. @internal */
+/** The record of a full search that found no failure after a bug fix. Later searches use it to finish sooner. @internal */
 export interface Fix {
-  /** The largest number of stored steps that a run has followed. */
+  /** The highest number of the stored failure's steps that any run reproduced. */
   readonly followed: number
-  /** The plan of that run, unless it is the stored one. */
+  /** The plan that reproduced the most steps, unless it is the stored plan. */
   readonly plan?: Plan
-  /** The digests of the stored plan, of `plan`, and of some runs with further faults together. */
+  /** The digests of the stored plan and of `plan`, and a combined digest of some runs with additional faults. */
   readonly digests: readonly string[]
 }
 
 const fixSchema = v.strictObject({
   followed: v.number('a number of steps'),
   plan: v.optional(planSchema),
-  digests: v.array(v.string('a digest'), 'a list of digests'),
+  digests: v.array(v.string('a digest'), 'an array of digests'),
 })
 
-/** Reads a fix from its data. @throws InputError @internal */
+/** Validates the stored record of a tested fix. @throws InputError @internal */
 export function parseFix(data: unknown): Fix {
   const result = v.safeParse(fixSchema, data, { abortEarly: true })
   if (result.success) return result.output as Fix
@@ -55,9 +55,9 @@ export function parseFix(data: unknown): Fix {
 export interface Nearby {
   /** The number of plans that were run. */
   readonly runs: number
-  /** The further faults among them; absent if none was tried. */
+  /** Counts of the runs with additional faults; absent if there were none. */
   readonly tried?: Tally | undefined
-  /** The number of fresh seeds among them. */
+  /** The number of runs with fresh seeds. */
   readonly seeds?: number
   /** The first run that showed the bug; absent if none did. */
   readonly failed?: RunResult
@@ -71,34 +71,34 @@ export interface Nearby {
 
 /** @internal */
 export interface NearbyOptions {
-  /** Whether to do the work of a default campaign. */
+  /** Whether to spend as much CPU budget as a default campaign. */
   readonly isDeep?: boolean
   readonly fix?: Fix | undefined
   /** Runs one stage alone, for the benchmark that compares them. */
   readonly only?: 'further faults' | 'similar plans' | 'fresh seeds'
-  /** Returns whether a failed run ends the search. Default: each does. */
+  /** Returns whether a failed run ends the search. Default: every failed run does. */
   readonly confirms?: (failed: RunResult) => Promise<boolean>
-  /** Ends the search early. Its answer then says nothing, unless a run has failed. */
+  /** Ends the search early. The result is then meaningless, unless a run has failed. */
   readonly signal?: { readonly aborted: boolean }
-  /** Called after each run, with the part of the work that is done. */
+  /** Called after each run, with the fraction of the budget that is spent. */
   readonly onRun?: (runs: number, part: number) => void
 }
 
-/** The work of a test for a failure whose fix has had no search. */
+/** The work budget of a test for a stored failure whose fix has not been searched yet. */
 const QUICK_WORK = 2 * MOST_WORK
-/** The work of a test if the fix has had one, and the code has changed since. It takes about a second. */
+/** The work budget if the fix has been searched before and the code has changed since. It takes about a second. */
 const RECORDED_WORK = MOST_WORK / 6
 /** The members of a cluster load modules and await their storage, so their runs take longer than their events suggest. */
 const MEMBER_WORK_FACTOR = 4
-/** The number of runs of the failure's own seed. They have all that shrinking has removed. */
+/** The number of runs with the failure's original seed, whose plans include everything that shrinking removed. */
 const OWN_SEEDS = 2
-/** The largest numbers of steps at which further faults are tried: until the end of the accident, and after it. */
+/** The maximum number of steps at which additional faults are tried, before and after the last step of the original failure. */
 const MOST_STEPS = { until: 40, after: 8 }
-/** The work that a plan counts if it cannot run, so that every search ends. */
+/** The work charged for an invalid plan, so that every search ends. */
 const OF_MISFIT = 100
 /** The number of passing runs that show that a fix still applies to changed code. */
 const CONFIRMING_RUNS = 20
-/** If a fix prevents the situation, later runs must follow this part of the steps that the best run of the deep search has followed. */
+/** If a fix prevents some of the failure's steps, later runs must reproduce this fraction of the steps that the deep search's best run reproduced. */
 const NEARLY = 0.8
 /** The first of the fresh seeds. Campaigns rarely get that far. */
 const FRESH = 1_000_000
@@ -127,7 +127,7 @@ const withCurrentStorage = (plan: Plan): Plan =>
     ? plan
     : { ...plan, nodeDefaults: { ...plan.nodeDefaults, storageModel: 2 } }
 
-/** A way to search. Each of its steps makes one run, and judges it. */
+/** A search method. Each iteration executes one run and evaluates it. */
 type Stage = AsyncGenerator<void, void>
 
 interface Around {
@@ -202,7 +202,7 @@ class Search {
       : { followed, plan, digests: await this.digestsOf([stored, best]) }
   }
 
-  /** A stored plan may never reach some code of its fix, such as the recovery after a restart. Runs of programs cost too much for that test. */
+  /** Returns digests that detect code changes. Runs with additional faults are included, because a stored plan may miss parts of the fix, such as crash recovery. Hosted programs are too slow for those runs. */
   private async digestsOf(tried: readonly Tried[]): Promise<string[]> {
     const own = tried.map(({ digest }) => digest)
     const around = this.isCostly || this.failed ? undefined : await this.aroundOf(tried.at(-1)!)
@@ -215,7 +215,7 @@ class Search {
     return [...own, digestOf(sample)]
   }
 
-  /** The work after which the search ends at the latest. A unit of work takes longer in programs. */
+  /** The search's work budget. It is smaller for hosted programs, where a unit of work takes longer. */
   private get mostWork(): number {
     if (this.fix !== undefined) return RECORDED_WORK
     return (this.options.isDeep ? DEFAULT_WORK : QUICK_WORK) / (this.isCostly ? 2 : 1)
@@ -234,7 +234,7 @@ class Search {
     await this.spend(Infinity, [fresh], () => this.seeds === OWN_SEEDS)
     if (this.fix !== undefined) {
       await this.spend(0.75 * mostWork, [similar], () => this.confirming >= CONFIRMING_RUNS)
-      // With so little work, further faults find fewer bugs than fresh seeds.
+      // With such a small budget, additional faults find fewer bugs than fresh seeds.
       return this.spend(Infinity, [similar, fresh])
     }
     const [stored] = first
@@ -246,7 +246,7 @@ class Search {
     return this.spend(Infinity, isDeep ? [pairs, pairs, similar, fresh, fresh] : [similar, fresh, fresh])
   }
 
-  /** Lets stages take turns, each with the same work, until they have done this much or the search is over. */
+  /** Interleaves search stages with equal budgets, until they have spent `work` or the search is over. */
   private async spend(work: number, stages: readonly Stage[], isDone = (): boolean => false): Promise<void> {
     const { signal } = this.options
     const end = Math.min(this.mostWork, this.work + work)
@@ -278,13 +278,13 @@ class Search {
     for await (const result of around ? runs(around.faults) : []) yield this.judge(result, around!.countsAll)
   }
 
-  /** An incomplete fix may need another kind of fault, so the portfolio takes turns with the strategy of the failure. */
+  /** Runs fresh seeds. An incomplete fix may fail only under another fault kind, so the portfolio alternates with the failure's strategy. */
   private async *fresh(): Stage {
     const known = strategies.find((one) => one.name === this.failure.strategy && one.member === undefined)
     const runners = [known ? { ...known, needsUsage: !this.isCostly } : portfolio, portfolio].map(
       (one) => new Runner(this.subject, one, true),
     )
-    // Each seed of a story with further faults is a whole search.
+    // Skip stories with `furtherFaults`, because each of their seeds is a whole search.
     while (!this.parts.story?.furtherFaults) {
       const n = this.seeds++
       const runner = runners[n % 2]
@@ -296,7 +296,7 @@ class Search {
     }
   }
 
-  /** Continues a run, and lists the further faults at its steps. Returns undefined if it then fails by itself. */
+  /** Extends a run, and lists the additional faults at its steps. Returns undefined if the extended run does not pass even without them. */
   private async aroundOf(tried: Tried): Promise<Around | undefined> {
     if (this.around.has(tried)) return this.around.get(tried)
     const { seed } = this.failure
@@ -312,7 +312,7 @@ class Search {
       mostSteps: MOST_STEPS,
     }
     const base = await survey(centre, centre.plan)
-    // If faults and requests are independent of each other, the scenario claims to survive any part of a plan.
+    // If faults and requests are independent of each other, the scenario claims to tolerate any subset of a plan.
     const mixes = typeof parts.faults === 'function' && parts.faults.mixes === true
     const countsAll = mixes && requests.areIndependent && !this.isCostly && this.hasCheck
     await this.judge(base.result, countsAll)
@@ -368,7 +368,7 @@ class Search {
     else this.work += 4 * work
   }
 
-  /** A check with a new name is recognised by its message. */
+  /** Returns whether a violation shows the stored bug. A renamed check is recognised by its message. */
   private isOfBug(other: Violation): boolean {
     const { violation, plan } = this.failure
     if (this.hasCheck) return other.check === violation.check

@@ -26,19 +26,19 @@ export interface Tried extends Progress {
   readonly digest: string
 }
 
-/** The number of seeds whose plans show the faults and operations of a scenario. */
+/** The number of seeds that are sampled to learn a scenario's faults and operations. */
 export const SAMPLED = 50
-/** The number of plans from which further ones are made. */
+/** The number of best plans that are kept as parents for mutation. */
 const PARENTS = 6
-/** The number of plans of a round. Then the search begins anew, because it may have reached a dead end. */
+/** The number of plans per round. The search then restarts, because it may have reached a dead end. */
 const [LONG_ROUND, SHORT_ROUND] = [120, 30]
-/** The number of plans with which a round begins. */
+/** The number of plans at the start of a round that derive from the stored plan instead of a parent. */
 const WITHOUT_PARENT = 12
 
-/** Gives plans, and gets the run of each; undefined if it could not run. */
+/** A generator that yields plans and receives the run of each; undefined if the plan could not run. */
 type Attempts<Result = void> = Generator<Timed | undefined, Result, Tried | undefined>
 
-/** Makes plans that are similar to a stored one. It prefers to change those whose runs have followed most of the stored steps. */
+/** Generates plans similar to a stored plan. It prefers to mutate the plans that reproduced the most steps of the stored failure. */
 export class SimilarPlans {
   private readonly random = new RandomStreams(0).get('nearby')
   private readonly samples: readonly Plan[]
@@ -67,11 +67,11 @@ export class SimilarPlans {
     this.wanted = new Set(situation?.steps.map(({ text }) => text))
   }
 
-  /** Takes turns between the accident itself and the accident after some history. A plan that asks for more than the scenario claims is undefined. */
+  /** Alternates between plans for the failure alone and plans with preceding activity. Yields undefined for a plan with harsher faults than the scenario allows. */
   *attempts(): Attempts<never> {
     const { random } = this
     for (let round = 0; ; round++) {
-      // Every second round goes on from the best runs, and the others look for another way.
+      // Odd rounds continue from the best runs, and even rounds restart from the stored plans.
       if (round % 2 === 0) this.parents = [...this.first]
       for (let i = 0; i < LONG_ROUND; i++) {
         const isNew = i < WITHOUT_PARENT || random.chance(0.15)
@@ -121,7 +121,7 @@ export class SimilarPlans {
       this.parents = [tried, ...parents].sort((a, b) => b.followed - a.followed).slice(0, PARENTS)
   }
 
-  /** Returns the stored plan for the present nodes, requests and timers. */
+  /** Returns the stored plan, adapted to the scenario's current nodes, requests and timers. */
   private adapted(isExact = false): Timed {
     const { random, factors, claims } = this
     const factor = factors.length > 0 && random.chance(0.7) ? random.pick(factors) : 1
@@ -151,7 +151,7 @@ export class SimilarPlans {
     return { random, claims, crowd, samples, wanted, run: parent.run, focus: this.focusIn(parent) }
   }
 
-  /** Draws the time at which the run has left the stored steps, or that of one of its steps. */
+  /** Chooses the time to mutate: where the run diverged from the stored failure, or the time of one of its steps. */
   private focusIn({ run, missing, due }: Tried): number {
     const { random, wanted } = this
     if (missing !== undefined && random.chance(0.5)) return due

@@ -6,7 +6,7 @@ import { type Happening, Happenings, MOST_EVENTS, mostDistinctive } from '../../
 
 interface Step {
   readonly text: string
-  /** The positions of the steps that directly precede it. All others may come in any order. */
+  /** The indices of the steps that directly precede this step. Unrelated steps may come in any order. */
   readonly after: readonly number[]
 }
 
@@ -17,7 +17,7 @@ export interface Situation {
   readonly waits: Readonly<Record<string, number>>
 }
 
-/** Each step has one bit of a number. */
+/** The maximum number of stored steps. Sets of steps are bit masks, with one bit per step. */
 const MOST_STEPS = 30
 
 export const situationSchema = v.strictObject({
@@ -25,9 +25,9 @@ export const situationSchema = v.strictObject({
     v.array(
       v.strictObject({
         text: v.string('the description of a step'),
-        after: v.array(v.number('the position of a step'), 'a list of positions'),
+        after: v.array(v.number('the position of a step'), 'an array of positions'),
       }),
-      'a list of steps',
+      'an array of steps',
     ),
     v.maxLength(MOST_STEPS, `at most ${MOST_STEPS} steps`),
     v.check(
@@ -35,10 +35,10 @@ export const situationSchema = v.strictObject({
       'steps whose field "after" names earlier steps',
     ),
   ),
-  waits: v.record(v.string(), v.number('a number of ms')),
+  waits: v.record(v.string(), v.number('a number of milliseconds')),
 })
 
-/** Returns undefined if the trace has gaps, or is too long. */
+/** Extracts the steps that lead to a violation; undefined if the trace has gaps or is too long. */
 export function situationOf(trace: Trace, violation: Violation): Situation | undefined {
   if (trace.gaps.length > 0 || trace.length > MOST_EVENTS) return undefined
   const run = new Happenings(trace)
@@ -62,7 +62,7 @@ function endOf(all: readonly Happening[], { at }: Violation): number {
   return all.findLastIndex(({ event }) => event.at <= at && !isEffect(event))
 }
 
-/** Orders steps as Lamport does. An operation also follows all that have ended, and both ends of a link follow its lost messages. A fault divides all steps. */
+/** Orders steps by happens-before (Lamport). In addition, an operation follows all completed operations, both ends of a link follow its lost messages, and a fault is a barrier for all steps. */
 function ordered(chosen: readonly Happening[], events: readonly TraceEvent[]): Step[] {
   const pastOfEvent: number[] = []
   const pastOfNode = new Map<string | undefined, number>()
@@ -89,19 +89,19 @@ function ordered(chosen: readonly Happening[], events: readonly TraceEvent[]): S
   })
 }
 
-/** How far a run follows a situation. */
+/** How many of a stored failure's steps a run reproduces. */
 export interface Progress {
   /** The number of steps that have occurred in their order. */
   readonly followed: number
-  /** The position of the first step that has not. */
+  /** The index of the first step that did not occur. */
   readonly missing: number | undefined
-  /** The time from which that step was due, ms. */
+  /** The earliest time at which the first missing step could have occurred, ms. */
   readonly due: number
   /** The time of the last step that has occurred, ms; undefined if none has. */
   readonly last: number | undefined
 }
 
-/** Gives each step the earliest event that comes after those of the steps before it. */
+/** Matches each stored step with the earliest fitting event after the events of its predecessors. */
 export function progressIn(run: Happenings, { steps }: Situation): Progress {
   const occurrences = new Map(steps.map(({ text }) => [text, [] as number[]]))
   for (const { text, event } of run.all) occurrences.get(text)?.push(event.id)
@@ -121,7 +121,7 @@ export function progressIn(run: Happenings, { steps }: Situation): Progress {
   }
 }
 
-/** Returns the factors by which the waits of a run differ from the stored ones, without those that are nearly equal. */
+/** Returns the ratios of a run's timer durations to the stored durations, omitting ratios near 1. */
 export function factorsIn(run: Happenings, { waits }: Situation): number[] {
   const factors = Object.entries(run.waits()).map(([name, ms]) => Number((ms / waits[name]).toPrecision(3)))
   return factors.filter((factor) => factor > 0.01 && factor < 100 && Math.abs(factor - 1) > 0.03)

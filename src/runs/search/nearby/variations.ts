@@ -15,30 +15,30 @@ export interface Site {
   readonly random: RandomStream
   readonly claims: Claims
   readonly crowd: Crowd
-  /** Plans that the scenario draws now. The first is that of the failure's seed. */
+  /** Plans that the current scenario generates. The first has the failure's seed. */
   readonly samples: readonly Plan[]
   /** The run of the plan that is changed. */
   readonly run: Happenings
   /** The time at which the change should act, ms. */
   readonly focus: number
-  /** The texts of the stored steps. */
+  /** The descriptions of the stored failure's steps. */
   readonly wanted: ReadonlySet<string>
 }
 
-/** Returns undefined if the plan has no such part, or the scenario does not allow the change. */
+/** A plan mutation. It returns undefined if the plan has nothing to mutate, or the scenario forbids the change. */
 export type Variation = (plan: Timed, site: Site) => Timed | undefined
 
-/** Draws one of the items. Those nearest to the focus are the most likely. */
+/** Picks a random item, preferring items near the time `focus`. */
 function near<T>(items: readonly T[], timeOf: (item: T) => number, { random, focus }: Site): T | undefined {
   const sorted = items.toSorted((a, b) => Math.abs(timeOf(a) - focus) - Math.abs(timeOf(b) - focus))
   return sorted[Math.floor(logUniform(random, 1, sorted.length + 1)) - 1]
 }
 
-/** Draws a length between a part of a message's way and the whole plan, ms. */
+/** Draws a duration between a fraction of the message latency and the length of the plan, ms. */
 const lengthIn = ({ duration }: Timed, { random, run }: Site): number =>
   logUniform(random, Math.max(0.1, run.latency / 4), Math.max(duration, 20 * run.latency, 1))
 
-/** Draws a distance from a time: to an event near the focus, or to anywhere. */
+/** Draws an offset from `time` that leads either near the time `focus` or to a random time. */
 function distanceFrom(time: number, plan: Timed, site: Site): number {
   const { random, run, focus } = site
   if (random.chance(0.3)) return focus + random.between(-1, 2) * run.latency - time
@@ -100,7 +100,7 @@ const moveCrashPoint: Variation = (plan, site) => {
   return { ...plan, faults: replaced<Fault>(plan.faults, fault, { ...fault, afterEffects }) }
 }
 
-/** Returns the sendings of messages like those that the stored steps lose or delay. */
+/** Returns the send events of messages that resemble those lost or delayed in the stored failure. */
 function wantedSendings(part: 'losses' | 'delays', { run, wanted }: Site): TraceEvent[] {
   return sendingsIn(run).filter(({ id, node, peer }) => {
     const message = `${run.names.get(id)} from ${node}`
@@ -111,7 +111,7 @@ function wantedSendings(part: 'losses' | 'delays', { run, wanted }: Site): Trace
 const sendingsIn = ({ events }: Happenings): TraceEvent[] =>
   events.filter(({ kind, n }) => kind === 'send' && n !== undefined)
 
-/** Decisions name messages by their numbers, and changed code may send more or fewer messages before them. */
+/** Retargets a delay or loss. These identify messages by sequence number, and changed code may send more or fewer earlier messages. */
 const aimDecision: Variation = (plan, site) => {
   const { random } = site
   const part = random.pick(['losses', 'delays'] as const)
@@ -127,7 +127,7 @@ const aimDecision: Variation = (plan, site) => {
   return { ...plan, [part]: replaced(all, one, { ...one, n }) }
 }
 
-/** Changes the lengths of delays, as far as the scenario holds messages back. */
+/** Changes the durations of message delays, up to the longest delay that the scenario generates. */
 export function withDelays(plan: Timed, claims: Claims, lengthOf: (ms: number) => number): Timed {
   const delays = plan.delays?.map((one) => ({
     ...one,
@@ -159,7 +159,7 @@ const removeFault: Variation = (plan, site) => {
   return fault && site.claims.mixes ? { ...plan, faults: replaced(plan.faults, fault) } : undefined
 }
 
-/** Replaces a fault by a drawn one of its kind, which strikes other nodes or links. */
+/** Replaces a fault by a sampled fault of the same kind, which targets other nodes or links. */
 const redrawFault: Variation = (plan, site) => {
   const fault = aFault(plan, site)
   const alike = site.claims.drawn.filter((one) => one.fault === fault?.fault)
@@ -169,7 +169,7 @@ const redrawFault: Variation = (plan, site) => {
   return { ...plan, faults: replaced(plan.faults, fault, moved) }
 }
 
-/** Exchanges two servers in all faults or in one, or lets a fault strike a second server too. */
+/** Swaps two servers in one fault or in all faults, or copies a fault to a second server. */
 const otherVictims: Variation = (plan, site) => {
   const { random, claims } = site
   if (claims.equals.length < 2) return undefined
@@ -185,14 +185,14 @@ const otherVictims: Variation = (plan, site) => {
   return { ...plan, faults: replaced(faults, fault, swapped(fault), ...(random.chance(0.5) ? [fault] : [])) }
 }
 
-/** The number of drawn operations from which further ones are chosen. */
+/** The number of sampled operations from which additional operations are chosen. */
 const CHOICES = 100
 
 /**
  * Draws the operations of a plan again, and some more that use the same values, such as keys. Operations of two plans could write the same
  * value, so all come from one.
  *
- * @param areEarlier - whether the further ones come before the others
+ * @param areEarlier - whether the additional operations come before the existing ones
  */
 function drawMore(
   present: Plan['operations'],
@@ -222,7 +222,7 @@ const addOperations: Variation = (plan, site) => {
   if (plan.operations.filter((one) => !site.crowd.has(one)).length > CHOICES / 4) return undefined
   const [same, more] = drawMore(plan.operations, site, false)
   const added = more.map((one) => {
-    // It must not hold up a later operation of its client.
+    // The added operation must not delay a later operation of its client.
     const next = same.find(({ id, client }) => client === one.client && id > one.id)
     return {
       ...one,
@@ -233,9 +233,9 @@ const addOperations: Variation = (plan, site) => {
 }
 
 /**
- * Returns the accident after a time with other operations, and perhaps with its own faults. Shrinking has removed all history, and a fix may work only without one.
+ * Prepends a period with other operations, and sometimes with a copy of the plan's faults. Shrinking removed all earlier activity, and a fix may work only without it.
  *
- * @returns the plan, and the length of that time, ms
+ * @returns the plan, and the length of the prepended period, ms
  */
 export function afterHistory(plan: Timed, site: Site): [Timed, number] {
   const { random, claims, run } = site
@@ -255,7 +255,7 @@ export function afterHistory(plan: Timed, site: Site): [Timed, number] {
   ]
 }
 
-/** Moves the decisions about single messages behind the messages that a run has sent before a time. */
+/** Shifts the message numbers of delays, losses and overrides by the number of messages that a run sent before `time`. */
 export function withDecisionsAfter(plan: Timed, run: Happenings, time: number): Timed {
   const before = sendingsIn(run)
     .filter(({ at }) => at < time)
@@ -277,7 +277,7 @@ export function withDecisionsAfter(plan: Timed, run: Happenings, time: number): 
   }
 }
 
-/** The changes that keep the accident as it is. A harmless edit of the code needs these. */
+/** The mutations that only adjust a failure's timing. They reproduce the failure after a harmless code change. */
 export const ADJUSTMENTS: readonly Variation[] = [
   shiftRest,
   shiftRest,
@@ -291,7 +291,7 @@ export const ADJUSTMENTS: readonly Variation[] = [
   otherChance,
 ]
 
-/** The changes that lead to another accident of the same kind. An incomplete fix may need these, or a further fault; see `Neighbourhood`. */
+/** The mutations that lead to a related failure. Exposing an incomplete fix may need these, or an additional fault; see `Neighbourhood`. */
 export const EXTENSIONS: readonly Variation[] = [
   repeatFault,
   removeFault,

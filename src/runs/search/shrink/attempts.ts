@@ -25,7 +25,7 @@ interface AttemptsOptions {
   readonly most: number
   /** The maximum work of all runs together; see `workOf`. */
   readonly work: number
-  /** Whether a plan that stays large may get further runs and work. */
+  /** Whether the budget may be extended if the plan stays large. */
   readonly isRenewable: boolean
   /** The parameters of the failure. */
   readonly parameters: Parameters
@@ -40,9 +40,9 @@ interface Failed extends Pick<RunResult, 'history'> {
   readonly violation: Violation
 }
 
-/** The work for each fault of a steered run. It matters only in dense plans. */
+/** The work charged per fault in a run with replayed random numbers. It matters only for plans with many faults. */
 const WORK_OF_FAULT = 4
-/** The work for a steered candidate that does not fit the scenario. */
+/** The work charged for an invalid candidate in a run with replayed random numbers. */
 const WORK_OF_MISFIT = 100
 
 /** Decides whether a candidate fails with the same violation. */
@@ -53,8 +53,8 @@ export class Attempts {
   /** Whether the signal ended the work before everything had been tried. */
   stopped = false
   /**
-   * Whether a candidate is judged first by the violated check alone, and by all checks only if this first run fails. A run with one check
-   * is much faster. But it misses failures that occur only in the fair phase that another check requests.
+   * Whether a candidate first runs with only the violated check, and with all checks only if that run fails. A run with one check
+   * is much faster, but misses failures that occur only in a recovery phase that another check requests.
    */
   screening = false
   /** Whether a run may take seconds, as those of programs do. */
@@ -100,12 +100,12 @@ export class Attempts {
     this.threads = others === undefined || this.isCostly ? undefined : new OtherThreads(others, detail)
   }
 
-  /** Whether candidates get lean runs. A result then has to be confirmed. */
+  /** Whether candidates run in the fast `lean` mode, whose result must be confirmed by a full run. */
   get isLean(): boolean {
     return this.detail === 'lean'
   }
 
-  /** Gives all further candidates full runs, and forgets the results of lean ones. */
+  /** Switches to full runs for all later candidates, and discards the cached results of `lean` runs. */
   endLeanRuns(): void {
     if (!this.isLean) return
     this.use('full')
@@ -142,7 +142,7 @@ export class Attempts {
   }
 
   /**
-   * Returns whether all candidates are refused, because the granted share of the budget is spent. Looking up earlier results would cost more
+   * Returns whether all candidates are skipped, because the granted share of the budget is spent. Looking up earlier results would cost more
    * than it saves. Once the whole budget is granted, earlier results are still used: they decide whether the plan is minimal.
    */
   refusesAll(): boolean {
@@ -157,7 +157,7 @@ export class Attempts {
     this.refused++
   }
 
-  /** Returns whether a candidate is refused because the budget is spent and no candidate of its size was run. This is faster than comparing its text. */
+  /** Returns whether to skip a candidate because the budget is spent and no cached candidate has its size. This is faster than computing its cache key. */
   refuses(candidate: Candidate): boolean {
     if (this.refusesAll()) return true
     if (this.left || this.sizes.has(sizeOf(candidate))) return false
@@ -173,7 +173,7 @@ export class Attempts {
     if (this.correct !== null && (await this.judged(this.correct, candidate, key)) !== null)
       this.correct = null
     this.isSame = sameViolation(found, candidate.plan.operations)
-    // Only stack traces tell two errors apart, and programs read them.
+    // `lean` runs have no stack traces, which are needed to distinguish two errors, and which hosted programs read.
     const hasPlace = isError(found) || found.place !== undefined
     if (hasPlace || this.isIsolated || this.aborted) return found
     const lean = (await this.whole.run({ candidate }, 'lean')).violations.find(this.isSame)
@@ -188,13 +188,13 @@ export class Attempts {
     return (await this.whole.runIfValid({ candidate }, 'full'))?.violations.some(this.isSame) === true
   }
 
-  /** Returns the violation of a run, if it is the same. */
+  /** Returns the run's violation that matches the original failure, if any. */
   sameIn({ violations }: Findings): Violation | undefined {
     return violations.find(this.isSame)
   }
 
   /**
-   * Returns the violation if it is the same, and null if there is none or a different one.
+   * Runs a candidate, and returns its violation if that matches the original failure; otherwise null.
    *
    * @param upcoming - the candidates that come next if the result is null
    */
@@ -209,7 +209,7 @@ export class Attempts {
   }
 
   /**
-   * Runs a candidate whose random numbers are steered. Returns null unless it has the same violation. The result is not remembered.
+   * Runs a candidate with replayed random numbers. Returns null unless it has the same violation. The result is not cached.
    *
    * @param isTimed - whether the violation is expected before the faults end, so that the violated check alone can screen the candidate
    */
@@ -237,7 +237,7 @@ export class Attempts {
     )
   }
 
-  /** Repeats the run of a failing candidate with its events. Also returns for each fault whether no effect of it was counted. */
+  /** Reruns a failing candidate to record its events. Also returns, for each fault, whether it had no effect. */
   async observed(candidate: Candidate): Promise<{ result: RunResult; untouched: readonly boolean[] }> {
     let site: RunSite | undefined
     const result = await this.whole.run({ candidate }, 'events', (one) => (site = one))
@@ -258,7 +258,7 @@ export class Attempts {
     this.screening = Boolean(await this.judged(this.screen, candidate, keyOf(candidate)))
   }
 
-  /** Returns what is wrong with a run, null if nothing is, and undefined if there is no budget left for it. */
+  /** Returns a candidate's violation, null if it has none, and undefined if the budget is spent. */
   private async judged(
     judge: CandidateRunner,
     candidate: Candidate,
@@ -310,7 +310,7 @@ export class Attempts {
     return { violation: this.violationIn(result, judge), result, work: workOf(result, this.isCostly) }
   }
 
-  /** Returns the same violation. For the correct protocol, anything but a pass counts. */
+  /** Returns the violation that matches the original failure. For the protocol without the mutant, any result other than a pass counts. */
   private violationIn(findings: Findings, judge: CandidateRunner): Violation | null {
     const { violations, undecided } = findings
     if (!judge.allows(findings)) return null

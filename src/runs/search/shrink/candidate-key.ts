@@ -3,7 +3,7 @@ import type { Candidate } from './candidate-runner.js'
 /** The lists of a plan that mean the same whether they are empty or absent. */
 const OPTIONAL_LISTS = new Set(['overrides', 'delays', 'losses'])
 
-/** Returns a short text that is equal for candidates that differ only in the order of their fields, or in fields without an effect. */
+/** Returns a cache key that is equal for candidates that differ only in field order, or in fields without an effect. */
 export function keyOf({ seed, parameters, plan }: Candidate): string {
   const counts = ([name, value]: [string, unknown]): boolean =>
     value !== undefined &&
@@ -15,7 +15,7 @@ export function keyOf({ seed, parameters, plan }: Candidate): string {
   return textKey(JSON.stringify([plan.chanceOf ?? seed, parameters, fields]))
 }
 
-/** Returns a short text that is equal for equal candidates. Comparing it is faster than comparing their full texts. */
+/** Returns a string of a candidate's array lengths, duration and seed. Equal candidates get equal strings, which are cheaper than cache keys. */
 export function sizeOf({ seed, plan }: Candidate): string {
   const { faults, operations, delays, losses, overrides, duration, chanceOf = seed } = plan
   const lengths = [faults, operations, delays, losses, overrides].map((list) => list?.length ?? 0)
@@ -26,7 +26,7 @@ export function sizeOf({ seed, plan }: Candidate): string {
 const PRIMES = [0x9e3779b1, 0x85ebca6b] as const
 
 /**
- * Returns a short key for a long text. Plans are long, and thousands of them are remembered. A collision of two keys of 64 bits is
+ * Hashes a long string to a short key. Plans are long, and thousands of them are cached. A collision of two 64-bit keys is
  * practically impossible.
  */
 export function textKey(text: string): string {

@@ -16,7 +16,7 @@ export interface Candidate {
   readonly plan: Plan
 }
 
-/** A candidate to run. A player replaces the random numbers of its seed. */
+/** A shrink candidate to run. If `player` is set, recorded random numbers replace those of the seed. */
 export interface Attempt {
   readonly candidate: Candidate
   readonly player?: Player | undefined
@@ -35,13 +35,13 @@ const OPTIONS: Readonly<Record<Detail, SimulationOptions>> = {
   trace: { trace: true },
 }
 
-/** The parts of a run that decide whether it counts. */
+/** The result fields that decide whether a run reproduces the failure. */
 export type Findings = Pick<RunResult, 'violations' | 'undecided' | 'outsideModel'>
 
-/** The scenarios with a single check. The guard remembers what it has learnt about each of these objects. */
+/** Caches single-check variants of scenarios, because the determinism guard keeps state per scenario object. */
 const narrowed = new WeakMap<Scenario, Map<string, Scenario>>()
 
-/** Returns a scenario with only one of its checks. It has a fair phase only if that check requests one. */
+/** Returns a scenario with only one of its checks. It has a recovery phase only if that check requests one. */
 function judgedBy(scenario: Scenario, check: string): Scenario {
   const known = narrowed.get(scenario) ?? new Map<string, Scenario>()
   const options: Scenario['options'] = (parameters) => {
@@ -54,7 +54,7 @@ function judgedBy(scenario: Scenario, check: string): Scenario {
 
 /** Runs candidates of one scenario. */
 export class CandidateRunner {
-  /** The results, by the key of the candidate's text. */
+  /** The cached results, by candidate key. */
   readonly known = new Map<string, Violation | null>()
   /** The faults outside of the fault model that the first candidate contained. */
   private outside: readonly FaultKind[] | null = null

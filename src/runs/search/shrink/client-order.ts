@@ -1,12 +1,12 @@
 /** A client begins its operations in the order of the list, even if a later one has an earlier time. So sorting a plan by time alone could exchange two requests. */
 import type { PlannedOperation } from '../../run/index.js'
 
-/** Returns operations in the order of time. Each gets at least the time of the one before it of its client, for which it waits anyway. */
+/** Sorts operations by time. An operation's time is first raised to that of its client's previous operation, for which it waits anyway. */
 export function inOrderOfTime(operations: readonly PlannedOperation[]): PlannedOperation[] {
   return queued(operations).sort((a, b) => a.at - b.at)
 }
 
-/** Counts the operations whose time is before that of an earlier one of their client. */
+/** Counts the operations that are scheduled earlier than a preceding operation of the same client. */
 export function countOfEarly(operations: readonly PlannedOperation[]): number {
   return queued(operations).filter((one, i) => one !== operations[i]).length
 }

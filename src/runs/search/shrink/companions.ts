@@ -2,7 +2,7 @@ import type { Fault } from '../../../engine/faults/index.js'
 
 type OperatorFault = Extract<Fault, { fault: 'operate' }>
 
-/** The faults that each fault of a plan needs. */
+/** Maps each fault of a plan to the faults that it depends on. */
 type Needs = ReadonlyMap<Fault, readonly Fault[]>
 
 /**
@@ -10,13 +10,13 @@ type Needs = ReadonlyMap<Fault, readonly Fault[]>
  * correct code too.
  *
  * Commands belong together when they are given at the same time, or when different commands that follow each other concern the same node or
- * name the same thing. A check that judges the end of a run also judges the state in which the operator has left the system. There, the last
+ * name the same thing. An end-of-run check also evaluates the state in which the operator left the system. For such a check, the last
  * command to a node stays as long as an earlier one does, a killed node needs the next command, and commands at 0 ms always stay.
  *
  * @param faults - all faults of the current plan
  * @param kept - the faults that a smaller plan would keep
  * @param seen - when the violation was seen, ms; undefined if only the end of the run shows it
- * @returns `kept` without commands whose companions are missing
+ * @returns `kept` without the commands of incomplete tasks
  */
 export function withCompanions(
   faults: readonly Fault[],
@@ -35,8 +35,8 @@ export function withCompanions(
 }
 
 /**
- * Counts commands that are not given later than the one before them in the list. A simpler plan must not have more of them: commands keep their
- * order, and stay apart.
+ * Counts operator commands that are not scheduled strictly after their predecessor. Shrinking must not increase this count, so that commands keep their
+ * order and distinct times.
  */
 export function disorderOf(faults: readonly Fault[]): number {
   const commands = faults.filter(isCommand)

@@ -1,6 +1,6 @@
 import { firstOf, lazily, type Test } from './upcoming.js'
 
-/** A list without the piece that began at a position. */
+/** An array after the removal of one chunk, and the index at which the chunk began. */
 interface Removal<T> {
   readonly start: number
   readonly rest: readonly T[]
@@ -54,7 +54,7 @@ export async function minimise<T>(
   }
 }
 
-/** The steps to which times are rounded, ms. */
+/** The granularities to which times are rounded, ms. */
 const STEPS = [10_000, 5_000, 1_000, 500, 100, 50, 10, 5, 1]
 
 /** Returns rounder times near this one, the roundest first; none if the time cannot be rounder. */

@@ -2,8 +2,8 @@ import type { Violation } from '../../../checks/check/index.js'
 import type { ErrorOrigin } from '../../../engine/input/index.js'
 
 /**
- * Returns the facts about the error behind a violation. Failure files do not store them, and an error without a stack has no field for them.
- * Only then are they read from the words, which belong to format 1 of the files.
+ * Returns the origin of the error behind a violation. Failure files and errors without a stack have no `origin` field.
+ * For those, the origin is parsed from the message and the stack, whose wording is part of file format 1.
  */
 export function originOf(violation: Violation): ErrorOrigin {
   const { check, origin, stack = '' } = violation
@@ -17,7 +17,7 @@ export function originOf(violation: Violation): ErrorOrigin {
   }
 }
 
-/** Returns the message, or an empty text if the check computes it only when it is read, which can take minutes. */
+/** Returns the message, or an empty string if the check computes it lazily, which can take minutes. */
 export function messageOf(violation: Violation): string {
   const isLazy = Object.getOwnPropertyDescriptor(violation, 'message')?.get !== undefined
   return isLazy ? '' : violation.message

@@ -3,11 +3,11 @@ import { workOf } from '../../run/work.js'
 import { type Candidate, type Detail, type Findings, CandidateRunner } from './candidate-runner.js'
 import { comparedParts } from './same-violation.js'
 
-/** Threads that run candidates of shrinking. @internal */
+/** Worker threads that run shrink candidates. @internal */
 export interface Others {
   /** Returns whether a thread would take a task now. */
   hasIdle(): boolean
-  /** Lets that thread call `runCandidate`, and returns its result. Both are plain data. It may still be open when shrinking ends. */
+  /** Calls `runCandidate` in an idle thread. The task and the result are plain data. The promise may still be pending when shrinking ends. */
   run(task: unknown): Promise<unknown>
 }
 
@@ -39,13 +39,13 @@ export async function runCandidate(
   } satisfies Answer
 }
 
-/** A candidate, and a text that is the same only for candidates with the same run. */
+/** A shrink candidate and its cache key, which is equal only for candidates with the same run. */
 export interface KeyedAttempt {
   readonly candidate: Candidate
   readonly key: string
 }
 
-/** Runs upcoming attempts in other threads. An answer has no effect until its attempt has its turn. */
+/** Runs upcoming candidates speculatively in worker threads. A result is used only when shrinking reaches its candidate. */
 export class OtherThreads {
   private readonly sent = new Map<
     string,
@@ -57,7 +57,7 @@ export class OtherThreads {
     private readonly detail: Detail,
   ) {}
 
-  /** Returns the answer for an attempt that was sent. Otherwise the caller must run it, and the idle threads get the upcoming ones. */
+  /** Returns a worker's result if this candidate was already sent. Otherwise sends upcoming candidates to idle workers, and the caller must run this one. */
   answerOrSend(
     judge: CandidateRunner,
     key: string,
@@ -74,7 +74,7 @@ export class OtherThreads {
         only: judge.only,
         detail: this.detail,
       } satisfies Task)
-      // If the run itself has thrown, it throws again in this thread when it has its turn.
+      // Ignore worker errors: a run that threw is repeated in this thread, and throws again there.
       this.sent.set(next.key, { judge, answer: answer.catch(() => null) as Promise<Answer | null> })
       if (!this.others.hasIdle()) break
     }

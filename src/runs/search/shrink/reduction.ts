@@ -36,9 +36,9 @@ export class Reduction {
   steps = 0
   /** The smallest failure so far. The current plan may be temporarily larger, while decisions are being reduced. */
   smallest: Known
-  /** The settings of the first plan that the scenario has fixed. All candidates keep them. */
+  /** The settings in the original plan that the scenario fixes. All candidates keep them. */
   readonly fixed: readonly SettingFault[]
-  /** Whether all plans exclude the requests of the fair phase. Undefined: this has not been decided. */
+  /** Whether all candidates omit the requests of the recovery phase; undefined until that is decided. */
   private excludesProbes: boolean | undefined
   /** All accepted candidates. Each is accepted only once, so that the work always ends. */
   private taken = new Set<string>()
@@ -65,12 +65,12 @@ export class Reduction {
     return this.partsWith(this.current.parameters)
   }
 
-  /** The time during which faults strike, ms. */
+  /** The time during which faults are injected, ms. */
   get duration(): number {
     return this.plan.duration ?? this.parts.duration
   }
 
-  /** The duration of the scenario, with that of its story, ms. */
+  /** The scenario's duration plus the duration of its story, ms. */
   get longest(): number {
     return (this.plan.storyEnd ?? 0) + this.parts.duration
   }
@@ -85,13 +85,13 @@ export class Reduction {
     return this.scenario.options(configure(this.scenario, parameters))
   }
 
-  /** Whether the budget is used up, so that further preparations are not worth their cost. */
+  /** Whether the budget is spent, so that preparing more candidates is pointless. */
   get isOver(): boolean {
     return this.attempts.refusesAll()
   }
 
   /**
-   * Excludes the requests of the fair phase, if the current plan fails without them, or with them as planned operations. Otherwise they could cause the
+   * Disables the recovery phase's requests, if the current plan fails without them, or with them as planned operations. Otherwise they could cause the
    * violation while all planned operations are removed, and the small plan would not show what happened.
    */
   async excludeProbes(): Promise<boolean> {
@@ -106,7 +106,7 @@ export class Reduction {
     return this.excludesProbes
   }
 
-  /** Returns all operations of the current run, including the requests of the fair phase, with the times at which they began. */
+  /** Returns all operations of the current run, including those of the recovery phase, with their actual start times. */
   private async allOperations(): Promise<Plan['operations']> {
     const { scenario, current, mutant } = this
     const options = { ...current, outsideModel: true, quiet: true, ...(mutant && { mutant }) }
@@ -201,8 +201,8 @@ export class Reduction {
   }
 
   /**
-   * Accepts a plan with fewer events: unchanged, or else with other seeds, also without the plan's decisions about single messages. These
-   * count messages, and there are now fewer.
+   * Accepts a plan with fewer events, with the current seed or with others. It also tries dropping the plan's delays, losses and overrides,
+   * because those refer to message sequence numbers, which the removal shifts.
    */
   async takeFewer(change: Change, seeds: number): Promise<boolean> {
     const { overrides = [], delays = [], losses = [], calm = false } = this.plan
@@ -214,7 +214,7 @@ export class Reduction {
     ])
   }
 
-  /** Returns these faults of the plan with its fixed settings, and without operator commands whose companions are missing. */
+  /** Completes a subset of the plan's faults: adds the fixed settings, and removes the operator commands of incomplete tasks. */
   whole(some: readonly Fault[]): readonly Fault[] {
     const { faults } = this.plan
     const kept = [...faults.filter((fault) => isAmong(this.fixed, fault) && !some.includes(fault)), ...some]

@@ -40,7 +40,7 @@ export async function reduceAndProve(
     const ofLines = await fewerLinesWithDelays(reduction, attempts)
     return { ...ofLines, minimal: ofLines.minimal && (await countNeedless(reduction, attempts)) === 0 }
   }
-  // A load after the faults makes each further run longer, and few failures need it.
+  // A client load after the faults makes every run longer, and few failures need it.
   const { load } = reduction.plan
   const least = leastLoad(reduction.parts)
   if (load !== undefined && load !== least) await reduction.takePlan({ load: least })
@@ -55,7 +55,7 @@ async function proved(ending: Ending, reduction: Reduction, attempts: Attempts):
   if (needless === 0) return ending
   if (!attempts.isLean || !(await attempts.failsInFull(reduction.current)))
     return { ...ending, minimal: false, keptOnPurpose: needless }
-  // Only lean runs may need these parts.
+  // These plan entries may be needed only in `lean` runs, so shrink again with full runs.
   attempts.endLeanRuns()
   attempts.renew(1)
   return proved(await reduceFully(reduction, attempts, false), reduction, attempts)
@@ -81,25 +81,25 @@ async function countNeedless(reduction: Reduction, attempts: Attempts): Promise<
   return count
 }
 
-/** The largest number of faults in a plan that is not dense. */
+/** A plan with more faults than this counts as dense. */
 const SPARSE = 24
-/** The share of the budget of the rounds that a dense plan gets before a walk. */
+/** The fraction of the normal budget that a dense plan gets for simple removals before the random walk. */
 const QUICK_PASS_SHARE = 0.15
-/** The budgets of the first walk and of a second one, as multiples of the budget of the rounds. */
+/** The budgets of the first and second random walk, as multiples of the normal budget. */
 const WALKS = [3, 2]
-/** The smallest limit of runs that is enough for a walk. */
+/** The smallest run limit that is enough for a random walk. */
 const FEWEST_RUNS_OF_WALK = 1_000
-/** The most work of one run with which a walk takes enough steps to pay. */
+/** The maximum work per run at which a random walk still takes enough steps to be worthwhile. */
 const MOST_WORK_FOR_WALK = 6_000
 
-/** Returns whether a plan has many faults, or one that strikes messages by chance for nearly the whole run. */
+/** Returns whether a plan has many faults, or a probabilistic message fault that lasts nearly the whole run. */
 function hasDensePlan({ plan, duration }: Reduction): boolean {
   const isStorm = (fault: Fault): boolean =>
     isByChance(fault) && (fault.until ?? duration) - fault.at >= 0.9 * duration
   return plan.faults.length > SPARSE || plan.faults.some(isStorm)
 }
 
-/** Shrinks in rounds. If they leave a large plan whose runs are cheap, a walk makes it small, and further rounds tidy the result. */
+/** Shrinks in rounds of passes. If the plan stays large and its runs are cheap, a random walk reduces it, and more rounds simplify the result. */
 async function reduce(reduction: Reduction, attempts: Attempts): Promise<Ending> {
   const mayWalk = (): boolean =>
     !attempts.isCostly && attempts.workOfFailure <= MOST_WORK_FOR_WALK && !attempts.stopped
@@ -114,17 +114,17 @@ async function reduce(reduction: Reduction, attempts: Attempts): Promise<Ending>
     if (ending !== undefined && (!mayWalk() || (await isSmall()))) return ending
     const before = reduction.plan
     attempts.renew(factor)
-    // Rounds may remove and rename nodes. A glance does not, so the whole plan still says which faults are possible.
+    // Full rounds may remove and rename nodes. The quick pass does not, so after it the original plan still defines the allowed faults.
     await new Walk(reduction, attempts, ending ? before : whole, isDense ? MOST_WORK : MOST_WORK / 4).run()
     if (ending !== undefined && reduction.plan === before && !attempts.stopped) return ending
     attempts.renew(1)
     ending = await (reduction.plan === before ? reduceFully : tidy)(reduction, attempts)
   }
-  // Another walk may make a large plan smaller.
+  // Another random walk might reduce a large plan, so report the budget as exhausted.
   return isReadable(reduction.plan) ? ending! : { ...ending!, exhausted: true }
 }
 
-/** Shrinks the result of a walk in rounds. A walk has chosen its seed from thousands, so other seeds rarely help, and are tried only at the end. */
+/** Shrinks the result of a random walk in rounds. The walk chose its seed from thousands, so other seeds rarely help, and are tried only at the end. */
 async function tidy(reduction: Reduction, attempts: Attempts): Promise<Ending> {
   for (;;) {
     const ending = await reduceFully(reduction, attempts, false)
@@ -144,12 +144,12 @@ async function quickPass(reduction: Reduction, attempts: Attempts): Promise<void
   await fewerEvents(reduction)
 }
 
-/** The share of the budget that is added for idle events if the rounds have used it up. */
+/** The fraction of the budget that is added for `withoutIdleEvents` if the rounds have spent all of it. */
 const IDLE_SHARE = 0.25
 
 /**
- * Shrinks in rounds, and then removes idle events. These come last, because a plan without overrides is easier to read. Programs keep theirs,
- * because their runs take seconds.
+ * Shrinks in rounds, and then removes events that only consume random numbers. That pass comes last, because it adds overrides, which are harder to read.
+ * It is skipped for hosted programs, whose runs take seconds.
  *
  * @param reseeds - whether removals are also tried with other seeds
  */
@@ -169,8 +169,8 @@ async function reduceFully(reduction: Reduction, attempts: Attempts, reseeds = t
 
 /**
  * Repeats rounds until one finds nothing smaller, or until the budget is used up. Shrinking the result again would therefore find nothing
- * either. Candidates are screened if that saves work. At the end of each round, every single removal is tried without screening, so all
- * checks judge it.
+ * either. Candidates first run with only the violated check if that saves work. At the end of each round, every single removal is tried
+ * with all checks.
  */
 async function inRounds(reduction: Reduction, attempts: Attempts, reseeds: boolean): Promise<Ending> {
   for (;;) {

@@ -34,7 +34,7 @@ export function sameViolation(
   }
 }
 
-/** Returns whether a run still fails as a file says. Messages of checks may differ, because another version may have changed them; errors must be the same. */
+/** Returns a predicate for whether a violation matches a stored one. Check messages may differ, because another version may have changed them; errors must be the same. */
 export function stillFails(known: Violation): (other: Violation) => boolean {
   const { check, message } = known
   const origin = { thrownByCheck: thrownBy(known) }
@@ -66,7 +66,7 @@ function wordingOf(violation: Violation): string {
   return place === undefined ? message : message.replace(` at ${place}`, '')
 }
 
-/** Returns the words of a sentence in the singular, without quoted text and numbers. */
+/** Returns the words of a message in the singular, without quoted text and numbers. */
 function wordsOf(text: string): readonly string[] {
   const words = text.replace(/"[^"]*"/g, '').match(/\p{L}{3,}/gu) ?? []
   const singular = words.map((word) => word.toLowerCase().replace(/(?<!s)s$/, ''))

@@ -1,5 +1,5 @@
 import type { Violation } from '../../../checks/check/index.js'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { invalidValue } from '../../../engine/input/index.js'
 import { keepingTraps } from '../../../engine/kernel/guard/guard.js'
 import { realClock } from '../../../engine/kernel/guard/fake-timers.js'
 import type { Plan, RunResult } from '../../run/index.js'
@@ -47,7 +47,7 @@ export interface ShrinkOptions {
   readonly onRun?: (progress: ShrinkProgress) => void | Promise<void>
   /** Cancels the work, with the smallest plan so far. It is read before each run. For a time limit, use `shrinkFor`. */
   readonly signal?: { readonly aborted: boolean }
-  /** Further threads that run candidates. The result is the same for any number of them. @internal */
+  /** Worker threads that run candidates. The result is the same for any number of threads. @internal */
   readonly others?: Others | undefined
 }
 
@@ -134,7 +134,7 @@ export async function shrinkTraced(
   const signal = signalOf(options)
   const first = { seed, parameters, plan }
   let reduction: Reduction | undefined
-  /** Returns undefined if only a lean run of the candidate has the violation. */
+  /** Builds the result for a candidate; undefined if the violation occurs only in a `lean` run. */
   const record = async (
     current: Candidate,
     ending: Ending,
@@ -177,13 +177,13 @@ export async function shrinkTraced(
   const shrinking = async (): Promise<TracedShrunk | undefined> => {
     const own = (reduction = new Reduction(scenario, mutant, attempts, first, found))
     const reducing = (): Promise<Ending> => reduceAndProve(own, attempts, runs)
-    // Programs change built-in objects, so each of their runs installs its own traps.
+    // Hosted programs change built-in objects, so each of their runs reinstalls the determinism guard's patches.
     const ending = await (attempts.isCostly ? reducing() : keepingTraps(reducing))
     return record((ending.stopped ? own.smallest : own).current, ending)
   }
   const confirmed = await shrinking()
   if (confirmed !== undefined) return confirmed
-  // A process has changed what it had sent, which only a full run prevents.
+  // A process has mutated a message after sending it. Only full runs freeze messages, so shrink again with those.
   attempts.endLeanRuns()
   attempts.renew(1)
   return (await shrinking())!
@@ -198,7 +198,7 @@ function signalOf({
 }: Pick<ShrinkOptions, 'signal' | 'shrinkFor'>): ShrinkOptions['signal'] {
   if (shrinkFor === undefined) return signal
   if (!(typeof shrinkFor === 'number' && shrinkFor > 0))
-    throw new InputError('shrinkFor', `${shown(shrinkFor)} is not a number of ms above 0`)
+    throw invalidValue('shrinkFor', 'a positive number of milliseconds', shrinkFor)
   // Only this limit reads the real clock. No run depends on it.
   const end = realClock.now() + shrinkFor
   return {

@@ -22,7 +22,7 @@ export function* lazily<T, R>(items: Iterable<T>, make: (item: T) => R | undefin
   }
 }
 
-/** Decides about an item. `upcoming` are the items that come next if the answer is false. Other threads may begin with them. */
+/** An async predicate. `upcoming` holds the items that are tested next if it returns false, so that worker threads can start on them. */
 export type Test<T> = (item: T, upcoming: Iterable<T>) => Promise<boolean>
 
 /** Returns the first item that passes a test. */

@@ -4,7 +4,7 @@ import type { RunResult } from '../../run/index.js'
 import type { Scenario } from '../../scenario/index.js'
 import { run, type RunOptions } from '../../run/run.js'
 
-/** The largest number of failures that are run again if state outlives runs. The others are not judged. */
+/** The maximum number of failures that are rerun if state leaks between runs. The remaining failures become undecided. */
 const MOST_CONFIRMED = 20
 
 /**
@@ -33,7 +33,7 @@ export function afresh(
 }
 
 /**
- * Returns a sentence that names the variables that outlive a run, and says where to create them instead.
+ * Returns a message that names the variables that outlive a run, and says where to create them instead.
  *
  * @param _check - no longer has an effect
  * @public
@@ -75,7 +75,7 @@ export async function confirmed(
 /** A run that is independent of earlier runs, and the state that it leaves for later ones. @public */
 export interface RunAlone {
   readonly result: RunResult
-  /** Variables outside of the run that it has changed; empty if the host cannot determine them. */
+  /** The module and closure variables that the run has changed; empty if the runtime cannot determine them. */
   readonly outliving: readonly Outliving[]
   /** False if an earlier run had reassigned variables, or changed objects of Node or of packages. This can be undone only in a new thread. */
   readonly alone: boolean

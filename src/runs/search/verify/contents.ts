@@ -7,7 +7,7 @@ export class Allowance {
   constructor(
     /** Fields, elements, and entries of maps and sets. */
     public entries = 100_000,
-    /** Parts of typed arrays, four bytes each. */
+    /** The remaining number of four-byte words to read from typed arrays. */
     public words = 16_000_000,
   ) {}
 }

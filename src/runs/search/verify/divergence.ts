@@ -22,7 +22,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
 
 /** The first event in which two runs of the same seed differ. @public */
 export interface Divergence {
-  /** Its position in the trace. */
+  /** The event's index in the trace. */
   readonly index: number
   /** The event in the first run; undefined if that run had ended. */
   readonly one: TraceEvent | undefined
@@ -30,7 +30,7 @@ export interface Divergence {
   readonly other: TraceEvent | undefined
   /** The cause of the event, if it was the same in both runs. */
   readonly cause: TraceEvent | undefined
-  /** A sentence with the event, its node, and the difference. */
+  /** A message that describes the event, its node, and the difference. */
   readonly sentence: string
 }
 

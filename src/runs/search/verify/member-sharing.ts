@@ -1,8 +1,9 @@
 /**
- * Tests whether the members of a cluster depend on the modules that they share. It compares a run with one in which each start of each member has its own
- * values of the variables that runs have changed. These runs decide nothing else, and other code does not see their changes.
+ * Tests whether cluster members depend on shared module state. It compares a normal run with one in which each member incarnation has its own
+ * copy of the mutated variables. These runs have no other purpose, and other code does not see their changes.
  */
 import type { Violation } from '../../../checks/check/index.js'
+import { withCode } from '../../../engine/input/index.js'
 import { createProcess, type Env } from '../../../engine/kernel/index.js'
 import { type Batch, inOwnTurns } from '../../../engine/kernel/macrotask.js'
 import { clusterOf, isHosted } from '../../../engine/kernel/member-state.js'
@@ -15,13 +16,13 @@ import { divergenceOf } from './divergence.js'
 import { ModuleState, type Named, type Saved, type Slot, type Variable } from './module-state.js'
 import { SHARED_STATE } from './sharing.js'
 
-/** The numbers of seeds that look for changes, of seeds and events that are compared, and of variables that are tried alone. */
+/** Limits: the seeds that are run to find mutated variables, the seeds and events that are compared, and the variables that are tested individually. */
 const MOST = { probed: 2, compared: 30, events: 100_000, eventsOfRun: 10_000, named: 8 }
 
-/** The values of one owner. A missing one is that of the start of the campaign. */
+/** One owner's copies of the mutated variables. A missing entry means the value from the start of the campaign. */
 type Values = Map<Slot, Saved>
 
-/** The owner of the separate slots: all members together, each member, or each start of each member. */
+/** Who gets a separate copy of the variables: all members together, each member, or each member incarnation. */
 type Owner = 'all' | 'member' | 'start'
 
 interface Trial {
@@ -37,7 +38,7 @@ export class MemberSharing implements Batch {
   private unassignable: Named[] = []
   private isProbing = false
   private outside: Values = new Map()
-  /** The values that all members have in the current run, and those of the last member that has acted. */
+  /** The variable values that all members share in the current run, and the values of the member that ran last. */
   private common: Values = new Map()
   private current: Values = new Map()
   private separate: readonly Slot[] = []
@@ -47,7 +48,7 @@ export class MemberSharing implements Batch {
     private readonly state: ModuleState,
   ) {}
 
-  /** Reads the modules, before the runs of a campaign. Returns undefined unless a function of the user starts the servers. */
+  /** Snapshots module state before a campaign's runs. Returns undefined unless a user function starts the servers. */
   static of(subject: Subject): MemberSharing | undefined {
     const { starts = [] } = clusterOf(subject.parts.servers.process) ?? {}
     const state = starts.length === 0 ? undefined : ModuleState.of(starts)
@@ -63,26 +64,32 @@ export class MemberSharing implements Batch {
     return this.state.hasSavedClock
   }
 
-  /** A sentence about the changed variables that could not be tested, if there are any. */
+  /** A warning about the mutated variables that could not be tested, if there are any. */
   get warning(): string | undefined {
     const untested = [...this.unassignable, ...this.state.tooLarge]
     return untested.length === 0
       ? undefined
-      : `members change ${listOf(untested)}. Whether that carries data between them could not be tested. To be sure, ${REMEDY}`
+      : withCode(
+          'shared-state-untested',
+          `members change ${listOf(untested)}. Whether that carries data between them could not be tested. To be sure, ${REMEDY}`,
+        )
   }
 
-  /** The advice for runs that do not repeat. Call `find` first. */
+  /** The warning for runs that are not reproducible. Call `find` first. */
   get advice(): string {
     const changed = [...this.slots, ...this.unassignable, ...this.state.tooLarge]
     const what =
       changed.length === 0 ? 'a module or a package may keep' : subjectWith(changed, 'keeps', 'keep')
-    return `${what} state from one run to the next. If that changes the runs of members, ${REMEDY}`
+    return withCode(
+      'module-keeps-state',
+      `${what} state from one run to the next. If that changes the runs of members, ${REMEDY}`,
+    )
   }
 
   /** Returns the first seed whose run depends on a shared variable. */
   async find(seeds: readonly number[]): Promise<{ seed: number; violation: Violation } | undefined> {
     const { story, ...own } = this.subject.parts
-    // Checks and stories may use variables of the test together with members, as to collect their results.
+    // Omit checks and stories: they may share test variables with members, for example to collect results.
     const limits = { ...own.limits, events: MOST.eventsOfRun }
     const parts = { ...own, ...story?.replaced, checks: [], sometimes: [], limits }
     const trials = seeds.slice(0, MOST.compared).map((seed) => ({ seed, parts, plan: drawPlan(parts, seed) }))
@@ -143,12 +150,12 @@ export class MemberSharing implements Batch {
       const slot = slots.get(variable)
       if (slot === undefined) this.unassignable.push(variable)
       else this.slots.push(slot)
-      // These runs have changed it.
+      // Restore the variable, which the runs above have changed.
       slot?.assign(before.has(key) ? before.get(key) : variable.scope.first[variable.name])
     }
   }
 
-  /** Returns undefined if the runs differ for another reason, which the repetition of a pass reports. */
+  /** Describes the dependence on shared state as a violation; undefined if the runs differ for another reason, which the determinism rerun reports. */
   private async violationIn(trial: Trial, digest: string): Promise<Violation | undefined> {
     const shared = await this.run(trial, 'all', this.slots, true)
     const apart = await this.run(trial, 'start', this.slots, true)
@@ -189,7 +196,7 @@ export class MemberSharing implements Batch {
     return inOwnTurns(() => simulate(subject, plan, seed, options), this)
   }
 
-  /** Puts the values of a member in place before each of its events. All its code runs in `act`. */
+  /** Swaps in a member's variable values before each of its events. All member code runs inside `act`. */
   private withValues(process: object, values: Values): object {
     if (!isHosted(process)) return process
     const act = process.act.bind(process)
@@ -202,7 +209,7 @@ export class MemberSharing implements Batch {
   }
 }
 
-/** Saves the contents of a slot for one owner, and gives it those of another. */
+/** Saves a variable's value in `from`, and restores its value from `to`. */
 function exchange(slot: Slot, from: Values, to: Values): void {
   if (!(from.get(slot) ?? slot.first).isSame()) from.set(slot, slot.save())
   const next = to.get(slot) ?? slot.first

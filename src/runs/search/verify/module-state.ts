@@ -1,4 +1,4 @@
-/** Finds the variables and objects of modules that some functions can reach and have changed. It also reads those of packages. */
+/** Finds the module variables and objects that given functions can reach and have changed, including those in packages. */
 import { isSaved } from '../../../engine/kernel/guard/saved-calls.js'
 import { unwrapped } from '../../../engine/kernel/guard/wrappers.js'
 import { Allowance, allOf, type Contents, contentsOf } from './contents.js'
@@ -21,7 +21,7 @@ export interface Named {
 
 export type Saved = Pick<Contents, 'isSame' | 'restore'>
 
-/** A variable or an object that can get other contents. An object has the name of the variable through which it was found. */
+/** A variable or object whose contents can be saved and restored. An object has the name of the variable through which it was found. */
 export interface Slot extends Named {
   /** The contents when the state was read. */
   readonly first: Saved
@@ -31,12 +31,12 @@ export interface Slot extends Named {
 /** A scope that some of the functions have in common. */
 interface Scope {
   readonly file: string | undefined
-  /** Its distance from the outermost scope. */
+  /** The nesting depth, counted from the outermost scope. */
   readonly depth: number
-  /** The first of them reads its variables. */
+  /** The functions that close over this scope. The scope's variables are read through the first function. */
   readonly functions: object[]
   readonly atFirst: Variables
-  /** The values of those among them that the functions name. */
+  /** The initial values of the variables that the functions mention. */
   readonly first: Record<string, unknown>
 }
 
@@ -93,7 +93,7 @@ export class ModuleState {
     return slots
   }
 
-  /** Returns the variables that have another value, with that value. */
+  /** Returns the reassigned variables with their current values. */
   reassigned(): [Variable, unknown][] {
     const read = (scopes: Scopes): [Variable, unknown][] =>
       [...this.scopes.values()].flatMap((scope) => {
@@ -106,7 +106,7 @@ export class ModuleState {
     return Scopes.use(read) ?? []
   }
 
-  /** Returns slots for variables. Only code in its scope can assign one, so `work` must call a function of that scope. Other variables get no slot. */
+  /** Returns accessors for closure variables. Only code in a variable's scope can assign it, so a variable is omitted unless `work` calls a function of that scope. */
   async slotsFor(
     variables: readonly Variable[],
     work: () => Promise<unknown>,
@@ -151,7 +151,7 @@ export class ModuleState {
       try {
         this.read(value, origin, scopes)
       } catch {
-        // A proxy may refuse to be read. The other objects still count.
+        // A proxy may throw when it is read. Continue with the other objects.
         continue
       }
     }
@@ -193,7 +193,7 @@ export class ModuleState {
     if (!['user', 'package'].includes(scopes.authorOf(file)) || OF_RUNNER.test(file!)) return
     const source = sourceOf(code)
     const methods = methodsOf(code)
-    // A class has the text and the scopes of its methods.
+    // A class's source text and scopes already include those of its methods.
     const inside = methods.filter((method) => source.includes(sourceOf(method)))
     const own = { name: String(Reflect.get(code, 'name')) || origin.name, file }
     this.readObject(code, own, scopes)
@@ -254,7 +254,7 @@ function methodsOf(code: object): object[] {
     .filter((value): value is object => typeof value === 'function' && value !== code)
 }
 
-/** An export may not be initialised yet. */
+/** Reads a module export; undefined if it is not initialised yet. */
 function exportOf(module: Variables, name: string): unknown {
   try {
     return module[name]
@@ -266,7 +266,7 @@ function exportOf(module: Variables, name: string): unknown {
 const variablesOf = ({ functions, depth }: Scope, scopes: Scopes): Variables =>
   scopes.closureOf(functions[0]).scopes.at(-depth) ?? {}
 
-/** Returns whether a function has given access to the variable, and not to a parameter with its name. */
+/** Returns whether a getter and setter access the closure variable, rather than a parameter that shadows it. */
 function reaches([get, set]: Access, { name, scope }: Variable): boolean {
   const mark = {}
   try {

@@ -14,12 +14,12 @@ interface Holder {
   readonly name: string
   /** A function that can reach the object. */
   readonly by: object | undefined
-  /** The object or function through which it was found. */
+  /** The object or function through which this object was found. */
   readonly parent: object | undefined
   readonly contents: Contents
 }
 
-/** Something outside of all runs that a run has changed. @public */
+/** A variable or object that a run has changed, and that later runs can see. @public */
 export interface Outliving {
   /** The name of the variable, possibly with a field: `charged`, `stats.seen`. */
   readonly name: string
@@ -41,7 +41,7 @@ export class OuterState {
 
   /** The methods of functions that the scenario calls, such as `_.random`. */
   private readonly methods: unknown[] = []
-  /** Whether a variable or field seems to hold a function such as `Math.random`. Its calls escape the guard. */
+  /** Whether a variable or field seems to hold a saved reference to a function such as `Math.random`. Calls through it bypass the determinism guard. */
   reachesSaved = false
 
   private constructor() {}
@@ -52,7 +52,7 @@ export class OuterState {
    * @throws InputError for an invalid parameter
    */
   static take(scenario: Scenario, parameters: Parameters = {}): OuterState | undefined {
-    // A story belongs to its test, and reaches the state of the test runner.
+    // Exclude the story: it is part of a test, and can reach the test runner's state.
     const state = OuterState.of({ ...scenario.options(configure(scenario, parameters)), story: undefined })
     if (state === undefined) return undefined
     if (!earliest.has(scenario)) earliest.set(scenario, state)
@@ -60,12 +60,12 @@ export class OuterState {
     return state
   }
 
-  /** Returns the state that was taken last, or else takes it. It is for runs that belong to no campaign. */
+  /** Returns the scenario's latest snapshot, or takes one. It is for runs outside a campaign. */
   static latest(scenario: Scenario, parameters?: Parameters): OuterState | undefined {
     return latest.get(scenario) ?? OuterState.take(scenario, parameters)
   }
 
-  /** Returns the state that was taken first, or else takes it. It identifies the scenario, because no campaign had changed it. */
+  /** Returns the scenario's first snapshot, or takes one. That snapshot identifies the scenario, because no campaign had changed the state yet. */
   static earliest(scenario: Scenario): OuterState | undefined {
     return earliest.get(scenario) ?? OuterState.take(scenario)
   }
@@ -75,7 +75,7 @@ export class OuterState {
     return Scopes.use((scopes) => {
       const state = new OuterState()
       state.walk(parts, scopes)
-      // The variables of packages are not restored, so they get a state of their own.
+      // Package variables are not restored, so they go into a separate snapshot.
       const ofMethods = new OuterState()
       ofMethods.walk(state.methods, scopes)
       state.reachesSaved ||= ofMethods.reachesSaved
@@ -99,9 +99,9 @@ export class OuterState {
     return found ?? [...changed.keys()].map((name) => ({ name }))
   }
 
-  /** Returns the original numbers, texts and booleans, each with the name of its variable or field. */
+  /** Returns the original numbers, strings and booleans, each with the name of its variable or field. */
   values(): (readonly [name: string, value: unknown])[] {
-    // The stack of an error depends on who has loaded a module.
+    // Skip errors, because their stacks depend on which code loaded the module.
     const holders = [...this.holders].filter(([object]) => !(object instanceof Error))
     const fields = holders.flatMap(([, { name, contents }]) =>
       contents.entries.flatMap(([key, value]) =>
@@ -112,7 +112,7 @@ export class OuterState {
     return [...variables, ...fields].filter(([, value]) => !isObject(value) && typeof value !== 'symbol')
   }
 
-  /** Returns whether a function names a variable that has this object or symbol. */
+  /** Returns whether any reachable function mentions a variable that holds this object or symbol. */
   reaches(value: unknown): boolean {
     const isUnique = isObject(value) || typeof value === 'symbol'
     return (
@@ -145,7 +145,7 @@ export class OuterState {
     return [...new Set([...fields, ...variables])].filter((value) => typeof value === 'function')
   }
 
-  /** Makes runs that see the original contents of the objects. Other code sees neither these contents nor the changes of the runs. */
+  /** Calls `work`, whose runs see the objects as they were in the snapshot. Other code sees neither those contents nor the runs' changes. */
   asAtFirst<T>(work: () => Promise<T>): Promise<T> {
     const whole = [...this.holders].flatMap(([object, { contents }]) => (contents.isWhole ? [object] : []))
     const original = this.changedObjects().filter(([object]) => this.canRestore(object))
@@ -158,7 +158,7 @@ export class OuterState {
     return this.asAtFirst(async () => ({ result: await run(), outliving: this.changed(), alone }))
   }
 
-  /** Repeats runs. Other code does not see what they do to the objects that earlier runs have changed. */
+  /** Calls `work`, and hides from other code what its runs do to the objects that earlier runs have changed. */
   withoutChanges<T>(work: () => Promise<T>): Promise<T> {
     const changed = this.changedObjects().flatMap(([object]) => (this.canRestore(object) ? [object] : []))
     return changed.length === 0 ? work() : new PrivateView(changed, () => true).during(work)
@@ -244,7 +244,7 @@ export class OuterState {
   }
 }
 
-/** Leaves out the global variables, which Node and the guard change, and the counters that istanbul adds to a file to measure its coverage. */
+/** Returns whether to track an object. Excludes `globalThis`, which Node and the determinism guard change, and istanbul's coverage counters. */
 function isState(value: unknown): value is object {
   return (
     isObject(value) &&

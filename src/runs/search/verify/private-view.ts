@@ -5,8 +5,8 @@ import { allOf, type Contents } from './contents.js'
 const MOST_COMPARED = 2_000_000
 
 /**
- * Gives some runs their own contents of shared objects. These contents are in place only during the turns of the runs. Other code, such as
- * a concurrent test, runs between these turns, so it neither sees their changes nor loses its own.
+ * Gives some runs private copies of the contents of shared objects. The copies are swapped in only while those runs execute. Other code, such as
+ * a concurrent test, executes in between, so it neither sees the runs' changes nor loses its own.
  */
 export class PrivateView implements Batch {
   /** The contents that other code sees. */

@@ -1,4 +1,4 @@
-/** Tests that a pass repeats. A pass that depends on more than its seed says nothing about the next run of that seed. */
+/** Tests that passing runs are reproducible. A pass that depends on more than its seed says nothing about the next run of that seed. */
 import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
 import { run, tracingRunner } from '../../run/run.js'
 import { lacksStacks } from '../../run/sample.js'
@@ -16,7 +16,7 @@ import { hostingOf } from '../../run/hosting.js'
 /** The distance between two seeds that run again. It limits their cost to 2 %, and is a prime so that their strategies differ. */
 const DISTANCE = 53
 const MOST_REPEATED = 40
-/** The number of seeds in which calls are watched, if the scenario can reach a saved clock or source of randomness. */
+/** The number of seeds whose calls are traced, if the scenario holds a saved reference to a real clock or random source. */
 const MOST_WATCHED = 100
 
 /** The result of a seed that no earlier run has affected. */
@@ -25,12 +25,12 @@ interface First {
   readonly outliving: readonly Outliving[]
 }
 
-/** The code of a campaign, and the means to examine it. */
+/** The options for rerunning a campaign's seeds to test determinism. */
 export interface RepeatOptions extends Omit<VerifyOptions, 'seed'> {
   readonly signal?: { readonly aborted: boolean } | undefined
-  /** Whether the scenario is one of this package, which saves no clock. This saves the time of a search. */
+  /** Whether the scenario is built into seedbed. Those hold no reference to a real clock, so the search for one is skipped. */
   readonly isListed?: boolean
-  /** The state at the start of the campaign. Default: the latest one of the scenario. */
+  /** The snapshot of module and closure state from the start of the campaign. Default: the scenario's latest snapshot. */
   readonly outer?: OuterState | undefined
   /** Runs a seed as if it were the first. Default: in this thread. */
   readonly runFirst?: (seed: number) => Promise<First | undefined>
@@ -57,27 +57,27 @@ export class Repetition {
     this.$members = options.isListed ? undefined : MemberSharing.of(subjectOf(scenario, options))
   }
 
-  /** Call it for each run of the campaign. */
+  /** Records a run, and may select it for a rerun. Call it for each run of the campaign. */
   look(first: RunSummary, origin: Origin = 'here'): void {
     const { seed, verdict } = first
     const offset = seed - this.from
     if (offset < MOST_WATCHED) this.$firstRuns.push(first)
     if (verdict !== 'pass') return
     if (offset < MOST_WATCHED) this.early.add(seed)
-    // The last seed of each ten needs three other runs for its plan.
+    // Every tenth seed is coverage-guided, and needs three other runs for its plan.
     const isCheap = offset === 0 || seed % 10 !== 9
     if (offset % DISTANCE === 0 && offset < DISTANCE * MOST_REPEATED && isCheap)
       this.selected.set(seed, { first, origin })
   }
 
-  /** Returns the first run that does not repeat, as one that has not passed; undefined if all repeat. */
+  /** Returns the first run that is not reproducible, marked as failed or undecided; undefined if all are reproducible. */
   async failure(): Promise<RunSummary | undefined> {
     const { scenario, options } = this
     const { isIsolated } = hostingOf(subjectOf(scenario, options).parts)
     const outer = isIsolated || options.isListed ? undefined : this.$outer
     const shared = await this.$sharing()
     if (shared !== undefined) return shared
-    // Members may save the simulated functions, and processes may not.
+    // Cluster members may keep references to simulated clocks and random sources, but `Env` processes may not.
     const reachesSaved =
       this.$members?.hasSavedClock === true || (!this.$members?.areAllServers && outer?.reachesSaved)
     const work = async (): Promise<RunSummary | undefined> =>
@@ -128,7 +128,7 @@ export class Repetition {
   private async differing(): Promise<RunSummary | undefined> {
     for (const [seed, { first, origin }] of [...this.selected].sort(([a], [b]) => a - b)) {
       if (this.options.signal?.aborted) break
-      // A stored run may be the first of its process, like the next run here. Only the run after that shows what they leave behind.
+      // A journalled run may have been the first in its process, like the next run here. Only a second run here reveals leaked state.
       const runs = origin === 'any-version' ? [] : [first]
       if (origin !== 'here') runs.push(await this.run(seed))
       runs.push(await this.run(seed))
@@ -146,7 +146,7 @@ export class Repetition {
     return (await tracingRunner(this.scenario, this.options)(seed)).digest === digest
   }
 
-  /** Looks for a handler that calls a saved function. Equal runs do not rule that out: a clock may change the run only once a minute. */
+  /** Looks for a handler that calls a real clock or random source through a saved reference. Equal runs do not rule that out: a clock may change the run only once a minute. */
   private async calling(): Promise<RunSummary | undefined> {
     let last: RunSummary | undefined
     const call = await findSavedCall(async (isFound) => {
@@ -178,7 +178,7 @@ export class Repetition {
     if (origin === 'this-version' && alone?.summary.digest === result.digest)
       return undecided(
         first,
-        'the journal has another run of this seed, so it is of other code or data; delete it',
+        'the journal has a different result for this seed, so the code or its data has changed. Delete the journal to start again',
       )
     return failed(first, `${head}: ${outliving ?? call?.sentence ?? outlives([])}`)
   }

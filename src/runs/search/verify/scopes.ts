@@ -48,7 +48,7 @@ export function isModule(value: unknown): value is Variables {
 const exchange: { asked?: unknown; scopes?: ArrayLike<{ description?: string; object: Variables }> } = {}
 const EXCHANGE = 'seedbed/exchange'
 
-/** The files of scripts, by the host's numbers. Scripts that were loaded after the last request are missing. */
+/** Script files by inspector script id. Scripts that were loaded after the last request are missing. */
 const files = new Map<string, string>()
 let own: string | undefined
 
@@ -221,7 +221,7 @@ export class Scopes {
     return { ...this.post<Properties>('Runtime.getProperties', { objectId, ownProperties: true }), objectId }
   }
 
-  /** Sends a request to the inspector. In the same thread, it answers before `post` returns. */
+  /** Sends an inspector request. In the same thread, the response arrives before `post` returns. */
   private post<T>(method: string, parameters: object): T {
     let answer: unknown
     this.session.post(method, parameters, (error, found) => {

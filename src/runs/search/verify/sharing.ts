@@ -17,7 +17,7 @@ export interface Sharing {
   readonly variables: readonly Outliving[]
   /** The virtual time at which the run first differs from one in which each server has its own variables, ms. */
   readonly at: number
-  /** The difference, as a sentence. */
+  /** A message that describes the difference. */
   readonly sentence: string
 }
 
@@ -32,7 +32,7 @@ export interface SharingOptions {
 const MOST_EVENTS = 10_000
 /** The total numbers of events and of module loads after which servers without a difference count as independent. */
 const SHARING_LIMITS = { events: 200_000, loads: 150 }
-/** The maximum number of module instances for servers. Further servers share the instances of the first ones. */
+/** The maximum number of module instances for servers. Additional servers share the instances of the first ones. */
 const MOST_INSTANCES = 8
 
 /**

@@ -34,7 +34,7 @@ class DrawLog {
   readonly environments = new WeakSet<object>()
   private readonly incarnations = new Map<string, number>()
 
-  /** Returns the same parts with processes whose draws are recorded. Nothing else differs. */
+  /** Returns the scenario options with processes whose random draws are recorded. Nothing else differs. */
   watched(parts: ScenarioOptions): ScenarioOptions {
     const { servers, clients } = parts
     return {
@@ -70,7 +70,7 @@ class DrawLog {
         .add(Object.getPrototypeOf(env) as object)
       return createProcess(of, env)
     }
-    // Checks need the mark of a cluster, to skip a member that is starting.
+    // Copy the factory's cluster metadata, which checks need to skip a member that is starting.
     return clusterOf(of)?.starts.length ? Object.assign(watched, of) : watched
   }
 }
@@ -106,7 +106,7 @@ export interface VerifyOptions {
 /** Whether a run depends only on its seed. @public */
 export interface Verification {
   readonly deterministic: boolean
-  /** The reasons why it does not: a sentence for each, the clearest first. */
+  /** The reasons why the run is not deterministic, the clearest first. */
   readonly reasons: readonly string[]
   /** The first difference between the two runs, if there is one. */
   readonly divergence?: Divergence

@@ -5,13 +5,13 @@ import type { Attempts } from '../attempts.js'
 import { beginsOf, clientOf } from '../begins.js'
 import { coreOf, type Reduction, seenAt } from '../reduction.js'
 
-/** The number of faults and operations up to which removing them one by one is about as fast. */
+/** Up to this many faults and operations, removing them one by one is about as fast as causal analysis. */
 const FEW = 6
-/** The most work of a run whose events are followed. All of them are in memory for that. */
+/** The maximum work of a run for causal analysis, which keeps all events in memory. */
 const MOST_FOLLOWED = 25_000
 /**
- * The most that an attempt may keep: this many parts, or this share of a long plan. A plan of middle size would miss the passes for long ones, which
- * do more for a failure that depends on chance.
+ * The maximum size of a candidate: this many entries, or this fraction of a long plan. A medium-sized result would skip the passes for long plans, which
+ * work better for a failure that depends on random timing.
  */
 const MOST_KEPT = { parts: 4, share: 0.1 }
 

@@ -6,10 +6,10 @@ import type { Change, Reduction } from '../reduction.js'
 import { cutAfter } from './large-pieces.js'
 
 /**
- * The largest number of single decisions in a plan. With more of them, the schedule or the random latencies of the seed are easier to read.
+ * The maximum number of individual delays or overrides in a plan. With more, a schedule or the seed's random latencies are easier to read.
  */
 const MOST_DECISIONS = 6
-/** Simple values for decisions: the smallest, quarters, and nearly the largest. */
+/** The preferred values for overridden random numbers: the minimum, two quartiles, and nearly the maximum. */
 const SIMPLE_VALUES = [0, 0.25, 0.75, 0.999]
 
 /**
@@ -36,7 +36,7 @@ export async function calmer(reduction: Reduction): Promise<void> {
   if (calm !== true) await reduction.takeWithSomeChance({ calm: true })
 }
 
-/** Lists the split writes that a failure of programs needs. An early split lets the plan end early. */
+/** Keeps only the split TCP writes that the failure needs. An early split lets the plan end early. */
 export async function fewerSplits(reduction: Reduction): Promise<void> {
   if (reduction.plan.splits !== undefined || reduction.parts.network?.splitWrites === false) return
   if ((await reduction.takePlan({ splits: [] })) || reduction.isOver) return
@@ -60,7 +60,7 @@ async function withoutSchedule(reduction: Reduction): Promise<void> {
   await takeFew(reduction, 'delays', { ...plan, delays })
 }
 
-/** Replaces a schedule or a seed by its single decisions, if only few of them matter. */
+/** Replaces a schedule or random latencies by individual delays or overrides, if only a few of those matter. */
 async function takeFew(reduction: Reduction, list: 'delays' | 'overrides', plan: Plan): Promise<void> {
   const before = reduction.checkpoint()
   if (!(await reduction.takeWhole(plan))) return
@@ -81,7 +81,7 @@ async function useMedianLatencies(reduction: Reduction): Promise<void> {
   })
 }
 
-/** Returns the decisions about each message under the current plan. */
+/** Runs the current plan to record each message's latency and delay. */
 function decisionsOf({ scenario, current, mutant }: Reduction): Promise<RunResult> {
   const kept = { outsideModel: true, decisions: true, quiet: true }
   return run(scenario, { ...current, ...kept, ...(mutant && { mutant }) })
@@ -110,13 +110,13 @@ type Event = { readonly at: number } & (
   | { readonly operation: Plan['operations'][number] }
 )
 
-/** The number of seeds to try for each piece, for plans with more than `above` events. A shorter plan is readable as it is. */
+/** The number of seeds to try per removed chunk, for plans with more than `above` events. A shorter plan is readable as it is. */
 const ATTEMPTS = [
   { seeds: 4, above: 6 },
   { seeds: 16, above: 12 },
   { seeds: 48, above: 24 },
 ]
-/** The approximate number of runs for pieces of one size. */
+/** The approximate run budget for each chunk size. */
 const MOST_RUNS = 100
 
 /** Removes faults and operations that the violation does not need with another seed. Both are removed together, in the order of time. */

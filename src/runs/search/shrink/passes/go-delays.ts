@@ -1,4 +1,4 @@
-/** Shrinks the failure of a Go test, whose plan has a setting for each line with delays. */
+/** Shrinks the failure of a Go test, whose plan has a setting for each source line at which goroutines are delayed. */
 import {
   GO_TEST,
   type GoTestDetails,
@@ -9,16 +9,16 @@ import {
 import type { Attempts } from '../attempts.js'
 import type { Reduction } from '../reduction.js'
 
-/** The seeds that are tried for each set of lines: while there are many lines, and once a person can read them. */
+/** The number of seeds per set of delayed source lines: while there are many lines, and once only a few remain. */
 const [SEEDS, LAST_SEEDS] = [24, 6]
 const FEW_LINES = 3
-/** The seeds that are tried with short delays. */
+/** The number of seeds that are tried with short delays. */
 const SEEDS_OF_SHORT = 12
 /** The budget, as a multiple of the usual one. The only events of these runs are timers, which cost little. */
 const BUDGET = 4
 
 /**
- * Finds the lines that the failure needs. Without any one line, all later events change, and a rare failure is gone. So this pass first finds the last
+ * Finds the delayed source lines that the failure needs. Removing any line changes all later events, and hides a rare failure. So this pass first finds the last
  * delay that is needed, and then tries the lines of the latest delays with other seeds.
  */
 export async function fewerLinesWithDelays(
@@ -47,7 +47,7 @@ function usedLines({ plan, violation }: Reduction): SettingFault[] {
   )
 }
 
-/** Bisects the number of delays. The run stays the same until they end. Then it removes the lines that have had no delay. */
+/** Bisects the number of delays, which keeps the run identical up to the last delay. Then removes the source lines that had no delay. */
 async function endDelaysEarly(reduction: Reduction): Promise<void> {
   const count = (): number => (reduction.violation.details as GoTestDetails).delays.length
   for (let passing = 0; passing + 1 < count();) {
@@ -80,7 +80,7 @@ async function takeShortDelays(reduction: Reduction): Promise<boolean> {
   return isLong && takeWithSeeds(reduction, [shorter], SEEDS_OF_SHORT)
 }
 
-/** Takes the first set of lines that fails, with the current seed or another one. */
+/** Accepts the first set of delayed source lines that fails, with the current seed or another one. */
 async function takeWithSeeds(
   reduction: Reduction,
   sets: readonly SettingFault[][],

@@ -16,12 +16,12 @@ interface Recording {
   readonly overrides: readonly Override[]
 }
 
-/** The largest number of runs that correct the numbers of delayed and lost messages after one removal. */
+/** The maximum number of runs that correct the sequence numbers of delayed and lost messages after one removal. */
 const MOST_RENUMBERINGS = 3
 
 /**
- * Removes operations and faults that are needed only because they use up random numbers or numbers of messages. Without such an event, each
- * later draw would get the number of an earlier one. Here it keeps the number that it had, and overrides name those that matter.
+ * Removes operations and faults that are needed only because they consume random numbers or message sequence numbers. Removing such an event
+ * would shift all later random values. This pass replays the original values, and stores the relevant ones as overrides.
  */
 export async function withoutIdleEvents(reduction: Reduction, attempts: Attempts): Promise<void> {
   for (const list of ['operations', 'faults'] as const)
@@ -40,7 +40,7 @@ async function withoutIdle(
   const operations = list === 'operations' ? asInvoked(plan.operations, history) : plan.operations
   let best: Recording = { plan: { ...plan, operations }, tape: player.recorded, overrides: player.overrides }
   const items: readonly unknown[] = best.plan[list]
-  // Larger pieces have failed already, and few of the remaining events are idle.
+  // Remove events one by one: removing larger chunks has already failed, and few of the remaining events are irrelevant.
   for (const item of items.toReversed()) {
     const rest = (best.plan[list] as readonly unknown[]).filter((other) => other !== item)
     const kept = list === 'faults' ? reduction.whole(rest as Plan['faults']) : rest
@@ -49,7 +49,7 @@ async function withoutIdle(
   }
   const removed = items.length - best.plan[list].length
   if (removed === 0) return
-  // An override is easier to read than an idle operation, so each operation may get one. A fault is replaced by at most one.
+  // An override is easier to read than an irrelevant operation, so allow one override per operation, but only one per removed fault.
   const most = (plan.overrides?.length ?? 0) + (list === 'operations' ? items.length : removed)
   const smaller = { ...current, plan: best.plan }
   const keeping = (kept: readonly Override[]): Candidate => ({
@@ -64,13 +64,13 @@ async function withoutIdle(
   if (overrides.length <= most) await reduction.takePlan({ ...best.plan, overrides })
 }
 
-/** Returns whether a removal can shift a decision: a node draws after its start, or the messages of a link differ. */
+/** Returns whether a removal can shift later random values: a node draws random numbers after its start, or a link treats its messages differently. */
 function dependsOnCounts(plan: Plan, { tracks }: Tape): boolean {
   if (plan.calm !== true || planSize(plan).decisions > 0) return tracks.size > 0
   return [...tracks].some(([name, { times }]) => name.startsWith('node/') && times.at(-1)! > 0)
 }
 
-/** Returns operations with the times at which they began. One that has waited for an earlier one then keeps its time without it. */
+/** Sets each operation's time to its actual start. An operation that waited for an earlier one then keeps its time when that one is removed. */
 function asInvoked(operations: Plan['operations'], history: readonly Operation[]): Plan['operations'] {
   const waiting = [...history]
   const latest = new Map<string, number>()
@@ -83,7 +83,7 @@ function asInvoked(operations: Plan['operations'], history: readonly Operation[]
   return timed.sort((a, b) => a.at - b.at)
 }
 
-/** Runs a smaller plan with the numbers of a recording. Returns undefined unless it fails in the same way. */
+/** Runs a smaller plan with recorded random numbers. Returns undefined unless it fails in the same way. */
 async function played(
   smaller: Plan,
   before: Recording,
@@ -100,7 +100,7 @@ async function played(
   }
   let plan = smaller
   let found = await attempt(plan, before.tape)
-  // The number of a message is known only when all earlier decisions are right.
+  // A message's sequence number is known only when all earlier delays and losses are correct.
   for (let turn = 0; found === undefined && turn < MOST_RENUMBERINGS; turn++) {
     const next = renumbered(smaller, before.tape, latest)
     if (JSON.stringify(next) === JSON.stringify(plan)) break
@@ -132,12 +132,12 @@ function renumbered(plan: Plan, before: Tape, after: Tape): Plan {
   }
 }
 
-/** The largest number of tapes to try for numbers that were drawn at one time. */
+/** The maximum number of recording variants to try when several random numbers were drawn at the same time. */
 const MOST_TIES = 4
 
 /**
- * Returns tapes for the first time at which a stream gave fewer numbers than before, but some. The time does not say which of them belonged
- * to the removed event, so each tape omits others.
+ * Returns recording variants for the first time at which a random stream gave fewer values than before, but not none. The time does not show which
+ * values belonged to the removed event, so each variant omits different ones.
  */
 function untied(before: Tape, after: Tape): Tape[] {
   const ties = [...before.tracks].flatMap(([name, { times, values }]) => {
@@ -158,7 +158,7 @@ function untied(before: Tape, after: Tape): Tape[] {
   })
 }
 
-/** Returns the overrides whose numbers the candidate would not draw by itself. */
+/** Returns the overrides that differ from the values of the candidate's seed. */
 function unlikeSeed(overrides: readonly Override[], { seed, plan }: Candidate): Override[] {
   const streams = new RandomStreams(plan.chanceOf ?? seed)
   return overrides.filter(({ stream, n, value }) => {

@@ -7,7 +7,7 @@ import { type Change, LISTS, type Reduction } from '../reduction.js'
 
 /** The time for a cluster to start before the selected part of the plan begins, ms. */
 const LEAD = 500
-/** The number of events from which on a plan is long. */
+/** The minimum number of faults and operations in a plan that counts as long. */
 const MANY_EVENTS = 30
 
 /** Returns whether a plan has so many events that it is worth searching for a part that fails by itself. */
@@ -31,7 +31,7 @@ export function stretchOf(plan: Plan, from: number, to: number, seen?: number): 
   const lasting = plan.faults.filter(
     (fault) => fault.at < until && (fault.until === undefined || fault.until > from),
   )
-  // Faults that began earlier begin with the stretch. Operator commands keep their order and get different times.
+  // Faults that began earlier begin with the time window. Operator commands keep their order and get different times.
   const earlier: readonly Fault[] = lasting.filter((fault) => isCommand(fault) && fault.at < from)
   return {
     ...plan,
@@ -91,7 +91,7 @@ function wordsOf(text: string): Set<string> {
   return new Set(text.match(/[\w.-]*\w/g))
 }
 
-/** The parts of the run to try if the violation shows only at its end. */
+/** The fractions of the duration to try if the violation shows only at the end of the run. */
 const PARTS = [1 / 16, 1 / 8, 1 / 4, 1 / 2, 3 / 4, 7 / 8, 15 / 16]
 
 /** Ends the run when the violation occurs, and removes all later events. */
@@ -124,7 +124,7 @@ function upTo(time: number, step: number): number {
   return Math.ceil(time / step) * step
 }
 
-/** The lengths of stretches, ms, and the number of seeds for each in one turn. Long stretches get fewer seeds, because their runs take longer. */
+/** The time window lengths, ms, and the number of seeds for each per round. Long windows get fewer seeds, because their runs take longer. */
 const STRETCHES = [
   { length: 250, seeds: 3 },
   { length: 500, seeds: 2 },

@@ -67,7 +67,7 @@ function renamedFault(fault: Fault, rename: Rename): Fault | undefined {
   return Object.values(ends).some((ids) => ids.length === 0) ? undefined : { ...fault, ...ends }
 }
 
-/** Finds the size of the crowd by bisection. Its clients are alike, and make each further run expensive. */
+/** Minimises the number of extra clients (`plan.crowd`) by bisection. They are interchangeable, and make every run expensive. */
 export async function bisectCrowd(reduction: Reduction): Promise<void> {
   const { parts } = reduction
   for (let least = 0; least < (reduction.plan.crowd ?? 0);) {
@@ -78,7 +78,7 @@ export async function bisectCrowd(reduction: Reduction): Promise<void> {
   }
 }
 
-/** Removes the clients of a crowd that have no operation left. */
+/** Removes the extra clients (`plan.crowd`) that have no operation left. */
 export async function smallerCrowd(reduction: Reduction): Promise<void> {
   const { plan, parts } = reduction
   if (plan.crowd === undefined) return
@@ -98,7 +98,7 @@ export async function fewerNodes(reduction: Reduction): Promise<void> {
   }
 }
 
-/** Tries the nodes that keep their names first, and then the nodes that the plan mentions most, under the remaining names. */
+/** Tries a plan with fewer nodes: first by dropping the surplus nodes, then by keeping and renaming the nodes that the plan mentions most. */
 async function takeSmaller(reduction: Reduction, parameters: Candidate['parameters']): Promise<boolean> {
   const before = reduction.parts
   const after = reduction.partsWith(parameters)
@@ -114,7 +114,7 @@ async function takeSmaller(reduction: Reduction, parameters: Candidate['paramete
     ...mostNamed(plan, clientIds(before), clientIds(after)),
   ])
   const { faults } = before
-  // If the nemesis has a selection of nodes, its faults must not move to others.
+  // If the nemesis targets specific nodes, its faults must not move to other nodes.
   const stays = typeof faults === 'function' && faults.choosesNodes === true
   const plans = [renamedPlan(staying), ...(stays ? [] : [renamedPlan((id) => chosen.get(id))])]
   for (const smaller of plans)
@@ -146,7 +146,7 @@ export async function plainNames(reduction: Reduction): Promise<void> {
   }
 }
 
-/** Returns whether any servers can be removed from the scenario. Otherwise a server may have a special role. */
+/** Returns whether servers are interchangeable, which is assumed if their count can shrink. Otherwise a server may have a special role. */
 function areServersAlike({ scenario, parts }: Reduction): boolean {
   const { shrinks = {}, parameters } = scenario
   const { servers, faults } = parts

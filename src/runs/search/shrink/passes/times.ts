@@ -11,10 +11,10 @@ function timesOf({ faults, operations }: Plan): number[] {
   return [...times].sort((a, b) => a - b)
 }
 
-/** The remaining times to try between two events, ms. */
+/** The gaps to try between two consecutive events, ms. */
 const GAPS = [0, 10, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 40_000, 60_000, 120_000]
 
-/** Removes periods without planned events: all later events move forward. */
+/** Shortens periods without planned events, by moving all later events earlier. */
 export async function moveCloser(reduction: Reduction): Promise<void> {
   for (let index = 0; !reduction.isOver; index++) {
     const times = timesOf(reduction.plan)

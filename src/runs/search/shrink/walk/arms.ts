@@ -1,16 +1,16 @@
 import type { RandomStream } from '../../../../engine/kernel/index.js'
 import type { Move } from './moves.js'
 
-/** Moves that are made together, with their recent gain and the work that they cost. */
+/** A bandit arm: plan mutations that are applied together, with their recent gain and cost. */
 export interface Arm {
   readonly moves: readonly Move[]
   gain: number
   work: number
 }
 
-/** The gain and the work with which each arm begins, so that all are tried. */
+/** The initial gain and work of each bandit arm, so that all arms are tried. */
 const PRIOR = { gain: 0.02, work: 3_000 }
-/** The factor by which each attempt reduces the weight of earlier ones. Other moves pay as the plan gets smaller. */
+/** The factor by which each attempt discounts earlier results. Different mutations become effective as the plan shrinks. */
 const DECAY = 0.997
 
 /** Chooses moves in proportion to their gain for each unit of work (a multi-armed bandit). */

@@ -16,10 +16,10 @@ export class Bounds {
   private readonly servers: readonly string[]
   /** The links on which messages are lost or late, such as `lost n1>n2`. */
   private readonly harms: ReadonlySet<string>
-  /** The longest delay of a message, under the key `late`, and the longest fault of each kind that strikes no links, ms. */
+  /** The longest message delay (key `late`), and the longest duration of each fault kind that affects no links, ms. */
   private readonly longest = new Map<string, number>()
   private readonly mostDown: number
-  /** The faults whose kinds and links are known to be allowed. Most moves keep most faults. */
+  /** Caches the faults whose kinds and links are allowed. Most mutations leave most faults unchanged. */
   private readonly allowed = new WeakSet<Fault>()
 
   constructor(faults: readonly Fault[], parts: ScenarioOptions, duration: number) {
@@ -59,7 +59,7 @@ export class Bounds {
   }
 }
 
-/** Returns for how long a fault may delay a message or trouble a node, ms. Messages may be lost for any time. */
+/** Returns for how long a fault may delay a message or affect a node, ms. Message loss counts as 0, because its duration is not limited. */
 function lengthOf(fault: Fault, duration: number): number {
   const harm = harmOf(fault)
   if (harm?.messages === 'lost') return 0

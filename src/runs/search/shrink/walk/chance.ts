@@ -6,7 +6,7 @@ export function anyScale(random: RandomStream, low: number, high: number): numbe
   return Math.min(high, low * (1 << random.int(0, doublings)) * random.between(1, 2))
 }
 
-/** Removes one or more items from a list: mostly neighbours, and sometimes items from all over it. */
+/** Removes one or more random items from an array: usually adjacent items, and sometimes scattered ones. */
 export function fewer<T>(items: readonly T[], random: RandomStream): readonly T[] {
   const count = Math.floor(anyScale(random, 1, items.length))
   const first = Math.max(0, Math.min(items.length - count, random.int(1 - count, items.length - 1)))

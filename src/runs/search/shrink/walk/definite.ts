@@ -8,7 +8,7 @@ import type { Attempts } from '../attempts.js'
 import type { Reduction } from '../reduction.js'
 import { isByChance, linksOf, nameOf, type Span } from './link-faults.js'
 
-/** The time that chance has added to the latency of a message, ms. It is infinite if the message was lost. */
+/** The delay that probabilistic faults added to a message, ms; Infinity if the message was lost. */
 type ExtraDelay = number
 
 /** The messages that were sent on one link at one time, ms. */
@@ -17,7 +17,7 @@ interface Batch {
   readonly extraDelays: ExtraDelay[]
 }
 
-/** Returns the current plan with definite faults instead of those that strike by chance; the same object if it has none. */
+/** Returns the current plan with deterministic faults in place of probabilistic ones; the same object if it has none. */
 export async function withDefiniteFaults(
   { plan, current, duration }: Reduction,
   attempts: Attempts,
@@ -29,9 +29,9 @@ export async function withDefiniteFaults(
 }
 
 /**
- * Replaces faults that strike by chance with faults that strike the same messages for certain: a loss for each series of lost messages, and a
- * constant latency for each late one. Chance goes by the number of a message, so one message fewer changes the fate of all later ones. The new
- * faults go by time, and can be removed one by one.
+ * Replaces probabilistic faults by deterministic faults that affect the same messages: a loss for each series of lost messages, and a
+ * constant latency for each late one. Random outcomes depend on message sequence numbers, so removing one message changes all later outcomes. The new
+ * faults depend on time, and can be removed one by one.
  *
  * @param trace - the events of a run with these faults
  * @param streams - new streams with the seed of that run
@@ -48,7 +48,7 @@ export function definiteFaults(
   return [...faults.filter((fault) => !isByChance(fault)), ...added].sort((a, b) => a.at - b.at)
 }
 
-/** Sends the messages of a run again, through a network that has no latency and only the faults that strike by chance. */
+/** Resends a run's messages through a network that has no latency and only the probabilistic faults. */
 function batchesOf(trace: Trace, streams: RandomStreams, duration: number): Map<string, Batch[]> {
   const nodeIds = trace.nodeIds()
   const network = new Network(streams, { latency: constant(0) })
@@ -73,7 +73,7 @@ function batchesOf(trace: Trace, streams: RandomStreams, duration: number): Map<
   return batches
 }
 
-/** Adds a fault that strikes by chance to a network, and returns a function that ends it. */
+/** Adds a probabilistic fault to a network, and returns a function that ends it. */
 function impose(network: Network, fault: Fault, nodes: readonly string[]): () => void {
   const condition = { trouble: harmOf(fault)!.byChance!, touched: 0 }
   const links = linksOf(fault, nodes)
@@ -82,7 +82,7 @@ function impose(network: Network, fault: Fault, nodes: readonly string[]): () =>
 }
 
 function* faultsOf([from, to]: Cut, batches: readonly Batch[], duration: number): Iterable<Fault> {
-  /** Faults begin and end halfway between two messages, so that they strike the same ones if times change a little. */
+  /** Faults begin and end halfway between two messages, so that they affect the same messages if times change a little. */
   const before = (i: number): number => {
     if (i === batches.length) return duration
     return Math.ceil(((batches[i - 1]?.at ?? 0) + batches[i].at) * 500) / 1000
@@ -101,7 +101,7 @@ function* faultsOf([from, to]: Cut, batches: readonly Batch[], duration: number)
   }
 }
 
-/** Returns a rule for each struck message of a batch. The last comes first, because a rule does not count messages that an earlier rule has struck. */
+/** Returns a rule for each lost or delayed message of a batch. The order is reversed, because a rule does not count messages that an earlier rule has matched. */
 function rulesOf([from, to]: Cut, span: Span, extraDelays: readonly ExtraDelay[]): Fault[] {
   const rules = extraDelays.flatMap((ms, i): Fault[] => {
     const action = ms === Infinity ? ({ action: 'drop' } as const) : ({ action: 'delay', ms } as const)

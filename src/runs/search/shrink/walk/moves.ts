@@ -9,10 +9,10 @@ import { anyScale, fewer } from './chance.js'
 import { type Draft, endingAt, keeping, retimed } from './draft.js'
 import { cutOf, endsOf, linksOf, nameOf, type Span } from './link-faults.js'
 
-/** A random change of a draft. It returns undefined if the draft has nothing to which it applies. */
+/** A random plan mutation. It returns undefined if it does not apply to the plan. */
 export type Move = (draft: Draft, random: RandomStream, bounds: Bounds) => Draft | undefined
 
-/** Draws a length of time that is noticeable in a draft, ms. */
+/** Draws a duration between 1 % and `share` of the plan's duration, ms. */
 function someTime(random: RandomStream, { duration }: Draft, share: number): number {
   return Math.ceil(anyScale(random, duration / 100, duration * share))
 }
@@ -32,7 +32,7 @@ const fewerDecisions: Move = (draft, random) => {
   return { ...draft, [list]: fewer<unknown>(draft[list]!, random) }
 }
 
-/** Removes some of the faults that are like one of them: of its kind, or on its node or links. */
+/** Picks a fault, and removes some of the faults with the same kind, or with the same node or links. */
 const fewerAlike: Move = (draft, random, { nodes }) => {
   if (draft.faults.length < 3) return undefined
   const placeOf = (fault: Fault): string => ('node' in fault ? fault.node : linksOf(fault, nodes).join())
@@ -62,7 +62,7 @@ const shorter: Move = (draft, random) => {
   return withoutPeriod(draft, random, random.int(0, draft.duration - length), length)
 }
 
-/** Keeps the end of a draft, after a start without faults. */
+/** Keeps only the end of a plan, after a start-up period without faults. */
 const laterStart: Move = (draft, random) => {
   const begin = Math.round(draft.duration * random.between(0.1, 0.9))
   const lead = Math.round(begin * random.next() * random.next())
@@ -81,7 +81,7 @@ function spanOf({ at, until = Infinity }: Fault, { duration }: Draft): Span {
   return { at, until: Math.min(until, duration) }
 }
 
-/** Puts a fault on links into a draft, and removes those that it covers for most of their time. */
+/** Adds a link fault to a plan, and removes the faults that it overlaps for most of their duration. */
 function covering(draft: Draft, wide: Fault, nodes: readonly string[]): Draft {
   const names = new Set(linksOf(wide, nodes).map(nameOf))
   const span = spanOf(wide, draft)
@@ -96,7 +96,7 @@ function covering(draft: Draft, wide: Fault, nodes: readonly string[]): Draft {
 
 const blocking = linkKindsThat('blocks links')
 
-/** Returns a fault on these links: a cut, a copy of the model, or a fault that blocks them. */
+/** Returns a fault on these links: a partition or loss, a copy of the fault `model`, or a fault that blocks the links. */
 function onLinks(
   links: readonly Cut[],
   span: Span,
@@ -115,7 +115,7 @@ function onLinks(
 
 const isOnLinks = (fault: Fault): boolean => harmOf(fault) !== undefined
 
-/** Replaces a fault on links and one that is near in time by one fault. */
+/** Merges two link faults that are close in time. */
 const merged: Move = (draft, random, { nodes, kinds }) => {
   const faults = draft.faults.filter(isOnLinks)
   if (faults.length < 2) return undefined
@@ -130,7 +130,7 @@ const merged: Move = (draft, random, { nodes, kinds }) => {
   return covering(rest, onLinks(links, span, random.pick(pair), random, kinds), nodes)
 }
 
-/** Lets a fault on links last longer, and perhaps strike more links of one of its nodes. It replaces the faults that it then covers. */
+/** Extends a link fault in time, and sometimes to more links of one of its nodes. The result replaces the faults that it overlaps. */
 const wider: Move = (draft, random, { nodes, kinds }) => {
   const faults = draft.faults.filter(isOnLinks)
   if (faults.length === 0) return undefined
@@ -148,7 +148,7 @@ const wider: Move = (draft, random, { nodes, kinds }) => {
   return covering(rest, onLinks(links, span, fault, random, kinds), nodes)
 }
 
-/** Replaces a fault that holds back the messages under way by a latency for the time before it. That needs no exact timing. */
+/** Replaces a fault that holds in-flight messages by extra latency just before it, which needs no exact timing. */
 const lateInstead: Move = (draft, random, { nodes }) => {
   const holds = draft.faults.filter((fault) => 'underWay' in fault && fault.underWay === true && fault.at > 0)
   if (holds.length === 0) return undefined
@@ -196,7 +196,7 @@ const movedOperation: Move = (draft, random) => {
   return { ...draft, operations }
 }
 
-/** Moves everything after some time a little. */
+/** Slightly shifts all events after a random time. */
 const movedRest: Move = (draft, random) => {
   const from = random.int(0, draft.duration)
   const by = someTime(random, draft, 0.1) * random.pick([-1, 1])
@@ -205,7 +205,7 @@ const movedRest: Move = (draft, random) => {
 
 const redrawn: Move = (draft, random) => ({ ...draft, tape: draft.tape.redrawn(random) })
 
-/** Reduces the operations and a number that a node has drawn by the same factor. A smaller batch or log is full after fewer operations. */
+/** Scales down the operation count and a node's random value by the same factor. A smaller batch or log is full after fewer operations. */
 const scaledDown: Move = (draft, random) => {
   const factor = random.next()
   const tape = draft.tape.scaled(random, factor)
@@ -220,7 +220,7 @@ const scaledDown: Move = (draft, random) => {
 const calmer: Move = (draft, random) =>
   draft.tape.links.length === 0 ? undefined : { ...draft, tape: draft.tape.calmer(random) }
 
-/** The moves that make a draft smaller. */
+/** The mutations that make a plan smaller. */
 export const REDUCING: readonly Move[] = [
   fewerFaults,
   fewerOperations,
@@ -246,7 +246,7 @@ const NEUTRAL_MOVES: readonly Move[] = [
   redrawn,
 ]
 
-/** Makes one or more small changes that lead to another draft of about the same size. */
+/** Applies one or more small mutations that keep the plan at about the same size. */
 export const perturb: Move = (draft, random, bounds) => {
   let changed = draft
   do changed = random.pick(NEUTRAL_MOVES)(changed, random, bounds) ?? changed

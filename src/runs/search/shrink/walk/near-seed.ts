@@ -4,20 +4,20 @@ import { minimise } from '../minimise.js'
 import { firstOf, lazily, type Test } from '../upcoming.js'
 import { isLatency } from './tape.js'
 
-/** The number of seeds whose numbers are compared with the overrides. A comparison costs about a hundredth of a short run. */
+/** The number of seeds whose random values are compared with the overrides. A comparison costs about a hundredth of a short run. */
 const SEEDS = 3_000
 /** The number of seeds for which overrides are minimised. */
 const TURNS = 8
-/** The number of seeds that each turn tries without any override. */
+/** The number of seeds that each round tries without any override. */
 const TRIED = 30
-/** The largest number of overrides with which seeds are compared. No seed is near to more. */
+/** The maximum number of overrides that seeds are compared with. No seed approximates more values than this. */
 const MOST_COMPARED = 16
 
 /**
- * Searches for a seed with which a plan needs few of its overrides. Each turn finds the overrides that a single seed needs. The next turn takes the
- * seed whose own numbers are nearest to all that were needed so far.
+ * Searches for a seed with which a plan needs few overridden random values. Each round finds the overrides that one seed needs. The next round takes the
+ * seed whose own values are closest to all overrides needed so far.
  *
- * @param plan - a failing plan that overrides all numbers that matter
+ * @param plan - a failing plan that overrides all relevant random values
  * @param fails - returns whether a plan fails in the same way; false when the budget is spent
  * @param isOver - returns whether the budget is spent
  */
@@ -35,7 +35,7 @@ export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => 
   const all = plan.overrides!.toSorted((a, b) => (a.stream < b.stream ? -1 : Number(a.stream > b.stream)))
   let needed = await fewest(plan, all)
   let best = { ...plan, overrides: needed }
-  // In a calm plan, latencies do not depend on the seed.
+  // With `plan.calm`, latencies do not depend on the seed.
   const latencies = needed.filter(({ stream }) => isLatency(stream))
   const seeded = all.filter(({ stream }) => !isLatency(stream))
   const seeds = new NearSeeds()
@@ -60,7 +60,7 @@ export async function withNearSeed(plan: Plan, fails: Test<Plan>, isOver: () => 
   return best
 }
 
-/** Ranks seeds by how near their numbers are to some overrides. */
+/** Ranks seeds by how close their random values are to a set of overrides. */
 class NearSeeds {
   /** The squared distance of each seed from each override. */
   private readonly distances = new Map<Override, readonly number[]>()

@@ -1,7 +1,7 @@
 import type { Override, RandomStream, Steer } from '../../../../engine/kernel/index.js'
 import { fewer } from './chance.js'
 
-/** The numbers of one stream, and the times at which they were drawn, ms, in ascending order. */
+/** The values of one random stream, and the times at which they were drawn, ms, in ascending order. */
 interface Track {
   readonly times: number[]
   readonly values: number[]
@@ -12,37 +12,37 @@ export function isLatency(stream: string): boolean {
   return stream.startsWith('link/') && stream.endsWith('/latency')
 }
 
-/** Returns whether a tape records a stream: one of a node or a disk, the latencies of a link, or the choice of the servers that recover. */
+/** Returns whether a random stream is recorded. These are the streams of nodes, disks and link latencies, and the choice of recovering servers. */
 export function isRecorded(stream: string): boolean {
   return /^(node|disk)\//.test(stream) || stream === 'plan/core' || isLatency(stream)
 }
 
-/** A number that is used again differs by up to this share. A time-out then stays the same, but a random identifier does not. */
+/** A reused random value varies by up to this fraction. A timeout then stays the same, but a random identifier does not. */
 const BLUR = 1e-5
 
-/** The largest count of numbers on a track that is drawn from only when a process starts. */
+/** A random stream with at most this many values is assumed to be used only at process start. */
 const MOST_START_DRAWS = 4
 
 /**
- * The random numbers of a run, by the time at which they were drawn. A seed gives out the numbers of a stream by their count: after one more
- * heartbeat, all later time-outs of a node differ. A run that plays a tape gets the number that the recorded run drew at the nearest time, so
- * a change of the plan has only its own consequences.
+ * A recording of a run's random numbers, indexed by time. A seed indexes a stream's values by position, so one more
+ * heartbeat changes all later timeouts of a node. A replay gets the value that the recorded run drew at the nearest time, so
+ * a plan change does not disturb unrelated random values.
  */
 export class Tape {
   /** @param tracks - by the name of their stream. All incarnations of a node share their tracks */
   constructor(readonly tracks: ReadonlyMap<string, Track> = new Map()) {}
 
-  /** The links whose latencies are on the tape, as names of tracks. */
+  /** The names of the recorded link latency streams. */
   get links(): readonly string[] {
     return [...this.tracks.keys()].filter(isLatency)
   }
 
-  /** Returns whether all tracks of this tape are tracks of another one. */
+  /** Returns whether another recording contains all streams of this recording unchanged. */
   isPartOf(other: Tape): boolean {
     return [...this.tracks].every(([name, track]) => other.tracks.get(name) === track)
   }
 
-  /** Returns the tape with other times. If different times become one, only the numbers of the latest stay. */
+  /** Maps the recording's times. If several times collapse into one, only the values of the latest are kept. */
   retimed(moved: (time: number) => number): Tape {
     const tracks = [...this.tracks].map(([name, track]): [string, Track] => {
       const { times, values }: Track = { times: [], values: [] }
@@ -58,7 +58,7 @@ export class Tape {
     return new Tape(new Map(tracks))
   }
 
-  /** Returns the tape with other numbers in a part of one track of a node. Small numbers are preferred: they often stand for small sizes. */
+  /** Redraws a range of values in one of a node's random streams. Small values are preferred, because they often mean small sizes. */
   redrawn(random: RandomStream): Tape {
     const names = [...this.tracks.keys()].filter((name) => name.startsWith('node/'))
     if (names.length === 0) return this
@@ -73,7 +73,7 @@ export class Tape {
     return new Tape(new Map(this.tracks).set(name, { times, values: changed }))
   }
 
-  /** Returns the tape with smaller numbers in one of the tracks of nodes that have few; undefined if there is none. These are often sizes or limits. */
+  /** Scales down one of the node streams with few values, which are often sizes or limits; undefined if there is no such stream. */
   scaled(random: RandomStream, factor: number): Tape | undefined {
     const rare = [...this.tracks].filter(
       ([name, { values }]) => name.startsWith('node/') && values.length <= MOST_START_DRAWS,
@@ -83,16 +83,16 @@ export class Tape {
     return new Tape(new Map(this.tracks).set(name, { times, values: values.map((value) => value * factor) }))
   }
 
-  /** Returns the tape without the latencies of one or more links. */
+  /** Returns the recording without the latencies of one or more links. */
   calmer(random: RandomStream): Tape {
     const kept = new Set(fewer(this.links, random))
     return new Tape(new Map([...this.tracks].filter(([name]) => !isLatency(name) || kept.has(name))))
   }
 }
 
-/** Plays a tape in one run, and records the numbers of that run. */
+/** Replays recorded random numbers in one run, and records the numbers that this run uses. */
 export class Player {
-  /** All recorded numbers, as overrides with which a run without a tape does the same. */
+  /** All recorded numbers, as plan overrides that reproduce the run without the recording. */
   overrides: Override[] = []
   private tracks = new Map<string, Track>()
 
@@ -110,7 +110,7 @@ export class Player {
     return new Tape(this.tracks)
   }
 
-  /** Begins a simulation. A run may consist of two, and the last one counts. */
+  /** Starts replaying for a new simulation. A run may consist of two simulations, and only the last one is recorded. */
   readonly steering = (now: () => number): Steer => {
     this.tracks = new Map()
     this.overrides = []
@@ -132,7 +132,7 @@ export class Player {
     }
   }
 
-  /** Returns a source that takes its numbers from a track. Numbers that are drawn at one time follow each other on the track. */
+  /** Returns a random source that replays a recorded stream. Several draws at the same time get consecutive recorded values. */
   private playing(played: Track, recorded: Track, source: () => number, now: () => number): () => number {
     let last = -1
     return () => {
@@ -149,7 +149,7 @@ export class Player {
   }
 }
 
-/** Returns the position of the first of the times that are nearest to this one. */
+/** Returns the index of the first time that is nearest to `at`. */
 function nearest(times: readonly number[], at: number): number {
   let low = 0
   let high = times.length - 1

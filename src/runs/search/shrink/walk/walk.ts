@@ -17,17 +17,17 @@ import { type Move, REDUCING, perturb } from './moves.js'
 import { withNearSeed } from './near-seed.js'
 import { isRecorded, Player, Tape } from './tape.js'
 
-/** The size up to which a plan is easy to read. Decisions about single messages and numbers count as faults. */
+/** The size up to which a plan is easy to read. Individual delays, losses and overrides count as faults. */
 const READABLE = { faults: 10, operations: 5 }
-/** The work without a gain after which a walk ends, per part of a readable plan. */
+/** The work without improvement after which the random walk ends, per entry of an already readable plan. */
 const MOST_WORK_WITHOUT_GAIN = MOST_WORK / 20
-/** A step may make a draft heavier by up to this factor, so that the walk can leave a local minimum. */
+/** A step may increase a plan's weight (its size score) by up to this factor, so that the random walk can leave a local minimum. */
 const HEAT = 1.15
-/** A changed draft runs longer by this factor, because its violation may come later. */
+/** A mutated plan runs longer by this factor, because its violation may come later. */
 const SLACK = 1.15
-/** The shares of the remaining budget for the steps, and then for the search for a seed. */
+/** The fractions of the remaining budget for the random walk, and then for the seed search. */
 const SHARES = { steps: 0.75, seed: 0.95 }
-/** The number of moves in a row that may lead to no run. */
+/** The maximum number of consecutive mutations that produce no plan worth running. */
 const MOST_IDLE = 1_000
 
 /** Returns whether a plan is so small that it is easy to read. */
@@ -36,7 +36,7 @@ export function isReadable(plan: Plan): boolean {
   return countOfFaults(plan.faults) + decisions <= READABLE.faults && operations <= READABLE.operations
 }
 
-/** A draft that fails, and a plan that runs in the same way without a tape. */
+/** A failing plan with recorded random numbers (`draft`), and an equivalent plan that uses overrides instead. */
 interface Step {
   readonly draft: Draft
   readonly plan: Plan
@@ -45,18 +45,18 @@ interface Step {
 
 /**
  * Shrinks a plan in which the removal of nearly any part changes the rest of the run. It takes random steps from one failing plan to another,
- * and prefers smaller ones. A tape keeps the random numbers of the run in place, and a seed replaces it at the end. The steps are always the same.
+ * and prefers smaller ones. A recording keeps the run's random numbers stable, and a seed replaces it at the end. The walk is deterministic.
  */
 export class Walk {
   private readonly random = new RandomStreams(0).get('walk')
   /** The duration of the scenario, ms. */
   private readonly longest: number
-  /** The work of each draft that has passed since the last step. */
+  /** The work of each plan that has passed since the last accepted step. */
   private readonly passed = new Map<string, number>()
 
   /**
-   * @param original - a plan for the current nodes, which shows how far faults may go
-   * @param mostWorkWithoutGain - the least work without a gain after which the walk ends, if its plan is not readable
+   * @param original - a plan for the current nodes, whose faults limit the allowed faults
+   * @param mostWorkWithoutGain - the minimum work without improvement after which the walk ends, if its plan is still large
    */
   constructor(
     private readonly reduction: Reduction,
@@ -96,14 +96,14 @@ export class Walk {
     return withNearSeed(plan, fails, () => !attempts.left)
   }
 
-  /** Records the tape of the current plan, if possible with definite faults instead of those that strike by chance. */
+  /** Records the current plan's random numbers, if possible with deterministic faults in place of probabilistic ones. */
   private async firstStep(): Promise<Step | undefined> {
     const { plan, duration } = this.reduction
     const recorded = (one: Plan): Promise<Step | undefined> =>
       this.attempt({ ...one, duration, tape: new Tape(), isTimed: false })
     const definite = await withDefiniteFaults(this.reduction, this.attempts)
     const step = (await recorded(definite)) ?? (definite === plan ? undefined : await recorded(plan))
-    // The tape now has the latencies, and the overrides of its streams.
+    // The recording now contains the latencies and the overrides of all recorded streams.
     const overrides = (plan.overrides ?? []).filter(({ stream }) => !isRecorded(stream))
     return step && { ...step, draft: { ...step.draft, calm: true, overrides } }
   }
@@ -144,7 +144,7 @@ export class Walk {
     return best
   }
 
-  /** Returns a draft after some moves; undefined if one of them does not apply, or if the result is not allowed. */
+  /** Applies mutations to a plan; undefined if one does not apply, or if the result is not allowed. */
   private moved(draft: Draft, moves: readonly Move[], bounds: Bounds): Draft | undefined {
     let next: Draft | undefined = draft
     for (const move of moves) next &&= move(next, this.random, bounds)
@@ -160,7 +160,7 @@ export class Walk {
     return { ...draft, duration: Math.min(this.longest, Math.ceil(draft.duration * SLACK)) }
   }
 
-  /** Runs a draft unless it is known to pass. A repetition still counts as work, so that a walk with nothing new to try ends. */
+  /** Runs a plan unless it is known to pass. A cache hit still counts as work, so that a walk with nothing new to try ends. */
   private async attemptOnce(draft: Draft, from: Draft): Promise<Step | undefined> {
     if (!draft.tape.isPartOf(from.tape)) return this.attempt(draft)
     const { attempts, passed } = this
@@ -173,7 +173,7 @@ export class Walk {
     return step
   }
 
-  /** Runs a draft. If it fails in the same way, returns it without what comes after the violation, and with the tape of this run. */
+  /** Runs a plan. If it fails in the same way, returns the plan truncated at the violation, with this run's random numbers. */
   private async attempt(draft: Draft): Promise<Step | undefined> {
     const { tape, isTimed, ...plan } = draft
     const player = new Player(tape, draft.duration, draft.calm === true)
@@ -203,7 +203,7 @@ function partsOf(plan: Plan): number {
   return faults + operations + decisions
 }
 
-/** Counts the parts of a draft, and its links with random latencies. */
+/** Counts a plan's entries plus its links with random latencies. */
 function countOf(draft: Draft): number {
   return partsOf(draft) + draft.tape.links.length
 }
@@ -213,8 +213,8 @@ function isBetter(draft: Draft, other: Draft): boolean {
 }
 
 /**
- * Returns the number that the walk makes smaller. Time counts, because a short run is cheap and a change has fewer consequences in it. Links with
- * random latencies count, because these may become decisions of the plan.
+ * Returns the size score that the random walk minimises. Duration counts, because a short run is cheap and a change has fewer consequences in it. Links with
+ * random latencies count, because their latencies may become overrides in the plan.
  */
 function weightOf(draft: Draft): number {
   const { operations, decisions } = planSize(draft)
