@@ -206,7 +206,7 @@ export class FairPhaseRun {
       throw invalidValue(
         'clients.workload.probe',
         'a function that returns the request to send after the faults',
-        workload.probe,
+        Reflect.get(workload, 'probe'),
       )
     const request: Workload['probe'] = isLoad
       ? furtherRequestsOf(workload)!.request

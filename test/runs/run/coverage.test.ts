@@ -47,7 +47,7 @@ describe('the chance of another seed', () => {
   it('must be a seed', async () => {
     const plan: Plan = { faults: [], operations: [], chanceOf: -1 }
     await expect(run(small, { seed: 1, plan })).rejects.toThrow(
-      'chanceOf: found -1; expected a whole number from 0 on',
+      'chanceOf must be a non-negative integer, but got -1',
     )
   })
 })

@@ -131,11 +131,15 @@ describe('a schedule', () => {
 
 describe('decisions that make no sense are refused:', () => {
   it.each<[string, object, string]>([
-    ['a delay of no link', { delays: [{ link: 'n1', n: 0, ms: 1 }] }, 'delays[0].link: "n1" is not a link'],
+    [
+      'a delay of no link',
+      { delays: [{ link: 'n1', n: 0, ms: 1 }] },
+      'delays[0].link must be a link from one node to another, such as "n1>n2", but got "n1"',
+    ],
     [
       'a delay of a node to itself',
       { delays: [{ link: 'n1>n1', n: 0, ms: 1 }] },
-      'delays[0].link: "n1>n1" is not a link',
+      'delays[0].link must be a link from one node to another, such as "n1>n2", but got "n1>n1"',
     ],
     [
       'a delay of nobody',
@@ -145,38 +149,38 @@ describe('decisions that make no sense are refused:', () => {
     [
       'a delay back in time',
       { delays: [{ link: 'n1>n2', n: 0, ms: -1 }] },
-      'delays.0.ms: found -1; expected a number of ms, 0 or more',
+      'delays.0.ms must be a non-negative number of milliseconds, but got -1',
     ],
     [
       'a delay of half a message',
       { delays: [{ link: 'n1>n2', n: 0.5, ms: 1 }] },
-      'delays.0.n: found 0.5; expected a whole number',
+      'delays.0.n must be a non-negative integer, but got 0.5',
     ],
     [
       'a schedule of no kind',
       { schedule: { kind: 'fair' } },
-      'schedule.kind: found "fair"; expected a schedule of kind "pct" or "pos"',
+      'schedule.kind must be a schedule of kind "pct" or "pos", but got "fair"',
     ],
     [
       'a schedule without a window',
       { schedule: { kind: 'pos' } },
-      'schedule.window: it is missing; expected',
+      'schedule.window is required, and must be',
     ],
     [
       'an endless window',
       { schedule: { kind: 'pos', window: Infinity } },
-      'schedule.window: found Infinity; expected a number of ms above 0',
+      'schedule.window must be a positive number of milliseconds, but got Infinity',
     ],
     [
       'no depth',
       { schedule: { kind: 'pct', window: 1, depth: 0 } },
-      'schedule.depth: found 0; expected a whole number from 1 to 100',
+      'schedule.depth must be an integer from 1 to 100, but got 0',
     ],
-    ['half a calm', { calm: 'yes' }, 'calm: found "yes"; expected true or false'],
+    ['half a calm', { calm: 'yes' }, 'calm must be true or false, but got "yes"'],
     [
       'an override beyond chance',
       { overrides: [{ stream: 's', n: 0, value: 2 }] },
-      'overrides.0.value: found 2; expected a number in [0, 1)',
+      'overrides.0.value must be a number in [0, 1), but got 2',
     ],
   ])('%s', async (_what, decisions, message) => {
     const plan = { faults: [], operations: [], ...decisions } as unknown as Plan

@@ -174,7 +174,7 @@ describe('a check that waits', () => {
     const resultOf = (calls: number, more = {}) => run(breaker(make(more), calls), { seed: 1 })
     expect(await resultOf(5)).toMatchObject({
       verdict: 'pass',
-      doubts: [expect.stringContaining('only if clients go on')],
+      doubts: [expect.stringContaining('only if clients keep sending requests')],
     })
     expect(await resultOf(5, { load: true })).not.toHaveProperty('doubts')
     expect((await resultOf(5, { load: false })).verdict).toBe('fail')

@@ -56,7 +56,7 @@ describe('operations on demand', () => {
   it('refuses times that are not ascending', async () => {
     const draw = onDemand(() => ({ times: [5, 3], input: () => 0 }))
     await expect(run(asking({ draw, probe: () => 0 }), { seed: 0 })).rejects.toThrow(
-      'times[1] of c1: found 3; expected a number of ms, 5 or more',
+      'times[1] of c1 must be a number of milliseconds, at least 5, but got 3',
     )
   })
 })

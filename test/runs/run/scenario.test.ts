@@ -75,7 +75,7 @@ describe('parameters', () => {
 describe('a run', () => {
   it.each([-1, 1.5, NaN, 2 ** 53, '7'])('with the seed %s is refused', async (seed) => {
     await expect(run(small, { seed: seed as number })).rejects.toThrow(
-      /^seed: .* is not a whole number from 0 to 9007199254740991$/,
+      /^seed (is required, and )?must be an integer from 0 to 9007199254740991(, but got .*)?\.$/,
     )
   })
 
@@ -86,17 +86,17 @@ describe('a run', () => {
     ],
     [
       { operations: [{ id: 1, client: 'c1', at: -1, input: 1 }] },
-      'operations[0].at: found -1; expected a number of ms, 0 or more',
+      'operations[0].at must be a non-negative number of milliseconds, but got -1',
     ],
     [
       { operations: [{ id: 1, client: 'c1', at: NaN, input: 1 }] },
-      'operations[0].at: found NaN; expected a number of ms, 0 or more',
+      'operations[0].at must be a non-negative number of milliseconds, but got NaN',
     ],
     [
       { faults: [{ at: 1, fault: 'crash', node: 'n9' }] },
       'faults[0].node: "n9" is not a node of this run; did you mean "n1"? (allowed: n1, n2, n3, c1, c2)',
     ],
-    [{ operations: undefined }, 'operations: nothing is not a list of operations'],
+    [{ operations: undefined }, 'operations is required, and must be an array of operations'],
   ])('with a plan that does not fit is refused: %j', async (plan, message) => {
     await expect(run(small, { seed: 1, plan: { faults: [], operations: [], ...plan } })).rejects.toThrow(
       message,
@@ -109,7 +109,9 @@ describe('a run', () => {
       name: 'late',
       clients: { ...smallOptions.clients!, workload: { draw: () => [{ at: -5, input: 1 }], probe: () => 1 } },
     })
-    await expect(run(late, { seed: 1 })).rejects.toThrow('operations[0].at: found -5')
+    await expect(run(late, { seed: 1 })).rejects.toThrow(
+      'operations[0].at must be a non-negative number of milliseconds, but got -5',
+    )
   })
 
   it('keeps what its clients did, each with one operation at a time', async () => {

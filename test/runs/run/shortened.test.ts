@@ -30,7 +30,9 @@ describe('a plan that lasts less than its scenario', () => {
     async (duration) => {
       const refused = run(small, { seed: 1, plan: { ...idle, duration } })
       await expect(refused).rejects.toThrow(InputError)
-      await expect(refused).rejects.toThrow("expected a number of ms above 0, at most the scenario's 3000")
+      await expect(refused).rejects.toThrow(
+        "must be a positive number of milliseconds, at most the scenario's 3000",
+      )
     },
   )
 

@@ -49,7 +49,7 @@ describe('a failure file', () => {
     const trail = 'ab'.repeat(5_000_000)
     expect(parseFailure(JSON.stringify({ ...failure, trail })).trail).toBe(trail)
     const half = JSON.stringify({ ...failure, trail: 'abc' })
-    expect(() => parseFailure(half)).toThrow('hexadecimal digits, two an event')
+    expect(() => parseFailure(half)).toThrow('hexadecimal digits, two per event')
   })
 
   it('is made of a run that was traced and did not pass', async () => {
@@ -77,73 +77,73 @@ describe('a failure file', () => {
   }
 
   it.each<[string, (data: any) => void, string]>([
-    ['another format', (d) => void (d.seedbed = 'success'), 'this is no failure file'],
-    ['another version', (d) => void (d.version = 2), 'version: found 2; this release reads version 1'],
-    ['no version', (d) => void delete d.version, 'version: found nothing; this release reads version 1'],
-    ['no seed', (d) => void delete d.seed, 'seed: it is missing; expected'],
-    ['a seed below 0', (d) => void (d.seed = -1), 'seed: found -1; expected a whole number from 0 on'],
-    ['half a seed', (d) => void (d.seed = 0.5), 'seed: found 0.5; expected a whole number'],
-    ['a short digest', (d) => void (d.digest = 'abc'), 'digest: found "abc"; expected 16 hexadecimal digits'],
+    ['another format', (d) => void (d.seedbed = 'success'), 'this is not a failure file'],
+    ['another version', (d) => void (d.version = 2), 'version must be 1, but got 2'],
+    ['no version', (d) => void delete d.version, 'version is required, and must be 1'],
+    ['no seed', (d) => void delete d.seed, 'seed is required, and must be'],
+    ['a seed below 0', (d) => void (d.seed = -1), 'seed must be a non-negative integer, but got -1'],
+    ['half a seed', (d) => void (d.seed = 0.5), 'seed must be an integer, but got 0.5'],
+    ['a short digest', (d) => void (d.digest = 'abc'), 'digest must be 16 hexadecimal digits, but got "abc"'],
     [
       'an unknown field',
       (d) => void (d.sede = 1),
       '"sede" is not a field of a failure file; did you mean "seed"? (allowed: seedbed, version',
     ],
-    ['no plan', (d) => void delete d.plan, 'plan: it is missing; expected'],
+    ['no plan', (d) => void delete d.plan, 'plan is required, and must be'],
     [
       'no list of faults',
       (d) => void (d.plan.faults = {}),
-      'plan.faults: found {}; expected a list of faults',
+      'plan.faults must be an array of faults, but got {}',
     ],
     [
       'an operation in the past',
       (d) => void (d.plan.operations[0].at = -5),
-      'plan.operations.0.at: found -5; expected a number of ms, 0 or more',
+      'plan.operations.0.at must be a non-negative number of milliseconds, but got -5',
     ],
     [
       'half an operation number',
       (d) => void (d.plan.operations[0].id = 1.5),
-      'plan.operations.0.id: found 1.5; expected a whole number',
+      'plan.operations.0.id must be an integer, but got 1.5',
     ],
     [
       'an override out of range',
       (d) => void (d.plan.overrides = [{ stream: 'x', n: 0, value: 1 }]),
-      'plan.overrides.0.value: found 1; expected a number in [0, 1)',
+      'plan.overrides.0.value must be a number in [0, 1), but got 1',
     ],
     [
       'an override of half a draw',
       (d) => void (d.plan.overrides = [{ stream: 'x', n: 0.5, value: 0 }]),
-      'plan.overrides.0.n: found 0.5; expected a whole number',
+      'plan.overrides.0.n must be a non-negative integer, but got 0.5',
     ],
     [
       'a delay of half a message',
       (d) => void (d.plan.delays = [{ link: 'n1>n2', n: 0.5, ms: 1 }]),
-      'plan.delays.0.n: found 0.5; expected a whole number',
+      'plan.delays.0.n must be a non-negative integer, but got 0.5',
     ],
     [
       'a schedule of another kind',
       (d) => void (d.plan.schedule = { kind: 'fair', window: 10 }),
-      'plan.schedule.kind: found "fair"; expected a schedule of kind "pct" or "pos"',
+      'plan.schedule.kind must be a schedule of kind "pct" or "pos", but got "fair"',
     ],
     [
       'a schedule without a window',
       (d) => void (d.plan.schedule = { kind: 'pos' }),
-      'plan.schedule.window: it is missing; expected',
+      'plan.schedule.window is required, and must be',
     ],
     [
       'half a calm',
       (d) => void (d.plan.calm = 'a little'),
-      'plan.calm: found "a little"; expected true or false',
+      'plan.calm must be true or false, but got "a little"',
     ],
     [
       'a torn trail',
       (d) => void (d.trail = 'abc'),
-      'trail: found "abc"; expected hexadecimal digits, two an event',
+      'trail must be hexadecimal digits, two per event, but got "abc"',
     ],
     [
       'parameters of no kind',
       (d) => void (d.parameters = { x: [] }),
-      'parameters.x: found []; expected a number, a text or a truth value',
+      'parameters.x must be a number, a string or a boolean, but got []',
     ],
   ])('with %s is refused', (_what, change, message) => {
     expect(edited(change)).toThrow(InputError)

@@ -35,6 +35,7 @@ describe('a shard', () => {
 
   it.each(['', '2', '0/5', '6/5', '2/0', '-1/5', '1.5/5', '2/5/7', 'two/five', '2 / 5'])(
     'is not "%s"',
-    (text) => expect(() => parseShard(text, '--shard')).toThrow(/^--shard: .* is no shard, such as 2\/5/),
+    (text) =>
+      expect(() => parseShard(text, '--shard')).toThrow(/^--shard must be INDEX\/COUNT, such as 2\/5/),
   )
 })

@@ -367,10 +367,10 @@ it.each<[string, (sim: any) => unknown]>([
   [`"n4" is not a node of this run.* ${HERE}`, (sim) => sim.crash('n4')],
   ['"n1" is not a client', (sim) => sim.ask('n1', 1)],
   ['did you mean "from"', (sim) => sim.hold({ form: 'n1' })],
-  ['sim.advance: found -1', (sim) => sim.advance(-1)],
+  ['sim.advance must be .* milliseconds, but got -1', (sim) => sim.advance(-1)],
   ['sim.inject.rate', (sim) => sim.inject('loss', { rate: 2 })],
   ['takes effect at the next await', (sim) => (sim.restart('n1'), sim.node('n1').process)],
-  ['found 100 after the node', (sim) => sim.pause('n1', 100)],
+  ['unexpected argument 100 after the node', (sim) => sim.pause('n1', 100)],
   [`condition of sim.until.. ${HERE} returned ..;`, (sim) => sim.until(() => []).catch(() => undefined)],
   ['returned a Set of 0', (sim) => sim.until(() => new Set())],
   [
@@ -386,16 +386,16 @@ it.each<[string, (sim: any) => unknown]>([
   ['the story returned the error "late"', () => new Error('late')],
   ['the story returned "not two"', async (sim) => (await sim.ask('c1', 1)) === 2 || 'not two'],
   ['the story returned ."verdict"', () => ({ verdict: 'fail', message: 'no' })],
-  [`found NaN.* ${HERE}`, (sim) => Promise.allSettled([(async () => sim.advance(NaN))()])],
-  ['sim.ask.within: found "5"', (sim) => sim.ask('c1', 1, { within: '5' })],
+  [`but got NaN ${HERE}`, (sim) => Promise.allSettled([(async () => sim.advance(NaN))()])],
+  ['sim.ask.within must be .* but got "5"', (sim) => sim.ask('c1', 1, { within: '5' })],
   ['500 is not an object of options', (sim) => sim.nextTimer('n1', 500)],
-  ['expected the name of a timer', (sim) => sim.expire('n1')],
-  ['found an instance of Array', (sim) => sim.deliver(sim.messages())],
-  ['found an instance of RegExp', (sim) => sim.loseAll(/count/)],
-  ['sim.hold.type: found', (sim) => sim.hold({ type: ['count'] })],
-  ['found 100 after the filter', (sim) => sim.loseAll({}, 100)],
-  ['sim.heal: found "n1"', (sim) => sim.heal('n1')],
-  ['found nothing after the kind', (sim) => sim.inject('loss')],
+  ['the timer name after the node is required', (sim) => sim.expire('n1')],
+  ['but got an instance of Array', (sim) => sim.deliver(sim.messages())],
+  ['but got an instance of RegExp', (sim) => sim.loseAll(/count/)],
+  ['sim.hold.type must be a string', (sim) => sim.hold({ type: ['count'] })],
+  ['unexpected argument 100 after the filter', (sim) => sim.loseAll({}, 100)],
+  ['sim.heal: unexpected argument "n1"', (sim) => sim.heal('n1')],
+  ['the second argument is required', (sim) => sim.inject('loss')],
   [
     `Promise.race.. ${HERE} is not awaited`,
     (sim) => (void Promise.race([sim.advance(1), sim.advance(99)]), sim.advance(5)),
@@ -453,7 +453,7 @@ describe('a story that hands over', () => {
     expect(result.plan).toMatchObject({ storyEnd: 301, faults: [{ at: 320, until: 330 }] })
     expect([...result.trace!].find(({ kind }) => kind === 'crash')!.at).toBe(320)
     await expect(run(lasting(300), { seed: 1, plan: { ...plan, storyEnd: 125 } })).rejects.toThrow(
-      'plan.faults[0].at: found 120',
+      /plan\.faults\[0\]\.at must be a time after the story, .* but got 120/,
     )
   })
 })

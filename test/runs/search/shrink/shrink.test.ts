@@ -139,7 +139,7 @@ describe('shrink', () => {
     const shrunk = (await shrink(failing, adding, { mutant: forgetful, onRun, shrinkFor: 500 }))!
     expect(shrunk).toMatchObject({ runs: 5, stopped: true, failure: { violation: { check: 'never-less' } } })
     await expect(shrink(failing, adding, { shrinkFor: 0 })).rejects.toThrow(
-      'shrinkFor: 0 is not a number of ms',
+      'shrinkFor must be a positive number of milliseconds, but got 0',
     )
   })
 
