@@ -35,8 +35,8 @@ const own = (hooks) => ({ name: 'own', monitor: () => hooks })
 const first = ({ nodes }) => nodes[0].process
 
 it.each([
-  [always('own', (moment) => first(moment).title), 'a text that counts as true'],
-  [eventually('own', (moment) => first(moment).title), 'a text as its first answer'],
+  [always('own', (moment) => first(moment).title), 'a string, which counts as true'],
+  [eventually('own', (moment) => first(moment).title), 'a string on its first call'],
   [own({ sent() {}, recieved: () => 'wrong' }), 'recieved, which nothing calls; it may mean received'],
   [own({ sent() {}, onEnd: () => 'wrong' }), 'onEnd, which nothing calls; it may mean end'],
   [own({ sent: () => undefined, finish: () => 'wrong' }), 'has the function finish, which nothing calls'],
@@ -46,12 +46,12 @@ it.each([
     'no process has noted opend',
   ],
   [atMostOnce('opend', (key) => key), 'no run has reached the state "a note of the kind opend"'],
-  [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'its model accepts any answer'],
+  [linearizable({ name: 'own', init: () => 0, step: (n) => n + 1 }), 'its model accepts any output'],
 ])('a suspicious check passes with a doubt: %#', async (check, doubt) => {
   const { verdict, doubts = [], idleChecks = [] } = await run(withChecks(check), { seed: 1 })
   const all = [...doubts, ...idleChecks]
   expect([verdict, all]).toEqual(['pass', [expect.stringContaining(doubt)]])
-  expect(all[0]).toMatch(/See warnings\.test\.js:\d+$/)
+  expect(all[0]).toMatch(/See warnings\.test\.js:\d+ \[[a-z-]+\]$/)
 })
 
 it('a monitor without any function gets a warning', async () => {
@@ -101,7 +101,7 @@ it('a story warns of a stored list that is empty', async () => {
     { seed: 1 },
   )
   expect(doubts).toEqual([
-    expect.stringMatching(/^an empty list counts as true.* at warnings\.test\.js:\d+$/),
+    expect.stringMatching(/^an empty list counts as true.* at warnings\.test\.js:\d+ \[[a-z-]+\]$/),
   ])
 })
 

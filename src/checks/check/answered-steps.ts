@@ -2,12 +2,12 @@ import { sameValue, showValue } from './values.js'
 
 type AnyStep = readonly unknown[]
 
-/** Returns whether a value is a list of steps, each of which begins with its name. */
+/** Returns whether a value is an array of transaction steps, such as `[['r', 'x', 1]]`. */
 export function areSteps(value: unknown): value is readonly AnyStep[] {
   return Array.isArray(value) && value.every((step) => Array.isArray(step) && typeof step[0] === 'string')
 }
 
-/** Returns whether a step of an answer repeats that of the request. A read adds its value. */
+/** Returns whether a response step repeats its request step. A read also carries the value read. */
 function repeats([f, key, value]: AnyStep, answer: AnyStep): boolean {
   return (
     answer[0] === f &&
@@ -16,7 +16,7 @@ function repeats([f, key, value]: AnyStep, answer: AnyStep): boolean {
   )
 }
 
-/** Describes how the answer to a transaction differs from its request, after the words `operation 3`. Returns undefined if it fits. */
+/** Describes how a transaction's response differs from its request, to follow the words `operation 3`. Returns undefined if they match. */
 export function misfitOfSteps(
   asked: readonly AnyStep[],
   answer: unknown,

@@ -1,18 +1,18 @@
 /**
- * Reads the answer of every function of the user that judges. Each form of answer has one function here.
- * An answer that cannot be interpreted is a `WrongAnswer`, so it can never count as a pass.
+ * Validates and interprets the return values of user-defined checks, with one function for each kind of return value.
+ * An invalid return value throws a `WrongAnswer`, so it can never count as a pass.
  */
 import { isError, isMap, isSet } from '../../engine/input/any-realm.js'
-import { InputError, isObject, shown, thrownAt } from '../../engine/input/index.js'
+import { InputError, invalidValue, isObject, shown, thrownAt } from '../../engine/input/index.js'
 import type { CheckResult } from './check.js'
 import type { Origin } from './origin.js'
 
-/** The error for a mistake in a check that makes it unable to judge. It is recognised by its name, because a process may load this module twice. */
+/** The error for a check that a mistake makes unusable. Callers compare its name, because a process may load this module twice. */
 export class UnusableCheck extends Error {
   override readonly name = 'WrongAnswer'
 }
 
-/** The error for an answer that has no meaning, such as a promise. */
+/** The error for a check's invalid return value, such as a promise. */
 export class WrongAnswer extends UnusableCheck {
   constructor(answer: unknown, expected: string) {
     super(`returned ${describeAnswer(answer)}; expected ${expected}`)
@@ -26,7 +26,7 @@ export function isWrongAnswer(error: unknown): error is Error {
 }
 
 /**
- * Returns the error that the user sees for a wrong answer, and any other error unchanged.
+ * Converts an `UnusableCheck` error to the `InputError` that the user sees. Returns other errors unchanged.
  *
  * @param who - such as `the check in-stock`
  * @param origin - the line that defines the function. Default: the line that is running
@@ -37,14 +37,13 @@ export function asInputError<E>(error: E, field: string, who: string, origin?: O
   return new InputError(field, `${who} ${error.message}${place === undefined ? '' : `. See ${place}`}`, '')
 }
 
-/** @throws InputError unless the user has given a function where one is needed */
+/** @throws InputError unless the argument is a function */
 export function assertFunction(field: string, given: unknown, example: string): void {
-  if (typeof given !== 'function')
-    throw new InputError(field, `found ${shown(given)}; expected a function, such as ${example}`)
+  if (typeof given !== 'function') throw invalidValue(field, `a function, such as ${example}`, given)
 }
 
 /**
- * Reads a value that may be any data, such as a key or the state of a model.
+ * Validates a return value that may be any data, such as a key or a model's state.
  *
  * @throws WrongAnswer for a promise, a function, a generator, or an error that was returned instead of thrown
  */
@@ -54,12 +53,16 @@ export function dataOf<T>(answer: T, expected: string): T {
   return answer
 }
 
-/** Returns a function of the user that gives data, such as a key, and whose answers are read. `undefined` means that it has none. */
+/** Wraps a user callback that returns data, such as a key, and validates each return value. `undefined` means that there is no data. */
 export function giving<A extends unknown[], R>(
   give: (...given: A) => R,
   expected: string,
 ): (...given: A) => R {
-  assertFunction('', give, '({ id }) => id')
+  if (typeof give !== 'function')
+    throw new InputError(
+      '',
+      invalidValue('the callback', `a function that returns ${expected}`, give).message,
+    )
   return (...given) => dataOf(give(...given), expected)
 }
 
@@ -68,19 +71,19 @@ const isNoData = (answer: object): boolean => isPromise(answer) || isError(answe
 const TRUE_OR_FALSE = 'true or false'
 
 /**
- * Reads whether a predicate holds. Values count as in a condition of JavaScript: a name or a node is true, and 0 is false.
+ * Converts a predicate's return value to a boolean by JavaScript's truthiness: a name or a node is true, and 0 is false.
  *
- * @throws WrongAnswer for a value whose truth says nothing about the question, such as a promise or an empty list
+ * @throws WrongAnswer for a value whose truthiness is misleading, such as a promise or an empty array
  */
 export function truthOf(answer: unknown): boolean {
-  // This function is called after each event. Most answers are decided here.
+  // Fast path: this function runs after each event, and most predicates return booleans.
   if (answer === true || answer === false) return answer
   if (Number.isNaN(answer) || hasNoTruth(dataOf(answer, TRUE_OR_FALSE)))
     throw new WrongAnswer(answer, TRUE_OR_FALSE)
   return Boolean(answer)
 }
 
-/** `filter` gives an empty list, and `map` a list of booleans. Both are true in JavaScript, like the object `{ verdict: 'fail' }`. */
+/** Detects values that are truthy by accident: an empty array from `filter`, booleans from `map`, or `{ verdict: 'fail' }`. */
 function hasNoTruth(answer: unknown): boolean {
   if (Array.isArray(answer)) return answer.every((item) => typeof item === 'boolean')
   if (isMap(answer) || isSet(answer)) return answer.size === 0
@@ -90,49 +93,49 @@ function hasNoTruth(answer: unknown): boolean {
 }
 
 /**
- * Reads the answer of a condition that must hold: true if all is well, and otherwise false or a sentence.
+ * Validates the return value of a condition: true if it holds, and otherwise false or an error message.
  *
- * @returns true, false or the sentence
+ * @returns true, false or the error message
  * @throws WrongAnswer for anything else
  */
 export function conditionOf(answer: unknown): boolean | string {
   if (typeof answer === 'boolean' || (typeof answer === 'string' && answer !== '')) return answer
-  throw new WrongAnswer(answer, 'true if all is well, and otherwise false or a sentence')
+  throw new WrongAnswer(answer, 'true if the condition holds, and otherwise false or an error message')
 }
 
 /**
- * Reads the result of a check after an event. `stock < 0 && 'sold too much'` returns `false`, or another value of the condition, as long as
+ * Interprets what a check returns after an event. `stock < 0 && 'sold too much'` returns `false`, or another falsy value, as long as
  * the property holds.
  *
- * @returns the sentence that describes the violation; undefined if there is none
- * @throws WrongAnswer for anything but text, `false`, `null` and `undefined`
+ * @returns the violation message; undefined if the property holds
+ * @throws WrongAnswer for anything but a string, `false`, `null` and `undefined`
  */
 export function findingOf(answer: unknown): string | undefined {
   if (answer === undefined || answer === false || answer === null || answer === '') return undefined
   if (typeof answer === 'string') return answer
-  throw new WrongAnswer(answer, `${SENTENCE}, or undefined or false if nothing is`)
+  throw new WrongAnswer(answer, `${SENTENCE}, or undefined or false if there is none`)
 }
 
 /**
- * Returns a function that asks a judge of the user, and gives its sentence or undefined. `false` is refused, because it is what `output === expected` gives for a violation.
+ * Wraps a user callback that returns a violation message or undefined. The wrapper rejects `false`, because `output === expected` returns that for a violation.
  * @internal
  */
 export function sentenceFrom<T>(judge: (given: T) => unknown): (given: T) => string | undefined {
   const ask = giving(judge, SENTENCE)
   return (given) => {
     const answer = ask(given)
-    if (answer === false) throw new WrongAnswer(answer, `${SENTENCE}, or undefined if nothing is`)
+    if (answer === false) throw new WrongAnswer(answer, `${SENTENCE}, or undefined if there is none`)
     return findingOf(answer)
   }
 }
 
-const SENTENCE = 'a sentence that says what is violated'
+const SENTENCE = 'a string that describes the violation'
 
 const OF_RESULTS = ['verdict', 'message', 'reason', 'details']
 const VERDICTS: readonly unknown[] = ['pass', 'fail', 'undecided']
 
 /**
- * Reads the result of a check at the end of a run: a verdict, or a result as after an event.
+ * Interprets what a check returns at the end of a run: a `CheckResult`, a violation message, or nothing.
  *
  * @throws WrongAnswer for anything else
  */
@@ -152,7 +155,7 @@ export function resultOf(answer: CheckResult | string | false | null | undefined
 }
 
 function describeAnswer(answer: unknown): string {
-  if (isPromise(answer)) return 'a promise, and checks must answer at once'
+  if (isPromise(answer)) return 'a promise, but checks must be synchronous'
   if (isError(answer)) return `the error "${answer.message}" instead of throwing it`
   if (isMap(answer) || isSet(answer)) return `a ${answer.constructor.name} of ${answer.size}`
   return isIterator(answer) ? 'an iterator' : shown(answer)
@@ -162,7 +165,7 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Promise<unknown> | null | undefined)?.then === 'function'
 }
 
-/** The result of `expect` throws when an unknown field is read, so `next` is read last. */
+/** Reads `next` last, because the object that `expect()` returns throws when an unknown field is read. */
 const isIterator = (value: unknown): boolean =>
   (Symbol.iterator in Object(value) || Symbol.asyncIterator in Object(value)) &&
   typeof (value as Iterator<unknown>).next === 'function'

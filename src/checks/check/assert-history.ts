@@ -1,21 +1,22 @@
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, unknownWord } from '../../engine/input/index.js'
 import type { Operation } from '../history/operation.js'
 
 /**
- * Checks the form of the operations that a program passes to a checker. A misspelt outcome would count as unknown, and a time that is no
- * number as concurrent with everything, so that every history would pass.
+ * Validates the operations passed to a history checker. A misspelt outcome would count as unknown, and a non-numeric time as concurrent
+ * with everything, so every history would pass.
  *
  * @param options.timed - false for a checker that uses no times
  * @throws InputError that names the operation and its field
  */
 export function assertHistory(history: readonly Operation[], { timed = true } = {}): void {
-  if (!Array.isArray(history as unknown))
-    throw new InputError('history', `${shown(history)} is not a list of operations`)
+  if (!Array.isArray(history as unknown)) throw invalidValue('history', 'an array of operations', history)
   for (const operation of history) {
     if (typeof operation !== 'object' || operation === null || !hasFields(operation))
-      throw new InputError(
+      throw invalidValue(
         'history',
-        `${shown(operation)} is not an operation with input and outcome; readHistory converts recorded events`,
+        'made of operations with input and outcome',
+        operation,
+        'Use readHistory to convert recorded events.',
       )
     assertOutcome(operation)
     if (timed) assertTimes(operation)
@@ -36,15 +37,14 @@ function assertOutcome({ id, outcome, completed, output }: Operation): void {
 }
 
 function assertTimes({ id, outcome, invoked, completed }: Operation): void {
-  if (!isTime(invoked)) throw new InputError(`operation ${id}: invoked`, `${shown(invoked)} is not a number`)
+  if (!isTime(invoked)) throw invalidValue(`operation ${id}: invoked`, 'a number', invoked)
   if (outcome !== 'ok') return
-  if (!isTime(completed))
-    throw new InputError(`operation ${id}: completed`, `${shown(completed)} is not a number`)
+  if (!isTime(completed)) throw invalidValue(`operation ${id}: completed`, 'a number', completed)
   if (completed! < invoked)
     throw new InputError('', `operation ${id} completed at ${completed}, before it was invoked at ${invoked}`)
 }
 
-/** Returns whether a value is ordered like a number. A date is. */
+/** Returns whether a value compares like a number, as a Date does. */
 function isTime(value: unknown): boolean {
   return (
     typeof (typeof value === 'object' ? value?.valueOf() : value) === 'number' && !Number.isNaN(Number(value))

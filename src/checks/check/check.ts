@@ -8,32 +8,32 @@ import type { LinearizabilityResult } from './linearizability/result.js'
 export interface NodeView<P = any> {
   readonly id: string
   readonly role: string
-  /** The node whose second instance this is, if the fault `twins` has started it. Other nodes know both by that name. */
+  /** The node that this one duplicates, if the `twins` fault started it. Other nodes address both by that name. */
   readonly twinOf?: string | undefined
-  /** Whether it runs beside a cluster, and is no member. @internal */
+  /** Whether the node is an additional server from the `beside` option of `cluster`, and not a member. @internal */
   readonly isBeside?: boolean
-  /** Whether it is a member of a `cluster` that has not joined yet, or is leaving or has left. */
+  /** Whether the node is a `cluster` member that has not joined yet, is leaving, or has left. */
   readonly isAbsent?: boolean
-  /** Whether it is paused, or so slow that events wait for it. @internal */
+  /** Whether the node is paused, or so slow that its events queue up. @internal */
   readonly isHeldUp?: boolean
-  /** The last pause of its process that has ended, ms. @internal */
+  /** The start and end of the node's last completed pause, ms. @internal */
   readonly lastPause?: { readonly from: number; readonly until: number } | undefined
-  /** Whether its process is running. */
+  /** Whether the node's process is running. */
   readonly up: boolean
   /** The process itself; null while the node is down. */
   readonly process: P | null
   /** The number of processes started on this node. */
   readonly incarnation: number
-  /** A number that grows whenever the contents of its disk may have changed, and when the node comes up or goes down. */
+  /** A counter that increases whenever the node's disk may have changed, and when the node starts or goes down. */
   readonly version: number
-  /** A number that grows with each event of the node. As long as it is the same, the process has not changed. */
+  /** A counter that increases with each event of the node. While it stays the same, the process has not changed. */
   readonly events?: number
-  /** Returns its wall clock, ms, like `env.now()`. */
+  /** Returns the node's wall-clock time, ms, like `env.now()`. */
   now?(): number
-  /** Returns its monotonic clock, ms. Compare only readings of one incarnation. Their difference is the time that the node has measured. */
+  /** Returns the node's monotonic time, ms. The difference of two readings is the time that the node measured, unless it restarted in between. */
   monotonic?(): number
   /**
-   * Returns the records of a file on its disk, as they were written, without later damage. If the node is down, these are the records that
+   * Returns the records of a file on the node's disk as written, without later corruption. If the node is down, these are the records that
    * survived.
    */
   readDisk<R>(file: string): readonly R[]
@@ -47,13 +47,13 @@ export interface MessageView<B = any> {
   readonly kind: 'message' | 'request' | 'reply'
   /** The content as it was sent, or as it arrived if it was damaged in transit. It is immutable. Absent if `serve` threw an error. */
   readonly body: B
-  /** The common number of a request and its reply. Each caller numbers its own calls. */
+  /** The id that a request shares with its reply. Each caller numbers its own calls. */
   readonly call?: number
   /** The message of the error that `serve` threw. */
   readonly error?: string
 }
 
-/** The beginning of an operation, or its end if it has an outcome. @internal */
+/** The invocation of a client operation, or its completion if `outcome` is set. @internal */
 export interface OperationStep {
   readonly client: string
   readonly input?: unknown
@@ -61,21 +61,21 @@ export interface OperationStep {
   readonly output?: unknown
 }
 
-/** The data for checks during a run. @public */
+/** The read-only view of a running simulation that checks receive. @public */
 export interface RunView {
   /** All nodes, in a fixed order. */
   readonly nodes: readonly NodeView[]
   /** Virtual time, ms. */
   now(): number
-  /** The fair phase, if it has begun. */
+  /** The recovery phase that follows the faults, once it has begun. */
   readonly fairPhase?: FairPhase
-  /** Reports that a check is about to fail because an event is overdue. `load` is its option. @internal */
+  /** Reports that a liveness check is about to miss its deadline. `load` is the check's option of that name. @internal */
   overdue?(check: string, load: boolean | undefined): void
-  /** Only the copies of a check that get altered data have it. @internal */
+  /** Present only while a copy of the check runs on mutated data, to test whether the check can fail. @internal */
   readonly examiner?: {
-    /** Returns a proxy for a moment. */
+    /** Wraps a predicate's argument in a proxy that may alter the values read. */
     show<T extends object>(moment: T): T
-    /** Reports that the check uses an object which other checks may fill. */
+    /** Reports that the check uses shared data that other checks may write. */
     shares(): void
   }
 }
@@ -83,68 +83,68 @@ export interface RunView {
 /** The data for checks at the end of a run. @public */
 export interface RunEnd {
   readonly history: readonly Operation[]
-  /** The results of the fair phase; absent if the scenario has none. */
+  /** The results of the recovery phase; absent if the scenario has none. */
   readonly recovery?: Recovery
   /** The number of injections of each fault, and how many of them had an effect. */
   readonly faults: Readonly<Record<string, { readonly injected: number; readonly effective: number }>>
 }
 
-/** The fair phase: faults have ended, a core with a quorum has recovered, and each client sends a request. @public */
+/** The recovery phase, which tests liveness: faults have ended, a quorum of servers is healthy, and each client sends a request. @public */
 export interface FairPhase {
-  /** The servers of the core; empty if too few are left for a quorum. */
+  /** The servers that recover and can reach each other; empty if too few are left for a quorum. */
   readonly core: readonly string[]
-  /** The time of its beginning, ms. */
+  /** The start time of the recovery phase, ms. */
   readonly from: number
   /**
-   * The length that checks have requested, ms. The phase ends earlier if all of these checks have `waits` and none waits for anything.
-   * It lasts up to twice as long for events that began late.
+   * The duration that checks requested, ms. The phase ends earlier if all these checks implement `waits` and all return false.
+   * It lasts up to twice as long if a check starts waiting late.
    */
   readonly length: number
-  /** The time at which the faults have ended, ms, if a load has come between that and this phase. @internal */
+  /** The time at which the faults ended, ms. Set only if a period of client load precedes the recovery phase. @internal */
   readonly faultsEnded?: number
-  /** Whether the clients go on after their first answer. @internal */
+  /** Whether the clients keep sending requests after their first response. @internal */
   readonly hasLoad?: true
 }
 
-/** The results of the fair phase. @public */
+/** The results of the recovery phase. @public */
 export interface Recovery extends FairPhase {
-  /** The time of its end, ms. */
+  /** The end time of the recovery phase, ms. */
   readonly until: number
-  /** The requests of the clients, and the times of their answers, ms. `answered` is absent while a client waits. */
+  /** The clients' requests, with the times of their responses, ms. `answered` is absent while a client waits. */
   readonly requests: readonly RecoveryRequest[]
-  /** Set if the plan excludes these requests, because an earlier failure did not need them. */
+  /** Set if the run's plan omits the recovery requests, because an earlier failure did not need them. */
   readonly isExcluded?: true
-  /** The states of the servers at the end; absent if every client got an answer. */
+  /** The final server states; absent if every client got a response. */
   readonly servers?: readonly ServerState[]
 }
 
-/** A client's request in the fair phase. Times are in ms. @public */
+/** A client's request in the recovery phase. Times are in ms. @public */
 export interface RecoveryRequest {
   readonly client: string
   readonly asked: number
   readonly answered?: number
-  /** The last operation of a client without an answer: still open, or ended without success. */
+  /** For a client without a response: its last operation, which is still pending or ended without success. */
   readonly operation?: Operation
-  /** The number of operations in progress during the fair phase, for a client without an answer. */
+  /** For a client without a response: the number of operations that it attempted during the recovery phase. */
   readonly attempts?: number
-  /** The node to which a client without an answer last sent a message. */
+  /** For a client without a response: the node to which it last sent a message. */
   readonly contacted?: string
-  /** Set if `invoke` has returned as if that ended the operation. `place` is the line of its first request. @internal */
+  /** Set if the client's `invoke` returned without completing the operation. `place` is the source line of its first request. @internal */
   readonly returned?: { readonly place: string | undefined }
 }
 
-/** The state of a server at the end of a fair phase. @public */
+/** The state of a server at the end of the recovery phase. @public */
 export interface ServerState {
   readonly id: string
   readonly up: boolean
   readonly inCore: boolean
-  /** Whether its process reports that it is the leader, with the value `leader` in its field `role`. */
+  /** Whether the server's process has `role: 'leader'`. */
   readonly leads: boolean
-  /** Set if the fault `remove` has taken it away. */
+  /** Set if the `remove` fault removed the server. */
   readonly isRemoved?: true
-  /** The reason why it is down: the fault that crashed it, or the error that ended its process. */
+  /** The reason why the server is down: the fault that crashed it, or the error that ended its process. */
   readonly stopped?: string
-  /** The time at which it went down, ms. */
+  /** The time at which the server went down, ms. */
   readonly since?: number
 }
 
@@ -159,12 +159,12 @@ export type CheckResult =
   | {
       readonly verdict: 'undecided'
       readonly reason: string
-      /** Whether the run gave the check nothing to check. Another run of the campaign may do so. @internal */
+      /** Whether the run produced nothing for this check to evaluate. A run with another seed still may. @internal */
       readonly isVacuous?: boolean
     }
 
 /**
- * The result of a check after an event: a sentence that describes the violation. Nothing, `false`, `null` and an empty text mean that the
+ * The result of a check after an event: a message that describes the violation. `undefined`, `false`, `null` and `''` mean that the
  * property holds, so a check may return `stock < 0 && 'sold too much'`.
  * @public
  */
@@ -185,7 +185,7 @@ export interface Monitor {
   wrote?(node: NodeView): Finding
   /** Called when a process has recorded a fact with `env.note`. */
   noted?(node: NodeView, kind: string, data: any): Finding
-  /** The kinds of facts for which `noted` is called. Default: all. */
+  /** The note kinds for which `noted` is called. Default: all. */
   readonly kinds?: readonly string[]
   /**
    * Called when a node has sent a message, which may still be lost. Unlike notes, messages do not depend on extra code in the checked
@@ -194,36 +194,36 @@ export interface Monitor {
   sent?(message: MessageView): Finding
   /** Called before a node handles a message. */
   received?(message: MessageView): Finding
-  /** Called when an operation of a client begins, and when it ends. @internal */
+  /** Called when a client operation is invoked, and when it completes. @internal */
   operates?(isBegun: boolean, step: OperationStep): void
-  /** Returns the `details` of the violation that another function has just reported. @internal */
+  /** Returns the `details` of the violation that another hook has just reported. @internal */
   detailsOfFinding?(): unknown
-  /** Returns what may be a mistake in the check, at the end of a run that has passed. Each sentence follows the name of the check. @internal */
+  /** Returns warnings about likely mistakes in the check, after a passing run. Each is printed after the check's name. @internal */
   doubts?(): readonly string[]
-  /** Like `doubts`, but says why the check has had nothing to judge. A campaign warns only if all its runs say so. @internal */
+  /** Returns warnings that say why the check had nothing to evaluate. A campaign prints one only if every run reports it. @internal */
   idle?(): readonly string[]
-  /** Returns whether an expected event is still missing in the fair phase. Without this function, the phase lasts as long as the check requests. */
+  /** Returns whether the check still waits for an event in the recovery phase. Without this hook, the phase lasts as long as the check requests. */
   waits?(): boolean
   /** Called at the end of the run. */
   end?(run: RunEnd): CheckResult
 }
 
-/** A state that at least one run of a campaign must reach. Otherwise the campaign has not tested what it claims to test. @public */
+/** A coverage goal: a state that at least one run of a campaign must reach. Otherwise the campaign has not tested what it claims to test. @public */
 export interface Sometimes {
   readonly name: string
-  /** With `conformance`, only the scenario's own processes must reach it. Default: `guarantee`. */
+  /** With `conformance`, the state is required only of the scenario's original processes. Default: `guarantee`. */
   readonly kind?: Check['kind']
-  /** As in `Check`. @internal */
+  /** The process implementations for which the state was written; see `Check.writtenFor`. @internal */
   readonly writtenFor?: Check['writtenFor']
-  /** As in `Check`. @internal */
+  /** The source line that defines the state. @internal */
   readonly origin?: Origin
-  /** Set by `sometimes`, so that a state is not taken for a check. @internal */
+  /** Set by `sometimes`, to distinguish a coverage goal from a check. @internal */
   readonly isState?: true
-  /** Whether the scenario has it without listing it. @internal */
+  /** Whether seedbed added the state to the scenario by default. @internal */
   readonly isDefault?: true
-  /** Whether a campaign need not reach it, because it was written for other processes. @internal */
+  /** Whether a campaign may miss the state, because it was written for another implementation. @internal */
   readonly isOptional?: boolean
-  /** Whether the processes may be others than those that it was written for. If it reads notes, a campaign then need not reach it. */
+  /** Whether the state may be used with another implementation. If the state depends on `env.note`, a campaign then need not reach it. */
   readonly notesMayLack?: boolean
   monitor(run: RunView): SometimesMonitor
 }
@@ -233,7 +233,7 @@ export interface SometimesMonitor {
   changed?(node: NodeView): boolean
   wrote?(node: NodeView): boolean
   noted?(node: NodeView, kind: string, data: any): boolean
-  /** The kinds of facts for which `noted` is called. Default: all. */
+  /** The note kinds for which `noted` is called. Default: all. */
   readonly kinds?: readonly string[]
   sent?(message: MessageView): boolean
   received?(message: MessageView): boolean
@@ -244,63 +244,63 @@ export interface SometimesMonitor {
 export interface Check {
   /** The line that defines the check. @internal */
   readonly origin?: Origin
-  /** The name of the model against which it judges the history. @internal */
+  /** The name of the model against which the history is checked. @internal */
   readonly modelName?: string
   /** The name of the property in kebab case, such as `election-safety`. */
   readonly name: string
   /**
-   * A guarantee is what users of a system rely on, and judges every implementation. A conformance rule describes how one implementation
-   * achieves it, and does not judge processes that replace those of its scenario. Default: `guarantee`.
+   * A guarantee is what users of a system rely on, and applies to every implementation. A conformance rule describes how one implementation
+   * achieves it, and is skipped when the scenario's processes are replaced. Default: `guarantee`.
    */
   readonly kind?: 'guarantee' | 'conformance'
-  /** The processes that a conformance rule judges without a request. Absent until a scenario or a list of checks contains it. @internal */
+  /** The processes to which a conformance rule applies by default. Absent until the rule is added to a scenario or an array of checks. @internal */
   readonly writtenFor?: readonly unknown[]
-  /** Requests a fair phase of this length after the faults have ended, ms. A monitor with `waits` may end it earlier; see `recovers`. */
+  /** Requests a recovery phase of this duration after the faults, ms. A monitor with `waits` may end it earlier; see `recovers`. */
   readonly fairPhase?: number
-  /** With `false`, a campaign that has passed does not show it altered data, and does not warn that it cannot fail. Default: true. */
+  /** Whether a passing campaign reruns the check on mutated data, and warns if it cannot fail. Default: true. */
   readonly alteredData?: boolean
-  /** The time limit of `recovers`, by which this check is recognised. @internal */
+  /** The time limit of the `recovers` check. Its presence identifies that check. @internal */
   readonly recoversWithin?: number
   /** Whether `recovers` has the option `load: false`. @internal */
   readonly forbidsLoad?: boolean
-  /** Whether the event that it waits for may need further requests. @internal */
+  /** Whether the awaited event may need additional client requests to happen. @internal */
   readonly mayNeedLoad?: boolean
-  /** Whether a scenario keeps the default check `recovers` although this one has a fair phase. @internal */
+  /** Whether the scenario keeps its default `recovers` check although this check requests a recovery phase. @internal */
   readonly keepsRecovers?: boolean
   /**
-   * Whether it judges the operations of clients. A scenario without clients rejects such a check, because it would have nothing to judge.
+   * Whether the check evaluates client operations. A scenario without clients rejects such a check, because it would have no input.
    */
   readonly needsClients?: boolean
-  /** Whether its `end` can also judge the history of a run that goes on. @internal */
+  /** Whether the monitor's `end` can also check the partial history of an unfinished run. @internal */
   readonly judgesEarly?: boolean
-  /** Returns a valid order of a history, or its conflict, for a picture. @internal */
+  /** Returns a linearization of a history, or its conflicting operations, for a diagram. @internal */
   readonly linearize?: (history: RunEnd['history']) => LinearizabilityResult | undefined
-  /** Whether it gives nodes to a function of the user. @internal */
+  /** Whether the check passes nodes to a user callback. @internal */
   readonly readsNodes?: boolean
-  /** Whether it also watches the smoke test, which has no fair phase. @internal */
+  /** Whether the check also runs in the smoke test, which has no recovery phase. @internal */
   readonly watchesSmokeTest?: boolean
-  /** States that a campaign must reach. Otherwise the check has judged nothing. */
+  /** States that a campaign must reach. Otherwise the check has passed vacuously. */
   readonly reaches?: readonly Sometimes[]
   /**
-   * A second run with which the check compares this one. It has the same operations, the faults that `faults` derives from those of the plan,
-   * and `check` as its only check. `monitor` gets its nodes as they are at its end.
+   * A baseline run to compare with. It has the same operations, the faults that `faults` derives from the planned ones, and `check` as
+   * its only check. `monitor` receives the final state of the baseline's nodes.
    */
   readonly baseline?: {
     faults<F extends { readonly at: number; readonly fault: string }>(faults: readonly F[]): readonly F[]
     readonly check: Check
-    /** If set, the run has no operations, is the same for all seeds, and lasts this long, ms. Its verdict is left to `monitor`. @internal */
+    /** If set, the baseline run has no operations, is the same for all seeds, and lasts this long, ms. `monitor` decides its verdict. @internal */
     readonly idleFor?: number
   }
   monitor(run: RunView, baseline?: RunView): Monitor
 }
 
-/** A violation of a check: its time, its node, and a sentence that describes it. @public */
+/** A violation of a check, with its time, node and message. @public */
 export interface Violation {
   readonly check: string
   /** Present if the check is a conformance rule: the processes may still keep every guarantee. */
   readonly kind?: 'conformance'
   readonly message: string
-  /** ms of virtual time; absent for a property of the whole run. */
+  /** The virtual time of the violation, ms; absent for a property of the whole run. */
   readonly at?: number
   readonly node?: string
   readonly details?: unknown
@@ -308,11 +308,11 @@ export interface Violation {
   readonly place?: string
   /** The user's calls that led to `place`, innermost first, one on each line. If an installed package threw the error, the first line names it. */
   readonly stack?: string
-  /** The requests and statements for whose answers programs still wait, as lines of text. Only a run with a trace has them. */
+  /** The requests and statements that still await a response, as printable lines. Only a traced run has them. */
   readonly waiting?: readonly string[]
-  /** The calls among `waiting` that have got no answer at all. @internal */
+  /** The calls in `waiting` that received no response at all. @internal */
   readonly openCalls?: readonly OpenCall[]
-  /** The facts about an uncaught error that `message` and `stack` describe. @internal */
+  /** Structured details of the uncaught error that `message` and `stack` describe. @internal */
   readonly origin?: ErrorOrigin
 }
 
@@ -320,7 +320,7 @@ export interface Violation {
 export const PASS: CheckResult = { verdict: 'pass' }
 
 /**
- * Defines a state that at least one run of a large campaign must reach.
+ * Defines a coverage goal: a state that at least one run of a large campaign must reach.
  *
  * @example
  * ```ts
@@ -347,7 +347,7 @@ export function sometimes(
 }
 
 /**
- * Defines a state that is reached when a fault has had an effect. The fault is identified by the name under which it is counted. @public
+ * Defines a coverage goal that is reached when a fault has had an effect. `countedAs` is the fault's key in `RunEnd.faults`. @public
  */
 export function sometimesFault(name: string, countedAs: string): Sometimes {
   return sometimes(name, () => ({ end: ({ faults }) => (faults[countedAs]?.effective ?? 0) > 0 }))

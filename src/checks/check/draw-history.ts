@@ -35,9 +35,9 @@ export function drawHistory(
     ),
   )
   const ranks = new Map([...times].sort((a, b) => a - b).map((time, rank) => [time, rank]))
-  // Each time has at least two columns, or as many as fit.
+  // Each distinct timestamp gets at least two columns, or as many as fit.
   const scale = Math.max(1, Math.min(6, Math.floor(width / Math.max(1, ranks.size))))
-  // The last time leaves space for open operations.
+  // Extra columns after the last timestamp leave space for pending operations.
   const columns = Math.max(0, ranks.size - 1) * scale + 3
   const names = Math.max(0, ...sorted.map(({ process }) => String(process).length))
   return sorted

@@ -7,12 +7,12 @@ import { NO_REASON } from './no-reason.js'
 import { Origin } from './origin.js'
 import { isHosted } from '../../engine/kernel/member-state.js'
 
-/** Ends a call of a condition that reads a server which is not running. */
+/** Thrown to abort a condition when it reads a server that is not running. */
 const NOT_RUNNING = new Error('this server is not running; the check is called again after the next event')
 
 /**
- * Checks a condition on the servers after every event. The condition gets their processes by name, and returns true if all is well. It
- * returns false, or a sentence that says what is wrong, if not. Any other result is an error, so a mistake in it cannot pass.
+ * Checks a safety invariant on the servers after every event. The condition gets their processes by name, and returns true if it holds.
+ * Otherwise it returns false or an error message. Any other return value is an error, so a mistake in the condition cannot pass.
  *
  * The condition is skipped while a server that it names is down. `Object.values(servers)` lists those that are running.
  *
@@ -73,13 +73,13 @@ export function ensure<S extends object = Readonly<Record<string, any>>, M = any
   }
 }
 
-/** A condition on the servers, during one run. */
+/** Evaluates the condition of `ensure` or `settles` during one run. */
 export class Condition<S, M> {
   private isSkipped = false
   private readonly call: () => unknown
 
   /**
-   * @param create - creates its memory
+   * @param create - creates the state that the condition keeps between calls
    * @param counts - selects the servers that the condition gets. The others are treated as if they were down
    */
   constructor(
@@ -95,13 +95,13 @@ export class Condition<S, M> {
       )
     const servers = processesOf(nodes, counts, () => (this.isSkipped = true)) as S
     const memory = create && memoryOf(create())
-    // Without a memory, a second parameter of the condition keeps its default.
+    // Without the `memory` option, no second argument is passed, so the condition's default parameter applies.
     this.call = memory
       ? () => condition(servers, memory)
       : () => (condition as (given: S) => unknown)(servers)
   }
 
-  /** Returns true, false or a sentence; undefined if the condition has read a server that is not running. */
+  /** Evaluates the condition. Returns true, false or an error message; undefined if it read a server that is not running. */
   ask(): boolean | string | undefined {
     this.isSkipped = false
     let answer: unknown
@@ -115,14 +115,14 @@ export class Condition<S, M> {
   }
 }
 
-/** @throws UnusableCheck for a number or another value that the condition could not change */
+/** @throws UnusableCheck unless the `memory` option returned an object, because the condition cannot mutate a primitive */
 function memoryOf<M>(memory: M): M {
   const expected = 'an object, such as new Map() or { highest: 0 }'
   if (typeof dataOf(memory, expected) === 'object' && memory !== null) return memory
   throw new UnusableCheck(`has ${shown(memory)} as its memory; expected ${expected}`)
 }
 
-/** Returns whether a node runs. A hosted program runs when it has loaded, and so has its exports. */
+/** Returns whether a node is running. A hosted program counts only after it has loaded and has exports. */
 function isRunning(node: NodeView): boolean {
   const process = node.process as object | null
   return process !== null && !(isHosted(process) && process.exports === undefined)

@@ -1,9 +1,9 @@
-/** Examines the object that the `monitor` of a check or a state returns. A function with an unknown name would never be called. */
+/** Validates the monitor object of a check or a `sometimes` state. A hook with a misspelt name would never be called. */
 import { isObjectPrototype } from '../../engine/input/any-realm.js'
-import { isObject, nearest, shown, unknownWord } from '../../engine/input/index.js'
+import { isObject, nearest, shown, unknownWord, withCode } from '../../engine/input/index.js'
 import { dataOf, UnusableCheck, WrongAnswer } from './answers.js'
 
-/** The functions of a monitor that can find a violation or a state. */
+/** The monitor hooks that can report a violation or a reached state. */
 export const JUDGING_HOOKS = ['changed', 'wrote', 'noted', 'sent', 'received', 'end'] as const
 
 const HOOKS: readonly string[] = [...JUDGING_HOOKS, 'waits']
@@ -12,9 +12,9 @@ const KNOWN = new Set([...HOOKS, 'kinds', 'operates', 'detailsOfFinding', 'doubt
 const MONITOR = `a monitor: an object with some of ${HOOKS.join(', ')}`
 
 /**
- * Returns the monitor. It may have other methods, which its hooks call.
+ * Validates a monitor and returns it. It may have helper methods besides its hooks.
  *
- * @throws UnusableCheck if it is no object with hooks
+ * @throws UnusableCheck unless it is an object with hooks
  */
 export function checkedMonitor<M>(monitor: M): M {
   if (!isObject(dataOf(monitor, MONITOR))) throw new WrongAnswer(monitor, MONITOR)
@@ -26,12 +26,12 @@ export function checkedMonitor<M>(monitor: M): M {
   const misspelt = [...Object.keys(parts), ...methodsOf(parts).keys()].find((name) => name !== 'constructor')
   if (misspelt === undefined) return monitor
   const { message } = unknownWord('', misspelt, HOOKS, 'a function of a monitor')
-  throw new UnusableCheck(`has a part that nothing calls: ${message}`)
+  throw new UnusableCheck(`has a monitor without any known hook: ${message}`)
 }
 
-/** Returns a warning for each method of a monitor that is no hook, and that none of its methods names. */
+/** Returns a warning for each monitor method that is not a hook, and that no other method mentions. */
 export function uncalledMethods(monitor: object): string[] {
-  // Each run asks this for each of its monitors, and most of them have only hooks.
+  // Fast path: this runs for every monitor in every run, and most monitors have only hooks.
   if (
     isObjectPrototype(Object.getPrototypeOf(monitor)) &&
     Object.keys(monitor).every((name) => KNOWN.has(name))
@@ -44,13 +44,16 @@ export function uncalledMethods(monitor: object): string[] {
     .filter((name) => !sources.some((source) => source.includes(`.${name}`)))
     .map((name) => {
       const near = nearest(name.replace(/^on(?=[A-Z])/, ''), HOOKS)
-      return `has the function ${name}, which nothing calls${near ? `; it may mean ${near}` : ''}`
+      return withCode(
+        'unknown-monitor-hook',
+        `has the function ${name}, which nothing calls${near ? `; it may mean ${near}` : ''}`,
+      )
     })
 }
 
 function methodsOf(monitor: object): Map<string, unknown> {
   const methods = new Map<string, unknown>()
-  // The last prototype is that of all objects.
+  // Walks the prototype chain, and stops before `Object.prototype`.
   for (let one = monitor; one === monitor || Reflect.getPrototypeOf(one) !== null;) {
     for (const name of Object.getOwnPropertyNames(one)) {
       const value: unknown = Object.getOwnPropertyDescriptor(one, name)!.value

@@ -2,13 +2,13 @@ import { findingOf } from './answers.js'
 import type { Check, Finding, NodeView, RunView } from './check.js'
 import { Origin } from './origin.js'
 
-/** Begins to observe a run. Returns a function that checks a node, and returns the violation as a sentence. */
+/** Called once for each run. Returns a function that checks a node and returns a violation message, if any. */
 type Watch<P> = (run: RunView) => (node: NodeView<P>) => Finding
 
 /**
  * Defines a property that must hold after every event. `watch` is called once for each run, and returns a function that is called after
  * each event with the node that has just acted. Data about the past (history variables) belongs in its closure. The function returns a
- * sentence if the property is violated, and nothing or `false` otherwise. It is also called for clients, except the running ones of `callers(server)`.
+ * message if the property is violated, and nothing or `false` otherwise. It is also called for clients, except the running ones of `callers(server)`.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -55,7 +55,7 @@ export function recordInvariant<P>(name: string, watch: Watch<P>): Check {
   return watching(name, 'wrote', watch)
 }
 
-/** Marks the clients of `callers`. They have no fields for checks, and an invariant could take them for servers. @internal */
+/** Marks the clients that `callers` creates. They have no state to check, and an invariant could mistake them for servers. @internal */
 export const WITHOUT_STATE = Symbol.for('seedbed.without-state')
 
 const isCaller = ({ role, process }: NodeView): boolean =>
@@ -70,7 +70,7 @@ function watching<P>(name: string, hook: 'changed' | 'wrote', watch: Watch<P>): 
       const judge = watch(run)
       if (typeof judge !== 'function')
         throw new TypeError(
-          'watch is called once a run, and returns the function that looks at a node after each event',
+          'its function is called once for each run, and must return a function that checks a node after each event: () => (node) => …',
         )
       return { [hook]: (node: NodeView<P>) => (isCaller(node) ? undefined : findingOf(judge(node))) }
     },

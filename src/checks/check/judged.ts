@@ -1,7 +1,7 @@
 import type { RunView, Sometimes, SometimesMonitor } from './check.js'
 
 /**
- * Returns a state for the field `reaches` of a check: the check had something to judge. A campaign that never reaches the state does not pass, so a
+ * Returns a coverage goal for `Check.reaches`: the check had data to evaluate. A campaign that never reaches this state does not pass, so a
  * misspelled name cannot go unnoticed. If a function of the monitor throws, the state is not reached: the check reads the same data, and reports the
  * error under its own name.
  *

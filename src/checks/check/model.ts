@@ -3,8 +3,8 @@ import { showValue, structureKey } from './values.js'
 import type { Operation } from '../history/operation.js'
 
 /**
- * A sequential specification for judging histories: an initial state, and the effect of each operation on a state. States are immutable:
- * `step` returns a new one, and does not change its argument. A model that does, or that accepts an impossible answer, is refused.
+ * A sequential specification for checking histories: an initial state, and the effect of each operation on a state. States are immutable:
+ * `step` returns a new one, and does not change its argument. A model that does, or that accepts an impossible response, is rejected.
  *
  * @example
  * ```ts
@@ -23,20 +23,20 @@ export interface Model<S = any, I = any, O = any> {
   init(): S
 
   /**
-   * Returns the state after `input` returned `output`, or `undefined` if that answer is impossible in `state`. If `output` is `undefined`,
-   * the answer is unknown: every answer that the state allows is accepted.
+   * Returns the state after `input` returned `output`, or `undefined` if that response is impossible in `state`. If `output` is `undefined`,
+   * the response is unknown: every response that the state allows is accepted.
    */
   step(state: S, input: I, output: O | undefined): S | undefined
 
   /**
-   * Returns all possible next states, for a model that allows several (none: the answer is impossible). It replaces `step`, which such a
+   * Returns all possible next states, for a model that allows several (none: the response is impossible). It replaces `step`, which such a
    * model can get from {@link nondeterministic}.
    */
   steps?(state: S, input: I, output: O | undefined): Iterable<S>
 
   /**
    * Returns the part of the state that this operation uses, for models with independent parts (the keys of a store). A history is
-   * linearizable exactly if each part of it is (Herlihy and Wing 1990, theorem 1), and parts are far cheaper to judge. `undefined` means
+   * linearizable exactly if each part of it is (Herlihy and Wing 1990, theorem 1), and parts are far cheaper to check. `undefined` means
    * the whole state: a history with such an operation is not split.
    */
   partition?(input: I): string | number | undefined
@@ -63,8 +63,8 @@ export interface Model<S = any, I = any, O = any> {
   readonly growth?: GrowthView<I>
 
   /**
-   * The `step` function that the parts above describe exactly; stock models have it. With any other `step` the parts are only hints: an
-   * order that was found with their help counts only if `step` allows each operation in it.
+   * The `step` function that the optional fields above describe exactly. Built-in models set it. With any other `step`, these fields are
+   * only hints: an order found with their help counts only if `step` allows each operation in it.
    */
   readonly proven?: unknown
 
@@ -73,7 +73,7 @@ export interface Model<S = any, I = any, O = any> {
 }
 
 /**
- * Helps a search to detect that a state can no longer lead to a recorded answer.
+ * Helps a search to detect that a state can no longer lead to a recorded response.
  *
  * There are three kinds of operations. A *jump* always leads to the same state, independent of the state before (write, put, delete, a
  * successful compare-and-set). An *observation* depends on the state: in whether it is possible, or in its effect (read, compare-and-set).
@@ -87,7 +87,7 @@ export interface Lookahead<S = any, I = any, O = any> {
   jump(input: I, output: O | undefined): S | undefined
   /**
    * Returns whether this observation is possible in `state`, or after any number of growing operations. If the result is false, it must
-   * stay false under growing operations. For an unknown answer: returns whether the operation can take effect. If it cannot, it must be
+   * stay false under growing operations. For an unknown response: returns whether the operation can take effect. If it cannot, it must be
    * possible without any effect.
    */
   reaches(state: S, input: I, output: O | undefined): boolean
@@ -117,7 +117,7 @@ export interface RegisterView<S = any, I = any, O = any> {
  * @public
  */
 export interface CollectionView<I = any> {
-  /** The order in which elements are taken out. For `smallest`, elements must be numbers. */
+  /** The order in which elements are removed. For `smallest`, elements must be numbers. */
   readonly order: 'first-in-first-out' | 'last-in-first-out' | 'smallest' | 'any'
   /** Returns the kind of the operation: insertion, removal, or neither. With any other operation, the algorithms do not apply. */
   kind(input: I): 'put' | 'take' | 'other'
@@ -164,7 +164,7 @@ export function nondeterministic<S, I, O>(
     name,
     identity: (states) => structureKey(states.map((state) => identify(state))),
     ...(partition && { partition: partition.bind(model) }),
-    // An answer that changes no state can still exclude some of the possible states.
+    // A response that changes no state can still exclude some of the possible states.
     ...(pure && { pure: (input: I, output: O | undefined) => output === undefined && pure(input, output) }),
     ...(collection && { collection }),
     ...(describe && { describe: describe.bind(model) }),
@@ -184,7 +184,7 @@ export function nondeterministic<S, I, O>(
 
 const sources = sharedByCopies('model-sources', new WeakMap<Model, Model>())
 
-/** Returns the model from which `nondeterministic` has made this one, and any other model itself. */
+/** Returns the original model that `nondeterministic` wrapped. Returns other models unchanged. */
 export const sourceOf = (model: Model): Model => sources.get(model) ?? model
 
 /** Returns whether an error says that a model cannot be used. */
@@ -193,7 +193,7 @@ export const isModelError = (error: unknown): error is InputError =>
 
 const NAME = 'UnknownOperationError'
 
-/** Returns the error for an input that a stock model does not know. */
+/** Returns the error for an input that a built-in model does not know. */
 export function unknownOperation(model: string, f: unknown, known: readonly string[]): Error {
   const error = new Error(`the model ${model} knows ${known.join(', ')}; found ${showValue(f)}`)
   error.name = NAME
@@ -206,7 +206,7 @@ export function isUnknownOperation(error: unknown): error is Error {
 }
 
 /**
- * Checks that the model knows all operations, with any outcome, before they are judged. Algorithms that do not call `step` for each
+ * Throws unless the model knows all operations, whatever their outcome. Algorithms that do not call `step` for each
  * operation, and searches that end early, would not notice an unknown one.
  *
  * @throws Error naming the unknown operation, and the known ones
@@ -259,7 +259,7 @@ export function askStep(model: Model, state: unknown, input: unknown, output: un
   }
 }
 
-/** Returns all states that a model allows after an operation; none if its answer is impossible. */
+/** Returns all states that a model allows after an operation; none if its response is impossible. */
 export function nextStates<S, I, O>(
   model: Model<S, I, O>,
   state: S,

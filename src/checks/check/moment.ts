@@ -10,10 +10,10 @@ export interface Note {
   readonly data: any
 }
 
-/** The data for a property: the state of the nodes after an event, and the notes of that event. @public */
+/** The argument of a temporal property's predicate: the node states after an event, and the notes recorded during that event. @public */
 export interface Moment<P = any> {
   /**
-   * The nodes whose processes are running, in a fixed order. For liveness in the fair phase, these are the nodes of the core and the
+   * The running nodes, in a fixed order. For liveness checks in the recovery phase, these are the recovered servers and the
    * clients.
    */
   readonly nodes: readonly LiveNode<P>[]
@@ -23,13 +23,13 @@ export interface Moment<P = any> {
   readonly now: number
 }
 
-/** Returns whether a condition holds at a moment. Values count as in a condition of JavaScript; a promise is an error. @public */
+/** Returns whether a condition holds after an event. Truthy values count as true; a promise is an error. @public */
 export type Predicate<P = any> = (moment: Moment<P>) => boolean
 
 const NO_NOTES: readonly Note[] = []
 
 /**
- * Provides the moments of one run, one after each event. Notes are kept until their event has ended, because during a handler a process may
+ * Builds the `Moment` that predicates get after each event. Notes are buffered until the event ends, because during a handler a process may
  * have a temporary state that no other event can see.
  */
 export class Moments<P> {
@@ -38,7 +38,7 @@ export class Moments<P> {
   private notes: Note[] = []
   private fair = false
 
-  /** @param whole - whether to ignore servers outside the core in the fair phase; they are cut off, and need not make progress */
+  /** @param whole - whether to ignore servers that stay partitioned in the recovery phase, because they need not make progress */
   constructor(
     private readonly run: RunView,
     private readonly whole: boolean,
@@ -48,14 +48,14 @@ export class Moments<P> {
     if (this.counts(node)) this.notes.push({ node, kind, data })
   }
 
-  /** Returns the moment after an event of this node. */
+  /** Returns the predicate argument after an event of `node`. */
   after(node: NodeView): Moment<P> {
-    // Nodes rarely go up or down. The list is created again only then.
+    // The array of running nodes is rebuilt only when a node starts or goes down, which is rare.
     if (this.running.has(node) !== (node.process !== null)) this.listLive()
     return this.now()
   }
 
-  /** Returns the current moment, between two events. */
+  /** Returns the predicate argument for the current time, between two events. */
   now(): Moment<P> {
     if (!this.fair && this.run.fairPhase !== undefined) {
       this.fair = true
@@ -67,7 +67,7 @@ export class Moments<P> {
     return this.run.examiner?.show(moment) ?? moment
   }
 
-  /** Returns whether the events of this node count. */
+  /** Returns whether the property observes this node's events. */
   counts({ id, role }: NodeView): boolean {
     const { fairPhase } = this.run
     return !this.whole || fairPhase === undefined || role !== 'server' || fairPhase.core.includes(id)

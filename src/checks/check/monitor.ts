@@ -1,4 +1,4 @@
-import { InputError, isObject, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { invalidValue, isObject, refuseUnknownFields, withCode } from '../../engine/input/index.js'
 import { WrongAnswer } from './answers.js'
 import type { Check, RunView } from './check.js'
 import { type Moment, Moments, type Note } from './moment.js'
@@ -8,12 +8,12 @@ import { Origin } from './origin.js'
 /**
  * Creates a check from a small state machine that observes a run, with hot and cold states as in the specifications of P# (Deligiannis et
  * al., “Uncovering Bugs in Distributed Storage Systems during Testing (Not in Production!)”, 2016). Notes of processes and the state of
- * nodes after events cause its transitions. In a hot state, an event is still expected: a run that ends in a hot state after its fair phase
- * fails, and is undecided without a fair phase; see `leadsTo`. A transition from one hot state to another does not restart the time limit.
- * A transition to `{ wrong: 'a sentence' }` is an immediate violation.
+ * nodes after events cause its transitions. In a hot state, an event is still expected: a run that ends in a hot state after its recovery phase
+ * fails, and is undecided without a recovery phase; see `leadsTo`. A transition from one hot state to another does not restart the time limit.
+ * A transition to `{ wrong: 'error message' }` is an immediate violation.
  *
  * If a machine needs more data than its state, pass a function that creates the machine. It is called once for each run. A machine with hot
- * states judges progress, so in the fair phase it receives no events of servers outside the core.
+ * states checks liveness, so in the recovery phase it receives no events from servers that stay partitioned.
  *
  * @param name - the name of the check, in kebab case
  *
@@ -78,12 +78,12 @@ export function monitor<S extends string>(
   }
 }
 
-/** The target of a transition: the name of a state, or a violation with a sentence that describes it. @public */
+/** The target of a transition: the name of a state, or a violation with a message that describes it. @public */
 export type Transition<S extends string> = S | { readonly wrong: string }
 
 /** A state of a machine that observes a run. @public */
 export interface MachineState<S extends string> {
-  /** Whether an event is still expected: a run that ends in this state, after its fair phase, fails. All other states are cold. */
+  /** Whether an event is still expected: a run that ends in this state, after its recovery phase, fails. All other states are cold. */
   readonly hot?: boolean
   /** The transition for each kind of note. Other kinds do not change the state. */
   readonly on?: Readonly<
@@ -93,15 +93,15 @@ export interface MachineState<S extends string> {
   readonly after?: (moment: Moment) => Transition<S> | false | undefined | void
 }
 
-/** A small state machine that follows the notes of a run. @public */
+/** A small state machine whose transitions are triggered by `env.note` calls. @public */
 export interface Machine<S extends string> {
   readonly start: NoInfer<S>
   readonly states: Readonly<Record<S, MachineState<NoInfer<S>>>>
 }
 
-const TRANSITION = "the name of a state or { wrong: 'a sentence' }"
+const TRANSITION = "the name of a state or { wrong: 'error message' }"
 
-/** Returns the functions of a machine, or the one that creates it. */
+/** Returns the callbacks of a state machine, or its factory function. */
 function functionsOf(machine: Machine<string> | (() => Machine<string>)): unknown[] {
   if (typeof machine === 'function') return [machine]
   return Object.values(machine?.states ?? {}).flatMap((state) => [
@@ -114,26 +114,26 @@ function isTransition(to: unknown): boolean {
   return typeof to === 'string' || (isObject(to) && typeof to.wrong === 'string' && to.wrong !== '')
 }
 
-/** @throws InputError for a part that would be ignored, such as a misspelt `hot` */
+/** @throws InputError for a field that would be ignored, such as a misspelt `hot` */
 function validateMachine(machine: Machine<string>): void {
   const { states } = machine
-  if (!isObject(states)) throw new InputError('states', `found ${shown(states)}; expected the states by name`)
+  if (!isObject(states)) throw invalidValue('states', 'an object that maps names to states', states)
   for (const [name, state] of Object.entries(states)) {
     refuseUnknownFields(`states.${name}`, state, { hot: true, on: true, after: true })
     const { hot = false, on = {}, after } = state
     const refuse = (field: string, found: unknown, expected: string): never => {
-      throw new InputError(`states.${name}.${field}`, `found ${shown(found)}; expected ${expected}`)
+      throw invalidValue(`states.${name}.${field}`, expected, found)
     }
     if (typeof hot !== 'boolean') refuse('hot', hot, 'true or false')
     if (after !== undefined && typeof after !== 'function') refuse('after', after, 'a function')
-    if (!isObject(on)) refuse('on', on, 'a transition for each kind of note')
+    if (!isObject(on)) refuse('on', on, 'an object that maps note kinds to transitions')
     for (const [kind, to] of Object.entries(on))
       if (typeof to !== 'function' && to !== undefined && !isTransition(to))
         refuse(`on.${kind}`, to, `a function, ${TRANSITION}`)
   }
 }
 
-/** A machine with its current state. */
+/** A monitor's state machine during one run. */
 class MachineRun<S extends string> {
   private name: S
   private hasLooked = false
@@ -143,20 +143,20 @@ class MachineRun<S extends string> {
     this.name = this.known(machine.start)
   }
 
-  /** A machine that no note has reached may have a misspelt kind. */
+  /** Returns a warning if no note has triggered a transition, which suggests a misspelt note kind. */
   idle(): string[] {
     const { on = {}, after } = this.current
     if (this.hasLooked || after !== undefined) return []
     const kinds = Object.keys(on).join(' or ')
     const why = kinds === '' ? 'it has no transition' : `no process has noted ${kinds}`
-    return [`has never left its state "${this.name}": ${why}`]
+    return [withCode('idle-state-machine', `has never left its state "${this.name}": ${why}`)]
   }
 
   get state(): S {
     return this.name
   }
 
-  /** Whether any of its states is hot. */
+  /** Whether any state is hot, so that the machine checks liveness. */
   get canBeHot(): boolean {
     return Object.values<MachineState<S>>(this.machine.states).some(({ hot }) => hot === true)
   }

@@ -1,6 +1,6 @@
 import type { Violation } from './check.js'
 
-/** The beginnings of the messages that stand in for a function that says only true or false. */
+/** The prefixes of the default violation messages, which are used when a check returns only true or false. */
 export const NO_REASON = {
   isFalse: 'it is false after',
   isNoLongerTrue: 'it is no longer true after',
@@ -11,6 +11,6 @@ export const NO_REASON = {
   story: 'the story returned false',
 } as const
 
-/** Returns whether the message of a violation is the same for all its causes, because the user's function has given no reason. */
+/** Returns whether a violation has a default message, which cannot tell different causes apart. */
 export const givesNoReason = ({ message }: Violation): boolean =>
   Object.values(NO_REASON).some((words) => message.includes(words))

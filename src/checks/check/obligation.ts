@@ -1,17 +1,17 @@
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
 import { type CheckResult, PASS, type RunView } from './check.js'
 
-/** Options of properties that expect an event. @public */
+/** Options of liveness properties. @public */
 export interface LivenessOptions {
   /**
    * The time limit, ms of virtual time. It starts when faults have ended, or when the event begins to be expected, if that is later. It
-   * requests a fair phase of at least this length. Default: the length of the fair phase that other checks request.
+   * requests a recovery phase of at least this length. Default: the length of the recovery phase that other checks request.
    */
   readonly within?: number
   /**
-   * Whether the event needs further requests, as a circuit breaker does to close. If it is missing while the clients are silent, the run is
-   * repeated with clients that go on. With `true`, the run passes if the event happens then. By default, the check must also hold after
-   * those requests have stopped, and the pass has a warning. With `false` there is no second run.
+   * Whether the awaited event needs additional requests, as a circuit breaker does to close. If it does not happen while the clients are idle,
+   * the run is repeated with clients that keep sending. With `true`, the run passes if the event happens then. By default, the check must also
+   * hold after those requests stop, and the run passes with a warning. With `false` there is no second run.
    */
   readonly load?: boolean
 }
@@ -20,15 +20,14 @@ export interface LivenessOptions {
 export function limitOf(name: string, options: LivenessOptions): number | undefined {
   refuseUnknownFields(name, options, { within: true, load: true })
   const { within, load = true } = options
-  if (typeof load !== 'boolean')
-    throw new InputError(`${name}.load`, `found ${shown(load)}; expected true or false`)
+  if (typeof load !== 'boolean') throw invalidValue(`${name}.load`, 'true or false', load)
   if (within === undefined || (typeof within === 'number' && within >= 0 && within < Infinity)) return within
-  throw new InputError(`${name}.within`, `found ${shown(within)}; expected a number of ms, 0 or more`)
+  throw invalidValue(`${name}.within`, 'a non-negative number of milliseconds', within)
 }
 
 /**
- * An event that is still expected. While faults strike there is no time limit, because no finite unfair run disproves liveness. In the fair
- * phase there is a limit, like the temperature of hot states in P#.
+ * An event that a liveness check still awaits. There is no deadline while faults are injected, because no finite unfair run disproves
+ * liveness. The recovery phase has a deadline, like the temperature of hot states in P#.
  */
 export class Obligation {
   private since: number | undefined
@@ -53,13 +52,13 @@ export class Obligation {
     return this.since !== undefined
   }
 
-  /** Returns whether the fair phase should continue because of this event. */
+  /** Returns whether the recovery phase should continue to wait for the event. */
   waits(): boolean {
     const due = this.due()
     return due !== undefined && this.run.now() < due
   }
 
-  /** Returns a sentence if the time limit has passed. */
+  /** Returns the violation message if the deadline has passed. */
   late(): string | undefined {
     if (this.since === undefined || this.run.fairPhase === undefined) return
     const due = this.due()
@@ -90,7 +89,7 @@ export class Obligation {
     )
   }
 
-  /** Returns the time limit; undefined while faults strike, or if too few servers are left for any progress. */
+  /** Returns the deadline; undefined while faults are injected, or if too few servers are left for any progress. */
   private due(): number | undefined {
     const { since, run, options } = this
     const { fairPhase } = run

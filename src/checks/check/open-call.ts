@@ -1,11 +1,11 @@
-/** A call for whose answer a program waits. */
+/** An outgoing request of a hosted program that has no response yet. */
 export interface OpenCall {
   readonly node: string
   readonly server: string
-  /** ms */
+  /** The time since which the program has waited, ms. */
   readonly since: number
   readonly request: string
-  /** The `file:line` that has sent it. */
+  /** The `file:line` that sent the request. */
   readonly place: string | undefined
   readonly needsLock: boolean
 }

@@ -1,17 +1,17 @@
 import { thrownAt } from '../../engine/input/index.js'
 
-/** The line of the user's code that is defining a check, and the functions that it has passed. @internal */
+/** The source location at which the user defined a check, and the callbacks passed to it. @internal */
 export class Origin {
   /** The fields are private, so that a comparison of two scenarios does not see them. */
   readonly #error = new Error()
   readonly #functions: readonly unknown[]
 
-  /** @param functions - those whose answers decide the verdict of the check. Other values are ignored */
+  /** @param functions - the callbacks whose return values decide the check's verdict. Other values are ignored */
   constructor(...functions: readonly unknown[]) {
     this.#functions = functions
   }
 
-  /** `file:line`; undefined if no code of the user was running. */
+  /** The `file:line` of the definition; undefined if no user code was on the stack. */
   get place(): string | undefined {
     return thrownAt(this.#error)?.place
   }

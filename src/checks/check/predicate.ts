@@ -1,23 +1,28 @@
+import { withCode } from '../../engine/input/index.js'
 import { truthOf } from './answers.js'
 import { Texts } from './texts.js'
 
-const NAME_OR_SENTENCE =
-  'has returned a text that counts as true, like a name. If it is a name, return Boolean(name). If it describes a violation, return false or use ensure'
+const NAME_OR_SENTENCE = withCode(
+  'ambiguous-string',
+  'returned a string, which counts as true. If it is a name, return Boolean(name). If it describes a violation, return false or use ensure',
+)
 
-/** Says that a condition may be `done || 'not yet'`. It follows the name of a check or of a call. */
-export const TEXT_AT_ONCE =
-  'has returned a text as its first answer. A text counts as true, so return true or false'
+/** The warning for a predicate such as `done || 'not yet'`. It is printed after the name of a check or a call. */
+export const TEXT_AT_ONCE = withCode(
+  'truthy-string',
+  'returned a string on its first call. A string counts as true, so return true or false',
+)
 
-/** Returns whether the first answer of a condition is a text that may stand for false. The name of a node does not. */
+/** Returns whether a predicate returned a string that may be meant as false. Node names are exempt. */
 export const isUnclearText = (answer: unknown, nodes: readonly { readonly id: string }[]): boolean =>
   typeof answer === 'string' && answer !== '' && !nodes.some(({ id }) => id === answer)
 
-/** A predicate of the user during one run. It reads the answers, and remembers those that may be mistakes. */
+/** Evaluates a user's predicate during one run, and records suspicious return values. */
 export class AskedPredicate<T> {
   private isAsked = false
   private wasTrue = false
   private texts: Texts<T> | undefined
-  /** The first text with a word of the predicate's own. It is a sentence if the predicate returns true later. */
+  /** The first returned string that was not simply read from the nodes. It becomes a violation message if the predicate later returns true. */
   private unclear: string | undefined
   private doubt: string | undefined
 
@@ -26,7 +31,7 @@ export class AskedPredicate<T> {
     private readonly nodes: readonly { readonly id: string }[],
   ) {}
 
-  /** Asks a predicate that may be true or false. */
+  /** Evaluates a predicate for which false is not a violation. */
   holds(given: T): boolean {
     const answer = this.predicate(given)
     if (!this.isAsked && isUnclearText(answer, this.nodes)) this.doubt = TEXT_AT_ONCE
@@ -34,7 +39,7 @@ export class AskedPredicate<T> {
     return truthOf(answer)
   }
 
-  /** Asks a predicate that must hold. Returns true, false or its sentence: a text of its own, where it could also return true. */
+  /** Evaluates a predicate that must hold. Returns true, false or an error message: a string that the predicate composed, if it can also return true. */
   requires(given: T): boolean | string {
     const answer = this.predicate(given)
     if (answer === true) {
@@ -51,7 +56,7 @@ export class AskedPredicate<T> {
     return true
   }
 
-  /** Returns what is suspicious about its answers so far; see `Monitor.doubts`. */
+  /** Returns warnings about the predicate's return values so far; see `Monitor.doubts`. */
   doubts(): string[] {
     return this.doubt === undefined ? [] : [this.doubt]
   }

@@ -1,4 +1,4 @@
-import { shown } from '../../engine/input/index.js'
+import { shown, withCode } from '../../engine/input/index.js'
 import { assertFunction, truthOf } from './answers.js'
 import { type Moment, Moments, type Predicate } from './moment.js'
 import { type Check, type NodeView, type RunView, type SometimesMonitor } from './check.js'
@@ -10,8 +10,8 @@ import { NO_REASON } from './no-reason.js'
 import { Origin } from './origin.js'
 
 /**
- * Checks that a predicate is true after every event of a run: □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
- * nodes whose processes are running. It may return a sentence in place of false, if it returns true otherwise. A text that it has
+ * Checks a safety property: a predicate is true after every event, □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
+ * running nodes. It may return an error message in place of false, if it returns true otherwise. A string that it has
  * read from the nodes is a name, and counts as true.
  *
  * @param name - the name of the property, in kebab case
@@ -41,7 +41,7 @@ export function always<P = any>(name: string, predicate: Predicate<P>): Check {
 
 const EXAMPLE = '({ nodes }) => nodes.length > 1'
 
-/** Creates a check that is called after each event, also while faults strike. */
+/** Creates a safety check, which runs after each event, even while faults are injected. */
 function afterEvents<P>(
   name: string,
   predicate: Predicate<P>,
@@ -95,8 +95,8 @@ export function never<P = any>(name: string, predicate: Predicate<P>): Check {
 }
 
 /**
- * Checks that a predicate is true after at least one event of a run: ◇p. Otherwise the run fails when the time limit in the fair phase has
- * passed. Without a fair phase, it is undecided; see `leadsTo`. A moment before the faults counts too, so use `settles` to test recovery.
+ * Checks a liveness property: a predicate is true after at least one event, ◇p. Otherwise the run fails when the time limit in the recovery phase has
+ * passed. Without a recovery phase, it is undecided; see `leadsTo`. A moment before the faults counts too, so use `settles` to test recovery.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -124,7 +124,7 @@ export function eventually<P = any>(
     options,
     () => NO_REASON.neverTrue,
     (obligation, [asked], run) => {
-      /** Whether a state of the nodes has made it true before the faults ended. A note is true only for one moment, so it does not count. */
+      /** Whether node state made the predicate true before the faults ended. A note lasts only one event, so it does not count. */
       let wasEarly = false
       let isTrueAfterFaults = false
       const isTrue = (moment: Moment<P>): boolean => orFalse(() => truthOf(predicate(moment)))
@@ -143,16 +143,18 @@ export function eventually<P = any>(
   )
 }
 
-const ONLY_BEFORE =
-  'was true only before the faults had ended, which is enough for eventually. To require it after the faults, use settles'
+const ONLY_BEFORE = withCode(
+  'true-only-before-recovery',
+  'was true only before the faults had ended, which is enough for eventually. To require it after the faults, use settles',
+)
 
 /**
  * Checks that whenever `when` is true, `then` is true at the same time or later: □(when → ◇then), the “leads to” of Owicki & Lamport
  * (“Proving Liveness Properties of Concurrent Programs”, 1982).
  *
- * It is judged in the fair phase, when faults have ended and a core with a quorum has recovered: `then` must follow within the time limit
- * of that phase. Before, there is no limit. A run that ends without a fair phase while `then` is still missing is undecided, because no
- * finite unfair run disproves liveness (Alpern & Schneider, “Defining Liveness”, 1985). In the fair phase, servers outside the core and
+ * This liveness property is checked in the recovery phase, when faults have ended and a quorum of servers (the core) has recovered: `then` must follow within the time limit
+ * of that phase. Before, there is no limit. A run that ends without a recovery phase while `then` is still missing is undecided, because no
+ * finite unfair run disproves liveness (Alpern & Schneider, “Defining Liveness”, 1985). In the recovery phase, servers outside the core and
  * their notes are ignored, because these servers are cut off.
  *
  * @param name - the name of the property, in kebab case
@@ -199,13 +201,13 @@ export function leadsTo<P = any>(
 }
 
 interface Watch<P> {
-  /** Is called for each moment, and reports when an event is expected, and when it has happened. */
+  /** Called after each event. Records when the liveness check starts waiting, and when it is satisfied. */
   readonly look: (moment: Moment<P>) => void
   readonly doubt?: () => string[]
 }
 
 /**
- * Creates a check that an expected event happens. `watch` is called once for each run.
+ * Creates a liveness check. `watch` is called once for each run.
  *
  * @param describeMissing - the missing event, as a clause that precedes “by 4000 ms”
  */
@@ -238,7 +240,7 @@ function liveness<P>(
           return late
         },
         waits: () => {
-          // At the beginning of the fair phase, other nodes become relevant without any event.
+          // The set of observed nodes changes at the start of the recovery phase, without any event.
           looks(moments.now())
           return obligation.waits()
         },

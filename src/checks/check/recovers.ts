@@ -1,5 +1,5 @@
 import type { Operation } from '../history/index.js'
-import { InputError, shown } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 import {
   PASS,
   type Check,
@@ -13,16 +13,16 @@ import { showValue } from './values.js'
 
 /** Options of `recovers`. @public */
 export interface RecoversOptions {
-  /** The longest time for recovery, ms of virtual time, from the end of the faults. */
+  /** The time limit for recovery, ms of virtual time, counted from the end of the faults. */
   readonly within: number
   /** Whether some seeds add a steady load of requests after the faults. Default: true. */
   readonly load?: boolean
 }
 
 /**
- * Checks liveness in two phases, like TigerBeetle's simulator. In the first phase, faults strike freely and only safety is judged. In the
- * second phase, a core with a quorum recovers, all other servers are cut off, and every client must complete an operation within the time
- * limit. In some seeds the clients go on, and then about as many of their requests must succeed as in a run without faults.
+ * Checks liveness in two phases, like TigerBeetle's simulator. In the first phase, faults are injected and only safety is checked. In the
+ * second phase, a quorum of servers recovers, all other servers are partitioned, and every client must complete an operation within the time
+ * limit. In some seeds the clients keep sending, and then about as many of their requests must succeed as in a run without faults.
  *
  * @example
  * ```ts
@@ -33,16 +33,20 @@ export interface RecoversOptions {
  */
 export function recovers({ within, load = true }: RecoversOptions): Check {
   if (!(typeof within === 'number' && within > 0 && within < Infinity))
-    throw new InputError('recovers.within', `${shown(within)} is not a number of ms above 0`)
-  if (typeof load !== 'boolean')
-    throw new InputError('recovers.load', `found ${shown(load)}; expected true or false`)
+    throw invalidValue(
+      'recovers.within',
+      'a positive number of milliseconds',
+      within,
+      'For example: recovers({ within: seconds(5) }).',
+    )
+  if (typeof load !== 'boolean') throw invalidValue('recovers.load', 'true or false', load)
   return { ...recoversWithin(within, ''), ...(!load && { forbidsLoad: true }) }
 }
 
 /**
  * Returns the check `recovers`.
  *
- * @param remark - the end of the message of a violation
+ * @param remark - a suffix for the violation message
  */
 export function recoversWithin(within: number, remark: string): Check {
   return {
@@ -50,7 +54,7 @@ export function recoversWithin(within: number, remark: string): Check {
     fairPhase: within,
     recoversWithin: within,
     monitor: ({ nodes }) => ({
-      // The fair phase lasts until the clients have their answers.
+      // The recovery phase lasts until the clients have their responses.
       waits: () => false,
       end({ recovery }): CheckResult {
         if (recovery === undefined)
@@ -79,16 +83,16 @@ export function recoversWithin(within: number, remark: string): Check {
   }
 }
 
-/** Describes the servers that are down, as the end of a sentence. */
+/** Describes the servers that are down, as the end of a message. */
 function lostAmong(nodes: readonly NodeView[]): string {
   const down = nodes.filter(({ role, up }) => role === 'server' && !up).map(({ id }) => id)
   return down.length === 0 ? '' : `: ${list(down)} ${down.length === 1 ? 'is' : 'are'} down for good`
 }
 
-/** The largest number of clients that are described one by one. */
+/** The maximum number of clients that are described one by one. */
 const DESCRIBED = 3
 
-/** Describes the obstacles: the stopped servers, the leaders, and the operations for which clients were waiting. `silent` has the ends of each silent connection. */
+/** Describes a failed recovery: stopped servers, leaders, and pending client operations. `silent` names the endpoints of each unresponsive connection. */
 function describe(
   recovery: Recovery,
   waiting: readonly RecoveryRequest[],
@@ -174,6 +178,6 @@ interface Connected {
   readonly census?: { silentPeers(): readonly string[] }
 }
 
-/** Returns the server of each open connection of a server that is silent for good. */
+/** Returns the peers to which a server has an open connection that will never respond again. */
 const silentPeersOf = ({ role, process }: NodeView): readonly string[] =>
   (role === 'server' && (process as Connected | null)?.census?.silentPeers()) || []

@@ -1,4 +1,4 @@
-import { InputError } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 import { type Check, PASS, type RunView, sometimes } from './check.js'
 import { Condition } from './ensure.js'
 import { orFalse } from './judged.js'
@@ -7,10 +7,10 @@ import { type LivenessOptions, limitOf } from './obligation.js'
 import { Origin } from './origin.js'
 
 /**
- * Checks that after the faults a condition becomes true and stays true: ◇□p. It takes the same function as `ensure`. In the fair phase, the
- * function gets the running servers that can reach each other. Its answers before that phase are ignored.
+ * Checks a liveness property: after the faults, a condition becomes true and stays true, ◇□p. It takes the same function as `ensure`. In the
+ * recovery phase, the function gets the running servers that can reach each other. Its return values before that phase are ignored.
  *
- * It must be true within the time limit, and is then watched for as long again. A client's request may make it false for up to that time.
+ * The condition must be true within the time limit, and is then watched for as long again. A client request may make it false for up to that time.
  *
  * @param name - the name of the property, in kebab case
  * @param options - `within` is the time limit, ms. `memory` is as in `ensure`, and `load` as in `eventually`
@@ -36,7 +36,12 @@ export function settles<S extends object = Readonly<Record<string, any>>, M = an
   const { memory, ...ofLiveness } = options ?? {}
   const within = limitOf(name, ofLiveness)
   if (!within)
-    throw new InputError(`${name}.within`, `found ${within}; expected the time limit, a number of ms above 0`)
+    throw invalidValue(
+      `${name}.within`,
+      'a positive number of milliseconds',
+      within,
+      'For example: settles(name, condition, { within: seconds(5) }).',
+    )
   const conditionIn = (run: RunView): Condition<S, M> =>
     new Condition(
       'settles',
@@ -75,7 +80,7 @@ export function settles<S extends object = Readonly<Record<string, any>>, M = an
 
 class Settling {
   lastOperation = -Infinity
-  /** The last answer in the fair phase, and the time since which it has been true. */
+  /** The condition's last return value in the recovery phase. `trueSince` is the time since which it has been true. */
   private answer: boolean | string | undefined
   private trueSince: number | undefined
   private wasTrue = false
@@ -87,10 +92,10 @@ class Settling {
     private readonly onOverdue: () => void,
   ) {}
 
-  /** Asks the condition, and returns the violation if there is one. Before the fair phase, that only fills its memory. */
+  /** Evaluates the condition, and returns the violation if there is one. Before the recovery phase, this only updates the condition's `memory`. */
   look(): string | undefined {
     const { run } = this
-    // The last answer has held until now, so a late event does not hide it.
+    // The previous result held until now. It is checked first, so that an event after the deadline cannot hide a violation.
     const late = this.violation()
     const answer = this.condition.ask()
     if (!run.fairPhase?.core.length) return undefined
@@ -104,7 +109,7 @@ class Settling {
     const { run, within } = this
     if (run.fairPhase!.core.length === 0) return false
     if (this.answer === undefined) this.look()
-    // The server that it needs may still start. If it is outside the core, this run is not judged.
+    // A server that the condition reads may still start. If that server stays partitioned, this run is not checked.
     if (this.answer === undefined) return run.now() < run.fairPhase!.from + within
     return this.trueSince === undefined ? this.violation() === undefined : run.now() < this.trueSince + within
   }

@@ -1,35 +1,35 @@
 /**
- * Finds out what a text means that a predicate has returned. In `stock >= 0 || 'oversold'` it stands for false, and in `leader?.name` for
- * true. The predicate is asked again for this, through a lens.
+ * Determines what a string returned by a predicate means: false in `stock >= 0 || 'oversold'`, but true in `leader?.name`.
+ * To find out, it calls the predicate again with proxies that observe its reads.
  */
 import { alterationsOf, NO_HINTS } from './altered/alterations.js'
 import { Lens, type Viewer } from './altered/lens.js'
 import { NODE, Path } from './altered/path.js'
 
-/** The reads of one call, and the number of calls with altered data. */
+/** The maximum number of reads in one predicate call, and of calls with altered data. */
 const MOST_STEPS = 10_000
 const MOST_CALLS = 200
 
 const wordsOf = (text: string): string[] => text.match(/\p{L}+/gu) ?? []
 
-/** The texts of one predicate. */
+/** Classifies the strings that one predicate returns as names or error messages. */
 export class Texts<T> {
-  /** Whether each text has a word that the predicate has not read in its data. */
+  /** For each returned string, whether it has a word that the predicate did not read from its input. */
   private readonly own = new Map<string, boolean>()
   private readonly lists = new Map<string, boolean>()
-  /** The answers that it has given to altered data. */
+  /** The predicate's return values for altered input. */
   private others: Set<unknown> | undefined
 
   constructor(private readonly predicate: (given: T) => unknown) {}
 
-  /** Returns whether the predicate has a word of its own in a text. A text that only repeats its data is a name. */
+  /** Returns whether a string has a word that the predicate did not read from its input. Any other string is a name. */
   isOwn(text: string, given: T): boolean {
     const words = wordsOf(text)
     const key = words.join(' ')
     if (!this.own.has(key)) {
       const read = new Set<string>()
       this.ask(given, new Path('data'), new Path('node', undefined, NODE), ({ value }) => {
-        // The text may also be a key, as in `Object.keys(owners)[0]`.
+        // The returned string may also be an object key, as in `Object.keys(owners)[0]`.
         const isKey = typeof value === 'object' && value !== null && Object.hasOwn(value, text)
         for (const word of wordsOf(isKey ? text : typeof value === 'string' ? value : '')) read.add(word)
         return value
@@ -39,7 +39,7 @@ export class Texts<T> {
     return this.own.get(key)!
   }
 
-  /** Returns whether a text lists several values, as "n1, n2" and "n1: -1" do. A first and a last name are one value. */
+  /** Returns whether a string lists several values, as "n1, n2" and "n1: -1" do. A first and a last name are one value. */
   isList(text: string, given: T): boolean {
     if (!/[\s,]/.test(text)) return false
     if (!this.lists.has(text)) {
@@ -60,7 +60,7 @@ export class Texts<T> {
     return this.lists.get(text)!
   }
 
-  /** Returns the answers of the predicate if one of the values that it reads is altered. Only the first call asks it. */
+  /** Returns what the predicate returns when one of the values that it reads is altered. The result is cached. */
   otherAnswers(given: T): ReadonlySet<unknown> {
     if (this.others !== undefined) return this.others
     const data = new Path('data')
@@ -79,7 +79,7 @@ export class Texts<T> {
     return (this.others = new Set(answers))
   }
 
-  /** Returns a list with the answer, or an empty one if the predicate throws. */
+  /** Calls the predicate with proxied input. Returns `[result]`, or `[]` if it throws. */
   private ask(given: T, path: Path, nodes: Path, read: Viewer['read']): unknown[] {
     try {
       const shown = new Lens({ read }, nodes, MOST_STEPS).read({

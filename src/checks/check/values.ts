@@ -3,7 +3,7 @@ import { structureKey } from '../history/same-value.js'
 
 export { sameValue, structureKey } from '../history/same-value.js'
 
-/** Formats a recorded value for a sentence. */
+/** Formats a recorded value for a message. */
 export function showValue(value: unknown): string {
   if (isSet(value)) return `{${[...value].map(showValue).join(', ')}}`
   return typeof value === 'bigint' ? String(value) : (JSON.stringify(value, withBigints) ?? String(value))
@@ -15,8 +15,8 @@ function withBigints(_name: string, value: unknown): unknown {
 }
 
 /**
- * Returns a map key that is equal only for equal values. Primitives are their own keys. The key of an object is a text with a special
- * prefix. A text that begins with this prefix gets the prefix as well.
+ * Returns a map key that is equal only for equal values. Primitives are their own keys. The key of an object is a string with a special
+ * prefix. A string that begins with this prefix gets the prefix as well.
  */
 export function valueIdentity(value: unknown): unknown {
   const needsMark =
@@ -26,12 +26,12 @@ export function valueIdentity(value: unknown): unknown {
 
 const MARK = '\u0000'
 
-/** Returns whether a value is a list, a set or another collection. A text is none. */
+/** Returns whether a value is an array, a Set or another iterable object. Strings do not count. */
 export function isCollection(value: unknown): value is Iterable<unknown> {
   return typeof value === 'object' && value !== null && Symbol.iterator in value
 }
 
-/** The largest number of items that a message lists. */
+/** The maximum number of items that a message lists. */
 const MOST_LISTED = 5
 
 export const listed = (items: readonly string[]): string =>

@@ -1,4 +1,4 @@
-/** Returns the index of the first item that passes a test, or the length. All later items must pass it too. */
+/** Binary search: returns the index of the first item that passes a test, or the length. All later items must pass it too. */
 export function firstWhere<T>(items: readonly T[], passes: (item: T) => boolean): number {
   let low = 0
   let high = items.length

@@ -18,17 +18,17 @@ export interface Operation<I = any, O = any> {
   readonly id: number
   /** The process that invoked the operation. A process has at most one open operation. */
   readonly process: string | number
-  /** The request. For the stock models it is `{ f: 'get' | 'put' | …, key?, value? }`. */
+  /** The request. For the built-in models it is `{ f: 'get' | 'put' | …, key?, value? }`. */
   readonly input: I
   /** The time of invocation: milliseconds of virtual time, or any increasing position. */
   readonly invoked: number
   /** The outcome; absent while the operation is open. */
   readonly outcome?: Outcome
-  /** The answer. It is meaningful only with the outcome `ok`. */
+  /** The response. It is meaningful only with the outcome `ok`. */
   readonly output?: O
   /** The time of completion, on the scale of `invoked`. */
   readonly completed?: number
 }
 
-/** The process of operations whose process was not recorded. They may belong to several processes, so they have no order of their own. */
+/** The process name for operations whose process was not recorded. They may belong to several processes, so process order does not apply. */
 export const UNNAMED_PROCESS = 'unnamed'

@@ -26,7 +26,7 @@ export class HistoryRecorder {
   /** The time at which each process last completed an operation. */
   private readonly returned = new Map<string | number, number>()
   private instant = NaN
-  /** The recorded time for the current instant. */
+  /** The timestamp to record for the current time, including the nanoseconds added to break ties. */
   private moment = NaN
 
   /**

@@ -72,7 +72,7 @@ function objectKey(value: object): string {
   return key + '}'
 }
 
-/** Returns the contents of an object that has them outside its fields, such as a regular expression, a URL or an error. */
+/** Returns a key for contents that are not in enumerable fields, as in a regular expression, a URL or an error. */
 function textOf(value: object): string {
   if (isPlain(value) || ArrayBuffer.isView(value)) return ''
   if (isArrayBuffer(value)) return structureKey(new Uint8Array(value))

@@ -1,21 +1,21 @@
-/** Copies the messages and records of members. The kernel carries only plain data, and existing code also sends maps, dates and instances of its classes. */
+/** Serialises the messages and disk records of cluster members. The simulator transports only plain data, but user code also sends Maps, Dates and class instances. */
 import { types } from 'node:util'
 import { isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
 import { current } from '../node/incarnation.js'
 
-/** The key under which a packed object has the means to restore its kind. Hashes and reports ignore symbols. */
+/** The key of the function that restores a packed object's original type. Hashes and reports ignore symbols. */
 const RESTORE = Symbol('seedbed.restore')
 
 type Fields = Record<string | symbol, unknown>
 type Restore = (fields: Fields) => object
 
-/** The depth at which the kernel refuses a value, which probably has a cycle. */
+/** The nesting depth at which the simulator rejects a value as probably cyclic. */
 const DEEPEST = 64
 
-/** A built-in kind of object whose contents are no fields. */
+/** Packs and restores a built-in type whose contents are not in its fields, such as Map. */
 interface Kind {
   readonly is: (value: object) => boolean
-  /** Returns the contents as fields. */
+  /** Converts the object's contents to plain fields. */
   readonly open: (value: never) => Fields
   readonly restore: Restore
 }
@@ -48,7 +48,7 @@ const KINDS: readonly Kind[] = [
   },
 ]
 
-/** Other built-in objects would lose their contents. They stay as they are, and the kernel refuses them. */
+/** Detects built-in objects that would lose their contents when packed. They stay unchanged, and the simulator rejects them. */
 const isOpaque = (value: object): boolean =>
   ArrayBuffer.isView(value) ||
   [types.isAnyArrayBuffer, types.isPromise, types.isRegExp, types.isWeakMap, types.isWeakSet].some((is) =>
@@ -58,7 +58,7 @@ const isOpaque = (value: object): boolean =>
 /**
  * Returns a copy of a value as plain data.
  *
- * @param keepsClasses - whether instances get their classes back. The members of a file get plain objects
+ * @param keepsClasses - whether unpacking restores class instances. Members of `cluster(file)` get plain objects
  */
 function packed(value: unknown, keepsClasses: boolean, depth = 0, previous?: Fields): unknown {
   if (typeof value !== 'object' || value === null || depth > DEEPEST) return value
@@ -78,7 +78,7 @@ export function repacked(value: unknown, previous: unknown, keepsClasses: boolea
   return packed(value, keepsClasses, 0, previous as Fields)
 }
 
-/** The key under which a restore function has the original prototype, unless the object has contents other than fields. */
+/** The key under which a restore function stores the original prototype. Not set for built-in types such as Map. */
 const PROTOTYPE = Symbol('seedbed.prototype')
 
 function isUnchanged(value: unknown, copy: unknown): boolean {
@@ -132,7 +132,7 @@ function withClass(prototype: object | null, restore: Restore | undefined): Rest
   }
 }
 
-/** The method `slice` of a Buffer would share the memory. */
+/** Copies bytes. A Buffer's own `slice` would share the memory. */
 const copyOfBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
 
 function packedFields(value: Fields, keepsClasses: boolean, depth: number, previous?: Fields): Fields {

@@ -1,4 +1,4 @@
-/** A function of a store. */
+/** The name of a method of store `S`. */
 type MethodOf<S> = { [K in keyof S]: S[K] extends (...given: any[]) => unknown ? K : never }[keyof S] & string
 
 /**
@@ -8,17 +8,17 @@ type MethodOf<S> = { [K in keyof S]: S[K] extends (...given: any[]) => unknown ?
  * @public
  */
 export interface ClusterMember {
-  /** Its name, such as `n2`. */
+  /** The member's name, such as `n2`. */
   readonly id: string
   /** The other members that the same function starts. */
   readonly peers: string[]
-  /** These and the member itself, in the same order for all. Like a configuration file, both list the members at the time at which it joined. */
+  /** The peers and the member itself, in the same order on every member. Like a configuration file, `peers` and `members` are fixed when the member joins. */
   readonly members: string[]
-  /** The installed one of the cluster's `versions`. */
+  /** The version that this member runs, from the cluster's `versions`. */
   readonly version: string | undefined
-  /** Whether it has joined a running cluster, and so must not bootstrap a new one. */
+  /** Whether the member joined a running cluster, and so must not bootstrap a new one. */
   readonly joinedLate: boolean
-  /** Returns the members of its role now, as service discovery would. A change counts from its beginning. */
+  /** Returns the current members with the same role, as service discovery would. A membership change is visible as soon as it begins. */
   readonly currentMembers: () => string[]
   /**
    * Sets the function that is called when another member joins, or any member leaves. It may be async. It throws or returns false if this member cannot make
@@ -34,12 +34,12 @@ export interface ClusterMember {
    */
   readonly loadModule: <M = any>(module: (() => Promise<M>) | string) => Promise<M>
 
-  /** Sends a message to any node. It may be lost, late, duplicated or overtaken. A message to the member itself may only be late. */
+  /** Sends a message to any node. It may be lost, delayed, duplicated or reordered. A message to the member itself can only be delayed. */
   readonly send: (to: string, message: unknown) => void
-  /** Adds a listener for messages. Those that arrive before the first listener wait for it. */
+  /** Adds a message listener. Messages that arrive before the first listener is added are queued. */
   readonly onMessage: (listener: (message: any, from: string) => unknown) => void
   /**
-   * Sends a request, and resolves to the answer. It rejects with a `CallTimeoutError` after `timeout` ms (default: 1000), and with a `RemoteError` if the
+   * Sends a request, and resolves to the response. It rejects with a `CallTimeoutError` after `timeout` ms (default: 1000), and with a `RemoteError` if the
    * handler has thrown. That error has the message and the `code` of the original.
    */
   readonly call: <R = any>(
@@ -47,10 +47,10 @@ export interface ClusterMember {
     request: unknown,
     options?: { readonly timeout?: number },
   ) => Promise<R>
-  /** Sets the function that answers calls. It may be async. Calls that arrive before it wait for it. */
+  /** Sets the request handler for `call`, which may be async. Requests that arrive earlier are queued. */
   readonly onCall: (handler: (request: any, from: string) => unknown) => void
 
-  /** Values on the member's disk. With `flush: false`, a crash may undo a write until the next flush. */
+  /** A key-value store on the member's disk. With `flush: false`, a crash may undo a write until the next flush. */
   readonly store: {
     readonly get: <T = any>(key: string) => T | undefined
     readonly keys: () => string[]
@@ -66,7 +66,7 @@ export interface ClusterMember {
     store: S,
     writes: readonly MethodOf<S>[],
     options?: {
-      /** The method without which no write is durable. Default: none. */
+      /** The store's flush method. If set, writes become durable only when it is called. Default: none. */
       readonly flushedBy?: MethodOf<S>
       /** With false, overlapping calls take effect in any order, as with a connection pool. Default: true. */
       readonly ordered?: boolean

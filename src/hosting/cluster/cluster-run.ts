@@ -1,3 +1,4 @@
+import { withCode } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
 import { memberStatusIn } from '../../engine/kernel/member-state.js'
 
@@ -6,19 +7,19 @@ const KEY = 'cluster'
 export const belongsToCluster = (env: HostEnv, id: NodeId): boolean =>
   memberStatusIn(env.belongingsOf(id))?.isMember !== false
 
-/** The facts that the members of a cluster and their clients share during a run. */
+/** The state that a cluster's members and clients share during one run. */
 export class ClusterRun {
-  /** The members that have started, each with the names of its role and its last instance. */
+  /** The members that have started, each with the names of all members in its role, and its latest instance. */
   readonly members = new Map<NodeId, { readonly names: readonly NodeId[]; instance?: unknown }>()
-  /** The calls of clients that have arrived. The network may duplicate one, also across a restart. */
+  /** The client calls received so far, for deduplication. The network may duplicate a call, even across a restart. */
   readonly calls = new Set<string>()
   hasFailed = false
-  /** Whether 1.2.0 has stored the plan. Its failure replays only if clients choose members as they did then. */
+  /** Whether the run replays a plan stored by version 1.2.0. Clients must then choose members as that version did. */
   isOfOldPlan = false
   $warning: string | undefined
-  /** A mistake in a view, or in the functions of a member that has started. */
+  /** The message for a usage error in a `view` callback, or in the functions of a started member. */
   mistake: string | undefined
-  /** The things that members have lacked, such as a view or a listener, each with a sentence. It is null once one of them has had it. */
+  /** An error message for each thing that members lack, such as a view or a listener. The entry becomes null once any member provides it. */
   private readonly lacking = new Map<string, string | null>()
 
   static of(env: HostEnv): ClusterRun {
@@ -27,7 +28,7 @@ export class ClusterRun {
     return belongings.get(KEY) as ClusterRun
   }
 
-  /** Records that a member lacks something. That is a mistake unless it, or another one, has it at some time. */
+  /** Records that a member lacks something, such as a listener. That is a usage error unless some member provides it during the run. */
   lacks(what: string, sentence: string): void {
     if (this.lacking.get(what) !== null) this.lacking.set(what, sentence)
   }
@@ -36,14 +37,14 @@ export class ClusterRun {
     this.lacking.set(what, null)
   }
 
-  /** Returns the members of the roles that have a function, as far as that is known yet. */
+  /** Returns the members of all roles that are known so far to have `method`. */
   membersWith(method: string): NodeId[] {
     return [...this.members.values()].flatMap(({ names, instance }) =>
       method in Object(instance) ? names : [],
     )
   }
 
-  /** Returns the members of the outermost role that has a function, or may still get it; undefined if no role does. */
+  /** Returns the members of the outermost nested `cluster` that has `method` or is still starting; undefined if there is none. */
   frontRoleWith(method: string, servers: readonly NodeId[]): readonly NodeId[] | undefined {
     const able = this.membersWith(method)
     const roles = servers.flatMap((id) => this.members.get(id) ?? []).map(({ names }) => names)
@@ -52,7 +53,10 @@ export class ClusterRun {
     )
     const other = able.find((id) => !front!.includes(id))
     if (other !== undefined && able.includes(front![0]))
-      this.$warning ??= `memberClient calls "${method}" only on ${front!.join(', ')}, although ${other} has it too. Choose the members with the option among`
+      this.$warning ??= withCode(
+        'ambiguous-member-role',
+        `memberClient calls "${method}" only on ${front!.join(', ')}, although ${other} has it too. Choose the members with the option among`,
+      )
     return front
   }
 
@@ -60,7 +64,7 @@ export class ClusterRun {
     this.members.clear()
   }
 
-  /** Checks skip a member without a view, so a broken view must not pass. Neither must messages that reach no code. */
+  /** Returns why the run is undecided, if it is. Checks skip members without a view, so a broken view must not pass, nor must unhandled messages. */
   doubt(): string | undefined {
     if (this.mistake !== undefined || this.hasFailed) return this.mistake
     return [...this.lacking.values()].find((sentence) => sentence !== null)

@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import type { Servers } from '../../runs/scenario/index.js'
 import { assertFunction } from '../../checks/check/answers.js'
@@ -19,12 +19,12 @@ import { logImports } from '../node/member-modules/import-log.js'
 import { onMachine } from '../../tools/system/paths.js'
 
 interface Peer {
-  /** Its host name, such as `n1`. */
+  /** The member's host name, such as `n1`. */
   readonly name: string
-  /** Its IP address. */
+  /** The member's IP address. */
   readonly host: string
   readonly port: number
-  /** Such as `10.0.0.1:7000`. */
+  /** The IP address and port, such as `10.0.0.1:7000`. */
   readonly address: string
 }
 
@@ -49,20 +49,20 @@ export interface ClusterOptions<V extends object = object> extends Omit<
    * return undefined. Default: the instance. Checks can read the exports of a whole program without a view, but the search and the reports cannot.
    */
   readonly view?: (exports: any) => V | undefined
-  /** The number of members that must be enough for recovery. The others may stay cut off after the faults. Default: all. */
+  /** The number of members with which the cluster must recover. The others may stay partitioned after the faults. Default: all. */
   readonly quorum?: number
-  /** Further servers, as for `programs`: `{ cache: redis(), bank: Bank }`. If a function starts the members, it may be another `cluster`, for another role. Default: none. */
+  /** Additional servers, as for `programs`: `{ cache: redis(), bank: Bank }`. If a function starts the members, it may be another `cluster`, for another role. Default: none. */
   readonly beside?: Readonly<Record<string, ProgramFile>>
   readonly args?: PerMember<ProgramOptions['args']>
-  /** Variables in addition to `NAME`, `HOST`, `PORT`, `ADDRESS`, `PEERS` and `PEER_NAMES`. */
+  /** Environment variables in addition to `NAME`, `HOST`, `PORT`, `ADDRESS`, `PEERS` and `PEER_NAMES`. */
   readonly env?: PerMember<ProgramOptions['env']>
   readonly files?: PerMember<ProgramOptions['files']>
 }
 
-/** The options that only the loader of a file can follow. */
+/** The options that apply only when members are loaded from a file. */
 const OF_LOADER = ['cwd', 'preload', 'envFile', 'valuesFrom'] as const
 
-/** The options of members that a function starts. `I` is its result. */
+/** The options of a cluster with a start function. `I` is the instance that the function returns. */
 interface StartOptions<I, V, Name, B> extends Omit<ClusterOptions, 'view' | 'names' | 'beside'> {
   readonly names?: readonly Name[]
   readonly view?: (instance: I) => V | undefined
@@ -81,7 +81,7 @@ type NodesBeside<B> = B extends { readonly count: number; readonly process: Proc
     : unknown
   : { [K in keyof B]: B[K] extends ProcessFactory ? ProcessOf<B[K]> : any }
 
-/** The servers with these processes. `~members` exists only for the compiler. */
+/** `Servers` whose processes have the types in `N`. `~members` exists only at compile time. */
 type ServersWith<N> = Servers<ProcessFactory & Makes<{ '~nodes': N }>> & { readonly '~members'?: N }
 
 type Started<I, V, Name extends string, B> = ServersWith<
@@ -106,8 +106,8 @@ const OF_FUNCTIONS = Object.fromEntries(
 )
 
 /**
- * Runs your own classes as the servers n1, n2, … The function runs at each start of each member, and returns its instance. In it, and in all that it
- * starts, timers, clocks, random numbers, files and sockets are those of the member. A crash drops the instance.
+ * Runs your own classes as the servers n1, n2, … `start` runs whenever a member starts or restarts, and returns its instance. All code that it
+ * starts uses the member's simulated timers, clocks, random numbers, files and sockets. A crash drops the instance.
  *
  * With `loadModule`, each start gets its own copy of a module. All members share the static imports of the test, and a campaign fails if a variable of such a
  * module carries data between them.
@@ -139,7 +139,7 @@ export function cluster<
   options?: Omit<StartOptions<Awaited<I>, V, Name, B>, (typeof OF_LOADER)[number]>,
 ): Started<Awaited<I>, V, Name, B>
 /**
- * Does the same, but each start of each member loads its own copy of a file and of all that it imports. `start` gets the exports of that copy.
+ * Runs your own classes as servers, like `cluster(start)`. Each start of a member loads a fresh copy of `file` and its imports, and passes the exports to `start`.
  *
  * @param file - relative to the calling file
  * @throws InputError when the file does not exist, or an option is unknown or invalid
@@ -223,7 +223,7 @@ export function cluster(
   }
 }
 
-/** Adds a role to the mark of the cluster in `beside`. */
+/** Returns a cluster's metadata: that of the nested cluster in `beside`, if any, plus this role. */
 function markWith({ view, start, ...role }: Role, inner: Partial<ClusterMark> = {}): ClusterMark {
   const { members = [], roles = [], views = [], starts = [] } = inner
   return {
@@ -252,9 +252,10 @@ function checkLifecycle({ names, initial, versions, start }: Role, quorum: numbe
   if (versions === undefined) return
   const isList = Array.isArray(versions) && versions.every((name) => typeof name === 'string')
   if (!isList || versions.length < 2 || new Set(versions).size < versions.length)
-    throw new InputError(
+    throw invalidValue(
       'cluster.versions',
-      `found ${shown(versions)}; expected two or more different names, such as ["old", "new"]`,
+      'an array of two or more different names, such as ["old", "new"]',
+      versions,
     )
 }
 
@@ -280,10 +281,10 @@ function namesIn({ count, names }: Pick<ClusterOptions, 'count' | 'names'>): rea
   if (count !== undefined) throw new InputError('cluster.count', 'cannot be used with names')
   const isList = Array.isArray(names) && names.every((name) => typeof name === 'string')
   if (isList && names.length >= 1 && names.length <= 100 && new Set(names).size === names.length) return names
-  throw new InputError('cluster.names', `found ${shown(names)}; expected from 1 to 100 different names`)
+  throw invalidValue('cluster.names', 'an array of 1 to 100 different strings', names)
 }
 
-/** Divides the option `beside`. The servers of another cluster come first, so that they keep their addresses. */
+/** Splits the `beside` option into a nested cluster and other servers. The nested cluster comes first, so that it keeps its addresses. */
 function partsOf(beside: Beside = {}): { inner: Files; mark?: ClusterMark; others: Files } {
   const { process } = beside as Partial<Servers>
   const mark = typeof process === 'function' ? clusterOf(process) : undefined
@@ -311,10 +312,7 @@ const variablesOf = (
 
 function checkWhole(name: string, value: number, most: number): void {
   if (!Number.isInteger(value) || value < 1 || value > most)
-    throw new InputError(
-      `cluster.${name}`,
-      `found ${shown(value)}; expected a whole number from 1 to ${most}`,
-    )
+    throw invalidValue(`cluster.${name}`, `an integer from 1 to ${most}`, value)
 }
 
 function checkOthers(
@@ -330,7 +328,7 @@ function checkOthers(
 ): void {
   checkForward('cluster', { forward }, [...members, ...others])
   if (view !== undefined && typeof view !== 'function')
-    throw new InputError('cluster.view', `found ${shown(view)}; expected a function of a member's exports`)
+    throw invalidValue('cluster.view', "a function that returns a member's state", view)
   if (start !== undefined)
     assertFunction('cluster.start', start, '(member, { Server }) => new Server(member)')
   const taken = others.find((name) => (names === undefined ? /^n\d+$/.test(name) : members.includes(name)))

@@ -10,7 +10,7 @@ export interface MemberCall {
   readonly needsLeader: boolean
 }
 
-/** The result of the function, its error, or the reason why it was not called. */
+/** The return value or error of a member's method, or the reason why it was not called. */
 export type Outcome =
   | { readonly result: unknown }
   | { readonly error: { readonly name: string; readonly message: string; readonly code?: string | number } }

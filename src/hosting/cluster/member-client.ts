@@ -1,5 +1,11 @@
 import { WITHOUT_STATE } from '../../checks/check/invariant.js'
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import {
+  InputError,
+  invalidValue,
+  refuseUnknownFields,
+  shown,
+  unknownWord,
+} from '../../engine/input/index.js'
 import type { ClientEnv, ClientProcess, HostEnv, NodeId, ProcessFactory } from '../../engine/kernel/index.js'
 import type { Makes } from '../../runs/scenario/types.js'
 import { belongsToCluster, ClusterRun } from './cluster-run.js'
@@ -13,13 +19,13 @@ export interface MemberClientOptions {
   readonly among?: readonly string[]
   /** With `leader`, a member whose view has another role is not called. With `any`, each request begins at a random member. Default: `leader`. */
   readonly at?: 'leader' | 'any'
-  /** Returns whether an error of the function means that the request has certainly had no effect. Default: no error does. */
+  /** Returns whether an error from the member means that the request certainly had no effect. Default: always false. */
   readonly isRejected?: (error: {
     readonly name: string
     readonly message: string
     readonly code?: string | number
   }) => boolean
-  /** The time for which the client looks for a member, and for which it waits for each answer, ms. Default: 1000. */
+  /** The timeout for finding a member that accepts the request, and for each response, ms. Default: 1000. */
   readonly timeout?: number
 }
 
@@ -33,7 +39,7 @@ const known: Record<keyof MemberClientOptions, true> = {
 
 /**
  * Returns the process for `callers` that passes each request to a function of the members of a `cluster`. After a rejection it tries the next member.
- * An operation is `ok` with the function's result, `fail` if it was only rejected, and `info` after any other error or without an answer.
+ * An operation is `ok` with the function's result, `fail` if it was only rejected, and `info` after any other error or without a response.
  *
  * @throws InputError for an unknown or invalid option
  *
@@ -48,27 +54,26 @@ const known: Record<keyof MemberClientOptions, true> = {
 export function memberClient(
   options?: MemberClientOptions & { readonly call?: undefined },
 ): ProcessFactory & Makes<{ '~members': true }>
-/** Does the same with the option `call`. The compiler then accepts any request. @public */
+/** Returns a client that passes every request to the method named by the `call` option. The compiler then accepts any request. @public */
 export function memberClient(options?: MemberClientOptions): ProcessFactory
 export function memberClient(options: MemberClientOptions = {}): ProcessFactory {
   refuseUnknownFields('memberClient', options, known)
   const { call = '', among = [], at = 'leader', isRejected = () => false, timeout = 1000 } = options
   const check = (name: keyof MemberClientOptions, isValid: boolean, expected: string): void => {
-    if (!isValid)
-      throw new InputError(`memberClient.${name}`, `found ${shown(options[name])}; expected ${expected}`)
+    if (!isValid) throw invalidValue(`memberClient.${name}`, expected, options[name])
   }
   check('call', typeof call === 'string', 'the name of an exported function')
   check(
     'among',
     options.among === undefined || (Array.isArray(among) && among.length > 0),
-    'a list of members, such as ["gateway"]',
+    'a non-empty array of member names, such as ["gateway"]',
   )
   check('at', ['leader', 'any'].includes(at), '"leader" or "any"')
   check('isRejected', typeof isRejected === 'function', 'a function')
-  check('timeout', Number.isFinite(timeout) && timeout > 0, 'a number of ms above 0')
+  check('timeout', Number.isFinite(timeout) && timeout > 0, 'a positive number of milliseconds')
   return (env: ClientEnv & HostEnv) => {
     const client = new MemberClient(env, { call, among, at, isRejected, timeout })
-    // Reports would show the fields of the client itself.
+    // Returns only the handlers, because reports would print the client's internal fields.
     return {
       [WITHOUT_STATE]: true,
       invoke: client.invoke.bind(client),
@@ -94,12 +99,12 @@ function membersOf(env: HostEnv, method: string, among: readonly NodeId[]): read
   return present.length > 0 ? present : members
 }
 
-/** The operation that a client carries out. */
+/** The client's operation in progress. */
 interface Operation {
   readonly method: string
   readonly input: unknown
   readonly until: number
-  /** The call whose answer it waits for. */
+  /** The id of the call that awaits a response. */
   id?: number | undefined
   rejections: number
 }
@@ -164,7 +169,7 @@ class MemberClient implements ClientProcess {
   private send(): void {
     const { env, members, options } = this
     const { method, input } = this.operation!
-    // A counter would begin again when the client restarts.
+    // Call ids are random, because a counter would repeat after the client restarts.
     const id = (this.operation!.id = env.random('call').int(0, 2 ** 31))
     const call: MemberCall = { type: 'member/call', id, method, input, needsLeader: options.at === 'leader' }
     env.send(members[this.next % members.length], call)

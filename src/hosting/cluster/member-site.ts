@@ -4,10 +4,10 @@ import type { Machine } from '../machine/runtime.js'
 export interface MemberSite extends Pick<Machine, 'effects' | 'loop' | 'threads'> {
   /** Runs code of the member in the current event. */
   act(work: () => unknown): unknown
-  /** Returns a copy of a value that leaves the member. It shares the parts that equal those of a previous copy. */
+  /** Copies a value that the member sends or stores. The copy shares unchanged parts with `previous`. */
   packed(value: unknown, previous?: unknown): unknown
-  /** Whether its view is being read. */
+  /** Whether the cluster's `view` callback is running for this member. */
   readonly isViewed: boolean
-  /** Calls the environment, unless the member has crashed. A wrong argument leaves the run undecided, because the member may catch the error. */
+  /** Calls the simulated environment, unless the member has crashed. An invalid argument makes the run undecided, because the member may catch the error. */
   attempt<T>(call: string, act: () => T): T | undefined
 }

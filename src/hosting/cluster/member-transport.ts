@@ -1,31 +1,36 @@
-import { assertFunction } from '../../checks/check/answers.js'
 import type { NodeId } from '../../engine/kernel/index.js'
 import { unpacked } from './carried.js'
 import type { ClusterMember } from './cluster-member.js'
 import type { MemberSite } from './member-site.js'
-import { refuseUnknownFields } from '../../engine/input/index.js'
+import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
 
 type Handler = (message: unknown, from: NodeId) => unknown
 
-/** The time for which a call waits for its answer by default, ms. */
+/** Throws unless a member's handler is a function. The message becomes a violation, so stored failures depend on its wording. */
+export function assertHandler(name: string, handler: unknown, example: string): void {
+  if (typeof handler !== 'function')
+    throw new InputError(name, `found ${shown(handler)}; expected a function, such as ${example}`)
+}
+
+/** The default timeout of `call`, ms. */
 const TIMEOUT = 1000
 
-/** The messages and calls of one incarnation of a member. They are those of `Env`, so processes can take part, and reports show them as they are. */
+/** Implements `send` and `call` for one incarnation of a member. It uses `Env` messages, so ordinary processes can take part, and reports show the contents. */
 export class MemberTransport {
-  /** Whether the member has used it. */
+  /** Whether the member has used this transport. */
   isUsed = false
   private readonly listeners: Handler[] = []
   private handler: Handler | undefined
   /** The deliveries that wait for a listener or a handler. */
   private readonly waiting = { onMessage: [] as (() => void)[], onCall: [] as (() => void)[] }
 
-  /** @param needs - gets the sender of each message or call that has to wait. It gets undefined when the member calls that function */
+  /** @param needs - called with the sender when a message or call has no handler yet, and with undefined when the member registers one */
   constructor(
     private readonly site: MemberSite,
     private readonly needs: (name: 'onMessage' | 'onCall', from: NodeId | undefined) => void,
   ) {}
 
-  /** Returns the functions for the member's code. */
+  /** Returns the messaging functions of `ClusterMember`. */
   functions(): Pick<ClusterMember, 'send' | 'onMessage' | 'call' | 'onCall'> {
     const { site } = this
     const { env } = site.effects
@@ -68,7 +73,7 @@ export class MemberTransport {
     const { site } = this
     this.isUsed = true
     return new Promise((resolve, reject) => {
-      // The kernel settles its promise in an event that the member has not entered yet.
+      // The simulator settles the call's promise outside the member's context, so the result must enter the member's event loop.
       const inEvent = (settle: () => void): unknown => site.act(() => site.loop.input(settle))
       void site
         .attempt('call', () => site.effects.env.call(to, site.packed(request), { timeout }))
@@ -86,7 +91,7 @@ export class MemberTransport {
   }
 
   private registered(name: keyof typeof this.waiting, handler: Handler): void {
-    assertFunction(name, handler, '(message, from) => server.receive(message, from)')
+    assertHandler(name, handler, '(message, from) => server.receive(message, from)')
     this.isUsed = true
     this.needs(name, undefined)
     for (const act of this.waiting[name].splice(0)) this.site.loop.add('poll', act)

@@ -16,24 +16,23 @@ import type { ClusterMember } from './cluster-member.js'
 import { belongsToCluster, ClusterRun } from './cluster-run.js'
 import type { MemberSite } from './member-site.js'
 import { MemberStorage } from './storage/member-storage.js'
-import { MemberTransport } from './member-transport.js'
+import { assertHandler, MemberTransport } from './member-transport.js'
 import { current } from '../node/incarnation.js'
 import { readModuleRequest } from '../node/member-modules/module-request.js'
 import { StorageTiming } from '../machine/storage-timing.js'
 import { refusalIn } from '../../engine/kernel/refusal.js'
-import { assertFunction } from '../../checks/check/answers.js'
 import { failureOf, type MemberCall, type Outcome } from './member-call.js'
 
 type State = Readonly<Record<string, unknown>>
 
-/** The things that the members of one call of `cluster` have in common. */
+/** The settings shared by the members of one `cluster()` call. */
 export interface Role extends ClusterRole {
   readonly view: ((instance: any) => unknown) | undefined
-  /** Returns the instance of a member. Without it, the exports of the file are the instance. */
+  /** Creates a member's instance. If undefined, the file's exports are the instance. */
   readonly start: ((member: ClusterMember, exports: any) => unknown) | undefined
 }
 
-/** A program that is a member of a cluster. It has a view, and clients call the functions of its instance. */
+/** A hosted program that is a cluster member. Checks read its `view`, and clients call the methods of its instance. */
 export class Member extends Program implements MemberSite {
   readonly #role: Role
   readonly #run: ClusterRun
@@ -44,12 +43,12 @@ export class Member extends Program implements MemberSite {
   #hasStarted = false
   #isActing = false
   #isViewed = false
-  /** The reason why the view has given no state. Undefined if it has returned undefined in a member that has never had one. */
+  /** The reason why `view` returned no state. Undefined if `view` returned undefined for a member that has never had a state. */
   #viewProblem: string | undefined
   #onMembershipChange: ((change: MembershipChange) => unknown) | undefined
-  /** The commands of operators that have arrived before the instance existed. */
+  /** Operator commands that arrived before the member's instance existed. */
   readonly #earlyCommands: (() => void)[] = []
-  /** The messages that have arrived before its program has started. */
+  /** Messages that arrived before the member's program started. */
   readonly #early: [message: unknown, from: NodeId][] = []
 
   constructor(env: HostEnv, options: Running, role: Role) {
@@ -183,9 +182,9 @@ export class Member extends Program implements MemberSite {
     return super.act(work)
   }
 
-  /** Reads the view in each event of the program, so that it sees the simulated clock, and a trace changes nothing. */
+  /** Calls `view` within each event of the program, so that `view` sees the simulated clock, and tracing does not change the run. */
   override atRest(): void {
-    // Its code has not run in this event, as for a late answer to a call.
+    // No member code ran in this event, as when a response arrives after its timeout.
     if (!this.#isActing) return
     const { view, names, start } = this.#role
     if (view !== undefined && this.exports !== undefined) this.#look(view)
@@ -224,14 +223,14 @@ export class Member extends Program implements MemberSite {
   }
 
   protected override dieOf(error: unknown): void {
-    // As for a process, an error of the disk that nothing catches is no bug.
+    // An uncaught disk error terminates the member, but does not count as a bug. The same applies to ordinary processes.
     if (error instanceof DiskError)
       return this.effects.attempt(() => this.terminate(error.message), undefined)
     this.#run.hasFailed = true
     super.dieOf(error)
   }
 
-  /** The name of the timer that starts its code. The stored runs of whole programs depend on theirs. */
+  /** The name of the timer that starts the member. Stored failures of clusters without `start` depend on the name `launch`. */
   get #launch(): string {
     return this.#role.start === undefined ? 'launch' : 'to start'
   }
@@ -249,7 +248,7 @@ export class Member extends Program implements MemberSite {
       joinedLate: joinedWith !== undefined,
       currentMembers: () => names.filter((name) => belongsToCluster(env, name)),
       onMembershipChange: (handler) => {
-        assertFunction('onMembershipChange', handler, '({ type, id }) => server.reconfigure(type, id)')
+        assertHandler('onMembershipChange', handler, '({ type, id }) => server.reconfigure(type, id)')
         this.#onMembershipChange = handler
       },
       loadModule,
@@ -308,7 +307,7 @@ export class Member extends Program implements MemberSite {
       return refusalIn(thrown) === undefined ? failureOf(thrown) : { refused: `refused: ${reasonOf(thrown)}` }
     }
     try {
-      // Sending freezes a value, and the program may still use it. Checkers take null for no value.
+      // The result is cloned, because sending freezes it and the program may still use it. Checkers expect null for "no value".
       return { result: structuredClone(result) ?? null }
     } catch {
       this.#run.mistake ??= `${method}() of ${this.node} returned an object with functions; expected plain data`
@@ -316,14 +315,14 @@ export class Member extends Program implements MemberSite {
     }
   }
 
-  /** A view states the role on purpose. In an instance, the field may mean something else, such as `'primary'` or a number. */
+  /** Returns whether `role` identifies the leader. In a view it always does. In an instance it may mean something else, such as `'primary'` or a number. */
   #hasRole(): boolean {
     if (this.#state !== undefined) return 'role' in this.#state
     const role = this.shownState?.role
     return !this.#run.isOfOldPlan && typeof role === 'string' && /^(leader|follower|candidate)$/i.test(role)
   }
 
-  /** A member may get its functions when it has started. A function that all members lack after that would never be tested. */
+  /** Rejects a call of a missing method, which the member may still add during startup. If no member ever has it, it would go untested, so that is recorded. */
   #lacksFunction(method: string): Outcome {
     const [has, add] = this.#role.start === undefined ? ['exports', 'export'] : ['has', 'add']
     const refused = `${has} no function ${shown(method)}`
@@ -345,7 +344,7 @@ async function loadModule(module: unknown): Promise<any> {
   return incarnation.loadModule!(readModuleRequest(module, loadModule))
 }
 
-/** A function that only sets listeners and timers may return anything. */
+/** Replaces a primitive instance with `{}`. A start function that only sets listeners and timers may return anything. */
 const asObject = (instance: unknown): unknown => (Object(instance) === instance ? instance : {})
 
 const isOfSocket = (message: unknown): boolean => isSegment(message) || isUdp(message)

@@ -1,5 +1,5 @@
 import { defineFault, type FaultDefinition } from '../../engine/faults/index.js'
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
 import type { ConnectionFaults, HostEnv } from '../../engine/kernel/index.js'
 import { NO_WRITER, type OldWriter } from '../machine/failovers.js'
 
@@ -26,7 +26,7 @@ export function failover(
   options: { readonly old?: 'read-only' | 'away' } = {},
 ): FaultDefinition<{ readonly old: readonly ('read-only' | 'away')[] }> {
   if (typeof node !== 'string' || node === '')
-    throw new InputError('failover', `found ${shown(node)}; expected the name of a node, such as "db"`)
+    throw invalidValue('failover', 'called with the name of a node, such as "db"', node)
   refuseUnknownFields('failover', options, { old: true })
   const { old } = options
   if (old !== undefined && !STATES.includes(old))

@@ -4,7 +4,7 @@ import path from 'node:path'
 import type { Check, CheckResult } from '../../checks/check/index.js'
 import { smokeTest } from '../runs/smoke/expectations.js'
 import { GO_TEST } from '../../engine/faults/kinds/settings.js'
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue, shown } from '../../engine/input/index.js'
 import type { HostEnv } from '../../engine/kernel/index.js'
 import { scenario, type Scenario, type ScenarioOptions, services } from '../../runs/scenario/index.js'
 import { withNeighbours } from '../machine/addresses.js'
@@ -133,7 +133,7 @@ function patternOf(field: string, text: string): RegExp {
   try {
     return new RegExp(text || '^$')
   } catch {
-    throw new InputError(`--${field}`, `${shown(text)} is not a regular expression`)
+    throw invalidValue(`--${field}`, 'a regular expression', text)
   }
 }
 
@@ -144,5 +144,5 @@ function textsIn(field: string, json: string): string[] {
   } catch {
     // The error follows.
   }
-  throw new InputError(field, `${shown(json)} is not a list of texts in JSON`)
+  throw invalidValue(field, 'a JSON array of strings', json)
 }

@@ -7,7 +7,7 @@ import {
   sign,
   verify,
 } from 'node:crypto'
-import { InputError, isObject, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { type InputError, invalidValue, isObject, refuseUnknownFields } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
@@ -52,11 +52,11 @@ export function oidcIssuer(
   refuseUnknownFields('oidcIssuer', options, { issuer: true, audience: true, claims: true, port: true })
   const { issuer, audience = [], claims = {}, port = 80 } = options
   const refuse = (field: keyof typeof options, expected: string): InputError =>
-    new InputError(`oidcIssuer.${field}`, `found ${shown(options[field])}; expected ${expected}`)
+    invalidValue(`oidcIssuer.${field}`, expected, options[field])
   if (issuer !== undefined && (typeof issuer !== 'string' || issuer === ''))
-    throw refuse('issuer', 'a text such as "https://auth/"')
+    throw refuse('issuer', 'a string such as "https://auth/"')
   if ([audience].flat().some((one) => typeof one !== 'string'))
-    throw refuse('audience', 'a text, or a list of texts')
+    throw refuse('audience', 'a string or an array of strings')
   if (typeof claims !== 'function' && !isObject(claims))
     throw refuse('claims', 'an object, or a function that returns one')
   if (!Number.isInteger(port) || port < 1 || port > 65_535) throw refuse('port', 'an integer from 1 to 65535')

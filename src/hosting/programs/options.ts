@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parse as parseEnv } from 'dotenv'
-import { composeVariablesIn, InputError, shown } from '../../engine/input/index.js'
+import { composeVariablesIn, invalidValue } from '../../engine/input/index.js'
 import { located } from '../../tools/system/callers-folder.js'
 import { isGo } from '../go/load.js'
 import { inGo } from '../go/runtime.js'
@@ -32,15 +32,12 @@ export function checkForward(
   servers: readonly string[],
 ): void {
   if (typeof forward !== 'object' || forward === null)
-    throw new InputError(`${field}.forward`, `${shown(forward)} is not an object such as { 9092: 'kafka' }`)
+    throw invalidValue(`${field}.forward`, "an object such as { 9092: 'kafka' }", forward)
   for (const [port, name] of Object.entries(forward)) {
     if (!/^[1-9]\d*$/.test(port) || Number(port) > 65_535)
-      throw new InputError(`${field}.forward`, `${shown(port)} is not a port from 1 to 65535`)
+      throw invalidValue(`${field}.forward`, 'keyed by ports from 1 to 65535', port)
     if (!servers.includes(name))
-      throw new InputError(
-        `${field}.forward.${port}`,
-        `found ${shown(name)}; expected one of ${servers.join(', ')}`,
-      )
+      throw invalidValue(`${field}.forward.${port}`, `one of ${servers.join(', ')}`, name)
   }
 }
 
@@ -85,8 +82,7 @@ export function prepared(
   for (const [name, by] of Object.entries(replaced))
     if (/^\.{0,2}\//.test(by)) replaced[name] = located(`${field}.replace.${name}`, by, folder)
   const { cwd, preload = [] } = all
-  if (!Array.isArray(preload))
-    throw new InputError(`${field}.preload`, `found ${shown(preload)}; expected a list of files`)
+  if (!Array.isArray(preload)) throw invalidValue(`${field}.preload`, 'an array of files', preload)
   return withRuntime(field, {
     ...all,
     env,
@@ -116,6 +112,6 @@ function workingDirectory(field: string, cwd: unknown, folder: string): string {
   const isUrl = cwd instanceof URL
   const found = isUrl ? fileURLToPath(cwd) : typeof cwd === 'string' ? path.resolve(folder, cwd) : undefined
   if (found === undefined || statSync(found, { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw new InputError(field, `found ${shown(found ?? cwd)}; expected the path of a folder that exists`)
+    throw invalidValue(field, 'the path of a folder that exists', found ?? cwd)
   return realpathSync.native(found)
 }

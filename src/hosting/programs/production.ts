@@ -1,6 +1,6 @@
 import { onlyFaults, type FaultModel } from '../../engine/faults/index.js'
 import type { IncidentName } from '../../engine/faults/fault-model.js'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
 import { leakChecks } from '../runs/leaks.js'
 
 /**
@@ -44,7 +44,7 @@ export function inProductionWith(incidents: {
   refuseUnknownFields('inProductionWith', incidents, known)
   for (const [name, value] of Object.entries(incidents))
     if (value !== undefined && typeof value !== 'boolean')
-      throw new InputError(`inProductionWith.${name}`, `found ${shown(value)}; expected true or false`)
+      throw invalidValue(`inProductionWith.${name}`, 'true or false', value)
   return Object.defineProperties(
     onlyFaults(
       ...(['crash', 'exit', 'stop', 'pause', 'new-address'] as const),

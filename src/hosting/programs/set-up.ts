@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
 import type { SetUp, SetUpStep as Step } from '../../runs/scenario/set-up.js'
 import { type ProgramOptions } from '../machine/options.js'
@@ -37,15 +37,14 @@ export function stepsOf(
   folder: string,
   inherited: readonly ProgramOptions[],
 ): Step[] {
-  if (!Array.isArray(given))
-    throw new InputError(`${field}.setUp`, `found ${shown(given)}; expected a list such as ['./migrate.js']`)
+  if (!Array.isArray(given)) throw invalidValue(`${field}.setUp`, "an array such as ['./migrate.js']", given)
   return given.map((step: SetUpStep, i) => {
     const at = `${field}.setUp[${i}]`
     const isFile = typeof step !== 'object' || step === null || step instanceof URL
     const { file, within = WITHIN, ...own } = isFile ? { file: step } : step
     refuseUnknownFields(at, own, { ...optionsOfPrograms, file: true, within: true })
     if (!(typeof within === 'number' && within > 0 && within <= LONGEST))
-      throw new InputError(`${at}.within`, `found ${shown(within)}; expected ms above 0, at most ${LONGEST}`)
+      throw invalidValue(`${at}.within`, `a positive number of milliseconds, at most ${LONGEST}`, within)
     const program = prepared(at, file, folder, ...inherited, { args: [] }, own, { restartAfter: Infinity })
     const command = [String(file), ...program.args!].join(' ')
     return { field: at, command, node, within, process: hosting((env: HostEnv) => new Program(env, program)) }

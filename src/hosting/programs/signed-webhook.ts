@@ -1,5 +1,5 @@
 import { createHash, createHmac } from 'node:crypto'
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
 import type { RequestHook } from '../../runs/scenario/options.js'
 
 type Headers = Readonly<Record<string, string | undefined>>
@@ -63,14 +63,11 @@ export function signedWebhook(options: {
   refuseUnknownFields('signedWebhook', options, { path: true, scheme: true, secret: true })
   const { path, scheme, secret } = options
   if (typeof path !== 'string' || !path.startsWith('/'))
-    throw new InputError(
-      'signedWebhook.path',
-      `found ${shown(path)}; expected a path such as /webhooks/stripe`,
-    )
+    throw invalidValue('signedWebhook.path', 'a path such as /webhooks/stripe', path)
   if (!Object.hasOwn(SCHEMES, scheme))
     throw unknownWord('signedWebhook.scheme', String(scheme), Object.keys(SCHEMES), 'a scheme')
   if (typeof secret !== 'string' || secret === '')
-    throw new InputError('signedWebhook.secret', `found ${shown(secret)}; expected the secret as a text`)
+    throw invalidValue('signedWebhook.secret', 'a non-empty string', secret)
   return ({ url, headers, bytes: body = new Uint8Array() }) => {
     if (!new URL(url).pathname.endsWith(path)) return undefined
     const id = createHash('sha256')

@@ -1,4 +1,4 @@
-import { InputError, shown } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 
 const MINUTE = 60_000
 const DAY = 1440 * MINUTE
@@ -25,7 +25,7 @@ const SHARES = [0.1, 0.3, 0.5]
  */
 export function specialDates(timeZone: string, duration: number): readonly string[] {
   if (!(duration > 0 && duration < Infinity))
-    throw new InputError('specialDates.duration', `${shown(duration)} is not a number of ms above 0`)
+    throw invalidValue('specialDates.duration', 'a positive number of milliseconds', duration)
   const offset = offsetIn(timeZone)
   /** Returns the time at which clocks in this time zone show a date. */
   const local = (...date: [year: number, month: number, day: number]): number => {
@@ -69,7 +69,7 @@ function offsetIn(timeZone: string): (at: number) => number {
   try {
     format = new Intl.DateTimeFormat('en-US', { timeZone, hourCycle: 'h23', ...parts })
   } catch {
-    throw new InputError('specialDates', `${shown(timeZone)} is not a time zone, such as "Europe/Berlin"`)
+    throw invalidValue('specialDates', 'called with a time zone, such as "Europe/Berlin"', timeZone)
   }
   return (at) => {
     const shownTime = Object.fromEntries(

@@ -1,6 +1,6 @@
 import http from 'node:http'
 import type { RunView } from '../../checks/check/index.js'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue, refuseUnknownFields, shown } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
@@ -96,8 +96,7 @@ interface Route {
 
 function read(route: string): Omit<Route, 'answer'> {
   const [, method, path] = /^([A-Z]+) (\/\S*)$/.exec(route) ?? []
-  if (method === undefined)
-    throw new InputError('stub', `${shown(route)} is not a route, such as "GET /users/:id"`)
+  if (method === undefined) throw invalidValue('stub', 'called with routes such as "GET /users/:id"', route)
   const parts = path.split('/').map((part) => {
     const name = /^:(\w+)$/.exec(part)?.[1]
     return name === undefined ? part.replace(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`) : `(?<${name}>[^/]+)`

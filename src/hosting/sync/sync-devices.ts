@@ -1,6 +1,6 @@
 import type { Check } from '../../checks/check/index.js'
 import { combine, type Nemesis, nemesis } from '../../engine/faults/index.js'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import type { Clients } from '../../runs/scenario/index.js'
 import { callersFolder } from '../../tools/system/callers-folder.js'
@@ -80,13 +80,13 @@ export function syncDevices(
     idleRate,
     ...ofModule
   } = options
-  expect('count', count, Number.isInteger(count) && count >= 2, 'a whole number from 2 on')
-  expect('changes', changes, Number.isInteger(changes) && changes >= 1, 'a whole number from 1 on')
-  expect('restarts', restarts, Array.isArray(restarts), 'a list of nodes, such as ["client", "relay"]')
+  expect('count', count, Number.isInteger(count) && count >= 2, 'an integer of at least 2')
+  expect('changes', changes, Number.isInteger(changes) && changes >= 1, 'a positive integer')
+  expect('restarts', restarts, Array.isArray(restarts), 'an array of node names, such as ["client", "relay"]')
   for (const [name, ms] of Object.entries({ duration, within }))
-    expect(name, ms, Number.isInteger(ms) && ms >= 1000, 'a whole number of ms from 1000 on')
+    expect(name, ms, Number.isInteger(ms) && ms >= 1000, 'an integer of at least 1000 milliseconds')
   const isRate = idleRate === undefined || (Number.isFinite(idleRate) && idleRate >= 0)
-  expect('idleRate', idleRate, isRate, 'a number of messages in a second, from 0 on')
+  expect('idleRate', idleRate, isRate, 'a non-negative number of messages per second')
   return {
     clients: { count, process: processOf(device, ofModule), workload: changesOf(changes) },
     faults: combine([
@@ -107,10 +107,10 @@ function processOf(device: unknown, options: ProgramOptions): ProcessFactory {
     return programDevice(prepared('syncDevices', device, callersFolder(), options))
   expect('device', device, typeof device === 'function', 'the path of a module, or a process')
   for (const [name, value] of Object.entries(options))
-    expect(name, value, value === undefined, 'no value, because the device is a process and not a module')
+    expect(name, value, value === undefined, 'omitted when the device is a process and not a module')
   return processDevice(device as ProcessFactory)
 }
 
 function expect(option: string, value: unknown, isValid: boolean, expected: string): void {
-  if (!isValid) throw new InputError(`syncDevices.${option}`, `found ${shown(value)}; expected ${expected}`)
+  if (!isValid) throw invalidValue(`syncDevices.${option}`, expected, value)
 }

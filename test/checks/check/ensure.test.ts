@@ -89,7 +89,7 @@ describe('ensure', () => {
     [
       'returns nothing',
       ({ east }: Shops) => void east.stock,
-      'returned nothing; expected true if all is well',
+      'returned nothing; expected true if the condition holds',
     ],
     ['is async', ({ west }: Shops) => Promise.resolve(west.stock > 0), 'returned a promise'],
     // oxlint-disable-next-line typescript/require-await
@@ -100,7 +100,7 @@ describe('ensure', () => {
     ],
     ['returns a number', ({ east }: Shops) => east.stock, 'returned 2;'],
     ['returns a list', () => [], 'returned [];'],
-    ['returns a function', () => () => true, 'expected true if all is well'],
+    ['returns a function', () => () => true, 'expected true if the condition holds'],
     [
       'misspells a server',
       ({ eest }: { eest: Shop }) => eest.stock > 0,

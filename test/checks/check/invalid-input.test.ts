@@ -51,7 +51,7 @@ describe.each(checkers)('%s', (name, check, f, timed) => {
       ? [{ invoked: '0' }, { invoked: NaN }, { completed: undefined }, { completed: -1 }]
       : [])
       expect(() => check([{ ...valid, ...wrong }])).toThrow(
-        /^operation 0.* (is not a number|before it was invoked)/,
+        /^operation 0.* (must be a number|before it was invoked)/,
       )
     check([{ ...valid, invoked: new Date(0), completed: new Date(1) }])
   })
@@ -69,10 +69,10 @@ describe.each(checkers)('%s', (name, check, f, timed) => {
 
 it.each<[(options: any) => unknown, unknown, string]>([
   [checks.bank, { totl: 1 }, 'did you mean "total"?'],
-  [checks.bank, { total: NaN }, 'bank.total: NaN is not a finite number'],
-  [(options) => checks.checkBank([], options), { overdraft: 'no' }, 'is not true or false'],
+  [checks.bank, { total: NaN }, 'bank.total must be a finite number, but got NaN'],
+  [(options) => checks.checkBank([], options), { overdraft: 'no' }, 'must be true or false'],
   [checks.setFull, { linearisable: true }, 'did you mean "linearizable"?'],
-  [checks.counterBounds, { initial: '0' }, 'is not a finite number'],
+  [checks.counterBounds, { initial: '0' }, 'must be a finite number'],
   ...[
     checks.totalQueue,
     checks.uniqueIds,
@@ -87,11 +87,11 @@ it.each<[(options: any) => unknown, unknown, string]>([
   ]),
   [kv, { inital: '' }, 'did you mean "initial"?'],
   [checks.register, 0, 'is not an object of options'],
-  [(options) => checks.modelByName('counter', options), { initial: '5' }, 'is not a finite number'],
+  [(options) => checks.modelByName('counter', options), { initial: '5' }, 'must be a finite number'],
   [(options) => checks.checkCausalConsistency([], kv(), options), { convergence: true }, '"convergent"?'],
   [(options) => checks.checkSessionGuarantees([], kv(), options), { only: [] }, 'at least one of'],
-  [(options) => checks.checkConvergence([], kv(), options), { after: NaN }, 'is not a time'],
-  [(options) => readHistory('', options), { independent: 'yes' }, 'is not one of true, false, "auto"'],
+  [(options) => checks.checkConvergence([], kv(), options), { after: NaN }, 'after must be a finite number'],
+  [(options) => readHistory('', options), { independent: 'yes' }, 'must be one of true, false, "auto"'],
   [(options) => readHistory('[]', options), {}, 'found no operation of any client'],
 ])('refuses options (%#)', (create, options, message) => {
   expect(() => create(options)).toThrow(message)

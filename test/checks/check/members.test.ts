@@ -191,7 +191,7 @@ describe('oneLeader', () => {
       ),
     ).rejects.toThrow('"n9" is not a node')
     expect(() => oneLeader(() => true, { within: 0 })).toThrow(
-      'oneLeader.within: 0 is not a number of ms above 0',
+      'oneLeader.within must be a positive number of milliseconds, but got 0',
     )
   })
 })

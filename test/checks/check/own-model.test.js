@@ -29,7 +29,7 @@ describe('a model is refused', () => {
     ['whether the answer is right', { step: (s, i, o) => i.f === 'write' || o === s }],
     ['a list with null', { steps: (...given) => [registerWith(null)(...given)] }],
   ])('if its step returns %s', (_, model) => {
-    const message = /^the model own accepts an impossible answer: .* See own-model.test.js:\d+$/
+    const message = /^the model own accepts an impossible output: .* See own-model.test.js:\d+$/
     expect(() => verdictOf(stale, model)).toThrow(message)
   })
 
@@ -43,7 +43,7 @@ describe('a model is refused', () => {
   ])('but gets only a warning if it may be right, and returns %s', (_, step) => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
     verdictOf(stale, { step })
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('the model own accepts an impossible answer')]])
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('the model own accepts an impossible output')]])
     warn.mockRestore()
   })
 
@@ -110,8 +110,8 @@ describe('a model is refused', () => {
     ['partition', { partition: () => ['x'] }, 'partition of the model own returned ["x"]'],
     ['identity', { identity: (state) => ({ state }) }, 'identity of the model own returned {'],
     ['pure', { pure: () => true }, 'which the model calls pure'],
-    ['steps', { steps: () => 'ab' }, 'expected a list of the next states'],
-    ['step', { step: undefined }, 'model.step: found nothing'],
+    ['steps', { steps: () => 'ab' }, 'expected an array of the next states'],
+    ['step', { step: undefined }, 'model.step is required'],
   ])('for a wrong %s', (_, part, message) => {
     expect(() => verdictOf(stale, { step: registerWith(undefined), ...part })).toThrow(message)
   })
@@ -122,12 +122,12 @@ describe('a model is refused', () => {
       init: () => 0,
       steps: (...given) => [registerWith(false)(...given)],
     })
-    expect(() => checkLinearizability(stale, model)).toThrow('accepts an impossible answer')
+    expect(() => checkLinearizability(stale, model)).toThrow('accepts an impossible output')
   })
 
   it('for sequential consistency too', () => {
     const model = { name: 'own', init: () => 0, step: registerWith(null) }
-    expect(() => checkSequentialConsistency(stale, model)).toThrow('accepts an impossible answer')
+    expect(() => checkSequentialConsistency(stale, model)).toThrow('accepts an impossible output')
   })
 })
 

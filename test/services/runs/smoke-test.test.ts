@@ -310,7 +310,7 @@ describe('the smoke test', () => {
 
   it('rejects invalid options', () => {
     expect(() => smokeTest({ statuses: [200] })).toThrow(
-      'smokeTest.statuses: [200] is not a list of statuses from 400 to 599',
+      'smokeTest.statuses must be an array of HTTP statuses from 400 to 599, but got [200]',
     )
     expect(() => smokeTest({ optional: 'audit' as never })).toThrow('smokeTest.optional')
   })

@@ -1,6 +1,6 @@
 /**
- * Lists the ways to alter the values of a path. They keep its type, and a field that is always undefined stays so. Otherwise a check with a
- * misspelt name would seem to work.
+ * Lists the mutations of the data that a check reads, to test whether the check can fail. A mutation keeps the value's type, and a field
+ * that is always undefined stays undefined. Otherwise a check that reads a misspelt field would seem to work.
  */
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 import { Copy } from './lens.js'
@@ -8,24 +8,24 @@ import { ITEMS, NODE, type Path } from './path.js'
 
 export interface Alteration {
   readonly path: Path
-  /** Whether it only raises a flag, as `false` → `true`, 0 → 1 and a first item do. */
+  /** Whether the mutation only switches something on: `false` → `true`, 0 → 1, or a first item in a collection. */
   readonly isFlag: boolean
   readonly alter: (value: unknown, holder: object, key: unknown) => unknown
 }
 
-/** Further values that are worth a try. */
+/** Additional replacement values and options for mutating a check's input. */
 export interface Hints {
-  /** Texts and numbers that the check has read at any path. */
+  /** Strings and numbers that the check has read at any path. */
   readonly read: readonly unknown[]
-  /** Texts that the system could produce, such as the name of a state that only a bug reaches. */
+  /** Strings that the system under test could produce, such as the name of a state that only a bug reaches. */
   readonly texts: readonly string[]
   /** Limits with which the check may compare its values. */
   readonly limits: readonly number[]
-  /** Whether to make up items for a collection that has had none. Until a run has ended, it may still get real ones. */
+  /** Whether to invent items for a collection that was always empty. Until the run ends, it may still get real items. */
   readonly makesUpItems: boolean
   /** Whether to try values of another type. */
   readonly triesTypes: boolean
-  /** Returns whether the system could give a value to a field that no object has had. */
+  /** Returns whether the system under test could set a field that no object has had so far. */
   maySet(path: Path): boolean
 }
 
@@ -42,7 +42,7 @@ const FAR = 1_000_000
 const MOST_ITEMS = 5_000
 const UNKNOWN = '?'
 
-/** The fields of a node that a scenario decides, and no process. */
+/** The node fields that the scenario sets, and that no process can change. */
 const FIXED = new Set(['id', 'role', 'twinOf', 'isBeside', 'isAbsent', 'has()'])
 
 type Alter = Alteration['alter']
@@ -55,7 +55,7 @@ export function alterationsOf(path: Path, hints: Hints): Alteration[] {
   }
   const known = [...path.values].filter((value) => value !== undefined && value !== null)
   const has = (type: string): boolean => known.some((value) => typeof value === type)
-  /** Returns functions that replace each value of a type with one of these. */
+  /** Returns one mutation for each of `values` with the given type. It replaces any value of that type. */
   const instead = (type: string, values: readonly unknown[]): Alter[] =>
     [...new Set(values)].flatMap((other) => (typeof other === type ? ofType(type, () => other) : []))
 
@@ -107,14 +107,14 @@ const ofType =
   (value) =>
     typeof value === type ? alter(value as never) : value
 
-/** Answers a key that a dictionary lacks with the item of another key of the same type. */
+/** Turns a failed dictionary lookup into a hit, by returning the item of another key of the same type. */
 function itemOfOtherKey(value: unknown, holder: object, key: unknown): unknown {
   if (value !== undefined) return value
   const items = itemsOf(holder)
   return items.length === 0 ? UNKNOWN : items.find(([other]) => typeof other === typeof key)?.[1]
 }
 
-/** The key and the value of an item. Lists and Sets ignore the key. */
+/** The key and the value of a collection item. Arrays and Sets ignore the key. */
 type Item = readonly [key: unknown, value: unknown]
 
 function itemsOf(collection: object): Item[] {
@@ -130,7 +130,7 @@ const ofItems =
     const items = alter(itemsOf(value))
     if (Array.isArray(value)) return items.map(([, item]) => item)
     if (isMap(value)) return new Map(items)
-    // A Set keeps only one of two equal texts or numbers.
+    // Added items must differ, because a Set drops duplicate strings and numbers.
     if (isSet(value)) return new Set(items.map(([, item], i) => (i < value.size ? item : otherThan(item, i))))
     return Object.fromEntries(items as [string, unknown][])
   }
@@ -156,7 +156,7 @@ function waysToChangeItems(path: Path, hints: Hints): ((items: Item[]) => Item[]
   ]
 }
 
-/** Returns the items, followed by copies of them. An empty collection gets items that differ from each other. */
+/** Pads `items` to `size` with copies. An empty collection gets distinct items. */
 function grown(items: readonly Item[], size: number, path: Path, { read }: Hints): Item[] {
   const { sample, values } = path.fields.get(ITEMS) ?? {}
   const first = sample ?? [...(values ?? [])].find((value) => value !== undefined) ?? read.at(0) ?? UNKNOWN
@@ -168,7 +168,7 @@ function grown(items: readonly Item[], size: number, path: Path, { read }: Hints
   })
 }
 
-/** Returns a value of the same type that is another one for each `i`. */
+/** Returns a value of the same type that differs for each `i`. */
 function otherThan(value: unknown, i: number): unknown {
   if (typeof value === 'object' && value !== null) return value instanceof Copy ? value : new Copy(value)
   if (typeof value === 'number') return value + FAR + i

@@ -1,4 +1,4 @@
-/** Shows data to a function of the user through proxies. They report each read, may alter its value, and let no write through. */
+/** Wraps the input of a user function in proxies, which report each read, may alter the value read, and discard writes. */
 import { isMap, isNativePromise, isSet } from '../../../engine/input/any-realm.js'
 import { ITEMS, type Path } from './path.js'
 
@@ -8,26 +8,26 @@ export interface Read {
   readonly holder: object
   readonly key: unknown
   readonly value: unknown
-  /** The node from which the function has got there. */
+  /** The node through which the user function reached the value. */
   readonly node: string | undefined
 }
 
-/** A use of data that is not an ordinary read. `opaque` means that the function has got data which no proxy can alter. */
+/** A data access other than an ordinary read. `opaque` means that the user function received data that no proxy can alter. */
 export type Use = 'missing' | 'disk' | 'method' | 'call' | 'write' | 'keys' | 'promise' | 'opaque'
 
 export interface Viewer {
-  /** Returns the value that the function gets. */
+  /** Returns the value that the user function receives for this read. */
   read(read: Read): unknown
   /** @param trap - the function that the user's code has just called, for a stack trace */
   used?(use: Use, path: Path, holder: object, key: string, trap: object): void
 }
 
-/** Stands for a copy of an object: it has the same contents, and another identity. */
+/** Represents a copy of an object, with the same contents but a different identity. */
 export class Copy {
   constructor(readonly of: object) {}
 }
 
-/** Methods of lists that take a promise for true, or ignore it. */
+/** Array methods that treat an async callback's promise as true, or ignore it. */
 const ASKING = new Set(['every', 'some', 'filter', 'find', 'findIndex', 'forEach'])
 const WRITING = new Set(['set', 'add', 'delete', 'clear'])
 
@@ -42,8 +42,8 @@ export class Lens {
   private readonly targets = new WeakMap<object, object>()
 
   /**
-   * @param nodes - the path of all nodes, however the function reaches them
-   * @param mostSteps - the number of reads after which the next one throws. Altered data may send a function round in circles
+   * @param nodes - the path that all nodes share, however the user function reaches them
+   * @param mostSteps - the maximum number of reads; the next one throws. Altered data may cause an infinite loop
    */
   constructor(
     readonly viewer: Viewer,
@@ -51,7 +51,7 @@ export class Lens {
     private readonly mostSteps: number,
   ) {}
 
-  /** Returns a proxy for an object, and any other value itself. */
+  /** Wraps an object in a proxy. Returns other values unchanged. */
   show<T>(value: T, path: Path, node?: string): T {
     if (typeof value !== 'object' || value === null || this.targets.has(value)) return value
     let proxy = this.proxies.get(value)
@@ -64,20 +64,20 @@ export class Lens {
     const traps = isNode(target)
       ? new Traps(this, target, this.nodes, target.id)
       : new Traps(this, target, path, node)
-    // A proxy must return the very fields of a frozen target, so it gets an empty one.
+    // A proxy may not alter the fields of a frozen target, so the target is an empty placeholder.
     proxy = new Proxy(Array.isArray(target) ? [] : {}, traps)
     this.proxies.set(value, proxy)
     this.targets.set(proxy, target)
     return proxy as T
   }
 
-  /** Reports a read, and returns what the function gets for it. */
+  /** Reports a read, and returns the value to pass to the user function. */
   read(read: Read): unknown {
     if (++this.steps > this.mostSteps) throw new RangeError('the check has read too much')
     return this.show(this.viewer.read(read), read.path, read.node)
   }
 
-  /** Returns the object for which a proxy stands, and any other value itself. */
+  /** Unwraps a proxy. Returns other values unchanged. */
   behind(value: unknown): unknown {
     return this.targets.get(value as object) ?? value
   }
@@ -163,7 +163,7 @@ class Traps implements ProxyHandler<object> {
         if (name === 'get') return this.read(path.field(ITEMS), plain[0], method.apply(target, plain))
         if (name !== 'has') return method.apply(this.contents(), given)
       }
-      // A callback gets the data directly from the method. With an altered number, a method of the user might not terminate.
+      // A callback receives unproxied data from the method. With an altered number, a user-defined method might not terminate.
       if (
         given.some(
           (one) => typeof one === 'function' || (typeof one === 'number' && !this.isCollection && !path.what),
@@ -189,7 +189,7 @@ class Traps implements ProxyHandler<object> {
     )
   }
 
-  /** Returns a method of a list that reports a callback which returns a promise. */
+  /** Wraps an array method, to report callbacks that return a promise. */
   private asking(method: Method, list: unknown, name: string): Method {
     const call = (ask: unknown, receiver: unknown): unknown =>
       method.call(list, (...given: unknown[]) => {
@@ -203,7 +203,7 @@ class Traps implements ProxyHandler<object> {
   }
 
   private read(path: Path, key: unknown, value: unknown): unknown {
-    // A proxy of this lens has been read before, as the nodes and notes of a moment have.
+    // A value that is already a proxy was reported earlier. Examples are the nodes and notes of a `Moment`.
     if (this.lens.behind(value) !== value) return value
     return this.lens.read({ path, holder: this.target, key, value, node: this.node })
   }

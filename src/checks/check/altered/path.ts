@@ -1,33 +1,33 @@
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 
-/** The largest number of values and of named fields that a path keeps. Further fields count as items. */
+/** The maximum numbers of values and named fields that a path stores. Additional fields count as collection items. */
 const MOST_VALUES = 12
 const MOST_FIELDS = 24
 
 export const ITEMS = '[]'
 
-/** Returns the number of items of a list, a Set or a Map; undefined for other values. */
+/** Returns the size of an array, a Set or a Map; undefined for other values. */
 export function sizeOf(value: unknown): number | undefined {
   if (Array.isArray(value)) return value.length
   return isMap(value) || isSet(value) ? value.size : undefined
 }
 
-/** A place in the data that a check reads, such as `log[].term`, with the values that it has had at all nodes. */
+/** A property path in the data that a check reads, such as `log[].term`, with the values seen there on all nodes. */
 export class Path {
   readonly fields = new Map<string, Path>()
-  /** The values that are no objects. */
+  /** The primitive values seen at this path. */
   readonly values = new Set<unknown>()
-  /** An object that it has had. */
+  /** One object seen at this path. */
   sample: object | undefined
-  /** The largest number of items; undefined unless it is a collection, or an object whose keys were listed. */
+  /** The largest size seen at this path; undefined unless the value is a collection, or an object whose keys were enumerated. */
   longest: number | undefined
-  /** Whether an object has had this field. */
+  /** Whether any object has had this field. */
   exists = false
   private readonly types = new Set<string>()
 
   /**
-   * @param key - the last part of its text
-   * @param what - is given for seedbed's own objects, such as `a message`
+   * @param key - the last segment of the path
+   * @param what - a description, only for seedbed's own objects, such as `a message`
    */
   constructor(
     readonly key: string,
@@ -35,7 +35,7 @@ export class Path {
     readonly what?: string,
   ) {}
 
-  /** Such as `log[].term`. Fields of a process have no prefix. */
+  /** The path as a string, such as `log[].term`. Process fields have no prefix. */
   get text(): string {
     const { parent, key } = this
     if (parent === undefined || parent.what === NODE || parent.isProcess) return key
@@ -46,7 +46,7 @@ export class Path {
     return this.key === 'process' && this.parent?.what === NODE
   }
 
-  /** Whether it is a part of a process or of a disk. */
+  /** Whether the path leads into a process's state or a disk's contents. */
   get isState(): boolean {
     const { parent, key } = this
     return parent !== undefined && (parent.isProcess || parent.isState || key.startsWith('readDisk('))
@@ -83,7 +83,7 @@ export class Path {
 
 export const NODE = 'a node'
 
-/** The items of the lists that a moment and the end of a run have. */
+/** Describes the items of the arrays in `Moment` and `RunEnd`, by field name. */
 const OF_LISTS = new Map([
   ['notes', 'a note'],
   ['history', 'an operation'],

@@ -27,12 +27,12 @@ export interface BankOptions {
 
 const BANK_OPTIONS: Readonly<Record<keyof BankOptions, OptionRule>> = {
   total: NUMBER,
-  accounts: ['a list of at least one account', (value) => Array.isArray(value) && value.length > 0],
+  accounts: ['a non-empty array of accounts', (value) => Array.isArray(value) && value.length > 0],
   overdraft: BOOLEAN,
 }
 
 /**
- * Judges transfers between accounts: every read (`{ f: 'read' }`, answered `{ account: balance, … }`) must show all accounts with the same
+ * Checks transfers between accounts: every read (`{ f: 'read' }`, which returns `{ account: balance, … }`) must show all accounts with the same
  * sum. A different sum means that money was created or lost, because transactions saw each other's partial results.
  *
  * @example
@@ -103,7 +103,7 @@ export function bank(options: HistoryCheckOptions & BankOptions = {}): Check {
   )
 }
 
-/** Returns whether an answer stands for a number. Stores such as Redis return digits as text, and null for a counter that does not exist yet. */
+/** Returns whether an output represents a number. Stores such as Redis return a string of digits, or null for a counter that does not exist yet. */
 function isCount(output: unknown): boolean {
   if (typeof output === 'string') return /\d/.test(output)
   return output === null || typeof output === 'number' || typeof output === 'bigint'
@@ -117,9 +117,9 @@ function amountOf({ id, input: { value } }: CounterOperation): number {
 }
 
 /**
- * Judges a counter by bounds, in O(n log n) and without a search: a read must return a value between the smallest and the largest that the
+ * Checks a counter by bounds, in O(n log n) and without a search: a read must return a value between the smallest and the largest that the
  * counter can have had during the read. Additions with unknown outcome may take effect at any time after their invocation. This is weaker
- * than linearizability, because each read is judged alone.
+ * than linearizability, because each read is checked alone.
  *
  * @example
  * ```ts
@@ -140,7 +140,7 @@ export function checkCounterBounds(
     const { input, outcome, invoked, completed } = operation
     if (outcome === 'fail' || (input.f === 'read' && (outcome !== 'ok' || operation.output === undefined)))
       continue
-    // At the same time, additions begin before reads, and end after them.
+    // With equal timestamps, additions begin before reads, and end after them.
     const add = input.f === 'add'
     events.push({ at: invoked, order: add ? 0 : 1, operation, end: false })
     if (outcome === 'ok') events.push({ at: completed!, order: add ? 3 : 2, operation, end: true })

@@ -14,7 +14,7 @@ import {
   type Problem,
 } from './history-check.js'
 
-/** The results for the elements of a set. @public */
+/** The result of {@link checkSetFull}. @public */
 export interface SetFullResult extends DomainResult<'lost' | 'stale' | 'unexpected'> {
   /** Elements whose addition was acknowledged, without any later read that could show them. */
   readonly neverRead: readonly unknown[]
@@ -28,7 +28,7 @@ type SetOperation = Operation<{ f: string; value?: unknown }, Iterable<unknown>>
  * Follows each element of a set through all reads. When an element is known (its addition was acknowledged, or a read has shown it), every
  * read invoked later must contain it. It is *lost* if it is missing in such a read and in all reads invoked at that time or later. It
  * is *stale* if it is missing in such a read, but not lost. It is *unexpected* if a read shows it before any addition that may have taken
- * effect. An element may be added several times. Additions are `{ f: 'add', value }`, reads `{ f: 'read' }`, answered a list.
+ * effect. An element may be added several times. Additions are `{ f: 'add', value }`. Reads are `{ f: 'read' }`, and return an array.
  *
  * @param options.linearizable whether stale elements are a violation (default false: only lost ones are)
  * @example
@@ -104,7 +104,7 @@ export function checkSetFull(
   return { ...domainResult(problems, reads.length > 0), neverRead, stale }
 }
 
-/** The answer of a read without a value. It can show a loss, but a campaign needs a read that returned a list. */
+/** The output assumed for a read that returned undefined. It can reveal a lost element, but a campaign also needs a read that returned an array. */
 const NOTHING: readonly unknown[] = []
 
 /**
@@ -135,10 +135,10 @@ export function setFull(options: HistoryCheckOptions & { readonly linearizable?:
 type QueueOperation = Operation<{ f: string; value?: unknown }, unknown>
 
 /**
- * Judges a queue without regard to its order: each enqueued element must be dequeued exactly once. An element is *lost* if its enqueue was
+ * Checks a queue without regard to its order: each enqueued element must be dequeued exactly once. An element is *lost* if its enqueue was
  * acknowledged and it was never dequeued, so the history must end by draining the queue. It is *duplicated* if it was dequeued more often
- * than it was enqueued, and *unexpected* if it was never enqueued. Operations are `{ f: 'enqueue', value }`, `{ f: 'dequeue' }`, answered
- * an element or `null`, and `{ f: 'drain' }`, answered a list. A dequeue with unknown outcome may have removed one element. If more are
+ * than it was enqueued, and *unexpected* if it was never enqueued. Operations are `{ f: 'enqueue', value }`, `{ f: 'dequeue' }`, which returns
+ * an element or `null`, and `{ f: 'drain' }`, which returns an array. A dequeue with unknown outcome may have removed one element. If more are
  * missing after a drain with unknown outcome, the verdict is `unknown`.
  *
  * @example
@@ -240,7 +240,7 @@ export function totalQueue(options: HistoryCheckOptions = {}): Check {
 }
 
 /**
- * Judges a generator of identifiers: no two acknowledged operations may return the same one. Every operation of the history counts as a
+ * Checks a generator of identifiers: no two acknowledged operations may return the same one. Every operation of the history counts as a
  * request for an identifier.
  *
  * @example

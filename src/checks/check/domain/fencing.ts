@@ -15,9 +15,9 @@ import {
 type FencingOperation = Operation<{ f: string; token?: number | bigint | null }, number | bigint | boolean>
 
 /**
- * Judges fencing tokens (Kleppmann, *Designing Data-Intensive Applications*, chapter 8). The tokens returned by `{ f: 'acquire' }` must be
- * unique, and later tokens must be larger. A write `{ f: 'write', token }` must be rejected (answer `false`) if a write with a larger token
- * was already accepted. Writes without a token are not judged. A token is a number, or a text of digits.
+ * Checks fencing tokens (Kleppmann, *Designing Data-Intensive Applications*, chapter 8). The tokens returned by `{ f: 'acquire' }` must be
+ * unique, and later tokens must be larger. A write `{ f: 'write', token }` must be rejected (return `false`) if a write with a larger token
+ * was already accepted. Writes without a token are ignored. A token is a number, or a string of digits.
  *
  * @example
  * ```ts

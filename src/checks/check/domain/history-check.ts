@@ -8,10 +8,10 @@ import { orFalse } from '../judged.js'
 import { unknownOperation } from '../model.js'
 import { Origin } from '../origin.js'
 
-/** Options of checks that judge the operations of clients. @public */
+/** Options of checks on the history of client operations. @public */
 export interface HistoryCheckOptions {
   /**
-   * Translates an operation of the scenario, with its answer, to the form that the check expects, such as `{ f: 'read' }`. Return undefined
+   * Translates an operation of the scenario, with its response, to the form that the check expects, such as `{ f: 'read' }`. Return undefined
    * to ignore the operation. Default: unchanged.
    */
   readonly view?: (operation: Operation) => Pick<Operation, 'input' | 'output'> | undefined
@@ -23,22 +23,22 @@ interface HistoryRule {
   readonly judge: (history: readonly Operation[]) => DomainResult
   /** The known operations, by `f`; absent if other operations are allowed. */
   readonly known?: readonly string[]
-  /** The operations whose answers can show a violation. */
+  /** The names of the operations whose responses can reveal a violation. */
   readonly telling?: readonly string[]
-  /** Returns whether the answer of such an operation has a form that can be judged. Default: all have. */
+  /** Returns whether an operation's response has a form that can be checked. Default: always true. */
   readonly isUsable?: (operation: Operation) => boolean
-  /** The answer of a `read` that ended with `ok(undefined)`, and so has found nothing. Default: such a read is not judged. */
+  /** The output to assume for a `read` that completed with `ok(undefined)`, and so found nothing. Default: such a read is ignored. */
   readonly nothing?: unknown
-  /** Whether it judges HTTP errors too. Default: false, they confirm nothing. */
+  /** Whether HTTP error responses are checked too. Default: false, because they confirm nothing. */
   readonly judgesErrors?: boolean
-  /** The function of the user that `judge` calls. */
+  /** The user callback that this rule calls. */
   readonly asks?: unknown
 }
 
-/** The operations to which a status from 400 to 499 may be a real answer, such as 404 for a missing key. */
+/** The operations for which a 4xx status may be a valid result, such as 404 for a missing key. */
 const READS: readonly unknown[] = ['read', 'get', 'poll', 'dequeue', 'drain']
 
-/** Returns an offset or a token as a number. Drivers return large integers as digits. Returns undefined for other values. */
+/** Parses an offset or a token, which database drivers may return as a string of digits. Returns undefined for other values. */
 export function numeric(value: unknown): number | bigint | undefined {
   if (typeof value === 'string') return /^-?\d+$/.test(value) ? BigInt(value) : undefined
   return typeof value === 'bigint' || Number.isFinite(value) ? (value as number | bigint) : undefined
@@ -83,8 +83,8 @@ function translated(operation: Operation, view: HistoryCheckOptions['view']): Op
 }
 
 /**
- * Creates a check that judges the history at the end of a run. A campaign must contain an answer that can show a violation. Otherwise the
- * check has judged nothing, which is reported as a state that was never reached.
+ * Creates a check that evaluates the history at the end of a run. A campaign must contain a response that could reveal a violation.
+ * Otherwise the check passed vacuously, which is reported as an unreached `sometimes` state.
  */
 export function historyCheck(
   { name, judge, known, telling, isUsable = () => true, nothing, judgesErrors = false, asks }: HistoryRule,
@@ -130,22 +130,22 @@ export function historyCheck(
   }
 }
 
-/** A problem in a history. @public */
+/** A violation that a checker found in a history. @public */
 export interface Problem<K extends string = string> {
   readonly kind: K
   readonly operations: readonly Operation[]
   readonly description: string
 }
 
-/** The result of the domain checks. `unknown` means that the history contains no answer that could show a violation, or the reason in `undecided`. @public */
+/** The result of the domain checks. `unknown` means that the history contains no response that could show a violation, or the reason in `undecided`. @public */
 export interface DomainResult<K extends string = string> {
   readonly verdict: 'ok' | 'violation' | 'unknown'
   readonly problems: readonly Problem<K>[]
-  /** The reason for the verdict `unknown`, if the history has answers but they allow no decision. */
+  /** The reason for the verdict `unknown`, if the history has responses but they allow no decision. */
   readonly undecided?: string
 }
 
-/** Combines problems, and whether any relevant answer was observed, into a result. */
+/** Builds a checker's result. Without problems, the verdict is `ok` only if a relevant response was observed. */
 export function domainResult<K extends string>(
   problems: readonly Problem<K>[],
   observed: boolean,
@@ -155,7 +155,7 @@ export function domainResult<K extends string>(
   return { verdict: problems.length > 0 ? 'violation' : observed ? 'ok' : 'unknown', problems }
 }
 
-/** Returns a problem for each request of several steps whose answer has other steps. */
+/** Returns a problem for each multi-step request whose response has different steps. */
 export function wrongAnswers(
   history: readonly Operation[],
   fits?: Parameters<typeof misfitOfSteps>[2],
@@ -181,10 +181,10 @@ export function wrongAnswers(
 }
 
 /**
- * Checks each answer alone, for services without a state.
+ * Checks each response on its own, for stateless services.
  *
  * @param name - the name of the check, in kebab case
- * @param wrong - returns the error in an operation that ended as `ok`, as a sentence; undefined if there is none
+ * @param wrong - gets each operation that completed as `ok`. Returns an error message, or undefined if the response is correct
  *
  * @example
  * ```ts

@@ -32,11 +32,11 @@ export const logOperations: readonly string[] = [
 ]
 
 /**
- * Judges a partitioned log like that of Kafka: `{ f: 'send', key, value }` returns the offset of the entry, and `{ f: 'poll', key }` a list
+ * Checks a partitioned log like that of Kafka: `{ f: 'send', key, value }` returns the offset of the entry, and `{ f: 'poll', key }` an array
  * of `[offset, value]`. Each offset has only one value (`inconsistent-offset`). A value has at most as many offsets as it
  * was sent (`duplicate`). Offsets increase within a poll, and from one poll of a process to its next (`reordered`). An acknowledged entry is in
  * every poll that covers its offset (`lost`). Offsets may have gaps. The operations of Jepsen's and Maelstrom's workload for Kafka, which
- * are lists of such steps, are judged as well. Their answers must repeat these steps (`wrong-answer`).
+ * are arrays of such steps, are checked as well. Their responses must repeat these steps (`wrong-answer`).
  *
  * @example
  * ```ts
@@ -152,18 +152,18 @@ function countSends(history: readonly LogOperation[]): ReadonlyMap<string, numbe
   return counts
 }
 
-/** Returns whether the value of a request is a list of steps in Jepsen's form. */
+/** Returns whether a request's value is an array of steps in Jepsen's format. */
 function hasSteps(value: unknown): value is readonly unknown[][] {
   return Array.isArray(value) && Array.isArray(value[0])
 }
 
-/** Returns the field `offset` of a step, unless the answer has none. */
+/** Returns `{ offset }` for the response to a send, or `{}` if the response is not numeric. */
 function offsetIn(answer: unknown): Pick<LogStep, 'offset'> {
   const offset = numeric(answer)
   return offset === undefined ? {} : { offset: Number(offset) }
 }
 
-/** @throws InputError unless the answer of a poll is a list of `[offset, value]` */
+/** @throws InputError unless a poll's response is an array of `[offset, value]` */
 function entriesOf(answer: unknown, { id }: Operation): LogStep['entries'] {
   const isEntry = (entry: unknown): boolean => Array.isArray(entry) && numeric(entry[0]) !== undefined
   if (!Array.isArray(answer) || !answer.every(isEntry))
@@ -213,8 +213,8 @@ interface LogStep {
 const moves = new Set(['assign', 'subscribe', 'crash'])
 
 /**
- * Returns the sends and polls of an acknowledged operation. Besides `send` and `poll` of one key, it knows the lists of steps of Jepsen's
- * and Maelstrom's workload for Kafka: `[["send", key, value]]`, answered `[["send", key, [offset, value]]]`, and `[["poll"]]`, answered
+ * Returns the sends and polls of an acknowledged operation. Besides `send` and `poll` of one key, it accepts the step arrays of Jepsen's
+ * and Maelstrom's Kafka workload: `[["send", key, value]]` returns `[["send", key, [offset, value]]]`, and `[["poll"]]` returns
  * `[["poll", { key: [[offset, value], …] }]]`.
  *
  * @returns `moved` for an operation that changes the read position of its process
@@ -241,7 +241,7 @@ function stepsOf(operation: Operation): readonly LogStep[] | 'moved' {
   return []
 }
 
-/** Returns whether a step of an answer in Jepsen's form repeats that of the request. */
+/** Returns whether a response step in Jepsen's format repeats its request step. */
 function repeatsStep([f, key, value]: readonly unknown[], [done, first, sent]: readonly unknown[]): boolean {
   if (done !== f) return false
   if (f === 'poll') return typeof first === 'object'
@@ -253,7 +253,7 @@ function repeatsStep([f, key, value]: readonly unknown[], [done, first, sent]: r
 function stepsOfJepsen([f, ...given]: readonly unknown[], by: Operation): LogStep[] {
   if (f === 'send') {
     const [key, sent] = given as [string | number, unknown]
-    // Without an answer, the step contains only the value.
+    // Without a response, the step contains only the value.
     if (!Array.isArray(sent)) return [{ f, key: String(key), value: sent, entries: [], by }]
     const [offset, value] = sent as [unknown, unknown]
     return [{ f, key: String(key), value, ...offsetIn(offset), entries: [], by }]

@@ -17,8 +17,8 @@ type Step = readonly [f: string, key: string | number, value: unknown]
 
 /**
  * Finds long forks, which are allowed under parallel snapshot isolation, but not under snapshot isolation: two reads of the same two keys,
- * each of which shows a write that the other does not. Each key must be written at most once, or else the verdict is `unknown`. Reads are `{ f: 'read' }`, answered `{ key: value,
- * … }` with `null` for a key not written yet, or as Jepsen's workload has it: `[["r", key, value], …]`.
+ * each of which shows a write that the other does not. Each key must be written at most once, or else the verdict is `unknown`. A read is
+ * `{ f: 'read' }`. It returns `{ key: value, … }` with `null` for an unwritten key, or Jepsen's format `[["r", key, value], …]`.
  *
  * @example
  * ```ts
@@ -46,7 +46,7 @@ export function checkLongFork(history: readonly ForkRead[]): DomainResult<'long-
 interface Snapshot {
   readonly read: ForkRead
   readonly keys: readonly string[]
-  /** The values of the keys that are written. */
+  /** The values that the read returned, without unwritten keys. */
   readonly shows: ReadonlyMap<string, unknown>
 }
 
@@ -75,7 +75,7 @@ function forkOf(one: Snapshot, other: Snapshot): Problem<'long-fork'>[] {
 function forksBetween(chains: readonly (readonly Snapshot[])[]): Problem<'long-fork'>[] {
   const readers = new Map<string, number>()
   for (const [{ keys }] of chains) for (const key of keys) readers.set(key, (readers.get(key) ?? 0) + 1)
-  /** For two keys, a read that shows only the first. */
+  /** For each pair of keys, a read that saw the first key written and the second unwritten. */
   const witnesses = new Map<string, Snapshot>()
   for (const chain of chains) {
     let missing = chain[0].keys.filter((key) => readers.get(key)! > 1)

@@ -24,7 +24,7 @@ interface Written {
   readonly operation: Operation
   /** A key that identifies the value. */
   readonly value: string
-  /** The time by which it has taken effect; Infinity if that is unknown. */
+  /** The time by which the write has taken effect; Infinity if that is unknown. */
   readonly ended: number
 }
 
@@ -35,7 +35,7 @@ interface Written {
  * value without any other write is taken for the initial value.
  *
  * Reads are `{ f: 'read' | 'get', key? }`, writes `{ f: 'write' | 'put', key?, value }`, `{ f: 'delete', key }`, `{ f: 'cas', key?, from,
- * to }` answered `true` or `false`. A key that was never written reads `null`.
+ * to }`, which returns `true` or `false`. A key that was never written reads `null`.
  *
  * @example
  * ```ts
@@ -76,7 +76,7 @@ function mayHaveWritten({ input, outcome, output }: Operation): boolean {
   return outcome !== 'fail' && !isRefused
 }
 
-/** Returns a function for the latest end of the writes of a value that began by a time. It returns undefined if there are none. */
+/** Returns a lookup: the latest completion time among the writes of `value` invoked by time `by`, or undefined if there are none. */
 function settledAmong(written: readonly Written[]): (value: unknown, by: number) => number | undefined {
   const lists = new Map<string, { invoked: number; ended: number }[]>()
   for (const { operation, value, ended } of [...written].sort(
@@ -94,7 +94,7 @@ function settledAmong(written: readonly Written[]): (value: unknown, by: number)
 
 function staleAmong(read: readonly Operation[], written: readonly Written[]): Problem<'stale'>[] {
   const settled = settledAmong(written)
-  // The write with the latest beginning, among all writes that have ended by a time.
+  // Sweeps the writes in completion order, to track the last one invoked among those that completed before each read.
   const inOrder = written
     .filter(({ ended }) => ended < Infinity)
     .map(({ operation }) => operation)

@@ -2,7 +2,7 @@ import { type Check, type CheckResult, type NodeView, PASS, type RunView, someti
 import { giving } from '../answers.js'
 import { orFalse } from '../judged.js'
 import { showValue, structureKey } from '../values.js'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { invalidValue } from '../../../engine/input/index.js'
 import { ANYTHING, assertOptions } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { domainResult, historyCheck, type Problem } from './history-check.js'
@@ -59,14 +59,14 @@ export function recordedOnce<R = any>(files: string | readonly string[], key: (r
 
 const KEY = 'a key, or undefined to leave it out'
 
-/** Returns whether one of the records has a key. Without any key, a check has nothing to judge. */
+/** Returns whether any record has a key. Without one, the check would pass vacuously. */
 const hasKey = <R>(records: readonly R[], key: (record: R) => unknown): boolean =>
   orFalse(() => records.some((record) => key(record) !== undefined))
 
 interface Held {
   readonly node: string
   readonly file: string
-  /** The time at which it was first found there, ms. */
+  /** The time at which the key was first seen in this file, ms. */
   readonly at: number
 }
 
@@ -96,7 +96,7 @@ class Records<R> {
    *
    * @param isReadable - false if the node is down and its disk may contain a partial record; its records then do not count
    * @param left - the number of records to ignore at the end
-   * @returns the key that is recorded twice, if there is one
+   * @returns the violation message if a key is recorded twice
    */
   look(node: NodeView, isReadable: boolean, left = 0): string | undefined {
     for (const file of this.files) {
@@ -152,14 +152,14 @@ class Records<R> {
 export interface LeadsToRecordOptions<R = any> {
   /** Returns the key that related records share; undefined for a record that does not count. */
   readonly key: (record: R) => unknown
-  /** The longest time after the end of the faults, ms. */
+  /** The time limit, counted from the end of the faults, ms. */
   readonly within: number
 }
 
 /**
  * Checks that records in one file eventually lead to others: for each key in this file there is a record with the same key in one of the
  * other files, on any disk. For example, an order that was charged must eventually be confirmed or refunded. If new records keep coming,
- * those from the second half of the allowed time are not judged.
+ * those from the second half of the allowed time are not checked.
  *
  * @param from - the name of the file whose records require others
  * @param to - the name of the file with the required records, or several names
@@ -185,10 +185,10 @@ export function leadsToRecord<R = any>(
   assertOptions('leadsToRecord', options, { key: ANYTHING, within: ANYTHING })
   const { within } = options
   if (typeof options.key !== 'function')
-    throw new InputError('leadsToRecord.key', `${shown(options.key)} is not a function of a record`)
+    throw invalidValue('leadsToRecord.key', "a function that returns a record's key", options.key)
   const key = giving(options.key, KEY)
   if (!(within > 0 && within < Infinity))
-    throw new InputError('leadsToRecord.within', `${shown(within)} is not a number of ms above 0`)
+    throw invalidValue('leadsToRecord.within', 'a positive number of milliseconds', within)
   const targets = [to].flat()
   const name = `${from}-leads-to-${targets.join('-or-')}`
   return {
@@ -297,8 +297,8 @@ export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Ch
 }
 
 /**
- * Does the same as `atMostOnce` for the answers to clients: no two operations that ended as `ok` have the same key. An example of a
- * violation is a seat that two customers have booked. HTTP answers with a status from 400 on do not count.
+ * Does the same as `atMostOnce` for the responses to clients: no two operations that ended as `ok` have the same key. An example of a
+ * violation is a seat that two customers have booked. HTTP responses with a status of 400 or above do not count.
  *
  * @param name - the name of the check, in kebab case
  * @param key - returns the key that must be unique; undefined for an operation that does not count

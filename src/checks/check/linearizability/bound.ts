@@ -1,7 +1,7 @@
 import type { Operation } from '../../history/operation.js'
 import type { Decision } from './result.js'
 
-/** A limit for the time of an effect, and the operation that causes the limit. */
+/** A bound on the time at which an operation takes effect, and the operation that imposes the bound. */
 export interface Bound {
   readonly at: number
   readonly by?: Operation
@@ -28,13 +28,13 @@ export function until(operation: Operation): Bound {
   return operation.outcome === 'ok' ? { at: operation.completed!, by: operation } : NEVER
 }
 
-/** Returns the operation with an unknown outcome. This is sufficient if only its effect is needed. */
+/** Returns a copy of the operation with an unknown outcome, for counterexamples that need only its effect. */
 function forgotten({ id, process, input, invoked }: Operation<unknown>): Operation {
   return { id, process, input, invoked, outcome: 'info' }
 }
 
 /**
- * Returns a violation that consists of some operations, and the additions of the elements that they have read.
+ * Returns a violation whose conflict consists of `operations` and the additions of the elements that they read.
  *
  * @param sources operations of which only the effect is needed
  */

@@ -1,3 +1,4 @@
+import { withCode } from '../../../engine/input/index.js'
 import type { Operation } from '../../history/operation.js'
 import { UnusableCheck } from '../answers.js'
 import { assertKnownOperations, isModelError, isUnknownOperation, type Model } from '../model.js'
@@ -15,19 +16,19 @@ import { Origin } from '../origin.js'
 /** Options of {@link checkLinearizability}. @public */
 export interface LinearizabilityOptions {
   /**
-   * The largest number of operations that the search may place, including backtracking, in all partitions together. Default: 20 million.
+   * The maximum number of operations that the search may place, including backtracking, in all partitions together. Default: 20 million.
    */
   readonly steps?: number
   /** Whether to decide every partition, even after a violation was found. Default: false. */
   readonly every?: boolean
 }
 
-/** The first budget of each partition, in addition to two steps for each operation. Most violations are found quickly in some partition. */
+/** The initial step budget of each partition, in addition to two steps for each operation. Most violations are found quickly in some partition. */
 const FIRST_SLICE = 1_000
 
 /**
- * Judges whether a history is linearizable (Herlihy and Wing 1990): whether each operation can be given one instant, between its invocation
- * and its completion, such that `model` allows all answers in that order. Failed operations are ignored. Operations with unknown outcome
+ * Checks whether a history is linearizable (Herlihy and Wing 1990): whether each operation can be given one instant, between its invocation
+ * and its completion, such that `model` allows all responses in that order. Failed operations are ignored. Operations with unknown outcome
  * may take effect at any time after their invocation, or never.
  *
  * The verdict depends on the history, the model and the step budget only, never on the machine or its load.
@@ -101,7 +102,7 @@ function decideAll(
     if (spent >= budget || undecided.length === 0) break
     undecided = still
   }
-  // An explanation costs about as much as the decision. Its budget is limited accordingly.
+  // Finding a counterexample costs about as much as finding the verdict, so it gets a similar budget.
   const limit = ({ length }: readonly Operation[]): number => Math.min(budget, 200_000 + spent + 50 * length)
   return summarize(parts, decided, spent, deterministic, limit)
 }
@@ -161,16 +162,18 @@ export function partitionHistory(operations: readonly Operation[], model: Model)
 
 /** Options of `linearizable`. @public */
 export interface LinearizableOptions {
-  /** The largest number of steps of the search before the verdict is undecided. Default: that of `checkLinearizability`. */
+  /** The maximum number of search steps, after which the verdict is undecided. Default: that of `checkLinearizability`. */
   readonly steps?: number
 }
 
-const ACCEPTS_ALL =
-  'has judged nothing: its model accepts any answer to these operations. Its step must return undefined for an impossible answer'
+const ACCEPTS_ALL = withCode(
+  'model-accepts-everything',
+  'has checked nothing: its model accepts any output of these operations. Its step must return undefined for an impossible output',
+)
 
 /**
  * Checks that the clients' history is linearizable: every operation takes effect at one moment between its invocation and its completion
- * (Herlihy & Wing, 1990). It is judged at the end of the run, and undecided if the search runs out of steps. An operation that the model
+ * (Herlihy & Wing, 1990). It is checked at the end of the run, and undecided if the search runs out of steps. An operation that the model
  * does not know fails the run. A scenario without clients is rejected.
  *
  * @throws InputError for an invalid model or an unknown option
@@ -189,7 +192,7 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
     try {
       return judgeHistory(withEmptyAnswers(history, model), model, options, false)
     } catch (error) {
-      if (isModelError(error)) throw new UnusableCheck(`cannot judge: ${error.message}`)
+      if (isModelError(error)) throw new UnusableCheck(`has an invalid model: ${error.message}`)
       if (!isUnknownOperation(error)) throw error
       return { verdict: 'fail', message: `the history cannot be judged: ${error.message}` }
     }

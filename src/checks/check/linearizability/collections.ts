@@ -20,9 +20,9 @@ import { overtaken, placeUnanswered, tryUnanswered } from './unanswered.js'
 import Heap from 'mnemonist/heap.js'
 
 /**
- * Decides a collection in which every element is put at most once.
+ * Checks linearizability of a collection in which every element is inserted at most once.
  *
- * @returns `undefined` if that does not hold, or if there are too many possible effects of removals with unknown outcome
+ * @returns `undefined` if elements repeat, or if removals with unknown outcome have too many possible effects
  */
 export function decideCollection(
   operations: readonly Operation[],
@@ -48,8 +48,8 @@ export function decideCollection(
 }
 
 /**
- * Decides a first-in first-out queue, in O(n log n), by the absence of bad patterns (Henzinger, Sezgin, Vafeiadis: *Aspect-oriented
- * linearizability proofs*, CONCUR 2013): two elements that were removed in the opposite order of their insertion, and an answer "empty"
+ * Checks linearizability of a first-in first-out queue, in O(n log n), by the absence of bad patterns (Henzinger, Sezgin, Vafeiadis: *Aspect-oriented
+ * linearizability proofs*, CONCUR 2013): two elements that were removed in the opposite order of their insertion, and a response "empty"
  * although the queue cannot have been empty at any time during the operation.
  */
 function decideFirstInFirstOut({ passages, empty }: Passages): Decision {
@@ -60,11 +60,11 @@ function decideFirstInFirstOut({ passages, empty }: Passages): Decision {
   return { verdict: 'ok', steps: 0, order: () => order(passages, free.moments) }
 }
 
-/** Finds an element that was put in before another one, and taken out after it or never. */
+/** Finds a FIFO violation: an element that was enqueued before another one, but dequeued after it or never. */
 function overtaking(passages: readonly Passage[]): [Passage, Passage] | undefined {
   const byReturn = [...passages].sort((a, b) => a.putTo - b.putTo)
   const byCall = [...passages].sort((a, b) => a.putFrom - b.putFrom)
-  // Among all elements that had been put in, the one that was taken out last.
+  // The element that was dequeued last, among all that were enqueued so far.
   let latest: Passage | undefined
   let r = 0
   for (const after of byCall) {
@@ -78,7 +78,7 @@ function overtaking(passages: readonly Passage[]): [Passage, Passage] | undefine
 
 /**
  * Returns a legal order. Elements are in an order that neither their insertions nor their removals forbid, and each takes effect as early
- * as possible. An answer "empty" is treated as an element that is put in and taken out at the same moment.
+ * as possible. A response "empty" is treated as an element that is inserted and removed at the same moment.
  */
 function order(passages: readonly Passage[], moments: ReadonlyMap<Operation, number>): Operation[] {
   const found = [...moments].map(([operation, at]): Passage => ({
@@ -101,7 +101,7 @@ function order(passages: readonly Passage[], moments: ReadonlyMap<Operation, num
   return inOrderOfEffect(effects)
 }
 
-/** Sorts the elements: each comes before those that must be put in or taken out after it. */
+/** Sorts the elements: each comes before those that must be inserted or removed after it. */
 function inLine(passages: readonly Passage[]): Passage[] {
   const byPutFrom = [...passages].sort((a, b) => a.putFrom - b.putFrom)
   const byPutTo = [...passages].sort((a, b) => a.putTo - b.putTo)
@@ -126,7 +126,7 @@ function inLine(passages: readonly Passage[]): Passage[] {
 }
 
 /**
- * Decides a stack. The worst case is O(n²), for deep stacks (after Abdulla and others: *Efficient linearizability monitoring*, PLDI 2025,
+ * Checks linearizability of a stack. The worst case is O(n²), for deep stacks (after Abdulla and others: *Efficient linearizability monitoring*, PLDI 2025,
  * and Lee and Mathur: *Efficient decrease-and-conquer linearizability monitoring*, 2025).
  *
  * An element that can be pushed and popped at the same moment does not affect the others. The history is split at every moment at which the
@@ -138,7 +138,7 @@ function decideLastInFirstOut({ passages, empty }: Passages, budget: number): De
   const free = emptyMoments(empty, whole)
   if ('conflict' in free) return violation(free.conflict, free.reason)
   const effects: Effect[] = []
-  /** The remaining work: a period, or the pop of the bottom element after everything above it. */
+  /** The work stack. An item is a period in which the stack is never empty, or the pop of its bottom elements. */
   const work: (Stretch | { readonly pop: readonly Passage[]; readonly at: number })[] = [...whole].reverse()
   let looked = 0
   for (let item = work.pop(); item; item = work.pop()) {
@@ -149,7 +149,7 @@ function decideLastInFirstOut({ passages, empty }: Passages, budget: number): De
     }
     const { from, to } = item
     looked += item.passages.length
-    // The check of one element costs a small part of a step of the general search.
+    // Checking one element counts as a sixteenth of a step of the general search.
     if (looked >>> 4 > budget) return { verdict: 'unknown', steps: looked >>> 4, order: () => [] }
     const bottom = item.passages.filter(({ putFrom, takeTo }) => putFrom <= from && takeTo >= to)
     if (bottom.length === 0) return { ...violation(operationsOf(item.passages)), steps: looked >>> 4 }
@@ -184,11 +184,11 @@ function finding(moments: ReadonlyMap<Operation, number>): Effect[] {
 }
 
 /**
- * Decides a collection that gives out its smallest element, or any element, in O(n log n) (after Lee and Mathur: *Efficient
+ * Checks linearizability of a collection that gives out its smallest element, or any element, in O(n log n) (after Lee and Mathur: *Efficient
  * decrease-and-conquer linearizability monitoring*, 2025).
  *
- * An element can be taken out only if no smaller one is in the collection, and larger elements do not affect smaller ones. Therefore,
- * beginning with the smallest element, each is put in as late and taken out as early as possible. The moments in between are closed for
+ * An element can be removed only if no smaller one is in the collection, and larger elements do not affect smaller ones. Therefore,
+ * beginning with the smallest element, each is inserted as late and removed as early as possible. The moments in between are closed for
  * larger elements, and for operations that found the collection empty. If any element may be returned, they are closed only for the latter.
  */
 function decideByMoment({ passages, empty }: Passages, smallest: boolean): Decision {
@@ -217,16 +217,16 @@ function decideByMoment({ passages, empty }: Passages, smallest: boolean): Decis
   return { verdict: 'ok', steps: 0, order: () => inOrderOfEffect(effects) }
 }
 
-/** Returns the operations that had certainly put in or taken out elements by some moment. */
+/** Returns the insertions and removals of all elements whose insertion was invoked by `moment`. */
 function upTo(moment: number, passages: readonly Passage[]): Operation[] {
   return operationsOf(passages.filter(({ putFrom }) => putFrom <= moment))
 }
 
-/** The moments at which operations begin or end, and which of them are still free. */
+/** The times at which operations begin or end, and which of these times no stored element blocks yet. */
 class Moments {
   private readonly at: Float64Array
   private readonly index = new Map<number, number>()
-  /** For each moment, a later or equal one that is nearer to the next free moment. */
+  /** Union-find links: for each time, an equal or later one that is closer to the next unblocked time. */
   private readonly onward: Int32Array
 
   constructor(passages: readonly Passage[], empty: readonly Operation[]) {
@@ -242,7 +242,7 @@ class Moments {
     return this.at[this.find(this.index.get(time)!)]
   }
 
-  /** Closes the moments strictly between two. */
+  /** Blocks all times strictly between `from` and `to`. */
   close(from: number, to: number): void {
     const end = this.index.get(to)!
     for (let i = this.find(this.index.get(from)! + 1); i < end; i = this.find(i)) this.onward[i] = i + 1

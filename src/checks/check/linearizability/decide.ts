@@ -12,7 +12,7 @@ import { decideGrowingSet } from './growing-set.js'
 type Decided = Decision & { readonly algorithm: Algorithm }
 
 /**
- * Decides one partition with the cheapest algorithm that applies. `budget` is the number of operations that a search may place, including
+ * Checks one partition for linearizability with the cheapest algorithm that applies. `budget` is the number of operations that a search may place, including
  * backtracking.
  */
 export function decide(operations: readonly Operation[], model: Model, budget: number): Decided {
@@ -23,7 +23,7 @@ export function decide(operations: readonly Operation[], model: Model, budget: n
   return { algorithm: 'search', ...search(layOut(operations, stepAlone), budget) }
 }
 
-/** Decides with the parts of the model that describe it in addition to `step`. */
+/** Tries the specialised algorithms that the model's optional fields enable, and then the general search. */
 function decideByParts(
   operations: readonly Operation[],
   model: Model,
@@ -45,7 +45,7 @@ function decideByParts(
 
 /**
  * Returns whether `step` allows an order. Operations with unknown outcome that are not in the order are also passed to `step`, because a
- * model that throws for an unknown operation has not judged the history.
+ * model that throws for an unknown operation has not checked the history.
  */
 function isAllowed(order: readonly Operation[], operations: readonly Operation[], model: Model): boolean {
   let state: unknown = model.init()
@@ -61,12 +61,12 @@ function isAllowed(order: readonly Operation[], operations: readonly Operation[]
 }
 
 /**
- * Decides a growing set or log, in time linear in the size of all answers.
+ * Checks linearizability of a grow-only set or log, in time linear in the size of all responses.
  *
- * The answer of each read determines its position among the additions. Therefore at most one order is possible, except for operations that
+ * The response of each read determines its position among the additions. Therefore at most one order is possible, except for operations that
  * can be swapped freely. It remains to check whether this order agrees with real time.
  *
- * @returns `undefined` if answers do not determine the order, because elements are removed or a log has equal entries
+ * @returns `undefined` if responses do not determine the order, because elements are removed or a log has equal entries
  */
 function decideGrowth(operations: readonly Operation[], view: GrowthView): Decision | undefined {
   if (operations.some(({ input }) => view.kind(input) === 'other')) return undefined

@@ -3,8 +3,8 @@ import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
 
 /**
- * Returns the history of a run in which a read that ended with `ok(undefined)` has found nothing. For a model, `undefined` is an unknown
- * answer, which fits every state. A store that loses its data and answers `map.get(key)` would pass.
+ * Replaces the output of each read that completed with `ok(undefined)` by the model's "not found" value. A model treats `undefined` as an
+ * unknown output, which fits every state, so a store that loses its data and returns `map.get(key)` would pass.
  */
 export function withEmptyAnswers(history: readonly Operation[], model: Model): readonly Operation[] {
   return history.map((operation) => {
@@ -16,7 +16,7 @@ export function withEmptyAnswers(history: readonly Operation[], model: Model): r
 
 const FIELDS = ['id', 'process', 'input', 'invoked', 'outcome', 'completed']
 
-/** @throws InputError if no operation has `output`, and a read has another field instead. Every history without answers is linearizable */
+/** @throws InputError if no operation has `output`, and a read has another field instead. Every history without responses is linearizable */
 export function assertHasAnswers(history: readonly Operation[], model: Model): void {
   if (history.some((operation) => 'output' in operation)) return
   const read = history.find(
@@ -26,11 +26,11 @@ export function assertHasAnswers(history: readonly Operation[], model: Model): v
   if (other !== undefined)
     throw new InputError(
       `operation ${read!.id}`,
-      `found the field "${other}"; expected the answer in the field "output"`,
+      `found the field "${other}"; expected the response in the field "output"`,
     )
 }
 
-/** Returns the answer of a read that finds nothing. Returns undefined for other operations, and for models of users. */
+/** Returns the output of a read that finds nothing. Returns undefined for other operations, and for user-defined models. */
 function emptyAnswer(model: Model, input: unknown): unknown {
   if (model.name === 'counter' && (input as { f?: unknown }).f === 'read' && typeof model.init() === 'number')
     return model.init()

@@ -12,7 +12,7 @@ export interface ExplainOptions {
    * was never written.
    */
   readonly drop?: 'outcome' | 'operation'
-  /** The largest number of operations that each attempt may place. Default: 200,000. */
+  /** The maximum number of operations that each attempt may place. Default: 200,000. */
   readonly steps?: number
 }
 
@@ -37,9 +37,9 @@ export function explain(
 }
 
 /**
- * Explains a violation within a limit of work.
+ * Computes a counterexample within a work budget.
  *
- * @param decision the known decision about these operations
+ * @param decision the checker's result for these operations, if it is already known
  */
 export function explained(
   operations: readonly Operation[],
@@ -93,7 +93,7 @@ export function explained(
   }
 }
 
-/** Returns the explanation of a violation of which only the first impossible answer is known. */
+/** Builds a non-minimal counterexample when only the first impossible response is known. */
 function unshrunk(
   { operations: found, blocked, order }: Impossible,
   describer: ViolationDescriber,
@@ -126,8 +126,8 @@ function inOrder({ kept, helpers }: Shrunk): readonly Operation[] {
 }
 
 /**
- * Shrinks until the deletion of any operation (instead of only its outcome) leaves a history that is linearizable, or that contains an
- * answer without an origin. `notion` is absent if the budget was too small to decide this.
+ * Shrinks until deleting any operation (and not only its outcome) leaves a history that is linearizable, or that contains a
+ * response that no write explains. `notion` is absent if the budget was too small to decide this.
  */
 function withoutDeletions(
   operations: readonly Operation[],
@@ -137,7 +137,7 @@ function withoutDeletions(
   const briefly = (some: readonly Operation[]): Judgement | undefined => shrinking.judge(some, 20_000)
   let shrunk = shrinking.run(operations, decision)
   for (;;) {
-    // If there are many helpers, each of them is needed as the only origin of an answer.
+    // If many operations with unknown outcome remain, each is needed as the only source of some response.
     const many = shrunk.helpers.length > MANY
     let notion: Counterexample['notion'] | undefined = many ? 'outcome' : 'operation'
     const all = [...shrunk.helpers, ...shrunk.kept]
@@ -159,17 +159,17 @@ function withoutDeletions(
   }
 }
 
-/** The largest number of operations in an order that a summary lists completely. */
+/** The maximum number of operations in an order that a summary lists completely. */
 const MOST_NAMED = 8
 
-/** Describes violations. */
+/** Formats the summary and the reasons of a linearizability counterexample. */
 class ViolationDescriber {
   constructor(
     private readonly model: Model,
     private readonly drop: 'outcome' | 'operation',
   ) {}
 
-  /** Returns the reason why an operation is needed, for the legal order without it. */
+  /** Explains why the counterexample needs an operation, by showing the legal order that exists without it. */
   reason(operation: Operation, order: readonly Operation[]): string {
     const name = this.name(operation)
     const nothing = order.every(({ id }) => id === operation.id)
@@ -212,10 +212,10 @@ class ViolationDescriber {
 }
 
 /**
- * Returns whether some answer has no origin: it is impossible in every order, even without regard to real time and to the other answers. If
- * the write of a stale read is deleted, the read becomes such an answer. This is a contradiction as well, but a different one.
+ * Returns whether some response has no origin: it is impossible in every order, even without regard to real time and to the other responses. If
+ * the write of a stale read is deleted, the read becomes such a response. This is a contradiction as well, but a different one.
  *
- * @param attempt decides some operations; returns undefined if that costs too much
+ * @param attempt checks a sub-history; returns undefined if that costs too much
  */
 function hasUnfoundedAnswer(
   operations: readonly Operation[],

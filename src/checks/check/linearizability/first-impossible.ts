@@ -1,22 +1,22 @@
 import type { Operation } from '../../history/operation.js'
 import type { Decision } from './result.js'
 
-/** The shortest beginning of a history that is not linearizable. */
+/** The shortest prefix of a history that is not linearizable. */
 export interface Impossible {
   /** The operations invoked until `blocked` completes. Those that complete later have an unknown outcome. */
   readonly operations: readonly Operation[]
-  /** The operation whose answer no order explains. */
+  /** The operation whose response no order explains. */
   readonly blocked: Operation
   /** A legal order of `operations` if the outcome of `blocked` were unknown. */
   readonly order: readonly Operation[]
 }
 
 /**
- * Finds the first answer that makes a history non-linearizable. Every beginning of a linearizable history is linearizable, so a binary search
- * over the answers finds it. Returns undefined if an attempt is not decided.
+ * Finds the first response that makes a history non-linearizable. Every prefix of a linearizable history is linearizable, so a binary search
+ * over the responses finds it. Returns undefined if an attempt is not decided.
  *
  * @param operations - operations that are not linearizable
- * @param attempt - decides some operations; returns undefined if that costs too much
+ * @param attempt - checks a sub-history; returns undefined if that costs too much
  */
 export function firstImpossible(
   operations: readonly Operation[],
@@ -26,7 +26,7 @@ export function firstImpossible(
   const answered = possible
     .filter(({ outcome }) => outcome === 'ok')
     .sort((a, b) => a.completed! - b.completed! || a.id - b.id)
-  /** Returns the history with only its first answers, and the operations that began until a time. */
+  /** Returns a history prefix: the operations invoked by `until`, of which only the first `answers` keep their responses. */
   const beginning = (answers: number, until = answered[answers - 1].completed!): Operation[] => {
     const later = new Set(answered.slice(answers))
     return possible
@@ -49,7 +49,7 @@ export function firstImpossible(
     : undefined
 }
 
-/** Returns an operation as if its client had got no answer. */
+/** Returns an operation as if its client had got no response. */
 export function withoutOutcome({ output: _output, ...operation }: Operation): Operation {
   return { ...operation, outcome: 'info' }
 }

@@ -10,14 +10,14 @@ import { IMPOSSIBLE, type Transitions } from './register-states.js'
  * reached from a state, the state is *spent*. All spent states count as one, because no operation can distinguish them.
  */
 export class Foresight {
-  /** The number that represents all spent states. */
+  /** The state id shared by all states from which no remaining observation is reachable. */
   readonly spent: number
   private readonly observing: number[] = []
-  /** For each observing class, the classes of jumps that lead to it. */
+  /** For each class of reading operations, the classes of overwrites ("jumps") that make its output possible. */
   private readonly feeders: (readonly number[] | undefined)[] = []
   private readonly reachable: (readonly number[])[] = []
   private readonly reachRows: Uint8Array[] = []
-  /** For each class, the number of its operations that are not placed yet. */
+  /** For each class of equal operations, the number that the search has not linearized yet. */
   private readonly remaining: Int32Array
   /** For each class, its completed operations that are not placed yet, as a linked list in order of invocation. */
   private readonly first: Int32Array
@@ -53,7 +53,7 @@ export class Foresight {
     this.prepareClasses()
   }
 
-  /** Returns whether the effort is worthwhile. The preparation takes a step for each pair of an observation and a jump. */
+  /** Returns whether dead-end detection is worth its setup cost: one step for each pair of an observation and an overwrite. */
   static pays(lookahead: Lookahead, { classes }: Problem): boolean {
     let observations = 0
     let jumps = 0
@@ -78,7 +78,7 @@ export class Foresight {
     })
     for (const goal of this.observing) {
       const { input, output } = classes[goal]
-      // An unknown answer never causes a dead end.
+      // An unknown response never causes a dead end.
       if (output === undefined) continue
       this.feeders[goal] = jumps
         .filter(({ state }) => lookahead.reaches(state, input, output))
@@ -86,7 +86,7 @@ export class Foresight {
     }
   }
 
-  /** Called when completed operation `i` is placed. */
+  /** Called when the search appends completed operation `i` to the linearization. */
   place(i: number): void {
     const c = this.problem.classOf[i]
     this.remaining[c]--
@@ -97,7 +97,7 @@ export class Foresight {
     if (after !== -1) this.previous[after] = before
   }
 
-  /** Called when completed operation `i`, the last one placed, is taken back. */
+  /** Called when the search backtracks over completed operation `i`. */
   unplace(i: number): void {
     const c = this.problem.classOf[i]
     this.remaining[c]++
@@ -108,7 +108,7 @@ export class Foresight {
     if (after !== -1) this.previous[after] = i
   }
 
-  /** Called when an operation of a crashed group is used (`-1`) or returned (`+1`). */
+  /** Called when the search linearizes an operation with unknown outcome (`-1`), or backtracks over it (`+1`). */
   crashedChanged(classId: number, by: 1 | -1): void {
     this.remaining[classId] += by
   }
@@ -121,7 +121,7 @@ export class Foresight {
     return this.spent
   }
 
-  /** Returns whether completed operation `i` can still become possible, from `state` or after a jump that is not placed yet. */
+  /** Returns whether completed operation `i` can still become legal, from `state` or after a remaining overwrite. */
   alive(i: number, state: number): boolean {
     const goal = this.problem.classOf[i]
     const feeders = this.feeders[goal]

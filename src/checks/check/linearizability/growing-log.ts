@@ -4,7 +4,7 @@ import { showValue, valueIdentity } from '../values.js'
 import type { Decision } from './result.js'
 import { ALWAYS, type Bound, contradiction, earlier, from, later, NEVER, until } from './bound.js'
 
-/** Decides a log to which each entry is appended once. */
+/** Checks linearizability of an append-only log with unique entries. */
 export function decideGrowingLog(operations: readonly Operation[], view: GrowthView): Decision | undefined {
   const log = new GrowingLog(operations)
   for (const operation of operations as readonly Operation<unknown, unknown>[])
@@ -15,22 +15,22 @@ export function decideGrowingLog(operations: readonly Operation[], view: GrowthV
 interface Entry {
   readonly value: unknown
   add?: Operation
-  /** Its position, if known, and the operation that shows it. */
+  /** The entry's position in the log, if known. `shownBy` is the operation that reveals it. */
   position: number
   shownBy?: Operation
-  /** The time at which it is certainly in the log. */
+  /** The time by which the entry is certainly in the log. */
   until: Bound
 }
 
 interface Read {
   readonly operation: Operation
   readonly from: number
-  /** The length of the log; or its largest possible length, if the answer is empty. */
+  /** The length of the log; or its largest possible length, if the response is empty. */
   readonly length: number
   readonly entries: readonly Entry[]
 }
 
-/** Operations take effect in the order of time, of the length of the log, and of phase. */
+/** A linearization point. Points are sorted by time, then by log length, then by phase. */
 type Effect = readonly [at: number, length: number, phase: number, operation: Operation]
 
 const READ = 0
@@ -40,18 +40,18 @@ class GrowingLog {
   private readonly entries = new Map<unknown, Entry>()
   private readonly reads: Read[] = []
   private readonly empty: Read[] = []
-  /** Reads with unknown answers, which may be anything. */
+  /** Reads with unknown responses, which may be anything. */
   private readonly free: Operation[] = []
   /** The entries by position, as far as it is known. */
   private readonly places: Entry[] = []
-  /** Completed additions after the known positions, in an order that no read shows. */
+  /** Completed appends that follow all known positions, in an order that no read reveals. */
   private readonly tail: Entry[] = []
   /** The times at which the known entries are added. */
   private readonly at: number[] = []
 
   constructor(private readonly operations: readonly Operation[]) {}
 
-  /** @returns false if entries are equal, or if the answer is not possible for a log */
+  /** Records an operation. Returns false for a duplicate entry, or for a response that no log can return. */
   gather(operation: Operation<unknown, unknown>, view: GrowthView): boolean {
     const { input, output, outcome } = operation
     if (view.kind(input) === 'add') {
@@ -100,7 +100,7 @@ class GrowingLog {
     return undefined
   }
 
-  /** Returns a violation if an entry was in the log before a read of the whole log began, but is missing in its answer. */
+  /** Returns a violation if an entry was in the log before a read of the whole log began, but is missing in its response. */
   private missing(): Decision | undefined {
     const known = [...this.entries.values()].sort((a, b) => a.until.at - b.until.at)
     const whole = [...this.reads, ...this.empty].filter((read) => read.from === 0)

@@ -5,7 +5,7 @@ import { showValue, valueIdentity } from '../values.js'
 import type { Decision } from './result.js'
 import { ALWAYS, type Bound, contradiction, earlier, from, later, NEVER, until } from './bound.js'
 
-/** Decides a set without removals. */
+/** Checks linearizability of a grow-only set. */
 export function decideGrowingSet(operations: readonly Operation[], view: GrowthView): Decision | undefined {
   const set = new GrowingSet()
   for (const operation of operations as readonly Operation<unknown, unknown>[])
@@ -15,16 +15,16 @@ export function decideGrowingSet(operations: readonly Operation[], view: GrowthV
 
 interface Element {
   readonly value: unknown
-  /** The addition that can have made it new: the one that reported this, or else the one invoked first. */
+  /** The addition that can have inserted the element: the one that returned true, or else the one invoked first. */
   first?: Operation
-  /** The earliest time of its addition. */
+  /** The earliest time at which the element can have been added. */
   since: Bound
   until: Bound
-  /** The index of the smallest answer that contains it; the number of answers if none does. */
+  /** The index of the smallest read result that contains the element; the number of results if none does. */
   slot: number
-  /** The last checked answer that contains it. */
+  /** The index of the last processed read that contains the element. */
   seenIn: number
-  /** The time at which it is added. */
+  /** The linearization point of the element's addition. */
   at: number
 }
 
@@ -33,14 +33,14 @@ interface Read {
   readonly elements: readonly Element[]
 }
 
-/** Reads with the same answer. */
+/** Reads with the same response. */
 interface Slot {
   readonly reads: Read[]
-  /** The elements that the previous slot did not have. */
+  /** The elements that the next smaller read result lacks. */
   readonly added: readonly Element[]
 }
 
-/** Operations take effect in the order of time, of slot and of phase. */
+/** A linearization point. Points are sorted by time, then by slot, then by phase. */
 type Effect = readonly [at: number, slot: number, phase: number, operation: Operation]
 
 const ABSENT = 0
@@ -54,12 +54,12 @@ class GrowingSet {
   private readonly slots: Slot[] = []
   /** Completed additions and lookups, each with its element. */
   private readonly others: { readonly operation: Operation; readonly element: Element; phase: number }[] = []
-  /** Reads with unknown answers, which may be anything. */
+  /** Reads with unknown responses, which may be anything. */
   private readonly free: Operation[] = []
   /** A violation: two additions reported that the same element was new. */
   private twice: Decision | undefined
 
-  /** @returns false if the answer is not possible for a set */
+  /** Records an operation. Returns false for a response that no set can return. */
   gather(operation: Operation<unknown, unknown>, view: GrowthView): boolean {
     const { input, output, outcome } = operation
     const completed = outcome === 'ok'
@@ -129,7 +129,7 @@ class GrowingSet {
     return undefined
   }
 
-  /** Sorts answers by size. Elements are never removed, so each answer must contain the previous ones. */
+  /** Sorts responses by size. Elements are never removed, so each response must contain the previous ones. */
   private inSlots(): Decision | undefined {
     this.reads.sort((a, b) => a.elements.length - b.elements.length)
     let seen = 0
@@ -152,7 +152,7 @@ class GrowingSet {
     return undefined
   }
 
-  /** Returns a violation: each of two answers contains an element that the other one lacks. */
+  /** Returns a violation: each of two responses contains an element that the other one lacks. */
   private torn(one: Read, other: Read, added: readonly Element[], i: number): Decision {
     const earliest = (elements: readonly Element[]): Element =>
       elements.reduce((a, b) => (b.until.at < a.until.at ? b : a))
@@ -190,7 +190,7 @@ class GrowingSet {
     return undefined
   }
 
-  /** Returns a violation: an element was in the set before an operation whose answer lacks it. */
+  /** Returns a violation: an element was in the set before an operation whose response lacks it. */
   private late(element: Element, after: Operation): Decision {
     const isRead = this.reads.some(({ operation }) => operation === after)
     if (isRead) return this.missing(element)
@@ -227,7 +227,7 @@ class GrowingSet {
     const later = this.reads.filter(isLater)
     const without = later.filter((read) => !read.elements.includes(element))
     return this.contradiction(
-      // The smallest answer depends on the fewest other operations.
+      // The smallest response depends on the fewest other operations.
       [shown, without[0].operation],
       `${showValue(element.value)} was ${how} and is missing from ${without.length === later.length ? 'every' : 'a'} later read`,
     )

@@ -4,7 +4,7 @@ import { showValue } from '../values.js'
 import type { Decision } from './result.js'
 
 /**
- * An element's insertion and removal, and the periods in which they can take effect. An element is put in before it is taken out, so each
+ * An element's insertion and removal, and the periods in which they can take effect. An element is inserted before it is removed, so each
  * operation limits the period of the other.
  */
 export interface Passage {
@@ -14,16 +14,16 @@ export interface Passage {
   readonly take?: Operation
   readonly putFrom: number
   readonly putTo: number
-  /** Infinite for an element that stays for good. */
+  /** Infinity for an element that is never removed. */
   readonly takeFrom: number
   readonly takeTo: number
 }
 
 /** A history of a collection in which each element is put at most once. */
 export interface Passages {
-  /** Elements that were certainly put in. */
+  /** Elements that were certainly inserted. */
   readonly passages: readonly Passage[]
-  /** Operations that found it empty. */
+  /** Removals that found the collection empty. */
   readonly empty: readonly Operation[]
   /** Removals with unknown outcome. Each may have taken an element that no other operation returned. */
   readonly unanswered: readonly Operation[]
@@ -32,8 +32,8 @@ export interface Passages {
 /**
  * Pairs insertions with removals.
  *
- * @returns a violation if an element was taken out twice, or without having been put in; `undefined` if elements are not unique or are
- * objects, or if a removal completed without an answer
+ * @returns a violation if an element was removed twice, or without having been inserted; `undefined` if elements are not unique or are
+ * objects, or if a removal completed without a response
  */
 export function gatherPassages(
   operations: readonly Operation[],
@@ -71,7 +71,7 @@ export function gatherPassages(
   const passages: Passage[] = []
   for (const [element, put] of puts) {
     const take = taken.get(element)
-    // An element whose insertion has an unknown outcome, and that no operation returned, is treated as never put in.
+    // An element whose insertion has an unknown outcome, and that no operation returned, is treated as never inserted.
     if (take || put.outcome === 'ok') passages.push(passage(element, put, take))
   }
   return { passages, empty, unanswered }
@@ -90,7 +90,7 @@ function passage(element: unknown, put: Operation, take: Operation | undefined):
   }
 }
 
-/** Returns whether elements can be compared by identity, and differ from the answer of an empty collection. */
+/** Returns whether elements can be compared by identity, and differ from the response of an empty collection. */
 function isPlain(element: unknown, { order }: CollectionView): boolean {
   if (order === 'smallest') return typeof element === 'number' && !Number.isNaN(element)
   return element !== undefined && element !== null && typeof element !== 'object'
@@ -107,12 +107,12 @@ export function violation(conflict: Iterable<Operation>, reason?: string): Decis
   }
 }
 
-/** Returns the operations of some elements. */
+/** Returns the insertions and removals of the given elements. */
 export function operationsOf(passages: readonly Passage[]): Operation[] {
   return passages.flatMap(({ put, take }) => (take ? [put, take] : [put]))
 }
 
-/** A period in which the collection always contains an element, without its end points. */
+/** An open time interval during which the collection is never empty. */
 export interface Stretch {
   readonly from: number
   to: number
@@ -137,7 +137,7 @@ export function stretches(passages: readonly Passage[]): Stretch[] {
   return found
 }
 
-/** Returns for each operation that found the collection empty a moment at which it can have been, or evidence that there is none. */
+/** Assigns each "empty" response a time at which the collection can have been empty, or returns the conflict if there is no such time. */
 export function emptyMoments(
   empty: readonly Operation[],
   full: readonly Stretch[],
@@ -173,7 +173,7 @@ export interface Effect {
 }
 
 /**
- * The phases at one moment: existing elements are taken out, then elements are put in and taken out immediately, then elements are put in
+ * The phases at one moment: existing elements are removed, then elements are inserted and removed immediately, then elements are inserted
  * that stay.
  */
 export const TAKE = 0

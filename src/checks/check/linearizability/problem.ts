@@ -19,15 +19,15 @@ export interface Problem {
   /** The completed operations in the order of their return, and the inverse. */
   readonly returned: Int32Array
   readonly returnRank: Int32Array
-  /** For each return position k, the number of operations invoked by then. At the same time, invocations come first. */
+  /** For each return position k, the number of operations invoked by then. With equal timestamps, invocations come first. */
   readonly invokedBy: Int32Array
-  /** For each completed operation, the one of its class that returns before it, or -1. */
+  /** For each completed operation, the previous one to return with the same input and output, or -1. */
   readonly twinBefore: Int32Array
-  /** For each completed operation, its bit, which is unique among concurrent operations. */
+  /** For each completed operation, its index in the search's bit mask. Concurrent operations have different indexes. */
   readonly slot: Int32Array
   readonly slots: number
   readonly classes: readonly OperationClass[]
-  /** The classes of a register, if the operations are those of a register. */
+  /** The numeric encoding of the operations, if the model is a register. */
   readonly register?: RegisterClasses
   /** Operations with unknown outcome, grouped by class. It makes no difference which of two equal ones took effect. */
   readonly crashed: readonly CrashedGroup[]
@@ -144,7 +144,7 @@ class StructuralClasses implements Classes {
     return id
   }
 
-  /** Returns the number of an answer. Answers may be long texts, so no key is created for them. */
+  /** Returns a numeric id for an output. Outputs may be long strings, so the class key contains the id instead. */
   private answer(output: unknown): number {
     const key = valueIdentity(output)
     let number = this.answers.get(key)
@@ -205,10 +205,10 @@ function classKey(value: unknown): string {
   return key + '}'
 }
 
-/** The number of all values that occur in no answer and no comparison. No operation can distinguish them. */
+/** The id shared by all register values that are never read or compared. No operation can distinguish them. */
 export const UNMENTIONED = 0
 
-/** The effect of an operation on a register. `Refused` requires a different value than the operation names. */
+/** The effect of an operation on a register. `Refused` is a failed compare-and-set, which requires another value than the expected one. */
 export const enum Effect {
   Nothing,
   Read,
@@ -250,7 +250,7 @@ export class RegisterClasses implements Classes {
     this.initial = this.number(initial)
   }
 
-  /** Reads a history as that of a register. Returns `undefined` if it contains other operations. */
+  /** Encodes a register history. Returns `undefined` if it contains other operations. */
   static of(operations: readonly Operation[], model: Model): RegisterClasses | undefined {
     const view = model.register
     if (!view) return undefined
@@ -264,7 +264,7 @@ export class RegisterClasses implements Classes {
     return new RegisterClasses(view, operations, view.initial(model.init()))
   }
 
-  /** The number of values with their own number. */
+  /** The number of distinct value ids. */
   get values(): number {
     return this.numbers.size + 1
   }

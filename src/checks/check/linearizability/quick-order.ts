@@ -1,7 +1,7 @@
 import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
 
-/** The largest number of operations with an answer, and of those without one. Sets of them are bits of a small integer. */
+/** The maximum number of completed operations, and of pending ones. Each set must fit into a small integer as a bit mask. */
 const MOST = 30
 
 /** The number of operations that the search may place for each one in the history, including backtracking. */
@@ -10,7 +10,7 @@ const TRIES = 3
 /**
  * Returns whether a short search finds a legal order of a few operations. False means only that it found none.
  *
- * An explanation judges hundreds of short histories, and most of them have a legal order that is easy to find. For these, preparing the
+ * Shrinking a counterexample checks hundreds of short histories, and most have a legal order that is easy to find. For these, preparing the
  * complete search costs far more than searching.
  */
 export function hasQuickOrder(operations: readonly Operation[], model: Model): boolean {
@@ -26,9 +26,9 @@ export function hasQuickOrder(operations: readonly Operation[], model: Model): b
   return search.extend(model.init(), (1 << answered.length) - 1, (1 << open.length) - 1, 0)
 }
 
-/** A depth-first search without memory. */
+/** A depth-first search for a linearization, without memoization. */
 class QuickSearch {
-  /** @param answered - in the order of their return */
+  /** @param answered - the completed operations, in completion order */
   constructor(
     private readonly answered: readonly Operation[],
     private readonly open: readonly Operation[],
@@ -39,9 +39,9 @@ class QuickSearch {
   /**
    * Returns whether it finds a legal order of the remaining operations.
    *
-   * @param waiting - the bits of the answered operations that are not placed yet
+   * @param waiting - the bit mask of the completed operations that are not placed yet
    * @param unused - the same for operations with unknown outcome
-   * @param skipped - the bits of the answered operations that were also possible before the last operation with unknown outcome
+   * @param skipped - the bit mask of the completed operations that were also possible before the last operation with unknown outcome
    */
   extend(state: unknown, waiting: number, unused: number, skipped: number): boolean {
     if (waiting === 0) return true

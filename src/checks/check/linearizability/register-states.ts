@@ -82,7 +82,7 @@ export class RegisterStates {
     return groups !== undefined && groups.some((group) => this.isAvailable(group, rank))
   }
 
-  /** Called when completed operation `i` is placed. */
+  /** Called when the search appends completed operation `i` to the linearization. */
   place(i: number): void {
     const classId = this.problem.classOf[i]
     this.comparisons[this.classes.compared[classId]]--
@@ -95,7 +95,7 @@ export class RegisterStates {
     if (after !== -1) this.previous[after] = before
   }
 
-  /** Called when completed operation `i`, the last one placed, is taken back. */
+  /** Called when the search backtracks over completed operation `i`. */
   unplace(i: number): void {
     const classId = this.problem.classOf[i]
     this.comparisons[this.classes.compared[classId]]++
@@ -108,7 +108,7 @@ export class RegisterStates {
     if (after !== -1) this.previous[after] = i
   }
 
-  /** Called when an operation of a crashed group is used (`-1`) or returned (`+1`). */
+  /** Called when the search linearizes an operation with unknown outcome (`-1`), or backtracks over it (`+1`). */
   crashedChanged(classId: number, by: 1 | -1): void {
     this.comparisons[this.classes.compared[classId]] += by
   }
@@ -152,7 +152,7 @@ export class Transitions {
     this.identity = model.identity?.bind(model) ?? valueIdentity
   }
 
-  /** Returns the number of `state`. Equal states have equal numbers. */
+  /** Returns the id of `state`. Equal states have equal ids. */
   number(state: unknown): number {
     const key = this.identity(state)
     let number = this.numbers.get(key)
@@ -164,7 +164,7 @@ export class Transitions {
     return number
   }
 
-  /** Adds a state with its own number, even if an equal state exists. */
+  /** Adds a state with a new id, even if an equal state exists. */
   numberApart(state: unknown): number {
     return this.states.push(state) - 1
   }

@@ -3,7 +3,7 @@ import type { Operation } from '../../history/operation.js'
 /** The verdict of a check. `unknown` means that the budget was used up, and never counts as `ok`. @public */
 export type Verdict = 'ok' | 'violation' | 'unknown'
 
-/** The decision about one partition of a history, or about the whole history for a model without partitions. @public */
+/** The result for one partition of a history, or for the whole history if the model has no partitions. @public */
 export interface PartitionResult extends Decision {
   /** The name of the partition in the model; absent for a model without partitions. */
   readonly partition?: string | number
@@ -16,7 +16,7 @@ export interface PartitionResult extends Decision {
   readonly operations: number
 }
 
-/** The decision of an algorithm about the operations of one partition. @public */
+/** The result of a linearizability algorithm for one partition. @public */
 export interface Decision {
   readonly verdict: Verdict
   /** The number of operations that the search placed, including backtracking; 0 if no search was needed. */
@@ -25,7 +25,7 @@ export interface Decision {
   order(): readonly Operation[]
   /** For the verdict `violation`: operations that are not linearizable together. */
   readonly conflict?: readonly Operation[]
-  /** For the verdict `violation`: the reason as a sentence, if the algorithm provides one. */
+  /** For the verdict `violation`: an explanation, if the algorithm provides one. */
   readonly reason?: string
 }
 
@@ -54,14 +54,14 @@ export interface Counterexample {
    * is needed for a reason below. Their outcome may be known in the original history.
    */
   readonly operations: readonly Operation[]
-  /** Its completed operations, with the reason why each is needed. */
+  /** The counterexample's completed operations, with the reason why each is needed. */
   readonly essential: readonly EssentialOperation[]
-  /** Whether it is minimal, and all reasons were found within the budget. */
+  /** Whether the counterexample is minimal, and all reasons were found within the budget. */
   readonly minimal: boolean
   /**
    * The sense in which the sub-history is minimal. `operation`: if any of `operations` is deleted, the rest is linearizable. `outcome`: if
    * the outcome of any completed operation were unknown, the sub-history would be linearizable. The deletion of an operation then leaves a
-   * linearizable rest, or, in at least one case, a rest with an answer that is impossible in every order.
+   * linearizable rest, or, in at least one case, a rest with a response that is impossible in every order.
    */
   readonly notion: 'operation' | 'outcome'
   /**
@@ -69,17 +69,17 @@ export interface Counterexample {
    * `operation` these are all operations. With `outcome` there are fewer, often only the read of a value whose write was deleted.
    */
   readonly core: readonly Operation[]
-  /** The longest legal order of its operations that `blocked` cannot follow. */
+  /** The longest legal order of `operations` that `blocked` cannot follow. */
   readonly prefix: readonly Operation[]
   readonly blocked: Operation
-  /** A summary in one sentence. */
+  /** A one-sentence summary of the violation. */
   readonly summary: string
 }
 
 /** An operation that is needed for the violation: without it, the rest is linearizable. @public */
 export interface EssentialOperation {
   readonly operation: Operation
-  /** The linearization of the rest; absent if it was not found within the budget. */
+  /** A linearization of the other operations; absent if none was found within the budget. */
   readonly legalWithout?: readonly Operation[]
   readonly reason: string
 }

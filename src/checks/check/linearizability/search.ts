@@ -6,7 +6,7 @@ import type { Decision } from './result.js'
 import { Visited } from './visited.js'
 
 /**
- * Decides one partition by a depth-first search over linearizations that remembers visited configurations (Wing and Gong 1993, Lowe 2017).
+ * Checks linearizability of one partition by a depth-first search over linearizations that remembers visited configurations (Wing and Gong 1993, Lowe 2017).
  * `budget` is the number of operations that it may place before it returns `unknown`.
  */
 export function search(problem: Problem, budget: number): Decision {
@@ -28,7 +28,7 @@ class Search {
   private state: number
   private steps = 0
 
-  // The stack of moves. A move is a completed operation i (as i), or an operation of a crashed group g (as -1 - g).
+  // The stack of moves. A move is completed operation i (stored as i), or an operation with unknown outcome from group g (as -1 - g).
   private depth = 0
   private readonly moves: Int32Array
   private readonly stateBefore: Int32Array
@@ -105,7 +105,7 @@ class Search {
         continue
       }
       this.noteFurthest()
-      // Returns to the last choice. Forced moves since then are undone as well.
+      // Backtracks to the last choice, and undoes the forced moves since then.
       while (this.depth > 0 && this.forced[this.depth - 1] === 1) this.undo()
       if (this.depth === 0) return this.refuted(this.problem.returned[this.furthest])
       const move = this.undo()
@@ -113,7 +113,7 @@ class Search {
     }
   }
 
-  /** Makes the first possible move from `cursor` on: first completed operations, then crashed groups (`n + 1 + g`). */
+  /** Makes the first legal move at or after `cursor`: completed operations first, then groups with unknown outcome (`n + 1 + g`). */
   private advance(cursor: number): boolean {
     if (cursor === EXHAUSTED) return false
     const { n, problem, transitions, state } = this
@@ -166,7 +166,7 @@ class Search {
     return false
   }
 
-  /** Places all possible operations without any effect, because no later moment is better for them. */
+  /** Linearizes all read-only operations that are legal now, because delaying them never helps. */
   private takeForced(): void {
     const { problem, transitions, n } = this
     const { classes, classOf, invokedBy } = problem
@@ -209,7 +209,7 @@ class Search {
     this.state = this.foresight ? this.foresight.settle(after) : after
   }
 
-  /** The number of steps, including the cost of the search for earlier configurations: a comparison counts as a sixteenth of a step. */
+  /** The budget used so far, in steps. Each comparison with a visited configuration counts as a sixteenth of a step. */
   private get spent(): number {
     return this.steps + (this.visited.compared >>> 4)
   }
@@ -278,7 +278,7 @@ class Search {
   }
 }
 
-/** Returns the operations of a series of moves. */
+/** Converts the search's encoded moves to operations. */
 function orderOf({ completed, crashed }: Problem, moves: ArrayLike<number>): Operation[] {
   const used = new Int32Array(crashed.length)
   return Array.from(moves, (move) =>

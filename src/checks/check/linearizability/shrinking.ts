@@ -7,22 +7,22 @@ import type { Decision } from './result.js'
 
 /** The result of shrinking a violation. */
 export interface Shrunk {
-  /** The completed operations, all of which are needed. */
+  /** The completed operations, all of which are needed for the violation. */
   readonly kept: readonly Operation[]
   /** Operations with unknown outcome. Without them, some operation in `kept` would not be needed. */
   readonly helpers: readonly Operation[]
 }
 
 /**
- * The largest number of operations with unknown outcome that are tested one by one. If there are more, the needed ones are those that the
+ * The maximum number of operations with unknown outcome that are tested one by one. If there are more, the needed ones are those that the
  * algorithm used.
  */
 export const MANY = 24
 
-/** A decision without its order. */
+/** A checker's result without the linearization. */
 export type Judgement = Pick<Decision, 'verdict' | 'conflict'>
 
-/** Counts the cost of an explanation: the operations prepared and placed in all attempts. */
+/** The budget for shrinking a counterexample. It counts the operations that all attempts prepare and linearize. */
 export class Work {
   spent = 0
 
@@ -33,7 +33,7 @@ export class Work {
   }
 }
 
-/** Shrinks violations of one model. */
+/** Shrinks non-linearizable histories of one model. */
 export class Shrinking {
   /** The reason why the original operations are a violation, if an algorithm has provided one. */
   reason: string | undefined
@@ -54,7 +54,7 @@ export class Shrinking {
    */
   run(operations: readonly Operation[], known?: Decision): Shrunk {
     this.kept = operations.filter(({ outcome }) => outcome === 'ok')
-    // Without operations that only may have taken effect, a violation remains a violation.
+    // A violation remains one when operations with unknown outcome are removed.
     this.loose =
       this.drop === 'operation'
         ? []
@@ -64,10 +64,10 @@ export class Shrinking {
       throw new Error(`expected operations in violation; they are ${whole.verdict}`)
 
     this.reason ??= whole.reason
-    // Attempts are about as hard as the first decision, until they have fewer operations.
+    // A shrinking attempt costs about as much as the original check, until the history gets shorter.
     this.perAttempt = Math.max(this.steps, 2 * whole.steps)
     // Operations that leave nothing open are removed first, because this keeps the attempts cheap: reads, writes that no remaining read
-    // returns, and elements that were put in and taken out without any effect on others.
+    // returns, and elements that were inserted and removed without any effect on others.
     this.leaveOut(() => this.singly((operation) => this.model.pure?.(operation.input, undefined) ?? false))
     this.leaveOut(() => this.singly((operation) => this.isUnread(operation)), true)
     this.leaveOut(() => this.byElement(), true)
@@ -75,7 +75,7 @@ export class Shrinking {
     return { kept: this.kept, helpers: this.helpers() }
   }
 
-  /** Decides some operations, unless the limit is reached. */
+  /** Checks a sub-history. Returns undefined if the work budget is used up. */
   attempt(operations: readonly Operation[], most = this.perAttempt): Decision | undefined {
     if (this.work.isOver) return undefined
     return this.decide(
@@ -87,14 +87,14 @@ export class Shrinking {
   /** Like {@link attempt} for callers that need no legal order, which is often much cheaper. */
   judge(operations: readonly Operation[], most = this.perAttempt): Judgement | undefined {
     const { model, work } = this
-    // The steps of stock registers are cheap, and accept answers of any shape.
+    // The `step` of a built-in register is cheap, and accepts outputs of any shape.
     const isRegister = model.register !== undefined && model.proven === model.step
     if (work.isOver || !isRegister || !hasQuickOrder(operations, model)) return this.attempt(operations, most)
     work.spent += 2 * operations.length
     return { verdict: 'ok' }
   }
 
-  /** The memory of a search grows with the number of open operations. */
+  /** Caps an attempt's step budget, because the search's memory use grows with the number of pending operations. */
   private budgetFor(operations: readonly Operation[], most: number): number {
     const open = operations.filter(({ outcome }) => outcome !== 'ok').length
     return Math.min(most, Math.ceil(20_000_000 / (open + 1)))
@@ -116,7 +116,7 @@ export class Shrinking {
     return kept.filter((other) => other !== operation).concat(helpers, this.loosen([operation]))
   }
 
-  /** Decides some operations with the budget of one attempt, even if the limit is reached. */
+  /** Checks a sub-history with the step budget of one attempt, even if the total work budget is used up. */
   attemptAnyway(operations: readonly Operation[]): Decision {
     return decide(operations, this.model, this.budgetFor(operations, this.perAttempt))
   }
@@ -169,7 +169,7 @@ export class Shrinking {
     return [...groups.values()]
   }
 
-  /** Returns whether an operation sets a state that no remaining answer can have observed, so that it can be removed. */
+  /** Returns whether an operation sets a state that no remaining response can have observed, so that it can be removed. */
   private isUnread({ input, output }: Operation<unknown, unknown>): boolean {
     const { lookahead } = this.model
     const state: unknown = lookahead?.jump(input, output)
@@ -180,13 +180,13 @@ export class Shrinking {
     )
   }
 
-  /** Returns the remains of removed operations: their possible effects, or nothing. */
+  /** Returns what replaces removed operations: copies with an unknown outcome, or nothing if `drop` is `operation`. */
   private loosen(operations: readonly Operation[]): Operation[] {
     if (this.drop === 'operation') return []
     return operations.filter(({ input }) => !this.model.pure?.(input, undefined)).map(withoutOutcome)
   }
 
-  /** Returns the open operations that are needed for one set of reasons, without those that are unnecessary. */
+  /** Returns the operations with unknown outcome that are needed to show why each completed operation is essential. */
   private helpers(): readonly Operation[] {
     const { kept, loose } = this
     if (loose.length === 0) return loose

@@ -3,7 +3,7 @@ import { showValue } from '../values.js'
 import type { Decision } from './result.js'
 import { operationsOf, type Passage, type Passages, stretches, violation } from './passages.js'
 
-/** An element that must have been taken out by a removal without an answer, the latest moment of that removal, and the evidence for it. */
+/** An element that a removal with unknown outcome must have taken, with the deadline for that removal and the evidence. */
 interface Missing {
   readonly passage: Passage
   readonly by: number
@@ -17,14 +17,14 @@ interface Emptiness {
 }
 
 /**
- * Assigns each element that must have been taken out without an answer to a removal with unknown outcome, in O(n log n).
+ * Assigns each element that must have been removed without a response to a removal with unknown outcome, in O(n log n).
  *
- * An element must have been taken out if a later one was taken out of a queue, or if the collection was found empty. A removal with unknown
+ * An element must have been removed if a later one was removed from a queue, or if the collection was found empty. A removal with unknown
  * outcome may take effect at any moment after its invocation. Therefore the one invoked first gets the element with the earliest deadline,
  * and so on. If this fails for an element, there are too few removals for the elements with deadlines up to then. An operation that found
- * the collection empty is placed as early as possible, when the fewest elements had been put in.
+ * the collection empty is placed as early as possible, when the fewest elements had been inserted.
  *
- * @param inOrder whether elements are taken out in the order of their insertion
+ * @param inOrder whether elements are removed in the order of their insertion
  * @returns the collection with these removals in their places, or a violation
  */
 export function placeUnanswered(gathered: Passages, inOrder: boolean): Passages | Decision {
@@ -58,14 +58,14 @@ export function placeUnanswered(gathered: Passages, inOrder: boolean): Passages 
   return { passages: placed, empty, unanswered: [] }
 }
 
-/** Returns the elements that must have been taken out without an answer, sorted by the latest moment for it. */
+/** Returns the elements that removals with unknown outcome must have taken, sorted by deadline. */
 function mustBeOut(
   unseen: readonly Passage[],
   ordered: readonly Passage[],
   moments: readonly Emptiness[],
 ): Missing[] {
   const byPut = [...ordered].sort((a, b) => a.putFrom - b.putFrom)
-  // For each position, the element from there on that was taken out first.
+  // Suffix minimum: for each index, the element at or after it that was removed first.
   const firstOut = [...byPut]
   for (let i = byPut.length - 2; i >= 0; i--)
     if (firstOut[i + 1].takeTo <= firstOut[i].takeTo) firstOut[i] = firstOut[i + 1]
@@ -79,7 +79,7 @@ function mustBeOut(
   return missing.sort((a, b) => a.by - b.by)
 }
 
-/** Returns for each operation that found the collection empty the earliest moment at which it can have been. */
+/** Returns, for each "empty" response, the earliest time at which the collection can have been empty. */
 function emptiness(
   empty: readonly Operation[],
   seen: readonly Passage[],
@@ -126,7 +126,7 @@ function neverEmpty(
   return violation([operation, ...operationsOf(alreadyPut), ...possible], reason)
 }
 
-/** Returns a violation: by some moment, more elements must have been taken out without an answer than removals can have taken. */
+/** Returns a violation: more elements have disappeared by some time than the removals with unknown outcome can explain. */
 function tooFew({ passages, empty, unanswered }: Passages, missing: readonly Missing[]): Decision {
   const { by, passage, shownBy } = missing.at(-1)!
   const possible = unanswered.filter(({ invoked }) => invoked <= by)
@@ -142,7 +142,7 @@ function tooFew({ passages, empty, unanswered }: Passages, missing: readonly Mis
       [...operationsOf([...missing.map((one) => one.passage), ...overtaking]), ...possible],
       reason,
     )
-  // All elements in the collection determine whether it can have been found empty before.
+  // The conflict needs all inserted elements, because they determine when the collection can have been empty.
   const alreadyPut = passages.filter(({ putFrom }) => putFrom <= by)
   const found = empty.filter(({ invoked }) => invoked <= by)
   return violation([...operationsOf(alreadyPut), ...found, ...possible], reason)
@@ -154,12 +154,12 @@ function listed(passages: readonly Passage[]): string {
   return names.length === 1 ? names[0] : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 }
 
-/** Describes the removals with unknown outcome that may have taken elements without an answer. */
+/** Describes the removals with unknown outcome that may have taken elements without a response. */
 function unlessTaken({ length }: readonly Operation[]): string {
   return length === 0 ? '' : `, and unanswered removals can have taken only ${length} of them`
 }
 
-/** Describes an element that was put in before another one, but not taken out before it. */
+/** Describes an element that was inserted before another one, but not removed before it. */
 export function overtaken(first: Passage, second: Passage): string {
   const a = showValue(first.element)
   const b = showValue(second.element)
@@ -181,7 +181,7 @@ function countUntil<T>(items: readonly T[], isSuch: (item: T) => boolean): numbe
 }
 
 /**
- * Decides a collection whose result depends on the elements that removals with unknown outcome have taken, by trying the possibilities.
+ * Checks linearizability of a collection whose result depends on the elements that removals with unknown outcome have taken, by trying the possibilities.
  *
  * If there is no legal order, one of these removals must have taken an element of the conflict, because nothing else can resolve it.
  * Therefore each element is assigned to each removal in turn.
@@ -219,7 +219,7 @@ export function tryUnanswered(
   return { ...violation([...operationsOf(passages), ...empty, ...unanswered]), steps }
 }
 
-/** Returns the element as if a removal without an answer had taken it. */
+/** Returns the element as if a removal without a response had taken it. */
 function takenBy(take: Operation, passage: Passage, end: number): Passage {
   const { putFrom, putTo } = passage
   return {
@@ -231,7 +231,7 @@ function takenBy(take: Operation, passage: Passage, end: number): Passage {
   }
 }
 
-/** Returns a moment after all answers, and before the removal of elements that stay for good. */
+/** Returns a finite time after all responses. Elements that are never removed have a later, infinite removal time. */
 function afterAll({ passages, empty, unanswered }: Passages): number {
   let last = 0
   for (const { invoked, completed = invoked } of [...operationsOf(passages), ...empty, ...unanswered])

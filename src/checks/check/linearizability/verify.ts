@@ -47,7 +47,7 @@ export function verifyResult(
 
 /**
  * Verifies a linearization independently of the algorithm that found it. Every completed operation must be in it once, and no failed one.
- * No operation may precede another one that returned before its invocation. The model must allow every answer.
+ * No operation may precede another one that returned before its invocation. The model must allow every response.
  *
  * @returns the error, or `undefined` if there is none
  * @example
@@ -134,7 +134,7 @@ function byOtherParts(sub: readonly Operation[], model: Model): boolean | undefi
   return lookahead && hasLinearization(sub, model, lookahead)
 }
 
-/** The largest number of configurations without the help of the model's optional parts. */
+/** The maximum number of configurations that the verifier explores with the model's `step` alone. */
 const MOST = 5_000
 
 /** Returns whether the operations have a linearization; `undefined` if there are too many configurations. */
@@ -227,7 +227,7 @@ function closure(
  * Verifies that operations on a growing set or log have no linearization. This works for any number of operations: it finds a cycle in
  * which each operation must precede the next.
  *
- * @returns `false` if there is no such cycle; `undefined` if the answers do not determine the order
+ * @returns `false` if there is no such cycle; `undefined` if the responses do not determine the order
  */
 function isContradictory(operations: readonly Operation[], view: GrowthView): boolean | undefined {
   const adds = new Map<string, Operation>()

@@ -1,14 +1,14 @@
 /**
  * The visited configurations of a search. A configuration consists of the position of the frontier, the placed ones among the open
- * operations, the state, and the number of used operations of each crashed group.
+ * operations, the state, and the number of used operations in each group with unknown outcome ("crashed" operations).
  *
  * Keys are compared exactly. A configuration also counts as visited if another visited one differs only in having used *fewer* crashed
  * operations, because everything that can follow the new one can also follow the visited one.
  */
 export class Visited {
   /**
-   * The number of compared entries. If configurations differ in many crashed operations, comparisons cost more than the placing of
-   * operations.
+   * The number of entries compared so far. If configurations differ in many operations with unknown outcome, these comparisons dominate
+   * the cost of the search.
    */
   compared = 0
   private readonly keyWidth: number

@@ -3,14 +3,14 @@ import type { Model, RegisterView } from '../model.js'
 import type { Decision } from './result.js'
 
 /**
- * Decides a register on which every value is written at most once, in O(n log n) (Gibbons and Korach 1997, section 4).
+ * Checks linearizability of a register on which every value is written at most once, in O(n log n) (Gibbons and Korach 1997, section 4).
  *
  * A write and the reads of its value form a *cluster*; its *zone* spans the earliest completion and the latest invocation in it. A cluster
  * must precede another one as a whole if any of its operations precedes one of the other. The history is linearizable exactly if every read
  * has a write that it does not precede, and no two clusters must precede each other.
  *
- * @returns `undefined` if the algorithm does not apply because of other operations than reads and writes, a value that is written twice or
- * equals the initial one, objects as values, or reads without an answer
+ * @returns `undefined` if the algorithm does not apply because of operations other than reads and writes, a value that is written twice or
+ * equals the initial one, objects as values, or reads without a response
  */
 export function decideByZones(operations: readonly Operation[], model: Model): Decision | undefined {
   if (!model.register) return undefined
@@ -21,10 +21,10 @@ export function decideByZones(operations: readonly Operation[], model: Model): D
   return { verdict: 'ok', steps: 0, order: () => clusters.order() }
 }
 
-/** The cluster of the initial value, which was written before all invocations. */
+/** The index of the initial value's cluster (a write and its reads). That value counts as written before all invocations. */
 const INITIAL = 0
 
-/** The clusters in columns. The earliest completion and the latest invocation are stored with their operations. */
+/** Groups each write with the reads of its value, in parallel arrays. Stores each group's earliest completion and latest invocation. */
 class Clusters {
   count = 1
   private readonly writes: (Operation | undefined)[] = [undefined]
@@ -83,7 +83,7 @@ class Clusters {
     return undefined
   }
 
-  /** Returns two clusters that must precede each other. */
+  /** Returns the conflicting operations of two writes that, with their reads, must each precede the other. */
   crossing(): Operation[] | undefined {
     const { earliest, latest } = this
     const forward: number[] = []
@@ -131,7 +131,7 @@ class Clusters {
       point[c] = earliest[c]
       if (earliest[c] < latest[c]) continue
       const f = this.lastForwardBefore(earliest[c])
-      // Its end is within that zone, so its beginning is not. It comes immediately before the zone.
+      // This backward zone ends inside a forward zone, so it must begin outside. It is placed immediately before the forward zone.
       if (f !== -1 && earliest[c] < latest[this.forward[f]])
         point[c] = Math.min(latest[c], earliest[this.forward[f]])
     }
@@ -172,7 +172,7 @@ function gather(
   view: RegisterView,
   initial: unknown,
 ): Clusters | undefined {
-  // Most histories with other operations contain them near the beginning, so this check avoids unnecessary work.
+  // Exits early: operations other than reads and writes usually occur near the start of a history.
   for (const { input } of operations) if (view.kind(input) === 'other') return undefined
   const clusterOf = new Int32Array(operations.length).fill(-1)
   const clusters = new Clusters(operations, clusterOf)

@@ -15,10 +15,10 @@ import {
 } from './members.js'
 
 const NAME = 'agree-on-members'
-const EXPECTED = 'a list or a Set with the names of members, such as ["n1", "n3"]'
+const EXPECTED = 'an array or a Set of member names, such as ["n1", "n3"]'
 
 /**
- * Checks the lists of live members, `within` ms after the faults. Each member must name all members that it can reach, and no member
+ * Checks that membership lists converge `within` ms after the faults. Each member must name all members that it can reach, and no member
  * that is down. It may name itself, and members that are still cut off.
  *
  * A member that has restarted or was paused must be named again. A campaign must have a run in which a list lacks a member.
@@ -76,7 +76,7 @@ export function agreeOnMembers<S = any>(
     name: NAME,
     origin: new Origin(alive),
     readsNodes: true,
-    // It needs the whole time: members that have not yet noticed a fault agree too.
+    // The check waits the full time, because members that have not noticed a fault yet also agree.
     fairPhase: within,
     keepsRecovers: true,
     reaches: [gap],

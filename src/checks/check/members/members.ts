@@ -1,6 +1,6 @@
-/** Finds the members of a run and their states. All checks of members use this file. */
-import { unknownWord } from '../../../engine/input/index.js'
-import { assertFunction, UnusableCheck } from '../answers.js'
+/** Finds the cluster members of a run and their states, for `oneLeader`, `agreeOnMembers` and `reachesAll`. */
+import { invalidValue, unknownWord } from '../../../engine/input/index.js'
+import { UnusableCheck } from '../answers.js'
 import { assertOptions, type OptionRule } from '../assert-options.js'
 import type { CheckResult, NodeView, RunView } from '../check.js'
 import { isHosted } from '../../../engine/kernel/member-state.js'
@@ -8,16 +8,19 @@ import { isHosted } from '../../../engine/kernel/member-state.js'
 export interface MemberOptions {
   /** The names of the members, or `client` for all clients. Default: the members of a `cluster`, or else all servers. */
   readonly among?: readonly string[] | 'client'
-  /** The time that members have after the faults, ms. Default: 30,000. */
+  /** The time limit for members to recover after the faults, ms. Default: 30,000. */
   readonly within?: number
 }
 
 const RULES: Record<keyof MemberOptions, OptionRule> = {
   among: [
-    'a list of nodes, or "client"',
+    'a non-empty array of node names, or "client"',
     (value) => value === 'client' || (Array.isArray(value) && value.length > 0),
   ],
-  within: ['a number of ms above 0', (value) => typeof value === 'number' && value > 0 && value < Infinity],
+  within: [
+    'a positive number of milliseconds',
+    (value) => typeof value === 'number' && value > 0 && value < Infinity,
+  ],
 }
 
 /** Checks the arguments of a check, and returns its time limit. @throws InputError */
@@ -28,7 +31,8 @@ export function timeLimitOf(
   options: MemberOptions,
   more: Record<string, OptionRule> = {},
 ): number {
-  assertFunction(place, read, example)
+  if (typeof read !== 'function')
+    throw invalidValue(place, `called with a function, such as ${example}`, read)
   assertOptions(place, options, { ...RULES, ...more })
   return options.within ?? 30_000
 }
@@ -45,7 +49,7 @@ export function membersIn({ nodes }: RunView, { among }: MemberOptions): NodeVie
   )
 }
 
-/** Returns the view of a cluster's member, the exports of another program, or the process; undefined while it is down or starts. */
+/** Returns a node's state: a cluster member's view, another program's exports, or the process. Undefined while the node is down or starting. */
 export function stateOf({ process }: NodeView): any {
   if (process === null) return undefined
   const program = process as object
@@ -57,7 +61,7 @@ export function stateOf({ process }: NodeView): any {
 export const connected = ({ fairPhase }: RunView, members: readonly NodeView[]): NodeView[] =>
   members.filter(({ id, role, up }) => up && (role !== 'server' || fairPhase!.core.includes(id)))
 
-/** Returns the result of a check that cannot compare the members at the end of a run; undefined if it can. */
+/** Returns an undecided result if the members cannot be compared at the end of the run; otherwise undefined. */
 export function obstacleIn(
   check: string,
   run: RunView,
@@ -82,12 +86,12 @@ export const undecided = (check: string, reason: string): CheckResult & { verdic
   reason: `${check} judged nothing: ${reason}`,
 })
 
-/** Returns the result of a run that gave a check nothing to check. A campaign is undecided only if all its runs have it. */
+/** Returns the result for a run with nothing to check. A campaign is undecided only if every run has this result. */
 export const vacuous = (check: string, reason: string): CheckResult => ({
   ...undecided(check, reason),
   isVacuous: true,
 })
 
-/** Returns the time since the end of the faults, as the end of a sentence. */
+/** Formats the time since the end of the faults, for the end of a message. */
 export const afterFaults = (run: RunView): string =>
   `${Math.round(run.now() - run.fairPhase!.from) / 1000} s after the faults had ended`

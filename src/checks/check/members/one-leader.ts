@@ -1,3 +1,4 @@
+import { withCode } from '../../../engine/input/index.js'
 import { giving, WrongAnswer } from '../answers.js'
 import { type Check, type NodeView, PASS, type RunView } from '../check.js'
 import { canJudge } from '../judged.js'
@@ -5,7 +6,7 @@ import { Origin } from '../origin.js'
 import { type MemberOptions, membersIn, stateOf, timeLimitOf, undecided, vacuous } from './members.js'
 
 const NAME = 'one-leader'
-const EXPECTED = 'true or false, or the name of what the member holds, or a list of such names'
+const EXPECTED = 'true or false, or the name of what the member holds, or an array of such names'
 
 type Name = string | number
 type Holds<S> = (state: S, member: NodeView) => boolean | Name | readonly Name[] | null | undefined
@@ -14,13 +15,13 @@ type Claim = Name | true
 const isName = (value: unknown): value is Name => typeof value === 'string' || Number.isFinite(value)
 
 const ZERO =
-  'may be a name, or mean that the member holds nothing. Return [0] for the name, or false for nothing'
+  'got 0 from two members at once. 0 may name a term or a lock, or mean that the member holds nothing. Return [0] for the name, or false for nothing'
 
-/** Reads what the members hold during one run. 0 is a name only if the function says "nothing" in another way, such as with false. */
+/** Reads the terms or locks that members hold during one run. 0 counts as a name only if the callback uses another value, such as false, for "none". */
 class Claims<S> {
   private saysNothing = false
   private readonly firstAnswers = new Map<NodeView, unknown>()
-  /** The members whose last answer was 0. */
+  /** The members for which the callback last returned 0. */
   private readonly atZero = new Set<NodeView>()
   private hasZeroTwice = false
 
@@ -41,7 +42,7 @@ class Claims<S> {
     return []
   }
 
-  /** Returns how to treat a run in which two members had 0 at once. If all began with 0, that is hardly a name. */
+  /** Returns how to treat a run in which the callback returned 0 for two members at once. If all members began with 0, it probably means "none". */
   aboutZero(): 'warn' | 'undecided' | undefined {
     if (!this.hasZeroTwice) return undefined
     return [...this.firstAnswers.values()].every((answer) => answer === 0) ? 'warn' : 'undecided'
@@ -55,7 +56,7 @@ class Claims<S> {
  * A campaign must have a run in which two different members lead in turn. The check does not require that a leader returns after a fault.
  *
  * @param holds - gets the view of a cluster's member, or a process, and its node. Returns whether it leads. It may instead return the name
- * of its lock or its term, or a list of names. Then only members with the same name conflict. For the name 0, return `[0]`
+ * of its lock or its term, or an array of names. Then only members with the same name conflict. For the name 0, return `[0]`
  * @throws InputError for an invalid option
  *
  * @example
@@ -90,13 +91,11 @@ export function oneLeader<S = any>(holds: Holds<S>, options: MemberOptions = {})
       return {
         changed: (node) => leaders.changed(node),
         waits: () => (leaders.hasJudged ? leaders.hasRivals() : run.now() < run.fairPhase!.from + within),
-        doubts: () =>
-          claims.aboutZero() === 'warn' ? [`has got 0 from two members at once. 0 ${ZERO}`] : [],
+        doubts: () => (claims.aboutZero() === 'warn' ? [withCode('ambiguous-zero', ZERO)] : []),
         end() {
           const message = leaders.conflict()
           if (message !== undefined) return { verdict: 'fail', message }
-          if (claims.aboutZero() === 'undecided')
-            return { verdict: 'undecided', reason: `${NAME} has got 0 from two members at once. 0 ${ZERO}` }
+          if (claims.aboutZero() === 'undecided') return { verdict: 'undecided', reason: `${NAME} ${ZERO}` }
           if (leaders.members.length < 2) return undecided(NAME, 'there are fewer than two members')
           return leaders.hasJudged ? PASS : vacuous(NAME, 'no member has ever led')
         },
@@ -107,7 +106,7 @@ export function oneLeader<S = any>(holds: Holds<S>, options: MemberOptions = {})
 
 class Leaders {
   hasJudged = false
-  /** For each member, the time at which it was first seen with each of its claims. */
+  /** For each member, the time at which it was first seen to hold each term or lock. */
   private readonly since = new Map<NodeView, ReadonlyMap<Claim, number>>()
 
   constructor(
@@ -117,7 +116,7 @@ class Leaders {
     private readonly within: number,
   ) {}
 
-  /** A member begins to lead in an event of its own. A lease may end at any time, so the others are asked again. */
+  /** Checks a member after its event, the only time at which it can become leader. The others are read again, because a lease can expire at any time. */
   changed(node: NodeView): string | undefined {
     if (!this.members.includes(node)) return undefined
     const claims = this.claimsOf(node)
@@ -132,7 +131,7 @@ class Leaders {
     return this.members.map((member) => this.conflictOf(member, this.claimsOf(member))).find(Boolean)
   }
 
-  /** Returns whether two members lead, so that a pause may excuse it only for now. */
+  /** Returns whether two members lead now. A pause excuses that only temporarily. */
   hasRivals(): boolean {
     const claims = this.members.flatMap((member) => [...new Set(this.claimsOf(member))])
     return new Set(claims).size < claims.length

@@ -27,19 +27,19 @@ import {
 const NAME = 'reaches-all'
 
 interface ReachOptions<R> extends MemberOptions {
-  /** Returns whether a request is a write. Default: each is. */
+  /** Returns whether a request is a write. Default: every request is a write. */
   readonly only?: (request: R) => boolean
   /**
-   * Whether writes must survive restarts. With false, a member need not have a write from before its last start, and a write may end with
-   * the member that has acknowledged it. Default: a run in which this matters is undecided.
+   * Whether writes must survive restarts. With false, a member may lack writes from before its last start, and a write may be lost when
+   * the member that acknowledged it goes down. Default: a run in which this matters is undecided.
    */
   readonly isDurable?: boolean
 }
 
 /**
  * Checks that each write or message that a client saw acknowledged is on every member, `within` ms after the faults. Each write needs an
- * id of its own, and no later request may overwrite it. A write whose outcome is unknown may be anywhere. One that only a member has which
- * stays down or cut off is not required.
+ * id of its own, and no later request may overwrite it. A write with unknown outcome may be on any members. A write is not required if
+ * only a member that stays down or partitioned has it.
  *
  * @param has - gets the view of a cluster's member, or a process, and the request of a client. Returns whether the member has that write
  * @throws InputError for an invalid option
@@ -83,7 +83,7 @@ interface Write {
   readonly client: string
   readonly request: any
   readonly begun: number
-  /** Whether it is a write that some member lacked when it began. Undefined until that has been examined. */
+  /** Whether the request is a write that some member lacked when it was sent. Undefined until that has been evaluated. */
   isTelling?: boolean
   /** The node that has last sent something to the client. */
   answeredBy?: string
@@ -94,7 +94,7 @@ interface Write {
 interface Gap {
   readonly write: Write
   readonly member: NodeView
-  /** The member whose later start would explain it, if writes are only in memory. */
+  /** The member whose restart would explain the missing write, if writes are kept only in memory. */
   readonly started: NodeView | undefined
 }
 
@@ -102,7 +102,7 @@ class Writes {
   private readonly members: readonly NodeView[]
   private readonly open = new Map<string, Write>()
   private readonly acknowledged: Write[] = []
-  /** For each member, its incarnation, and the time from which that has had a state. */
+  /** For each member, its current incarnation, and the time at which that incarnation finished starting. */
   private readonly starts = new Map<NodeView, { readonly incarnation: number; readonly at: number }>()
 
   constructor(
@@ -127,7 +127,7 @@ class Writes {
     if (write !== undefined && write.acknowledged === undefined) write.answeredBy = from
   }
 
-  /** Examines a request in the event in which its client sends it. A function that is true for every request then tells nothing. */
+  /** Evaluates `has` for a request when its client sends it, so that a callback that always returns true cannot make the check pass. */
   changed(node: NodeView): undefined {
     const { incarnation } = node
     if (
@@ -211,7 +211,7 @@ class Writes {
     return this.options.isDurable === false ? gaps.filter(({ started }) => started === undefined) : gaps
   }
 
-  /** Returns the member if it has started after the write began, or else the one that has acknowledged the write if it has ended since. */
+  /** Returns `member` if it started after the write began. Otherwise returns the acknowledging member, if that has gone down since. */
   private startedAfter({ begun, answeredBy }: Write, member: NodeView): NodeView | undefined {
     if (this.starts.get(member)!.at > begun) return member
     const origin = this.members.find(({ id }) => id === answeredBy)

@@ -149,9 +149,9 @@ export type SetInput =
 
 /**
  * Returns the model of a set. `contains` returns a boolean, and `read` all elements in any order. `add` and `remove` may return whether
- * they changed the set. A boolean answer is checked, and any other is ignored.
+ * they changed the set. A boolean response is checked, and any other is ignored.
  *
- * Elements are independent, so a history without `read` is judged separately for each element.
+ * Elements are independent, so a history without `read` is checked separately for each element.
  *
  * @example
  * ```ts
@@ -203,7 +203,7 @@ export function set(): Model<readonly string[], SetInput, unknown> {
 export type AppendLogInput = { f: 'append'; value: unknown } | { f: 'read'; from?: number }
 
 /**
- * Returns the model of a log. `append` adds an entry at the end and returns its offset, from 0; an answer that is not a number is ignored.
+ * Returns the model of a log. `append` adds an entry at the end and returns its offset, from 0; a response that is not a number is ignored.
  * `read` returns the entries from the offset `from` on (default 0).
  *
  * @example
@@ -245,7 +245,7 @@ export function appendLog(): Model<readonly unknown[], AppendLogInput, unknown> 
   })
 }
 
-/** Marks a stock model: its optional parts describe its `step` exactly. A copy with another `step` does not have this property. */
+/** Marks a built-in model, whose optional fields describe its `step` exactly. The mark does not apply to a copy with another `step`. */
 export function proven<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
   // eslint-disable-next-line @typescript-eslint/unbound-method -- it is compared, not called
   return { ...model, proven: model.step }

@@ -5,7 +5,7 @@ import { proven } from './collections.js'
 export type MutexInput = { f: 'acquire' | 'release'; owner?: string | number }
 
 /**
- * Returns the model of a mutual-exclusion lock. It can be acquired while it is free, and released while it is held. The answer `false`
+ * Returns the model of a mutual-exclusion lock. It can be acquired while it is free, and released while it is held. The response `false`
  * means that the attempt was rejected because of the state of the lock.
  *
  * @example
@@ -60,7 +60,7 @@ export function fencedLock(): Model<FencedLockState, FencedLockInput, number> {
       if (held) return undefined
       // An unknown token is assumed to be the smallest possible one, which leaves the most possibilities for others.
       if (output === undefined) return { held: true, token: token + 1 }
-      // `null`, booleans and lists would be compared as numbers.
+      // `>` would coerce `null`, booleans and arrays to numbers.
       if (typeof output === 'object' || typeof output === 'boolean') return undefined
       return output > token ? { held: true, token: output } : undefined
     },

@@ -25,7 +25,7 @@ const models: Record<string, (options: { initial?: unknown }) => Model> = {
 export const modelNames: readonly string[] = Object.keys(models)
 
 /**
- * Returns the stock model with a name, such as one from the command line.
+ * Returns the built-in model with a name, such as one from the command line.
  *
  * @param options.initial the value before all operations, for models that have one
  * @throws Error naming the nearest known model, for an unknown name

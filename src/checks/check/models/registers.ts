@@ -121,7 +121,7 @@ export function casRegister<V = unknown>(
 /** A read or a write in a transaction: `['r', 'x', value read]`, `['w', 'x', value to write]`. @public */
 export type RegisterStep = readonly ['r' | 'w', string, unknown]
 
-/** Inputs of {@link multiRegister}. The answer is the same list, with the values of its reads. @public */
+/** Inputs of {@link multiRegister}. The output is the same array of steps, with the values read. @public */
 export type MultiRegisterInput = { f: 'txn'; value: readonly RegisterStep[] }
 
 /**
@@ -169,10 +169,10 @@ export type KvInput =
   | { f: 'cas'; key: string; from: unknown; to: unknown }
 
 /**
- * Returns the model of a key-value store. Keys are independent, so each is judged separately.
+ * Returns the model of a key-value store. Keys are independent, so each is checked separately.
  *
  * `get` returns the value, or `initial` for a key without a value. `put`, `append` and `delete` may return anything. `cas` returns whether
- * the value was `from`, and sets it to `to` in that case. `append` adds text at the end of a text; a missing value counts as an empty text.
+ * the value was `from`, and sets it to `to` in that case. `append` concatenates strings; a missing value counts as the empty string.
  *
  * @param options.initial the result of `get` for a key that was never written or has been deleted (default `null`)
  * @example

@@ -2,7 +2,7 @@ import { isMap, isObjectPrototype, isRegExp, isSet } from '../../../engine/input
 import { structureKey } from '../values.js'
 
 /**
- * Returns a text that is equal only for states that no step can tell apart. Unlike `structureKey`, it includes classes, and the order of
+ * Computes string keys that are equal only for model states that `step` cannot tell apart. Unlike `structureKey`, they include classes, and the order of
  * fields, Maps and Sets. An object with private fields equals only itself.
  */
 export class ExactKeys {
@@ -32,7 +32,7 @@ export class ExactKeys {
 
 const known = new WeakMap<object, boolean>()
 
-/** Compilers replace `#name` with calls such as `__privateGet`. */
+/** Detects `#private` fields in a class's source. Compilers may have replaced `#name` with calls such as `__privateGet`. */
 function hasPrivateFields(type: object | null): boolean {
   if (type === null) return false
   if (!known.has(type))

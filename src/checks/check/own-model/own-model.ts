@@ -1,4 +1,4 @@
-import { InputError, isObject, shown, warn } from '../../../engine/input/index.js'
+import { InputError, invalidValue, isObject, shown, warn, withCode } from '../../../engine/input/index.js'
 import type { Operation } from '../../history/operation.js'
 import { dataOf, truthOf, asInputError, UnusableCheck, WrongAnswer } from '../answers.js'
 import { describeCall, type Model, nondeterministic, sourceOf } from '../model.js'
@@ -6,35 +6,36 @@ import { structureKey } from '../values.js'
 import { ExactKeys } from './exact-key.js'
 import { probe, type Probed } from './probe.js'
 
-/** The number of steps after each of which the state is compared with what it was. Later, every 16th is. */
+/** The number of initial `step` calls that are all checked for mutating their state. After that, every 16th call is checked. */
 const WATCHED_STEPS = 10_000
 
-/** The steps that a search with exact states may take, in addition to ten times those of the first search. */
+/** The step budget of the second search, which compares states exactly. Ten times the first search's steps are added to it. */
 const EXACT_STEPS = 100_000
 
 const warned = new WeakSet<Model>()
 
-/** @throws InputError unless it is a model */
+/** @throws InputError unless `model` has `init`, and `step` or `steps` */
 export function assertModel(field: string, model: unknown): void {
   if (typeof model === 'function')
-    throw new InputError(field, `found the function ${model.name}; expected the model it returns`)
+    throw new InputError(field, `the model is a function. Call it, and pass its result: ${model.name}()`)
   if (!isObject(model) || typeof model.init !== 'function')
-    throw new InputError(field, `${shown(model)} is not a model, such as kv() or register()`)
-  if (typeof (model.steps ?? model.step) !== 'function')
-    throw new InputError(
-      `${field}.step`,
-      `found ${shown(model.step)}; expected (state, input, output) => the next state`,
+    throw invalidValue(
+      field,
+      `${field === 'model' ? '' : 'called with '}a model, such as kv() or register()`,
+      model,
     )
+  if (typeof (model.steps ?? model.step) !== 'function')
+    throw invalidValue(`${field}.step`, 'a function (state, input, output) => nextState', model.step)
 }
 
 /**
- * Runs a search with a model that has a single next state. A model of the user is tested first, and all its answers are read.
+ * Runs a search with the deterministic form of a model. A user-defined model is tested first, and all its return values are validated.
  *
  * A search skips a state that equals an earlier one. If two such states differed, as Maps with another order do, a violation may be a false
  * alarm. The search is then repeated with exact states.
  *
- * @param warns - whether to print a warning, once for each model, if it seems to ignore answers
- * @throws InputError if the model gives an answer without a meaning, or changes a state
+ * @param warns - whether to print a warning, once for each model, if the model seems to ignore outputs
+ * @throws InputError if the model returns an invalid value, or mutates a state
  */
 export function searchWith<R extends { readonly verdict: string; readonly steps: number }>(
   model: Model,
@@ -49,16 +50,16 @@ export function searchWith<R extends { readonly verdict: string; readonly steps:
   const { doubt } = own.test(operations)
   if (warns && doubt !== undefined && !warned.has(model)) {
     warned.add(model)
-    warn(`the model ${model.name} ${doubt}`)
+    warn(withCode('model-ignores-output', `the model ${model.name} ${doubt}`))
   }
   const first = search(single(own.read(false)), budget)
   if (first.verdict !== 'violation' || !own.hasMerged) return first
-  // If the order in its states has no effect, this search is much larger than the first, and the verdict of the first is right.
+  // If the order within states is irrelevant, the exact search is much larger than the first one, whose verdict is then correct.
   const exact = search(single(own.read(true)), Math.min(budget, EXACT_STEPS + 10 * first.steps))
   return exact.verdict === 'ok' ? exact : first
 }
 
-/** Returns whether a model of the user accepts every answer to these operations, even an impossible one. */
+/** Returns whether a user-defined model accepts every output of these operations, even an impossible one. */
 export const rejectsNothing = (model: Model, operations: readonly Operation[]): boolean =>
   !isStock(model) && !new OwnModel(sourceOf(model)).test(operations).rejects
 
@@ -67,7 +68,7 @@ const isStock = (model: Model): boolean => model.proven !== undefined && model.p
 const single = (model: Model): Model => (model.steps ? nondeterministic(model as Required<Model>) : model)
 
 class OwnModel {
-  /** Whether two states with the same identity have differed. */
+  /** Whether the search has treated two different states as equal, because they had the same identity. */
   hasMerged = false
   private readonly exact = new ExactKeys()
   private readonly keys = new WeakMap<object, string>()
@@ -80,7 +81,7 @@ class OwnModel {
     return this.asking('', () => probe(this.read(true), operations))
   }
 
-  /** Returns the same model, but each of its answers is read. */
+  /** Wraps the model, to validate each of its return values. */
   read(isExact: boolean): Model {
     const { model } = this
     const { name, lookahead, register, collection } = model
@@ -96,7 +97,7 @@ class OwnModel {
         this.stepping(before, input, output, () => {
           const after: unknown = dataOf(
             model.step(before, input, output),
-            'the next state, or undefined for an impossible answer',
+            'the next state, or undefined for an impossible output',
           )
           if (after !== undefined) this.assertPure(before, input, output, after)
           return after
@@ -134,7 +135,7 @@ class OwnModel {
     })
   }
 
-  /** The search does not apply an operation that is called pure. */
+  /** Throws if an operation that the model declares `pure` changes the state, because the search does not apply such operations. */
   private assertPure(before: unknown, input: unknown, output: unknown, after: unknown): void {
     const { model } = this
     if (after === before || output === undefined || model.pure?.(input, output) !== true) return
@@ -175,12 +176,12 @@ class OwnModel {
 
 function listOf(states: unknown): unknown[] {
   if (typeof states !== 'object' || states === null || !(Symbol.iterator in states))
-    throw new WrongAnswer(states, 'a list of the next states, which is empty for an impossible answer')
+    throw new WrongAnswer(states, 'an array of the next states, which is empty for an impossible output')
   return [...(states as Iterable<unknown>)]
 }
 
-/** Objects would be compared by reference, so each would be a part of its own. */
+/** Rejects objects as partition or identity keys. They would be compared by reference, so no two would be equal. */
 function partOf<T>(answer: T): T {
-  if (Object(answer) === answer) throw new WrongAnswer(answer, 'a text or a number')
+  if (Object(answer) === answer) throw new WrongAnswer(answer, 'a string or a number')
   return answer
 }

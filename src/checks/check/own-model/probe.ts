@@ -1,6 +1,6 @@
 /**
- * Tests a model with made-up answers. Its form proves nothing, because `false`, `null` and any text may be true states. So a step that
- * returns one of them for an impossible answer accepts that answer.
+ * Tests a user-defined model with invented outputs. Return types prove nothing, because `false`, `null` and any string may be valid states.
+ * A `step` that returns one of them for an impossible output therefore accepts that output.
  */
 import type { Operation } from '../../history/operation.js'
 import { shown } from '../../../engine/input/index.js'
@@ -19,20 +19,20 @@ export interface Probed {
   readonly doubt?: string
 }
 
-/** An operation in one of the states that the history leads to. */
+/** A test case for a model: an operation, and a state that the history reaches. */
 interface Probe {
   readonly state: unknown
   readonly input: unknown
   readonly output: unknown
-  /** The states after the operation, if its answer is unknown. */
+  /** The states after the operation, if its response is unknown. */
   readonly unknown: readonly unknown[]
 }
 
 /**
- * Returns `rejects` if the model has rejected any answer to these operations. Otherwise it may still be right, because writes need no answer.
- * If it ignores an answer that varies, the result also has a warning.
+ * Tests a model. `rejects` is true if it rejected any output of these operations. Otherwise it may still be correct, because writes need
+ * no output. If the model ignores an output that varies, the result also has a warning.
  *
- * @throws UnusableCheck if it returns `false` or a complaint for an impossible answer, or answers the same question in two ways
+ * @throws UnusableCheck if `step` returns `false` or an error message for an impossible output, or is not deterministic
  */
 export function probe(model: Model, operations: readonly Operation[]): Probed {
   const probes = probesOf(model, operations)
@@ -50,15 +50,15 @@ export function probe(model: Model, operations: readonly Operation[]): Probed {
     const [next] = after(model, state, input, answer)
     if (next === undefined) continue
     const sentence = (): string =>
-      `accepts an impossible answer: seedbed has made up ${describeCall(input, answer)}. In the state ${shown(state)}, ` +
-      `the model returned ${shown(next)}, which counts as the next state. Compare the third argument with the state, and return ${model.steps ? 'an empty list' : 'undefined'} if it does not fit`
+      `accepts an impossible output: seedbed has made up ${describeCall(input, answer)}. In the state ${shown(state)}, ` +
+      `the model returned ${shown(next)}, which counts as the next state. Compare the third argument with the state, and return ${model.steps ? 'an empty array' : 'undefined'} if it does not fit`
     if (isMeantAsRefusal(one, next, rejects)) throw new UnusableCheck(sentence())
     if (!rejects && doubt === undefined && isDeaf(model, one, probes, operations)) doubt = sentence()
   }
   return { rejects, ...(doubt !== undefined && { doubt }) }
 }
 
-/** Applies some operations of each kind one after the other, with unknown answers. Each also meets the first and the last of these states. */
+/** Builds test cases by applying a few operations of each kind in sequence, with unknown outputs. Each is also tried in the initial and the final state. */
 function probesOf(model: Model, operations: readonly Operation[]): Probe[] {
   const kindOf = kindsIn(operations)
   const counts = new Map<unknown, number>()
@@ -82,10 +82,10 @@ function probesOf(model: Model, operations: readonly Operation[]): Probe[] {
   return walk.flatMap(({ one, operation }) => [one, at(first, operation), at(state, operation)])
 }
 
-/** The largest number of texts in a field that names the kind of an operation. */
+/** The maximum number of distinct strings in an input field that still counts as the operation's name. */
 const MOST_KINDS = 8
 
-/** Returns a function that gives the kind of an input: its fields, and the text in the first field that has only a few different ones. */
+/** Returns a function that classifies an input by its field names, and by the first string field that has few distinct values. */
 function kindsIn(operations: readonly Operation[]): (input: unknown) => string {
   const fieldsOf = (input: unknown): [string, unknown][] =>
     typeof input === 'object' && input !== null ? Object.entries(input).slice(0, MOST_KINDS) : [['', input]]
@@ -102,7 +102,7 @@ function kindsIn(operations: readonly Operation[]): (input: unknown) => string {
   }
 }
 
-/** A search goes back to earlier states. That fails if the model keeps its data in a variable of its own. */
+/** Throws unless `step` is deterministic. Backtracking fails if the model keeps data outside its state. */
 function assertRepeats(model: Model, probes: readonly Probe[]): void {
   const ask = ({ state, input, output }: Probe): string => keyOf(after(model, state, input, output))
   const before = probes.map(ask)
@@ -114,8 +114,8 @@ function assertRepeats(model: Model, probes: readonly Probe[]): void {
 }
 
 /**
- * Returns whether a step has noticed an impossible answer, and has returned `false`, `null` or a complaint. A true state of this kind also
- * follows an unknown answer. That proves nothing for a model which rejects no answer at all, unless its states have that type.
+ * Returns whether `step` tried to reject an impossible output by returning `false`, `null` or an error message. A real state with such a value
+ * would also follow an unknown output. That proves nothing for a model that rejects no output at all, unless its states have that type.
  */
 function isMeantAsRefusal({ state, input, unknown }: Probe, next: unknown, rejects: boolean): boolean {
   const isComplaint =
@@ -126,18 +126,18 @@ function isMeantAsRefusal({ state, input, unknown }: Probe, next: unknown, rejec
 }
 
 /**
- * Returns whether the answer of an operation tells something, and the model ignores that. It is asked only about a model that rejects nothing.
- * Such a model may still be right: writes need no answer, and an answer may become part of the state.
+ * Returns whether the model ignores an output that carries information. It is called only for a model that rejects nothing.
+ * Such a model may still be correct: writes need no output, and an output may become part of the state.
  */
 function isDeaf(model: Model, one: Probe, probes: readonly Probe[], history: readonly Operation[]): boolean {
   const { state, input, output } = one
   const [wrong, other, ...likely] = [impossible(output, 0), impossible(output, 1), output, state].map(
     (answer) => keyOf(after(model, state, input, answer)),
   )
-  // The answer is part of the next state, or it is computed from it.
+  // The next state contains the output, or is computed from it.
   if (wrong !== other || (wrong.includes('NaN') && wrong !== likely[0])) return false
   const same = keyOf([state])
-  // It tells right from wrong, but both change the state, as `[false, state]` does.
+  // The model distinguishes correct from impossible outputs, but returns a new state for both, such as `[false, state]`.
   if (wrong !== same && likely.some((key) => key !== wrong && key !== same)) return true
   const isRead = probes.every((each) => each.input !== input || isUnchanged(each))
   const kindOf = kindsIn(history)
@@ -150,7 +150,7 @@ function isDeaf(model: Model, one: Probe, probes: readonly Probe[], history: rea
 const isUnchanged = ({ state, unknown }: Probe): boolean =>
   keyOf(unknown) === keyOf([state]) || unknown[0] === null
 
-/** An answer such as `pong` is always the same. That of a read varies, or repeats what was written. */
+/** Returns whether an output carries information. `pong` is constant, but a read's output varies or repeats a written value. */
 function tellsSomething(
   { input, output }: Probe,
   probes: readonly Probe[],
@@ -167,7 +167,7 @@ function tellsSomething(
   return isData && (states.has(answer) || history.some((other) => isWritten(other.input)))
 }
 
-/** Returns the next states. A model that throws has not accepted the answer. */
+/** Returns the next states. A model that throws has not accepted the response. */
 function after(model: Model, state: unknown, input: unknown, output: unknown): readonly unknown[] {
   try {
     return nextStates(model, state, input, output)
@@ -177,7 +177,7 @@ function after(model: Model, state: unknown, input: unknown, output: unknown): r
   }
 }
 
-/** Returns one of two answers that have the form of a real one, and that no system gives. */
+/** Returns one of two invented outputs that have the shape of a real one, but that no system returns. */
 function impossible(output: unknown, which: 0 | 1): unknown {
   if (typeof output === 'number') return NUMBERS[which]
   if (Array.isArray(output)) return [impossible(output[0], which)]
@@ -191,7 +191,7 @@ function keyOf(value: unknown): string {
   try {
     return structureKey(value)
   } catch {
-    // It contains a function.
+    // The value contains a function, which has no structural key.
     return ''
   }
 }

@@ -29,13 +29,13 @@ export type AnomalyKind =
 export interface Dependency {
   /**
    * `ww`: the second transaction overwrote the value of the first. `wr`: it read that value. `rw`: it overwrote the value that the first
-   * had read. The others are orders of time.
+   * had read. The others are process order and real-time order.
    */
   readonly kind: 'ww' | 'wr' | 'rw' | 'process' | 'realtime'
   readonly from: Transaction
   readonly to: Transaction
   readonly reason: string
-  /** The evidence in the history; absent for an order of time. */
+  /** The evidence in the history; absent for process order and real-time order. */
   readonly evidence?: Evidence
 }
 
@@ -75,18 +75,18 @@ export function isFracturedRead({ kind, cycle, cases }: Anomaly): boolean {
   const cycles = cases?.map((one) => one.cycle) ?? [cycle ?? []]
   return cycles.every((one) => {
     const kinds = one.map((dependency) => dependency.kind)
-    // An order of versions that was itself inferred may hold only at stronger levels.
+    // A version order that was itself inferred may hold only at stronger levels.
     const steps = one.flatMap(({ evidence }) => evidence?.order ?? [])
     if (steps.some((step) => step.kind === 'rw' || step.evidence?.order)) return false
     return kinds.includes('rw') ? kinds.length === 2 && kinds.includes('wr') : cases !== undefined
   })
 }
 
-/** An event that a level of consistency forbids. @public */
+/** A phenomenon that an isolation level forbids. @public */
 export interface Anomaly {
   readonly kind: AnomalyKind
   readonly transactions: readonly Transaction[]
-  /** The key at which it happened; absent for cycles. */
+  /** The key at which the anomaly occurred; absent for cycles. */
   readonly key?: Key
   /** The values of the anomaly, as they were written or read, in the order of `description`; absent for cycles. */
   readonly values?: readonly unknown[]
@@ -102,7 +102,7 @@ export interface Anomaly {
     readonly assumed: readonly Dependency[]
     readonly cycle: readonly Dependency[]
   }[]
-  /** A description as a sentence. */
+  /** A readable description of the anomaly. */
   readonly description: string
 }
 
@@ -137,7 +137,7 @@ export function meaningOf(kind: AnomalyKind): string {
   return `${meaning}, by the order ${time === '-process' ? 'in which one process ran its transactions' : 'of real time'}`
 }
 
-/** Levels of isolation, with the names of Adya (1999), Bailis et al. (2014) and Jepsen. @public */
+/** Isolation levels, with the names of Adya (1999), Bailis et al. (2014) and Jepsen. @public */
 export type ConsistencyLevel =
   | 'read-uncommitted'
   | 'read-committed'
@@ -152,9 +152,9 @@ export type ConsistencyLevel =
   | 'strict-serializable'
 
 interface Level {
-  /** The levels that it includes. */
+  /** The weaker isolation levels that this level implies. */
   readonly includes: readonly ConsistencyLevel[]
-  /** The anomalies that it forbids in addition. */
+  /** The anomalies that this level forbids, beyond those of the weaker levels. */
   readonly forbids: readonly AnomalyKind[]
 }
 
@@ -199,18 +199,18 @@ const levels: Readonly<Record<ConsistencyLevel, Level>> = {
   },
 }
 
-/** All levels, beginning with the weakest. @public */
+/** All isolation levels, beginning with the weakest. @public */
 export const consistencyLevels = Object.keys(levels) as readonly ConsistencyLevel[]
 
-/** The levels that hold despite some anomalies. */
+/** The isolation levels that a history satisfies and violates. */
 interface LevelsOf {
-  /** The strongest levels that hold; none of them includes another. Empty if no level holds. */
+  /** The strongest isolation levels that hold; none of them implies another. Empty if no level holds. */
   readonly strongest: readonly ConsistencyLevel[]
-  /** The levels that do not hold. */
+  /** The violated isolation levels. */
   readonly broken: readonly ConsistencyLevel[]
 }
 
-/** Returns the levels that hold if only these anomalies were found. */
+/** Returns the isolation levels that hold if only these anomalies were found. */
 export function levelsOf(found: ReadonlySet<AnomalyKind>): LevelsOf {
   const holds = (name: ConsistencyLevel): boolean =>
     levels[name].forbids.every((kind) => !found.has(kind)) && levels[name].includes.every(holds)
@@ -223,7 +223,7 @@ export function levelsOf(found: ReadonlySet<AnomalyKind>): LevelsOf {
   }
 }
 
-/** Returns whether one level includes another. Each level includes itself. */
+/** Returns whether one isolation level implies another. Each level implies itself. */
 export function includes(level: ConsistencyLevel, other: ConsistencyLevel): boolean {
   return level === other || levels[level].includes.some((below) => includes(below, other))
 }

@@ -7,13 +7,13 @@ export interface ListOfKey {
   readonly key: Key
   /** The longest consistent list that was read, with all elements in order. */
   order: readonly unknown[]
-  /** The transaction that read that list. */
+  /** The transaction that read the longest list. */
   longest: Transaction | undefined
   /** The transaction that appended each element. */
   readonly writer: Map<unknown, number>
-  /** For elements that were not the last ones of their transaction, the next element that it appended. */
+  /** Maps an element to the next one that the same transaction appended, if any. */
   readonly intermediate: Map<unknown, unknown>
-  /** For elements that were not the first ones of their transaction, the previous element that it appended. */
+  /** Maps an element to the previous one that the same transaction appended, if any. */
   readonly continuing: Map<unknown, unknown>
   /** The committed transactions by the length of the list that they read, without their own appends. */
   readers: number[][]
@@ -194,7 +194,7 @@ function visitReads(
     let own = 0
     for (let j = i - 1; j >= 0; j--) {
       if (steps[j][1] !== key || steps[j][0] === 'r') continue
-      // A read without them contradicts its own transaction, and is also reported as such.
+      // A read that lacks its own transaction's appends is also reported as an `internal` anomaly.
       if (read[read.length - 1 - own] !== steps[j][2]) break
       own++
     }

@@ -42,10 +42,10 @@ const KINDS: readonly {
   { kind: 'G2-item', mask: WW | WR | RW | LINK, first: RW, antiDependencies: 'any' },
 ]
 
-/** The orders of time with which each kind is searched. */
+/** The extra edges with which each cycle kind is searched: none, process order, and real-time order too. */
 const VARIANTS = [0, PROCESS, PROCESS | REALTIME]
 
-/** The special cases of each kind. If one of them was found, the general kind adds no information. */
+/** The special cases of each cycle kind. If one of them was found, the general kind adds no information. */
 const SPECIAL_CASES: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
   G0: [],
   G1c: [],
@@ -74,7 +74,7 @@ export function classifyCycles(
     const search = new CycleSearch(own)
     // The number of transactions in the shortest cycle of each kind.
     const found = new Map<CycleKind, number>()
-    // Kinds for which the search was too long. With more edges, only short cycles are worth another search.
+    // Cycle kinds whose search exceeded its budget. With more edges, only short cycles are worth another search.
     const lost = new Set<CycleKind>()
     for (const time of VARIANTS) {
       for (const { kind, mask, first, antiDependencies } of KINDS) {
@@ -130,7 +130,7 @@ export function describeCycle(cycle: readonly Dependency[]): string {
 }
 
 /**
- * Converts a cycle to dependencies between transactions. If the last edge does not lead back to the first transaction, the order of time
+ * Converts a cycle to dependencies between transactions. If the last edge does not lead back to the first transaction, process or real-time order
  * closes the cycle.
  */
 export function dependenciesOf(
@@ -192,7 +192,7 @@ export function dependencyOf(
     : { kind, from, to, ...explain(kind, from, to, label) }
 }
 
-/** Combines consecutive steps of the same order of time. */
+/** Merges consecutive process-order dependencies, and consecutive real-time dependencies. */
 export function joined(dependencies: readonly Dependency[]): Dependency[] {
   const result: Dependency[] = []
   for (const dependency of dependencies) {

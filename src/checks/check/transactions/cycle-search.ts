@@ -4,11 +4,11 @@ import { LINK, PROCESS, REALTIME, RW, type DependencyGraph } from './dependency-
 export interface CycleShape {
   /** The allowed kinds of edges. */
   readonly mask: number
-  /** The kinds of which the cycle must contain at least one. */
+  /** The edge kinds of which the cycle must contain at least one. */
   readonly first: number
   /** The number of anti-dependencies: exactly one; at least two, none of them adjacent; or any number. */
   readonly antiDependencies: 'first-only' | 'nonadjacent' | 'any'
-  /** The order of time that may close the cycle. Returns whether one transaction precedes another. */
+  /** Returns whether one transaction precedes another in process or real-time order, which may close the cycle. */
   readonly time?: (from: number, to: number) => boolean
   /** The exclusive upper limit for the number of transactions in the cycle. Default: none. */
   readonly shorterThan?: number
@@ -27,7 +27,7 @@ export interface FoundCycle {
 
 /** The length limits of consecutive searches. They increase, so that the first cycle found is one of the shortest. */
 const LENGTHS = [2, 3, 4, 5, 6, 8, 12, 20, Infinity]
-/** The largest number of edges that a search checks in one component, first for a shortest cycle, and then for any cycle. */
+/** The maximum number of edges that a search checks in one component, first for a shortest cycle, and then for any cycle. */
 const MOST_EDGE_VISITS = 2_000_000
 
 /**
@@ -58,7 +58,7 @@ export class CycleSearch {
     this.components++
     for (const v of component) this.inside[v] = this.components
     if (shape.time) {
-      // Two steps of real time in one cycle can be replaced by a single one, because intervals on a line are compared.
+      // Two real-time edges in one cycle can be replaced by a single one, because real time is an interval order.
       const homes = component.filter((v) => v < this.graph.transactions).map((home) => ({ home, first: -1 }))
       const { edges } = this.shortest(homes, { ...shape, mask: shape.mask & ~(PROCESS | REALTIME) })
       if (edges) return { edges, complete: true }
@@ -122,10 +122,10 @@ export class CycleSearch {
     const begin = byTime ? home * 8 : this.after(shape, 0, first)
     this.come(begin, first, -1)
     let ring = [begin]
-    // The transaction at `home` is the first one of the cycle. Each ring adds one.
+    // `home` is the cycle's first transaction. Each breadth-first level (`ring`) adds one more.
     for (let length = byTime || target[first] >= transactions ? 1 : 2; ring.length > 0; length++) {
       const next: number[] = []
-      // Auxiliary vertices belong to the same ring as the vertex from which they are reached, so the ring grows during the loop.
+      // An auxiliary vertex joins the breadth-first level from which it is reached, so `ring` grows during the loop.
       for (let i = 0; i < ring.length; i++) {
         const current = ring[i]
         const v = current >> 3
@@ -154,7 +154,7 @@ export class CycleSearch {
     return undefined
   }
 
-  /** Returns the place to which an edge leads; -1 if the shape does not allow the edge. */
+  /** Returns the search state after following an edge; -1 if the cycle's shape does not allow the edge. */
   private after({ first, antiDependencies }: CycleShape, current: number, edge: number): number {
     const { kind, target } = this.graph
     const nonadjacent = antiDependencies === 'nonadjacent'

@@ -15,7 +15,7 @@ export const LINK = 32
 export const WW_IF_COMMITTED = WR | 64
 
 /**
- * A graph in flat columns. Its first vertices are transactions. Auxiliary vertices may follow, so that orders between many transactions
+ * A transaction dependency graph in parallel arrays. Its first vertices are transactions. Auxiliary vertices may follow, so that orders between many transactions
  * (all that returned before, and all that were invoked after) need only linear space.
  */
 export class DependencyGraph {

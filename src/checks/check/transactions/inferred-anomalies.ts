@@ -20,7 +20,7 @@ import { UNNAMED_PROCESS } from '../../history/operation.js'
 const VISIBLE = WW | WR
 const ALL = WW | WR | RW | LINK
 
-/** The dependencies from which the order of versions can be inferred for each level, beginning with the weakest. */
+/** For each isolation level, weakest first, the dependency kinds from which the version order can be inferred. */
 const INFERENCES: readonly { readonly level: ConsistencyLevel; readonly mask: number }[] = [
   { level: 'consistent-view', mask: VISIBLE },
   { level: 'snapshot-isolation', mask: VISIBLE },

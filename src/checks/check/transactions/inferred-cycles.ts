@@ -25,8 +25,8 @@ const SHAPES: readonly Omit<CycleShape, 'time'>[] = [
 ]
 
 /**
- * Returns a shortest cycle in a graph with inferred orders of versions. Its kind is the weakest of those that other orders of the versions
- * would cause. A level of consistency that forbids this kind therefore allows none of the orders.
+ * Returns a shortest cycle in a graph with inferred version orders. Its kind is the weakest of those that other version orders
+ * would cause. An isolation level that forbids this kind therefore allows none of the orders.
  *
  * @param adjacent - whether anti-dependencies may follow each other
  */
@@ -69,7 +69,7 @@ function explainInferred(
   explain: Explain,
 ): Explain {
   const known = new Map<number, ReturnType<Explain>>()
-  // The first sentence that uses an inferred order explains it. Later sentences only mention it.
+  // An inferred version order is explained in full at its first use, and only mentioned after that.
   const brief = new Map<unknown, string>()
   const explained: Explain = (kind, from, to, label) => {
     if (label < keys) return explain(kind, from, to, label)

@@ -6,7 +6,7 @@ import type { Key, Transaction } from './transaction.js'
 import type { KeyVersion } from './version-history.js'
 import { searchVersions } from './version-search.js'
 
-/** The answer to whether a level holds. At most one field is present; none if the level holds without a search. */
+/** The result of checking one isolation level. At most one field is present; none if the level holds without a search. */
 export interface Decision {
   /** The transactions that took effect, in an order of commits that satisfies the level. */
   readonly order?: readonly number[]
@@ -16,7 +16,7 @@ export interface Decision {
   readonly steps?: number
 }
 
-/** Decides a level that no other anomaly violates. */
+/** Checks an isolation level that no known anomaly violates. */
 export type Decide = (level: ConsistencyLevel) => Decision
 
 /** The transactions of a history, with their dependencies and versions. */
@@ -24,14 +24,14 @@ export interface Observed {
   readonly graph: DependencyGraph
   readonly transactions: readonly Transaction[]
   readonly lists: boolean
-  /** The keys, by the labels of their edges. */
+  /** The keys, indexed by edge label. */
   readonly keys: readonly Key[]
   readonly explain: Explain
   /** Returns the initial version of each key, and the versions of the transactions that took effect. The graph is sealed by then. */
   readonly versions: () => readonly KeyVersion[]
 }
 
-/** Returns a function that decides each level once, by a search for an order of the versions. */
+/** Returns a memoized function that checks an isolation level by searching for a version order. */
 export function levelDecisions({ graph, transactions, lists, keys, explain, versions }: Observed): Decide {
   const decisions = new Map<ConsistencyLevel, Decision>([
     // These levels forbid no anti-dependencies, so any order that respects the known dependencies satisfies them.

@@ -118,13 +118,13 @@ function addAppendDependencies(
     next = by ?? next
   }
 
-  // The longest read lacks the appends that no read shows.
+  // Even the longest read missed the unobserved appends, so it precedes their transactions.
   const longest = readers[order.length] ?? []
   if (unobserved.length === 0 || longest.length === 0) return
   const unread = new Set(unobserved)
   const hub = graph.auxiliary()
   for (const reader of longest) {
-    // If one of them is its own append, there is no dependency on itself, but on the others.
+    // A reader that made an unobserved append gets direct edges to the other writers, so that it does not depend on itself.
     if (!unread.has(reader)) graph.add(reader, hub, RW, label)
     else for (const other of unobserved) graph.add(reader, other, RW, label)
   }

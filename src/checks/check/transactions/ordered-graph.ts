@@ -20,9 +20,9 @@ class Adjacency {
  * between its ends (Marchetti-Spaccamela, Nanni and Rohnert 1996). Edges are numbered from 0, in the order of their addition.
  */
 export class OrderedGraph {
-  /** The vertex at each place. */
+  /** The vertices in topological order. */
   readonly order: Int32Array
-  /** The place of each vertex. */
+  /** Each vertex's index in the topological order. */
   readonly place: Int32Array
   /** The number of edges and vertices that were visited to keep the order. */
   steps = 0
@@ -32,7 +32,7 @@ export class OrderedGraph {
   private readonly reachedBy: Int32Array
   private walks = 0
 
-  /** @param moved - receives the first place whose vertex has changed */
+  /** @param moved - called after a reordering, with the first index that changed */
   constructor(
     vertices: number,
     private readonly moved: (place: number) => void,
@@ -60,7 +60,7 @@ export class OrderedGraph {
   }
 
   /**
-   * Finds the first order: the preferred vertices in turn, each after its predecessors, and then all others.
+   * Computes the initial topological order: the preferred vertices in turn, each after its predecessors, and then all others.
    *
    * @returns the edges of a cycle, if there is one
    */
@@ -106,7 +106,7 @@ export class OrderedGraph {
     const later = this.reach(this.forward, to, low, high)
     if (this.visited[from] === this.walks) return this.cycleOf(this.edges - 1)
     const earlier = this.reach(this.backward, from, low, high)
-    // The smaller group moves, so that most of the order stays.
+    // The smaller group of vertices moves, so that most of the topological order stays.
     const [walk, front] = earlier <= later ? [this.walks, true] : [this.walks - 1, false]
     const between = this.order.slice(low, high + 1)
     let at = low
@@ -127,7 +127,7 @@ export class OrderedGraph {
     }
   }
 
-  /** Marks the vertices between two places that a breadth-first search reaches, and returns their number. */
+  /** Marks the vertices that a breadth-first search reaches between the indexes `low` and `high`, and returns their number. */
   private reach({ first, next, end }: Adjacency, start: number, low: number, high: number): number {
     const { place, visited, reachedBy } = this
     const walk = ++this.walks

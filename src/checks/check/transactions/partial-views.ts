@@ -12,7 +12,7 @@ export interface Versions {
   readonly unordered: Iterable<readonly [Key, readonly number[]]>
 }
 
-/** The largest number of pairs of transactions to compare. */
+/** The maximum number of pairs of transactions to compare. */
 const MOST_PAIRS = 1_000_000
 
 /**

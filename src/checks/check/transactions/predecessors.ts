@@ -1,6 +1,6 @@
 import { PROCESS, type DependencyGraph } from './dependency-graph.js'
 
-/** The largest number of 32-bit words to store: 0.5 GB. */
+/** The maximum number of 32-bit words to store: 0.5 GB. */
 const MOST_WORDS = 2 ** 27
 
 /**

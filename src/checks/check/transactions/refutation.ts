@@ -7,7 +7,7 @@ import type { Key, Transaction } from './transaction.js'
 import { type Link, linkOf, type VersionPair } from './version-history.js'
 import type { Refutation } from './version-search.js'
 
-/** The largest number of cases in a description. */
+/** The maximum number of write orders that an anomaly's description lists. */
 const MOST_DESCRIBED = 4
 
 /**

@@ -19,12 +19,12 @@ import { isEmpty, type Transaction } from './transaction.js'
 
 /** Options of the transaction checkers. @public */
 export interface TransactionOptions {
-  /** The level that should hold. Default: `strict-serializable`. */
+  /** The isolation level that should hold. Default: `strict-serializable`. */
   readonly level?: ConsistencyLevel
 }
 
 /**
- * Returns the level of some options.
+ * Validates a transaction checker's options, and returns the isolation level.
  *
  * @param place - the function with these options
  * @throws InputError for an unknown option or level
@@ -39,12 +39,12 @@ export function levelOf(place: string, options: TransactionOptions): Consistency
 
 /** The result of the transaction checkers. @public */
 export interface TransactionResult {
-  /** Whether some order of the versions satisfies the expected level; `unknown` if one of `undecided` would violate it. */
+  /** Whether some version order satisfies the expected level; `unknown` if one of `undecided` would violate it. */
   readonly verdict: Verdict
   readonly level: ConsistencyLevel
   /** The anomalies. Those that violate the expected level come first, and among them those without `cases` and with the fewest transactions. */
   readonly anomalies: readonly Anomaly[]
-  /** Kinds of cycles that may exist although none was found, because the search for an order of the versions was too long. */
+  /** Kinds of cycles that may exist although none was found, because the search for a version order was too long. */
   readonly undecided: readonly CycleAnomaly[]
   /** For the verdict `unknown`: the missing evidence. */
   readonly missing?: string
@@ -63,12 +63,12 @@ export interface TransactionResult {
   certificate(): SerialCertificate | undefined
 }
 
-/** Evidence in a history, in addition to its graph. */
+/** What a transaction checker knows about a history, besides its dependency graph. */
 export interface Evidence {
-  /** The anomalies that are no cycles. */
+  /** The anomalies that are not cycles. */
   readonly direct: readonly Anomaly[]
   readonly decide: Decide
-  /** Returns further anomalies. */
+  /** Returns additional anomalies, given the kinds found so far. */
   furtherAnomalies?(found: ReadonlySet<AnomalyKind>): readonly Anomaly[]
 }
 
@@ -87,7 +87,7 @@ const BROKEN_BY: Readonly<Record<ConsistencyLevel, CycleAnomaly>> = {
   'strict-serializable': 'G2-item-realtime',
 }
 
-/** Adds the order of time to the graph, classifies its cycles, and determines the levels that hold. */
+/** Adds process and real-time order to the graph, classifies its cycles, and determines the isolation levels that hold. */
 export function judge(
   { graph, transactions, explain }: Observed,
   evidence: Evidence,
@@ -127,15 +127,15 @@ export function judge(
   }
 }
 
-/** The results of the searches for an order of the versions. */
+/** The results of the searches for a version order. */
 interface Searched {
   readonly refutations: readonly Anomaly[]
-  /** One kind of cycle for each level whose search was too long. */
+  /** One possible cycle kind for each isolation level whose search exceeded its budget. */
   readonly undecided: readonly CycleAnomaly[]
   readonly missing: string
 }
 
-/** Decides the levels that no anomaly violates, from the strongest down to those that hold. */
+/** Checks the isolation levels that no known anomaly violates, from the strongest down to those that hold. */
 function decideLevels(
   found: ReadonlySet<AnomalyKind>,
   decide: Decide,
@@ -180,7 +180,7 @@ function mostRelevantFirst(anomalies: readonly Anomaly[], level: ConsistencyLeve
     .map(({ anomaly }) => anomaly)
 }
 
-/** Returns the number of transactions in the evidence of an anomaly, including those that determine the order of versions. */
+/** Returns the number of transactions in the evidence of an anomaly, including those that determine the version order. */
 function involved({ transactions, cycle = [] }: Anomaly): number {
   const all = new Set(transactions)
   const seen = new Set<readonly Dependency[]>([cycle])
@@ -193,7 +193,7 @@ function involved({ transactions, cycle = [] }: Anomaly): number {
   return all.size
 }
 
-/** An order of transactions that proves a level. @public */
+/** A serial order of transactions that proves an isolation level. @public */
 export interface SerialCertificate {
   /** The proven level: `serializable`, or stronger with the order of each process or of real time. */
   readonly level: ConsistencyLevel
@@ -205,7 +205,7 @@ export interface SerialCertificate {
 
 const certifiable = ['strict-serializable', 'strong-session-serializable', 'serializable'] as const
 
-/** Returns the order for the strongest level that holds. */
+/** Returns the serial order that proves the strongest isolation level that holds. */
 function certify(
   holdingLevels: readonly ConsistencyLevel[],
   decide: Decide,

@@ -22,7 +22,7 @@ import { indexVersions, type Version, type VersionsOfKey } from './version-index
 /**
  * Checks transactions that read and write registers (Kingsbury and Alvaro, *Elle*, VLDB 2020). A register does not show which of two
  * versions came first. The order is inferred from the reads of transactions, from the order of each process and from real time, each only
- * for levels that respect it. The verdict is `ok` if an order of the versions is found that satisfies the level, and `unknown` if neither
+ * for levels that respect it. The verdict is `ok` if a version order is found that satisfies the level, and `unknown` if neither
  * such an order nor a contradiction is found.
  *
  * All values written to a key must be different.

@@ -4,7 +4,7 @@ import { type ConsistencyLevel, type Dependency, includes } from './anomaly.js'
 import type { Transaction } from './transaction.js'
 
 /**
- * Adds the order of time: each transaction precedes the next one of its process, and those invoked after its return. The second order uses
+ * Adds process order and real-time order: each transaction precedes the next one of its process, and those invoked after its return. The latter uses
  * one auxiliary vertex for each completion, connected in a chain, so that its size is linear.
  */
 export function addTimeOrder(graph: DependencyGraph, transactions: readonly Transaction[]): void {
@@ -35,13 +35,13 @@ export function addTimeOrder(graph: DependencyGraph, transactions: readonly Tran
   }
 }
 
-/** Returns the orders of time that a level respects. */
+/** Returns the edge mask of the orders that an isolation level respects: process order, real-time order too, or neither. */
 export function timeOf(level: ConsistencyLevel): number {
   if (includes(level, 'strong-snapshot-isolation')) return PROCESS | REALTIME
   return includes(level, 'strong-session-snapshot-isolation') ? PROCESS : 0
 }
 
-/** Returns the order of time in `mask` by which one transaction precedes another, if there is one. */
+/** Returns the order in `mask` (process or real-time) by which one transaction precedes another, if any. */
 export function timeOrder(
   from: Transaction,
   to: Transaction,
@@ -56,7 +56,7 @@ export function timeOrder(
   return (mask & REALTIME) !== 0 && (a.completed ?? Infinity) < b.invoked ? 'realtime' : undefined
 }
 
-/** Converts the order of time between two transactions to a dependency. */
+/** Creates a process-order or real-time dependency between two transactions. */
 export function dependencyOfTime(kind: Dependency['kind'], from: Transaction, to: Transaction): Dependency {
   const { process, completed } = from.operation
   const reason =

@@ -10,7 +10,7 @@ import { isEmpty, type Step, TransactionError, type TransactionInput } from './t
 type History = readonly Operation<TransactionInput, readonly Step[]>[]
 
 /**
- * Checks that transactions with appends to lists respect a level of isolation. This is `checkListAppend` for a scenario whose clients send
+ * Checks that transactions with appends to lists respect an isolation level. This is `checkListAppend` for a scenario whose clients send
  * `{ f: 'txn', value: steps }`.
  *
  * @throws InputError for an unknown option or level
@@ -26,7 +26,7 @@ export function listAppend(options: TransactionOptions = {}): Check {
 }
 
 /**
- * Checks that transactions on registers respect a level of isolation. This is `checkRwRegister` for a scenario whose clients send `{ f:
+ * Checks that transactions on registers respect an isolation level. This is `checkRwRegister` for a scenario whose clients send `{ f:
  * 'txn', value: steps }`.
  *
  * @throws InputError for an unknown option or level
@@ -56,7 +56,7 @@ function transactionCheck(
     ],
     monitor: () => ({
       end({ history }): CheckResult {
-        // A campaign in which all runs are like this one fails in `reaches`.
+        // If every run has only empty transactions, the coverage goal in `reaches` fails the campaign.
         if ((history as History).every(isEmpty)) return PASS
         try {
           return checkResultOf(judge((history as History).map(withEmptyReads), { level }))
@@ -69,7 +69,7 @@ function transactionCheck(
   }
 }
 
-/** Replaces `undefined` in reads with `null`. A client in a run that reads `undefined` has found nothing, and its answer is not unknown. */
+/** Replaces `undefined` in reads with `null`. A client in a run that reads `undefined` has found nothing, and its response is not unknown. */
 function withEmptyReads(operation: History[number]): History[number] {
   const { output } = operation
   const foundNothing = (step: Step): boolean => step[0] === 'r' && step.length > 2 && step[2] === undefined

@@ -23,7 +23,7 @@ export interface TransactionInput {
 
 /** A transaction as the checkers use it. @public */
 export interface Transaction {
-  /** Its number among the transactions of the history, in order of invocation. */
+  /** The transaction's index in the history, in invocation order. */
   readonly index: number
   readonly operation: Operation<TransactionInput, readonly Step[]>
   readonly status: 'committed' | 'aborted' | 'unknown'
@@ -34,13 +34,13 @@ export interface Transaction {
   readonly steps: readonly Step[]
 }
 
-/** The kind of step that a checker supports in addition to `r`. */
+/** The write step that a checker supports, in addition to the read step `r`. */
 type Writes = 'append' | 'w'
 
 /**
  * Returns the transactions of a history.
  *
- * @throws TransactionError if an operation is not a list of steps, has a step that the checker does not know, or has an answer that does not fit its request
+ * @throws TransactionError if an operation is not an array of steps, has a step that the checker does not know, or has a response that does not fit its request
  */
 export function transactionsOf(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
@@ -117,7 +117,7 @@ function comparable(step: Step, writes: Writes, intern: (value: unknown) => unkn
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
 
-/** Returns whether a transaction has no steps, in its request and in its answer. */
+/** Returns whether a transaction has no steps, in its request and in its response. */
 export function isEmpty({
   input,
   output,
@@ -175,7 +175,7 @@ export function indexIn(list: unknown, value: unknown): number {
   return ((list ?? []) as unknown[]).findIndex((element) => sameValue(element, value))
 }
 
-/** A history that a transaction checker cannot judge. @public */
+/** The error for a history that is invalid input for a transaction checker. @public */
 export class TransactionError extends Error {
   override readonly name = 'TransactionError'
 

@@ -42,7 +42,7 @@ function hasEvidence(
     case 'G1a':
       return a.operation.outcome === 'fail' && first.some(wrote) && other.some(read)
     case 'G1b': {
-      // In a list, the elements written immediately before and after it must be adjacent to it. In a register, only the last written value
+      // In a list, a value must be adjacent to its transaction's previous and next appends. In a register, only the last written value
       // may be visible.
       const writes = first.filter(([f]) => f !== 'r').map(([, , v]) => v)
       const at = writes.findIndex((v) => sameValue(v, value))

@@ -200,11 +200,11 @@ function appendedBefore(from: Dependency['from'], { key, before, after, shownBy 
 }
 
 /**
- * Returns whether some cycles are of this kind, and use only the orders of time in its name. If an order of versions was inferred, the
+ * Returns whether some cycles are of this kind, and use process or real-time order only as its name says. If a version order was inferred, the
  * opposite order would cause another cycle. The name must also cover the kinds of all these cycles.
  */
 function kindOf(cycles: readonly (readonly Dependency[])[], name: string, model: TransactionModel): boolean {
-  // The order of a list with an append of unknown outcome rests on a read.
+  // If an append has an unknown outcome, only a read establishes its order, so the edge counts as `wr`.
   const restsOnRead = ({ kind, from, to }: Dependency): boolean =>
     model === 'list-append' && kind === 'ww' && [from, to].some(({ operation }) => operation.outcome !== 'ok')
   const [, base, suffix] = /^(.*?)(-process|-realtime)?$/.exec(name)!

@@ -1,12 +1,12 @@
 import { RW, WR, WW } from './dependency-graph.js'
 
-/** The state of a key that one transaction left. */
+/** The version of a key that one transaction wrote last. */
 export interface KeyVersion {
   /** The number of the key, which is also the label of its edges. */
   readonly label: number
-  /** The transaction that wrote it; undefined for the initial version. */
+  /** The transaction that wrote this version; undefined for the initial version. */
   readonly writer: number | undefined
-  /** The committed transactions that read it. */
+  /** The committed transactions that read this version. */
   readonly readers: readonly number[]
   /** Whether the history shows for every other version of the key if it came before or after this one. */
   readonly isOrdered: boolean
@@ -18,7 +18,7 @@ export interface Link {
   readonly from: number
   readonly to: number
   readonly label: number
-  /** The order of two versions on which the edge rests, if the history does not show it. */
+  /** The assumed version order from which the edge follows, if the history does not show that order. */
   readonly order?: VersionPair
 }
 
@@ -26,7 +26,7 @@ export interface Link {
 export type VersionPair = readonly [older: KeyVersion, newer: KeyVersion]
 
 interface Version extends KeyVersion {
-  /** Its position among the versions of its key, while it is installed. */
+  /** The version's index among the installed versions of its key. */
   slot: number
 }
 
@@ -52,7 +52,7 @@ export class VersionHistory {
     }
   }
 
-  /** Installs the versions of a transaction, which has this place in the order. */
+  /** Installs the versions that a transaction writes. `place` is the transaction's index in the commit order. */
   install(transaction: number, place: number): void {
     for (const version of this.writes[transaction]) {
       version.slot = this.installed[version.label].push(version) - 1
@@ -61,7 +61,7 @@ export class VersionHistory {
     }
   }
 
-  /** Undoes the installations from this place on. */
+  /** Uninstalls the versions of all transactions at or after index `place`. */
   rewind(place: number): void {
     while (this.places.length > 0 && this.places[this.places.length - 1] >= place) {
       this.places.pop()

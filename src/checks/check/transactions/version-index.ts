@@ -5,15 +5,15 @@ import type { Anomaly } from './anomaly.js'
 /** The known data about one value of a register. */
 export interface Version {
   readonly value: unknown
-  /** The transaction that wrote it; undefined for the initial value. */
+  /** The transaction that wrote this version; undefined for the initial value. */
   writer: number | undefined
-  /** Whether its writer overwrote it in the same transaction. */
+  /** Whether the same transaction overwrote this version. */
   intermediate: boolean
-  /** Committed transactions that read it before they wrote the key themselves. */
+  /** Committed transactions that read this version before they wrote the key themselves. */
   readonly readers: number[]
-  /** Committed transactions that read it after they had read or written another version. `read-committed` allows this. */
+  /** Committed transactions that read this version after they had read or written another one. `read-committed` allows this. */
   readonly laterReaders: number[]
-  /** Versions that certainly come later, but not necessarily immediately after it. */
+  /** Versions that certainly come after this one, but not necessarily immediately. */
   readonly later: Version[]
 }
 

@@ -19,7 +19,7 @@ export interface InferredOrder {
   readonly restsOn: number
 }
 
-/** A graph with all orders of versions that follow from it. */
+/** A dependency graph, extended with all version orders that follow from it. */
 export interface ClosedGraph {
   readonly graph: DependencyGraph
   /** The inferred orders. Edge labels beyond those of the keys refer to this list. */
@@ -35,10 +35,10 @@ interface Register {
 }
 
 /**
- * Infers the order of versions. It assumes that later transactions see no older versions. If the writer of a version precedes a reader,
+ * Infers the version order. It assumes that later transactions see no older versions. If the writer of a version precedes a reader,
  * that version is not newer than the one that was read. And a transaction that read a version precedes the writers of all newer ones. The
  * results may determine further orders, so the inference is repeated until there are no new ones. `mask` contains the dependencies that
- * order transactions. These must be the ones that the level of consistency respects.
+ * order transactions. These must be the ones that the isolation level respects.
  */
 export function inferVersions(
   base: DependencyGraph,
@@ -70,7 +70,7 @@ export function inferVersions(
       const sorted = register.versions.toSorted((a, b) => before.place(a.writer) - before.place(b.writer))
       sorted.forEach((version, i) => {
         const { writer, readers } = version
-        // A reader of one of the latest versions before this one precedes its writer.
+        // The readers of the immediately preceding versions come before this version's writer.
         for (const older of latestBefore(writer, sorted, i, before))
           for (const reader of older.readers) infer(register, RW, reader, writer, older.writer)
         // The latest versions written before a read are not newer than the version that was read.
@@ -91,7 +91,7 @@ export function inferVersions(
 }
 
 /**
- * Returns those of the first `end` versions whose writers precede a transaction, except versions that are followed by another one of them.
+ * Returns the latest versions, among the first `end`, whose writers precede a transaction.
  */
 function latestBefore(
   transaction: number,

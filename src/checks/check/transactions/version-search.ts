@@ -11,7 +11,7 @@ const STEPS_PER_TRANSACTION = 500
 
 /** The versions of all keys, and the part of their order that the history shows. */
 export interface KnownVersions {
-  /** The sealed graph of the dependencies that exist in every order of the versions, and of the orders of time. */
+  /** The sealed graph of the dependencies that hold in every version order, including process order and real-time order. */
   readonly graph: DependencyGraph
   readonly transactions: readonly Transaction[]
   /** Whether keys contain lists or registers. */
@@ -39,14 +39,14 @@ export type SearchResult =
 
 interface Assumption {
   readonly order: VersionPair
-  /** The number of edges before those that follow from it. */
+  /** The graph's edge count before this assumption, for backtracking. */
   readonly edges: number
   /** The opposite order, if that is already refuted. */
   readonly opposite: Case | undefined
 }
 
 /**
- * Searches for an order of the versions that satisfies a level from `read-atomic` on. The history must have no anomaly within a transaction,
+ * Searches for a version order that satisfies a level from `read-atomic` on. The history must have no anomaly within a transaction,
  * and must satisfy `read-committed`. The problem is NP-complete for most levels (Biswas and Enea, OOPSLA 2019).
  *
  * The search runs the transactions in an order that respects the known dependencies, at first close to the order of their completions. If
@@ -60,17 +60,17 @@ export function searchVersions(known: KnownVersions, level: ConsistencyLevel): S
 class VersionSearch {
   /** The writes that a transaction must see: all before its commit, all before its begin, those of its dependencies, or those of the writers it read. */
   private readonly view: 'commit' | 'begin' | 'dependencies' | 'writers'
-  /** With snapshots, the begin of a transaction is a vertex of its own, whose number is larger by this. Otherwise 0. */
+  /** The offset from a transaction's commit vertex to its begin vertex under snapshot isolation. Otherwise 0. */
   private readonly begin: number
   private readonly ordered: OrderedGraph
   private readonly history: VersionHistory
-  /** For each of the first edges, its number in the known graph; -1 for the edge from a begin to its commit. */
+  /** For each initial edge, its index in the known graph; -1 for the edge from a transaction's begin to its commit. */
   private readonly knownEdges: number[] = []
-  /** The links of all later edges. */
+  /** The edges that assumed version orders have added. */
   private readonly assumedEdges: Link[] = []
   private readonly assumptions: Assumption[] = []
   private readonly assumed = new Map<KeyVersion, Map<KeyVersion, VersionPair>>()
-  /** The first place in the order that has not been checked. */
+  /** The first unchecked index in the topological order. */
   private cursor = 0
   private steps = 0
 
@@ -109,7 +109,7 @@ class VersionSearch {
     return this.view === 'commit' || this.view === 'begin'
   }
 
-  /** Adds the known edges, and finds the first order. */
+  /** Adds the known edges, and computes the initial topological order. */
   private sort(): Refutation | undefined {
     const { graph, transactions } = this.known
     const mask = WW | WR | (this.ordersReaders ? RW | LINK : 0) | timeOf(this.level)
@@ -138,7 +138,7 @@ class VersionSearch {
     return (kind & (RW | LINK)) !== 0 || to >= this.known.graph.transactions ? to : to + this.begin
   }
 
-  /** Checks the vertex at the cursor. Moves on if it satisfies the level, and makes an assumption if not. */
+  /** Checks the vertex at the cursor. Advances if it satisfies the isolation level, and otherwise assumes an order of two versions. */
   private advance(): Refutation | undefined {
     const { history, cursor, begin } = this
     const { order, place } = this.ordered
@@ -164,7 +164,7 @@ class VersionSearch {
     return this.avoid(cycle)
   }
 
-  /** Guesses from real time whether a reader came before the versions that hide its version, or its version came after them. */
+  /** Guesses from real time how to resolve a stale read: the reader precedes the overwriting versions, or the version read follows them. */
   private likelyOrder(
     reader: number,
     { read, next, latest }: Record<'read' | 'next' | 'latest', KeyVersion>,
@@ -180,7 +180,7 @@ class VersionSearch {
     return status === 'committed' ? (operation.completed ?? operation.invoked) : Infinity
   }
 
-  /** Reverses two versions on which a cycle in the current order rests. If all of them are assumed, the cycle is a refutation. */
+  /** Breaks a cycle by swapping two versions. If all its version orders are already assumptions, returns the cycle as a refutation. */
   private avoid(links: readonly Link[]): Refutation | undefined {
     const cycle = links.map((link) => {
       const order = link.order && this.assumed.get(link.order[0])?.get(link.order[1])

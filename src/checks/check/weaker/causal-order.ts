@@ -42,7 +42,7 @@ export class CausalOrder {
     this.cyclic = processes.flatMap((own, p) => own.slice(at[p], at[p] + 1))
   }
 
-  /** Returns whether `a` is in the past of `b`. */
+  /** Returns whether `a` causally precedes `b`. */
   precedes(a: Access, b: Access): boolean {
     return a !== b && this.seen(b, a.process) > a.position
   }
@@ -53,7 +53,7 @@ export class CausalOrder {
   }
 }
 
-/** The writes of each process to each key, in order. They are used to find the last write in a past. */
+/** The writes of each process to each key, in order, for finding the last write in a read's causal past. */
 export class LastWrites {
   private readonly lists = new Map<string | number, Map<number, Access[]>>()
 
@@ -85,11 +85,11 @@ export interface Access {
   readonly kind: 'read' | 'write'
   readonly key: string | number
   readonly process: number
-  /** Its number among the accesses of its process. */
+  /** The index of this access within its process. */
   readonly position: number
   /** For reads: the write whose value was returned, or `undefined` for the initial value. */
   source?: Access | undefined
-  /** For a write with unknown outcome that has a process of its own: the access of its client before it. */
+  /** The same client's previous access, for a write with unknown outcome that is modelled as a separate process. */
   readonly after?: Access | undefined
 }
 
@@ -103,10 +103,10 @@ export interface SessionOrder {
 
 /**
  * Converts a history of registers, or of another model that describes registers, such as a store with only get and put. Failed operations
- * and reads without an answer are omitted. A write with unknown outcome is kept if a read returned its value. It may take effect
+ * and reads without a response are omitted. A write with unknown outcome is kept if a read returned its value. It may take effect
  * after later operations of its client, so it becomes a process of its own if there are any.
  *
- * @throws Error if the model does not describe registers or does not know an operation, for other operations than reads and writes, or if a
+ * @throws Error if the model does not describe registers or does not know an operation, for operations other than reads and writes, or if a
  * value is written to a key twice, because the source of a read would then be ambiguous
  */
 export function sessionOrder(history: readonly Operation<unknown, unknown>[], model: Model): SessionOrder {
@@ -191,7 +191,7 @@ function assertAccesses(history: readonly Operation<unknown, unknown>[], model: 
   assertKnownOperations(history, model)
   for (const { id, input, outcome } of history) {
     const kind: string = model.register!.kind(input)
-    // Every register can be written, and can be read by a client that ignores the answer.
+    // Every register can be written, and can be read by a client that ignores the response.
     const isKnown =
       outcome === 'fail' ||
       (['read', 'write'].includes(kind) &&

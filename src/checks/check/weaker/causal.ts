@@ -6,7 +6,7 @@ import { DependencyGraph, stronglyConnected } from '../transactions/dependency-g
 import { type Access, CausalOrder, LastWrites, sessionOrder, type SessionOrder } from './causal-order.js'
 import { showValue, structureKey } from '../values.js'
 
-/** A contradiction between a history and a weaker level. @public */
+/** A violation of a weak consistency model, such as causal consistency. @public */
 export interface Contradiction {
   /** The name of the pattern (Bouajjani et al. 2017, figure 4) or of the guarantee (Terry et al. 1994). */
   readonly kind: string
@@ -14,19 +14,19 @@ export interface Contradiction {
   readonly description: string
 }
 
-/** The result of the checks for weaker levels. @public */
+/** The result of the checkers for weak consistency models. @public */
 export interface WeakerResult {
   readonly verdict: 'ok' | 'violation'
   readonly contradictions: readonly Contradiction[]
 }
 
 /**
- * Judges whether a history of reads and writes is causally consistent: no read returns a value that a later write had overwritten in the
+ * Checks whether a history of reads and writes is causally consistent: no read returns a value that a later write had overwritten in the
  * reader's causal past. With `convergent`, all processes must also agree on one order of the writes to a key. The decision is based on the
  * absence of bad patterns, and takes time linear in reads times processes (Bouajjani, Enea, Guerraoui, Hamza: *On verifying causal
  * consistency*, POPL 2017).
  *
- * @throws Error for other operations than reads and writes, or if a value is written to a key twice
+ * @throws Error for operations other than reads and writes, or if a value is written to a key twice
  * @example
  * ```ts
  * checkCausalConsistency(history, kv(), { convergent: true }).verdict
@@ -60,7 +60,7 @@ export function weakerResult(contradictions: readonly Contradiction[]): WeakerRe
   return { verdict: contradictions.length > 0 ? 'violation' : 'ok', contradictions }
 }
 
-/** Returns the reads that no level allows: of a value that was never written, or that was written as a consequence of the read. */
+/** Returns the reads that no consistency model allows: of a value that was never written, or that was written as a consequence of the read. */
 export function impossibleReads({ unfounded }: SessionOrder, { cyclic }: CausalOrder): Contradiction[] {
   const contradictions: Contradiction[] = unfounded.map((read) => ({
     kind: 'ThinAirRead',
@@ -138,7 +138,7 @@ function name({ operation: { process, input, output } }: Access): string {
 }
 
 /**
- * Judges whether replicas converged: all reads of a key that were invoked after the time `after` must return the same value. A history
+ * Checks whether replicas converged: all reads of a key that were invoked after the time `after` must return the same value. A history
  * without such reads passes, so let the clients read each key at the end.
  *
  * @param options.after the time from which on replicas must agree, on the scale of the history (default: the completion of the last write with a known outcome)
@@ -156,7 +156,7 @@ export function checkConvergence(
 ): WeakerResult {
   assertHistory(history)
   assertOptions('checkConvergence', options, {
-    after: ['a time', (value) => value === -Infinity || Number.isFinite(value)],
+    after: ['a finite number', (value) => value === -Infinity || Number.isFinite(value)],
   })
   const view = model.register
   if (!view)

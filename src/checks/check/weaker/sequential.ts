@@ -17,13 +17,13 @@ export interface SequentialResult {
 }
 
 /**
- * Judges whether a history is sequentially consistent (Lamport 1979): whether there is one order of all operations that keeps the order of
- * each process and that `model` allows. Real time is ignored. The parts of the state cannot be judged separately, because this property
+ * Checks whether a history is sequentially consistent (Lamport 1979): whether there is one order of all operations that keeps the order of
+ * each process and that `model` allows. Real time is ignored. The parts of the state cannot be checked separately, because this property
  * does not compose.
  *
  * An operation with unknown outcome may take effect at any position after the earlier operations of its process, or never.
  *
- * @param options.steps the largest number of operations to place, including backtracking (default 2 million); beyond it, the verdict is `unknown`
+ * @param options.steps the maximum number of operations to place, including backtracking (default 2 million); beyond it, the verdict is `unknown`
  * @example
  * ```ts
  * checkSequentialConsistency(history, kv()).verdict
@@ -45,7 +45,7 @@ export function checkSequentialConsistency<S, I, O>(
 }
 
 /**
- * The operations of one process, in order. An operation with unknown outcome has its own line, and has to wait for `after` operations of
+ * The operations of one process, in order. An operation with unknown outcome forms its own sequence, and has to wait for `after` operations of
  * `process`.
  */
 interface Line {
@@ -93,7 +93,7 @@ class Search {
   }
 
   run(budget: number): SequentialResult {
-    // Each frame contains the next line to try. When all lines have been tried, the operation placed before it is undone.
+    // Each frame stores the next process sequence to try. When all have been tried, the search backtracks by one operation.
     const frames: { line: number; before: unknown; part: string | number | undefined; next: number }[] = []
     let next = 0
     this.seen.add(this.key())
@@ -120,7 +120,7 @@ class Search {
     return this.lines.every(({ operations, optional }, l) => optional || this.at[l] === operations.length)
   }
 
-  /** Places the next operation of the first possible line, from `from` on, that leads to a new configuration. */
+  /** Places the next operation of the first process sequence, at or after `from`, that leads to an unvisited configuration. */
   private advance(from: number) {
     for (let l = from; l < this.lines.length; l++) {
       const { operations, process, after } = this.lines[l]
@@ -143,7 +143,7 @@ class Search {
       }
       this.seen.add(key)
       this.order.push(operation)
-      // An operation without any effect can be placed now, without trying the other lines.
+      // A read-only operation can be placed now, without trying the other processes.
       const next = this.model.pure?.(input, output) ? this.lines.length : l + 1
       return { line: l, before, part, next }
     }

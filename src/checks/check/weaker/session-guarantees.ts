@@ -20,19 +20,19 @@ const guarantees: readonly SessionGuarantee[] = [
 ]
 
 const ONLY: OptionRule = [
-  `a list of at least one of ${guarantees.join(', ')}`,
+  `an array with at least one of ${guarantees.join(', ')}`,
   (only) => Array.isArray(only) && only.length > 0 && only.every((one) => guarantees.includes(one as never)),
 ]
 
 /**
- * Judges the session guarantees on a history of reads and writes. A read is a violation if it returns an older version than its session may
+ * Checks the session guarantees on a history of reads and writes. A read is a violation if it returns an older version than its session may
  * expect. The expected version follows from the session's own writes, its own reads, writes that preceded a write which it has seen, or
  * earlier reads of the writer of such a write. Causality determines which version is later. The initial version comes before all others.
  * Reads are also not monotonic if a session returns to a version after it has read another one. A read of a value that was never written,
  * or that was written as a consequence of the read, violates every guarantee.
  *
  * @param options.only the guarantees to check (default: all four)
- * @throws Error for other operations than reads and writes, or if a value is written to a key twice
+ * @throws Error for operations other than reads and writes, or if a value is written to a key twice
  * @example
  * ```ts
  * checkSessionGuarantees(history, kv(), { only: ['monotonic-reads'] }).verdict
@@ -114,7 +114,7 @@ class SessionView {
   private readonly before: number[] = []
   /** The version that the session has read last, by key. */
   private readonly current = new Map<string | number, Access>()
-  /** For each version that the session has left, the one that it read next. */
+  /** For each version that the session has read, the different version that it read next. */
   private readonly replaced = new Map<Access, Access>()
 
   constructor(
@@ -123,7 +123,7 @@ class SessionView {
     private readonly sources: ReadSources,
   ) {}
 
-  /** Processes an access, and continues with the next one. */
+  /** Updates the session's expectations after one of its accesses. */
   passed({ source }: Access): void {
     if (!source) return
     noteLatest(this.read, source)
@@ -134,7 +134,7 @@ class SessionView {
     this.before[process] = Math.max(this.before[process] ?? 0, source.after ? position + 1 : position)
   }
 
-  /** Returns the version for which the session had left the one that it reads again. */
+  /** If a read returns to an earlier version, returns the version that the session read in between. */
   replacement({ source }: Access): Access | undefined {
     return source && this.replaced.get(source)
   }
@@ -161,7 +161,7 @@ class SessionView {
   }
 }
 
-/** For each process and key, the sources of its reads, up to any of its accesses: the last write of each writer. */
+/** Indexes, for each process and key, the latest write of each writer that the process had read by any position. */
 class ReadSources {
   private readonly lists = new Map<string, Map<number, { positions: number[]; latest: Access[] }>>()
 

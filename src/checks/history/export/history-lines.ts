@@ -80,7 +80,7 @@ function eventFields(
   const cas = f === 'cas'
   const asked = cas ? [others.from, others.to] : (value ?? null)
   const answered = !invoke && outcome === 'ok' && output !== undefined
-  // The value of a compare-and-set is its request, so its answer needs a separate field. So does one that looks like another written value.
+  // The `value` of a compare-and-set holds its request, so its response needs a separate field. So does a response that looks like another written value.
   const isApart = cas || (answered && namesOtherValue(String(f), asked, output))
   const known = {
     type: invoke ? 'invoke' : outcome,

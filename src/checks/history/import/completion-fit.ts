@@ -1,7 +1,7 @@
-/** Rules for the parts of a request that its completion repeats. */
+/** Checks that a completion event in an imported history repeats the value of its invocation. */
 import { sameValue } from '../same-value.js'
 
-/** Operations of the stock models whose completion repeats the value of the request. */
+/** Operations of the built-in models whose completion repeats the value of the request. */
 const repeating: ReadonlySet<string> = new Set([
   'write',
   'put',
@@ -15,13 +15,13 @@ const repeating: ReadonlySet<string> = new Set([
 
 const ACKNOWLEDGEMENT = /^(ok|done|success)?$/i
 
-/** Returns whether a completion names another value than its request has written. A value of another type is an answer, such as `true` or a revision. So are ids and offsets. */
+/** Returns whether a write's completion has a different value than its invocation. Ids, offsets and values of another type, such as `true` or a revision, count as responses. */
 export function namesOtherValue(f: string, written: unknown, completed: unknown, model?: string): boolean {
   if (!repeating.has(f) || written === null || completed === null) return false
   if (model === 'unique-ids' || (model === 'append-log' && typeof completed === 'number')) return false
   if (typeof written !== typeof completed || typeof completed === 'boolean') return false
   if (typeof completed === 'string') {
-    // An append may return the whole text.
+    // An append may return the whole resulting string.
     if (ACKNOWLEDGEMENT.test(completed) || (f === 'append' && completed.endsWith(written as string)))
       return false
   }

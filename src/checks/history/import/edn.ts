@@ -7,7 +7,7 @@ const SPECIAL = /#[\w#:]|\d{16}|\dN|\\/
 const TOKEN =
   /"(?:[^"\\]|\\.)*"|\\(?:u[\da-fA-F]{4}|[a-z]+|.)|##\w+|(?<![\w.+*!?$%&=<>/:-])[-+]?\d{16,}(?![\w./])/gs
 
-/** A small whole number, or a vector of them. Most values in logs have this form, and JSON reads them much faster. */
+/** Matches a small integer, or a vector of them. Most values in logs have this form, and `JSON.parse` reads them much faster. */
 const NUMBERS = /^(?:(?:0|[1-9]\d{0,14})|\[(?:0|[1-9]\d{0,14})(?: (?:0|[1-9]\d{0,14}))*\])$/
 
 /**

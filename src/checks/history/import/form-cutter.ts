@@ -17,20 +17,20 @@ const closerOf: Readonly<Record<string, string | undefined>> = { '{': '}', '[': 
 
 /**
  * Splits EDN or JSON text into the elements of a history: the elements of its only vector or array, or consecutive values. The text may
- * arrive in pieces of any size. Comments are skipped. Only the current element is kept in memory.
+ * arrive in chunks of any size. Comments are skipped. Only the current element is kept in memory.
  */
 export class FormCutter {
   private line = 1
   private mode: 'form' | 'string' | 'comment' = 'form'
   private escaped = false
-  /** A slash at the end of a piece. The next piece shows whether it begins a comment. */
+  /** A slash at the end of the previous chunk. The next chunk shows whether it begins a comment. */
   private held = ''
   /** The bracket that closes the vector around the whole history; empty after that bracket, and `null` without such a vector. */
   private around: string | null | undefined
   private aroundLine = 0
   /** The closing brackets that the current element still needs, innermost last. */
   private readonly closers: string[] = []
-  /** The parts of the current element from earlier pieces; `undefined` between elements. */
+  /** The parts of the current element from earlier chunks; `undefined` between elements. */
   private parts: string[] | undefined
   private tagged = false
   private begunLine = 0
@@ -68,7 +68,7 @@ export class FormCutter {
         this.close(char)
         if (this.closers.length === 0) this.emit(text.slice(from, i + 1))
       } else if (char === ' ' || char === ',' || char === '\n' || char === '\t' || char === '\r') {
-        // A tag and its value are one element.
+        // An EDN tag and its value are one element.
         if (this.closers.length === 0 && !this.tagged) this.emit(text.slice(from, i))
       } else {
         const closer = closerOf[char]

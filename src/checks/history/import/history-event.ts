@@ -6,11 +6,11 @@ export interface HistoryEvent {
   readonly f: string
   /** The name of an independent part of the state, if the format has a field for it. */
   readonly key: string | number | undefined
-  /** The request or the answer. */
+  /** The request or the response. */
   readonly value: unknown
-  /** The answer, if the format separates it from `value`. */
+  /** The response, if the format separates it from `value`. */
   readonly output: unknown
-  /** Whether it has the form in which the history of a run is written. The `value` of its completions may be any answer. */
+  /** Whether the event has seedbed's own export format, in which a completion's `value` may be any response. */
   readonly isOfRun: boolean
   /** The process that requests a mutex. */
   readonly owner: unknown
@@ -18,9 +18,9 @@ export interface HistoryEvent {
   readonly token: unknown
   /** The position at which a read of a log begins. */
   readonly from: unknown
-  /** The time that the file states, as it is written. */
+  /** The event's timestamp, unparsed. */
   readonly time: unknown
-  /** Whether a failure in a Jepsen log until 2016 has no reason. A compare-and-set may then have failed because of its comparison. */
+  /** Whether this is a failure without a reason, in a Jepsen log from 2016 or earlier. For a compare-and-set, it may mean a failed comparison. */
   readonly unexplained: boolean
 }
 
@@ -47,7 +47,7 @@ export function eventOf(fields: unknown): HistoryEvent | undefined {
   if (plainF === '') throw new Error(`f: expected the name of an operation, found ${show(f)}`)
   const plainKey = typeof key === 'bigint' ? String(key) : key
   if (!isAbsent(plainKey) && typeof plainKey !== 'string' && typeof plainKey !== 'number')
-    throw new Error(`key: expected a number or a text, found ${show(key)}`)
+    throw new Error(`key: expected a number or a string, found ${show(key)}`)
   return {
     type: plainType as HistoryEvent['type'],
     process: process ?? undefined,
@@ -64,7 +64,7 @@ export function eventOf(fields: unknown): HistoryEvent | undefined {
   }
 }
 
-/** Returns whether a value is a list of steps. Each step is a list that begins with the name of its operation. */
+/** Returns whether a value is an array of transaction steps, such as `[['r', 'x', 1]]`. */
 function isTransaction(value: unknown): boolean {
   return Array.isArray(value) && value.every((step) => Array.isArray(step) && typeof step[0] === 'string')
 }
@@ -73,7 +73,7 @@ function isAbsent(value: unknown): value is null | undefined {
   return value === undefined || value === null
 }
 
-/** Removes the colon of a keyword. Only some writers include it. */
+/** Removes the leading colon of an EDN keyword. Only some tools write it. */
 function plain(name: unknown): string {
   const text = typeof name === 'string' ? name.trim() : ''
   return text.startsWith(':') ? text.slice(1) : text

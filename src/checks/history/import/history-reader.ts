@@ -25,16 +25,16 @@ export interface HistoryReaderOptions {
    * causes an error if the history is ambiguous.
    */
   readonly independent?: boolean | 'auto'
-  /** The stock model that will check the history. Operation names of other tools are translated to its names. */
+  /** The built-in model that will check the history. Operation names of other tools are translated to its names. */
   readonly model?: string
   /**
-   * The order of the events if their field `time` contradicts their lines. Default: the times, if the lines cannot have been written as the
-   * events happened, as in joined logs. Otherwise both count.
+   * How to order events whose `time` fields contradict the line order. Default: by time, if the lines cannot have been written as the
+   * events happened, as in concatenated logs. Otherwise both orders count.
    */
   readonly order?: 'lines' | 'time'
 }
 
-/** The values of each option; undefined for any text. */
+/** The allowed values of each option; undefined allows any string. */
 const OPTIONS: Readonly<Record<string, readonly unknown[] | undefined>> = {
   format: ['jepsen-log', 'edn', 'json'],
   source: undefined,
@@ -51,13 +51,13 @@ function assertOptions(options: HistoryReaderOptions): void {
       )
     if (value !== undefined && OPTIONS[name]?.includes(value) === false)
       throw new Error(
-        `HistoryReader.${name}: ${show(value)} is not one of ${OPTIONS[name].map(show).join(', ')}`,
+        `HistoryReader.${name} must be one of ${OPTIONS[name].map(show).join(', ')}, but got ${show(value)}.`,
       )
   }
 }
 
 /**
- * Reads a recorded history: the log of Jepsen, its `history.txt`, EDN or JSON, in pieces of any size or line by line. The text is not
+ * Reads a recorded history: the log of Jepsen, its `history.txt`, EDN or JSON, in chunks of any size or line by line. The text is not
  * stored. Times are positions in the file: the lines of events, or their sequence numbers if a line has several events. In a history that
  * is ordered by the field `time`, they are the sequence numbers in that order.
  *
@@ -77,7 +77,7 @@ export class HistoryReader {
   private readonly pairs: OperationPairs
   private readonly log = new JepsenLog()
   private cutter: FormCutter | undefined
-  /** The text before the format was detected; for a log, later, an incomplete line. */
+  /** Buffered input: everything until the format is detected, and after that a log's incomplete last line. */
   private pending = ''
   private lines = 0
   private elements = 0
@@ -103,7 +103,7 @@ export class HistoryReader {
   }
 
   /**
-   * Reads the next piece of the text, which may end anywhere.
+   * Reads the next chunk of the input, which may end anywhere.
    *
    * @throws HistoryFormatError naming source and line if an event is malformed, completes no operation, or invokes an operation while its
    * process has another one open
@@ -123,7 +123,7 @@ export class HistoryReader {
   }
 
   /**
-   * Marks the end of the text.
+   * Marks the end of the input.
    *
    * @throws HistoryFormatError if the text ends within an event or a vector, or contains no history
    */
@@ -169,22 +169,22 @@ export class HistoryReader {
     throw new HistoryFormatError(this.source, invalid.line, `time: ${invalid.reason}. ${remedy}`)
   }
 
-  /** The line of the first time that is neither a number nor a date. @internal */
+  /** The line number of the first timestamp that is neither a number nor a date. @internal */
   get $ignoredTime(): number | undefined {
     return this.pairs.times.ignored
   }
 
-  /** Whether reads have completed, and none has a field for its answer. @internal */
+  /** Whether reads have completed, and none has a field for its response. @internal */
   get lacksAnswers(): boolean {
     return this.pairs.readsHaveValues === false
   }
 
-  /** Where the times of the events contradict their lines; undefined if they agree. @internal */
+  /** The first place where timestamps contradict the line order; undefined if they agree. @internal */
   get timeConflict(): TimeConflict | undefined {
     return this.pairs.times.conflict(this.pairs.operations())
   }
 
-  /** Separates keys from values, if `auto` detects pairs. */
+  /** Splits `[key value]` pairs, if `independent: 'auto'` detects them. */
   private $withKeys(history: readonly Recorded[]): readonly Operation[] {
     if (this.options.independent !== 'auto') return history
     const independent = haveIndependentKeys(history)
@@ -211,7 +211,7 @@ export class HistoryReader {
     )
   }
 
-  /** Whether times are sequence numbers of events, because a line has several events. Otherwise they are lines. */
+  /** Whether operation times are event numbers, because a line has several events. Otherwise they are line numbers. */
   get countsEvents(): boolean {
     return this.pairs.countsEvents
   }
@@ -224,7 +224,7 @@ export class HistoryReader {
   }
 
   private readLines(): void {
-    // A line feed may follow a carriage return at the end of a piece.
+    // A carriage return at the end of a chunk may be the first half of CRLF.
     const lines = this.pending.split(/\r\n|\n|\r(?!$)/)
     this.pending = lines.pop()!
     for (const line of lines) {
@@ -260,7 +260,7 @@ export class HistoryReader {
   private $withPairedCas(event: HistoryEvent, line: number): HistoryEvent {
     const { f, value } = event
     if (f !== 'cas' || !this.options.independent || !Array.isArray(value) || value.length !== 3) return event
-    // The value of a failure may be its reason.
+    // Only invocations count, because a `fail` event's value may be its error.
     if (event.type === 'invoke') this.$keyedCas ??= line
     return { ...event, value: [value[0], value.slice(1)] }
   }
@@ -282,7 +282,7 @@ function messageOf(fields: unknown): string | undefined {
 }
 
 /**
- * Reads a history from lines, or from one text.
+ * Parses a history from lines, or from one string.
  *
  * @throws HistoryFormatError see {@link HistoryReader.read} and {@link HistoryReader.end}
  * @example

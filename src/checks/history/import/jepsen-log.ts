@@ -14,7 +14,7 @@ const TYPES = ['invoke', 'ok', 'fail', 'info']
 
 /** Reads the log of Jepsen, or its `history.txt`, line by line. */
 export class JepsenLog {
-  /** Whether operations follow the name of a logger. The first operation decides. */
+  /** Whether operation lines have a logger prefix. The first operation decides. */
   private logged: boolean | undefined
   private errorMayFollow = false
 

@@ -1,4 +1,4 @@
-/** The largest number of levels in a value. Parsers and checkers are recursive, and Node's stack ends at about 2,000 levels. */
+/** The maximum nesting depth of a value. Parsers and checkers are recursive, and Node's stack overflows at about 2,000 levels. */
 const MOST_LEVELS = 1000
 
 /** A string, a character of EDN, a bracket, or a word such as a tag. */
@@ -18,6 +18,6 @@ export function assertNesting(text: string): void {
   }
 }
 
-/** Counts the characters that can begin a level. For long lists of numbers this is much faster than reading the tokens. */
+/** Counts opening brackets and tags, as an upper bound on the depth. For long arrays of numbers, this is much faster than tokenizing. */
 const mayBeTooDeep = (text: string): boolean =>
   text.length > MOST_LEVELS && (text.match(/[[({#]/g)?.length ?? 0) > MOST_LEVELS

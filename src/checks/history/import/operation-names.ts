@@ -1,4 +1,4 @@
-/** The operations of each stock model, each with its names in other tools. */
+/** The operations of each built-in model, each with its names in other tools. */
 const names: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   register: { read: ['r', 'get', 'load'], write: ['w', 'put', 'set', 'store'] },
   'cas-register': {
@@ -43,7 +43,7 @@ const sameNames: Readonly<Record<string, string>> = {
   'counter-bounds': 'counter',
 }
 
-/** Operations whose completion always carries an answer, even if the invocation carries the same value. */
+/** Operations whose completion always carries a response, even if the invocation carries the same value. */
 const answering = new Set([
   ...['read', 'r', 'get', 'load', 'txn', 'add-and-get', 'acquire', 'contains'],
   ...[
@@ -60,12 +60,12 @@ const answering = new Set([
   ],
 ])
 
-/** Returns whether the completion of an operation carries an answer of the system, and not a copy of the request. */
+/** Returns whether the completion of an operation carries a response of the system, and not a copy of the request. */
 export function answers(f: string): boolean {
   return answering.has(f)
 }
 
-/** Translates operation names of other tools to those of a stock model. Unknown names stay. */
+/** Translates operation names of other tools to those of a built-in model. Unknown names stay. */
 export class OperationNames {
   private readonly operations: ReadonlyMap<string, string>
   private readonly steps: ReadonlyMap<string, string>

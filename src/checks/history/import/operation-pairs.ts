@@ -27,14 +27,14 @@ const writing = new Set(['write', 'put', 'enqueue', 'push', 'append'])
 /** Combines invocations and completions into operations. */
 export class OperationPairs {
   readonly times = new RecordedTimes()
-  /** Whether the completion of any read has a field for its answer; undefined before the first one. */
+  /** Whether the completion of any read has a field for its response; undefined before the first one. */
   readsHaveValues: boolean | undefined
   private readonly recorded: Operation<RecordedInput, unknown>[] = []
   private readonly open = new Map<string | number, { id: number; place: Place }>()
   /** The sequence numbers of the invocation and the completion, at twice the operation's id and the next index. */
   private readonly numbers: number[] = []
   private latest = 0
-  /** Whether times are sequence numbers of events, because a line has several events. Otherwise they are lines. */
+  /** Whether operation times are event numbers, because a line has several events. Otherwise they are line numbers. */
   private byNumber = false
   /** The time of the last completion without an invocation, by process. */
   private readonly uninvoked = new Map<string | number, number>()
@@ -44,7 +44,7 @@ export class OperationPairs {
 
   /**
    * @param independent - whether values are pairs `[key value]`; with `auto`, they stay pairs here
-   * @param model - the stock model. Other models may give any meaning to the value of a completion
+   * @param model - the built-in model. Other models may give any meaning to the value of a completion
    */
   constructor(
     private readonly independent: boolean | 'auto',
@@ -133,7 +133,7 @@ export class OperationPairs {
     else if (event.unexplained) this.unexplained = true
     const output = refused ? false : outcome === 'ok' ? this.outputOf(event, input) : undefined
     const completed = this.timeOf(place)
-    // The time of the invocation may have changed meanwhile.
+    // Reads the invocation time again, because `timeOf` may have switched from line numbers to event numbers.
     const { id, invoked } = this.recorded[open.id]
     if (refused) outcome = 'ok'
     this.recorded[id] =
@@ -150,7 +150,7 @@ export class OperationPairs {
     event: HistoryEvent,
     input: RecordedInput,
   ): [field: string, asked: unknown, found: unknown] | undefined {
-    // The value of a failure may be its reason.
+    // A `fail` event's value may be its error.
     const isAnswer = event.type === 'ok' && (event.output === undefined || Array.isArray(event.value))
     const { key, value } = isAnswer ? this.keyed(event) : event
     const differ = (asked: unknown, found: unknown): boolean =>
@@ -170,7 +170,7 @@ export class OperationPairs {
       : undefined
   }
 
-  /** Returns the values of a request and its completion. If they may be pairs `[key value]` with one key, it is removed. */
+  /** Returns the values of an invocation and its completion. Strips the key if both may be `[key value]` pairs with the same key. */
   private withoutSameKey(input: RecordedInput, value: unknown): [asked: unknown, completed: unknown] {
     const asked = askedValue(input)
     const mayHaveKey = this.independent === 'auto' && (input.f !== 'cas' || Array.isArray(input.to))
@@ -218,13 +218,13 @@ export class OperationPairs {
   private outputOf(event: HistoryEvent, input: RecordedInput): unknown {
     if (event.output !== undefined) return event.output
     const { value } = this.keyed(event)
-    // In most histories, a failed compare-and-set has the type :fail. In some, the answer is whether it succeeded.
+    // In most histories, a failed compare-and-set has the type :fail. In some, the response is whether it succeeded.
     if (input.f === 'cas') return this.withoutSameKey(input, value)[1] !== false
-    // A missing field is nil, as in Jepsen. An undefined output would fit every state. Some tools write the answer into the invocation.
+    // A missing field is nil, as in Jepsen. An undefined output would fit every state. Some tools write the response into the invocation.
     if (value === undefined && answers(input.f) && input.f !== 'acquire' && input.f !== 'txn')
       return input.value ?? null
     if (input.value === undefined || answers(input.f)) return value
-    // Most clients repeat the written value in the completion. That is not an answer.
+    // Most clients repeat the written value in the completion. That is not a response.
     return sameValue(value, input.value) ? undefined : value
   }
 
@@ -268,7 +268,7 @@ export type Recorded = Operation<RecordedInput, unknown>
  * Returns whether the values of a history are pairs `[key value]`, as Jepsen's `independent` writes them.
  *
  * `yes`: every value is a pair, and some invocation refers to a key: `:read [3 nil]`, `:cas [3 [0 1]]`. `unclear`: every value is a pair,
- * but the invocations of reads contain their answers, so the pairs may be plain values.
+ * but the invocations of reads contain their responses, so the pairs may be plain values.
  */
 export function haveIndependentKeys(history: readonly Recorded[]): 'yes' | 'no' | 'unclear' {
   let asked = false
@@ -285,7 +285,7 @@ export function haveIndependentKeys(history: readonly Recorded[]): 'yes' | 'no' 
   return asked ? 'yes' : filled && !history.some(answersOtherKey) ? 'unclear' : 'no'
 }
 
-/** Returns whether the answer to a request `[key value]` begins with another key. */
+/** Returns whether the response to a request `[key value]` begins with another key. */
 export function answersOtherKey({ input, output }: Recorded): boolean {
   return Array.isArray(output) && output[0] !== (askedValue(input) as unknown[])[0]
 }

@@ -9,7 +9,7 @@ interface Stamp {
   readonly line: number
 }
 
-/** A contradiction between the times of a file and its lines. */
+/** A contradiction between a history file's timestamps and its line order. */
 export interface TimeConflict {
   /** The first line whose time is before that of an earlier line. */
   readonly line: number
@@ -19,7 +19,7 @@ export interface TimeConflict {
 }
 
 /**
- * The times that a file states for its events.
+ * The timestamps of the events in a history file.
  *
  * A thread takes the time, writes the line of its invocation, calls the system, takes the time, and writes the line of its completion.
  * Threads overtake each other between these steps, so times may decrease a little while lines and times are both true. But no operation
@@ -35,11 +35,11 @@ export class RecordedTimes {
   private decrease: Omit<TimeConflict, 'isJoined'> | undefined
   /** The first reason why the events cannot be ordered by their times. */
   unusable: { readonly line: number; readonly reason: string } | undefined
-  /** The line of the first time that is neither a number nor a date. It counts as absent. */
+  /** The line number of the first timestamp that is neither a number nor a date. Such a timestamp counts as absent. */
   ignored: number | undefined
   /** The first date that cannot be read, or cannot be compared with those before it. */
   invalid: { readonly line: number; readonly reason: string } | undefined
-  /** The first time that was read. */
+  /** The file's first timestamp. */
   private first:
     | { readonly line: number; readonly given: unknown; readonly zone: string | undefined }
     | undefined
@@ -65,7 +65,7 @@ export class RecordedTimes {
     else this.decrease ??= { line, earlierLine: this.latest.line }
   }
 
-  /** Returns the value of a time; undefined if it is absent or invalid. Zones without an offset compare only with themselves. */
+  /** Parses a timestamp; undefined if it is absent or invalid. A time zone with an unknown offset is comparable only with itself. */
   private read(given: unknown, line: number): number | bigint | undefined {
     if (given === undefined || given === null || given === '' || this.invalid !== undefined) return undefined
     const time = readTime(given)
@@ -80,7 +80,7 @@ export class RecordedTimes {
     return undefined
   }
 
-  /** Whether some time is before that of an earlier line. */
+  /** Whether any timestamp is earlier than that of a previous line. */
   get decreases(): boolean {
     return this.decrease !== undefined
   }
@@ -118,7 +118,7 @@ export class RecordedTimes {
     })
   }
 
-  /** Returns the operations with the numbers of their events in the order of time. */
+  /** Sorts the events by timestamp, and returns the operations with the resulting event numbers as their times. */
   private byTime(history: readonly Operation[]): Operation[] {
     const timed = history.map((operation) => ({
       ...operation,

@@ -1,4 +1,4 @@
-/** Reads the time that an event states. */
+/** Parses the timestamps of imported history events. */
 
 export interface StatedTime {
   /** A number in the unit of the file, or ns since 1970 for a date. */
@@ -13,10 +13,10 @@ const UTC = /^(?:|Z|UTC?|GMT|Etc\/UTC|\{GMT\})$/i
 const OFFSET = /^(?:UTC|GMT)?([+−-])(\d(?!\d)|[01]\d|2[0-3])(?::?([0-5]\d))?$/
 /** The suffixes that Java, JavaScript and Go write after an offset: `[Europe/Berlin]`, `(CEST)`, `CEST m=+0.01`. */
 const AFTER_OFFSET = /(?<=\d|Z)(?:\[[\w/+:-]+\]| \([\w ]+\)| (?:[A-Z]{3,5}|[+-]\d+)(?: m=[+-][\d.]+)?)$/
-/** An abbreviation can stand for several offsets, as `IST` does, so names are not converted. */
+/** Matches a time zone name. Names are not converted, because an abbreviation such as `IST` can mean several offsets. */
 const NAME = /^(?:[A-Z]{3,5}|[A-Z][a-z]+\/[\w/+-]+)$/
 
-/** The zone in a line of a log. The level of the line may stand in the same place. */
+/** Matches the time zone in a log line, but not a log level in the same position. */
 const ZONE_IN_LOG =
   /^(?: ?(?:(?:UTC|GMT)?[+−-]\d+(?::\d+)*|(?!TRACE|DEBUG|INFO|WARN|ERROR|FATAL)[A-Z]{2,5}\b|[Zz]\b|[A-Z][a-z]+\/[\w/+-]+))?/
 

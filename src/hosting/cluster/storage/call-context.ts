@@ -12,10 +12,10 @@ export interface Call {
   readonly store: object
   readonly write?: Write | undefined
   readonly isAsync?: boolean
-  /** These two are present in the callback of a transaction. */
+  /** The enclosing write. This field and `nestedCalls` are set only inside a transaction's callback. */
   readonly transactionOf?: Write
   readonly nestedCalls?: NestedCall[]
-  /** Present while a write is replayed. */
+  /** The recorded clock readings and random numbers, while a write is replayed. */
   readonly replayedInputs?: Inputs
   isSettled?: boolean
 }
@@ -37,7 +37,7 @@ export class CallContext {
     return this.running?.isSettled ? undefined : this.running
   }
 
-  /** Runs the method of a call. Call `settle` when it has ended. */
+  /** Runs a store method with `call` as the current call. Call `settle` when the method has finished. */
   begin<T>(call: Call, act: () => T): T {
     if (this.unsettled++ === 0) this.stopHooks = promiseHooks.createHook(this.hooks) as () => void
     return this.within(call, act)
@@ -58,7 +58,7 @@ export class CallContext {
     }
   }
 
-  /** Returns the callback for a timer, which belongs to the call that sets it. */
+  /** Binds a timer's callback to the store call that sets the timer. */
   bind(act: () => void): () => void {
     const call = this.current
     return call === undefined ? act : () => this.within(call, act)

@@ -1,6 +1,6 @@
 import { StepQueue, type StorageTiming } from '../../machine/storage-timing.js'
 
-/** The path between a member and one store. Writes become durable in their order. A read waits for earlier writes, because it may have seen them. */
+/** Simulates the latency between a member and one store. Writes become durable in order. A read waits for earlier writes, because it may have seen them. */
 export class Connection {
   private readonly commits: StepQueue
   private readonly results: StepQueue | undefined

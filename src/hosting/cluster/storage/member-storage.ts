@@ -12,7 +12,7 @@ import { WriteLog } from './write-log.js'
 
 const STORE = 'store'
 
-/** A write of `store`. One without the field `value` deletes its key. */
+/** A disk record of `ClusterMember.store`. A record without `value` deletes its key. */
 interface Write {
   readonly key: string
   readonly value?: unknown
@@ -26,7 +26,7 @@ export class MemberStorage {
 
   constructor(private readonly site: MemberSite) {}
 
-  /** Returns the functions for the member's code. */
+  /** Returns the storage functions of `ClusterMember`. */
   functions(): Pick<ClusterMember, 'store' | 'persist'> {
     const persist: ClusterMember['persist'] = (store, writes, options = {}) => {
       const caller = findCaller(persist)
@@ -74,7 +74,7 @@ export class MemberStorage {
     if (options?.flush !== false) this.flush(STORE)
   }
 
-  /** @param position - the line and column of the call */
+  /** @param position - the line and column at which the member calls `persist` */
   private async persist(
     store: Methods,
     writes: readonly string[],

@@ -1,4 +1,4 @@
-/** `persist` for the stored plans of 1.2.0, which depend on its exact timing and records. */
+/** The implementation of `persist` in version 1.2.0. Failures stored by that version depend on its exact timing and records. */
 import { unpacked } from '../carried.js'
 import type { MemberSite } from '../member-site.js'
 import { isThenable, type Methods, recordCall, type RecordedCall } from './values.js'
@@ -55,6 +55,6 @@ export async function replayAsInModel1(
   try {
     await store[method](...values)
   } catch {
-    // It has also failed the first time.
+    // The original call failed too, so the replay ignores the error.
   }
 }

@@ -35,7 +35,7 @@ interface Parts {
   readonly timing: StorageTiming
 }
 
-/** A call of the member. */
+/** A member's call of a store method. */
 interface Invocation extends Call {
   readonly method: PropertyKey
   readonly given: readonly unknown[]
@@ -51,7 +51,7 @@ export class PersistedStore {
   private readonly connection: Connection
   /** The writes that have begun and are not durable, in order. */
   private readonly uncommitted = new Set<Write>()
-  /** The wrappers of functions that reads have got. `off(listener)` needs the same one as `on(listener)`. */
+  /** The cached wrappers of callbacks passed to read methods. `off(listener)` needs the same wrapper as `on(listener)`. */
   private readonly listeners = new WeakMap<Method, Method>()
 
   constructor(
@@ -135,7 +135,7 @@ export class PersistedStore {
     return result
   }
 
-  /** Commits a synchronous write. One that has yet to call its callback is asynchronous. */
+  /** Commits a write after its method has returned, if it was synchronous. A write that has not called its callback yet is asynchronous. */
   private afterReturn(call: Invocation, write: Write): void {
     if (call.isAsync) return this.parts.log.noteReturn(write)
     if (call.hasCalledBack || !isFunction(call.given.at(-1))) return this.commit(write, true)
@@ -146,7 +146,7 @@ export class PersistedStore {
     )
   }
 
-  /** Reports an error of the disk in the way in which the method reports its own errors. */
+  /** Reports a disk error as the method reports its own errors: by rejecting, calling back or throwing. */
   private fail(call: Invocation, error: Error): unknown {
     const callback = call.given.at(-1)
     const label = labelOf(call)
@@ -199,7 +199,7 @@ export class PersistedStore {
     const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
       const run = (values: unknown[]): unknown => callback.apply(self, values)
       const incarnation = current()
-      // A listener runs within another call of the store.
+      // Delays completion callbacks only. A listener can be told apart because it runs within another store call.
       if (
         call.hasReturned &&
         position === call.given.length - 1 &&

@@ -16,7 +16,7 @@ type Hashes = ReadonlyMap<string, number>
 interface Group {
   size: number
   readonly before: Hashes | undefined
-  /** After the last method has returned its promise. The member may then change data that it shares with the store. */
+  /** The field hashes right after the last method returned its promise. The member may then mutate data that it shares with the store. */
   onReturn?: Hashes
   after?: Hashes
 }
@@ -26,7 +26,7 @@ export interface Evidence {
   readonly version: string | undefined
   readonly group: Group
   hasFailed?: boolean
-  /** The result, unless it is an object. */
+  /** The write's return value, if it is a primitive. */
   result?: unknown
   returnsHandle?: boolean
 }
@@ -37,7 +37,7 @@ export class ReplayCheck {
   private readonly samplesLeft = new Map<string, number>()
   private replayed: { readonly group: Group; readonly before: Hashes | undefined; count: number } | undefined
 
-  /** @param version - that of the member's code. Another version may keep the same data in another form */
+  /** @param version - the member's code version. Another version may store the same data in another form */
   constructor(
     private readonly store: Methods,
     private readonly file: StoreFile,
@@ -99,7 +99,7 @@ export class ReplayCheck {
     return field && `it left other data in the field "${field}". ${remedy}`
   }
 
-  /** Returns a field that was equal before the writes of a group, and differs after them. */
+  /** Returns a store field that matched the original execution before these writes were replayed, and differs afterwards. */
   private findOtherField(group: Group): string | undefined {
     const { before } = this.replayed!
     if (before === undefined) return undefined

@@ -1,6 +1,6 @@
 import type { Belonging, HostEnv } from '../../../engine/kernel/host-env.js'
 
-/** The facts by which a store is recognised after a restart. */
+/** Identifies a persisted store across restarts. */
 interface Identity {
   readonly name: string | undefined
   /** The line and column of the call of `persist`. */
@@ -11,9 +11,9 @@ interface Identity {
 export interface StoreFile {
   readonly name: string
   readonly identity: Identity
-  /** How each asynchronous method has delivered its result. An error of the disk takes the same way. */
+  /** How each asynchronous method delivers its result. Disk errors are delivered in the same way. */
   readonly styles: Map<PropertyKey, 'promise' | 'callback'>
-  /** Reports that a restart may have restored other data. */
+  /** Reports that the data restored after a restart may differ from the data written. */
   readonly reportMismatch: (text: string) => void
 }
 
@@ -30,7 +30,7 @@ export class StoreFiles implements Belonging {
     return belongings.get(KEY) as StoreFiles
   }
 
-  /** @param taken - the files that this start of the member has already opened */
+  /** @param taken - the files that the member has opened since its last start */
   open(identity: Identity, taken: readonly string[]): StoreFile {
     const { files } = this
     const { name, position, writes } = identity

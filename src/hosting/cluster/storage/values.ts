@@ -41,7 +41,7 @@ export function recordCall(
   return { method, given: values, callbacks: given.flatMap((one, i) => (isFunction(one) ? i : [])) }
 }
 
-/** Copies the data in a result. Instances of classes stay, because they may be handles or have private fields. */
+/** Deep-copies plain data. Class instances are not copied, because they may be handles or have private fields. */
 export function copyData<T>(value: T, copies?: Map<unknown, unknown>): T {
   if (!isObject(value)) return value
   const seen = copies ?? new Map<unknown, unknown>()

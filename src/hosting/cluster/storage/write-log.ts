@@ -1,4 +1,4 @@
-/** Records each write with everything that it got from outside. A replay then gives the same data, and calls no function of the member. */
+/** Logs each store write with all its external inputs, so that a replay restores the same data without calling the member's code. */
 import { isObject } from '../../node/stand-ins/route.js'
 import { unpacked } from '../carried.js'
 import type { MemberSite } from '../member-site.js'
@@ -17,7 +17,7 @@ import {
 } from './values.js'
 import type { CallbackResult, NestedCall, Write } from './write.js'
 
-/** The key of the part of a record that reports do not show: the state of the write when the record was appended. */
+/** The key under which a log record holds a snapshot of its write. Reports do not show symbols. */
 const STATE = Symbol('seedbed.write')
 
 type LogRecord = RecordedCall & { readonly [STATE]: Write }
@@ -46,7 +46,7 @@ export class WriteLog {
     return { call, inputs: {}, callbackResults: [], evidence: this.check.begin(call) }
   }
 
-  /** Call it when the method has returned a promise. */
+  /** Called when a write method has returned a promise. */
   noteReturn({ evidence }: Write): void {
     this.check.noteReturn(evidence)
   }
@@ -56,7 +56,7 @@ export class WriteLog {
     this.check.settle(write.evidence, hasFailed, value)
   }
 
-  /** Appends the record of a write. An unfinished write gets another one later. */
+  /** Appends a write to the log on disk. An unfinished write gets a second record later. */
   append(write: Write): void {
     const { site } = this
     if (write.isCommitted) return
@@ -160,13 +160,13 @@ export class WriteLog {
     })
   }
 
-  /** Stands in for a callback. @param from - the first nested call that has yet to be replayed */
+  /** Replays the recorded effects of a callback. @param from - the index of the first nested call to replay */
   private replayCallback(result: CallbackResult | undefined, given: unknown[], from = 0): unknown {
     if (result === undefined) throw new Error('the member has crashed during this callback')
     for (let i = from; i < result.nestedCalls.length; i++) {
       const nested = result.nestedCalls[i]
       const receiver = (given[nested.target] ?? this.store) as Methods
-      // The callback has handled the error of a call, or has failed by it.
+      // Errors are ignored: the original callback either handled them, or its own failure is recorded.
       const done = new Promise((resolve) =>
         resolve(receiver[nested.method](...argumentsOf(nested, () => {}))),
       ).catch(() => {})
@@ -186,7 +186,7 @@ function argumentsOf({ given, callbacks = [] }: RecordedCall, callback: Method):
   return values
 }
 
-/** A callback may return anything by accident, such as a timer. */
+/** Returns whether a callback's result can be logged. A callback may return anything by accident, such as a timer. */
 const isStorable = (value: unknown, depth = 0): boolean =>
   isObject(value)
     ? depth < 32 && !isThenable(value) && Object.values(value).every((one) => isStorable(one, depth + 1))

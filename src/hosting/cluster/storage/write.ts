@@ -7,17 +7,17 @@ export type Inputs = Partial<Record<'now' | 'random', number[]>>
 
 /** A call in the callback of a transaction. */
 export interface NestedCall extends RecordedCall {
-  /** The position of its receiver among the callback's arguments, or -1 for the store. */
+  /** The index of the call's receiver among the callback's arguments, or -1 for the store. */
   readonly target: number
   isAsync?: boolean
 }
 
-/** The effects of one call of a write's callback. Values are packed. */
+/** The effects of one invocation of a write's callback. Values are serialised to plain data. */
 export interface CallbackResult {
   readonly nestedCalls: readonly NestedCall[]
   readonly hasFailed: boolean
   readonly value: unknown
-  /** The position of the argument that it has returned, or -1. */
+  /** The index of the argument that the callback returned, or -1. */
   readonly returnedArgument: number
   readonly argumentsAfter: readonly unknown[]
 }
@@ -25,10 +25,10 @@ export interface CallbackResult {
 export interface Write {
   readonly call: RecordedCall
   readonly inputs: Inputs
-  /** A callback that has not ended has no entry. */
+  /** The results of the write's callback invocations; undefined for one that has not finished. */
   readonly callbackResults: (CallbackResult | undefined)[]
   readonly evidence: Evidence
   isSettled?: boolean
-  /** Whether the log has its final record. */
+  /** Whether the write's final record is in the log. */
   isCommitted?: boolean
 }

@@ -1,6 +1,6 @@
 /** Draws the upgrades and membership changes of a `cluster`. Each command concerns one member, so that shrinking can remove it. */
 import type { Fault, NemesisSite } from '../../../engine/faults/index.js'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, invalidValue, shown } from '../../../engine/input/index.js'
 import type { ClusterRole } from '../../../engine/kernel/member-state.js'
 import type { DeploymentStrategy } from './rollout.js'
 
@@ -77,9 +77,10 @@ export function drawMembershipChanges(
     roles.findLast((role) => role.initial !== undefined) ?? roles.at(-1)!
   const [min, max] = between
   if (min < 1 || max > names.length)
-    throw new InputError(
+    throw invalidValue(
       'scaling.between',
-      `found ${shown(between)}; expected from 1 to ${names.length} members, which is the count of the cluster`,
+      `a range from 1 to ${names.length} members, which is the count of the cluster`,
+      between,
     )
   if (quorum !== undefined && quorum < servers.length)
     throw new InputError(

@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../../engine/input/index.js'
+import { InputError, invalidValue, refuseUnknownFields, unknownWord } from '../../../engine/input/index.js'
 import type { Fault, Nemesis, NemesisSite } from '../../../engine/faults/index.js'
 import { STRATEGIES, type DeploymentStrategy } from './rollout.js'
 import type { ClusterRole } from '../../../engine/kernel/member-state.js'
@@ -54,10 +54,9 @@ export function deployment(service: string, options: DeploymentOptions = {}): Ne
   if (!STRATEGIES.includes(strategy))
     throw unknownWord('deployment.strategy', strategy, STRATEGIES, 'a strategy')
   const { drain = 0, grace = 0 } = given
-  if (!Number.isFinite(drain))
-    throw new InputError('deployment.drain', `${shown(drain)} is not a number of ms`)
+  if (!Number.isFinite(drain)) throw invalidValue('deployment.drain', 'a number of milliseconds', drain)
   if (!(grace >= 0 && grace < Infinity))
-    throw new InputError('deployment.grace', `${shown(grace)} is not a number of ms from 0 on`)
+    throw invalidValue('deployment.grace', 'a non-negative number of milliseconds', grace)
   const ofCluster: ClusterSource = (roles, site) => {
     if (drain !== 0)
       throw new InputError('deployment.drain', 'a cluster has no load balancer; leave the option out')
@@ -102,16 +101,16 @@ export interface ScalingOptions {
 export function scaling(service: string, options: ScalingOptions): Nemesis {
   refuseUnknownFields('scaling', options, { between: true, every: true, replace: true })
   const { between, every = [1000, 5000], replace = false } = options
-  if (typeof replace !== 'boolean')
-    throw new InputError('scaling.replace', `found ${shown(replace)}; expected true or false`)
+  if (typeof replace !== 'boolean') throw invalidValue('scaling.replace', 'true or false', replace)
   for (const [field, range, least] of [
     ['between', between, 0],
     ['every', every, 1],
   ] as const)
     if (!Array.isArray(range) || !(range[0] >= least && range[1] >= range[0] && range[1] < Infinity))
-      throw new InputError(
+      throw invalidValue(
         `scaling.${field}`,
-        `${shown(range)} is not the least and the most, such as [${least === 0 ? '1, 4' : '1000, 5000'}]`,
+        `a range [min, max], such as [${least === 0 ? '1, 4' : '1000, 5000'}]`,
+        range,
       )
   const ofCluster: ClusterSource = (roles, site) =>
     drawMembershipChanges(

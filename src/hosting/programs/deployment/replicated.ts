@@ -1,4 +1,10 @@
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../../engine/input/index.js'
+import {
+  InputError,
+  invalidValue,
+  refuseUnknownFields,
+  shown,
+  unknownWord,
+} from '../../../engine/input/index.js'
 import type { HostEnv, NodeId, ProcessFactory } from '../../../engine/kernel/index.js'
 import { type ProgramOptions } from '../../machine/options.js'
 import { optionsOfPrograms, prepared } from '../options.js'
@@ -73,7 +79,8 @@ export function replicated(
     if (migration !== undefined)
       migrations.set(version, prepared(`${at}.migration`, migration, folder, options, common, rest, once))
   }
-  if (programs.size === 0) throw new InputError(`${field}.versions`, 'there is no version')
+  if (programs.size === 0)
+    throw invalidValue(`${field}.versions`, 'an object with at least one version', versions)
 
   const [first] = programs.values()
   const instances = Array.from({ length: replicas }, (_, i) => `${name}-${i + 1}`)
@@ -107,14 +114,11 @@ function validate(
   if ((file === undefined) === (versions === undefined))
     throw new InputError(field, 'give either `file` or `versions`')
   if (!Number.isInteger(replicas) || replicas < 1 || replicas > 100)
-    throw new InputError(`${field}.replicas`, `${shown(replicas)} is not a whole number from 1 to 100`)
+    throw invalidValue(`${field}.replicas`, 'an integer from 1 to 100', replicas)
   if (port !== undefined && !(Number.isInteger(port) && port > 0 && port < 65_536))
-    throw new InputError(`${field}.port`, `${shown(port)} is not a port`)
+    throw invalidValue(`${field}.port`, 'an integer from 1 to 65535', port)
   if (health !== undefined && (port === undefined || typeof health !== 'string' || !health.startsWith('/')))
-    throw new InputError(
-      `${field}.health`,
-      `${shown(health)} is not a path, such as "/health", at a \`port\``,
-    )
+    throw invalidValue(`${field}.health`, 'a path such as "/health", together with the option `port`', health)
 }
 
 /** The load balancer of a service, and the tool that deploys its versions. */

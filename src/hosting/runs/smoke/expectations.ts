@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../../../engine/input/index.js'
+import { invalidValue, refuseUnknownFields } from '../../../engine/input/index.js'
 import type { Check } from '../../../checks/check/check.js'
 
 /** Options of `smokeTest`. @public */
@@ -41,18 +41,12 @@ export function smokeTest(options: SmokeTestOptions = {}): Check {
   const { statuses = [], optional = [], within = 60_000, skip = false } = options
   const isError = (status: number): boolean => Number.isInteger(status) && status >= 400 && status < 600
   if (!Array.isArray(statuses) || !statuses.every(isError))
-    throw new InputError('smokeTest.statuses', `${shown(statuses)} is not a list of statuses from 400 to 599`)
+    throw invalidValue('smokeTest.statuses', 'an array of HTTP statuses from 400 to 599', statuses)
   if (!Array.isArray(optional) || !optional.every((name) => typeof name === 'string'))
-    throw new InputError(
-      'smokeTest.optional',
-      `${shown(optional)} is not a list of names of programs or hosts`,
-    )
+    throw invalidValue('smokeTest.optional', 'an array of program names or host names', optional)
   if (!(typeof within === 'number' && within > 0 && within <= 3_600_000))
-    throw new InputError(
-      'smokeTest.within',
-      `${shown(within)} is not a number of ms above 0, at most 3600000`,
-    )
-  if (typeof skip !== 'boolean') throw new InputError('smokeTest.skip', `${shown(skip)} is not true or false`)
+    throw invalidValue('smokeTest.within', 'a positive number of milliseconds, at most 3600000', within)
+  if (typeof skip !== 'boolean') throw invalidValue('smokeTest.skip', 'true or false', skip)
   const check: Expecting = {
     name: SMOKE_TEST,
     expects: { statuses, optional, within, skip },

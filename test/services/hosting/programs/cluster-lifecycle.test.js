@@ -210,7 +210,7 @@ describe('versions', () => {
     [{}, deployment('members'), /has no versions/],
     [{ versions }, at(1).operate('n1', 'deploy', { version: 'newer' }), /"newer" is not a version/],
     [{}, at(1).operate('n1', 'join', 'n2'), /give your own command another name/],
-    [{}, scaling('members', { between: [3, 5] }), /expected from 1 to 3 members/],
+    [{}, scaling('members', { between: [3, 5] }), /must be a range from 1 to 3 members/],
     [{}, scaling('members', { between: [3, 3] }), /allows no change/],
   ])('invalid commands are rejected: %#', async (options, fault, message) => {
     await expect(

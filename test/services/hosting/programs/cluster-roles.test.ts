@@ -85,7 +85,10 @@ describe('members with several roles', () => {
   })
 
   it.each<[object, string]>([
-    [{ names: ['a', 'a'] }, 'cluster.names: found ["a","a"]; expected from 1 to 100 different names'],
+    [
+      { names: ['a', 'a'] },
+      'cluster.names must be an array of 1 to 100 different strings, but got ["a","a"]',
+    ],
     [{ names: ['a'], count: 1 }, 'cluster.count: cannot be used with names'],
     [{ beside: cluster(() => ({})) }, 'cluster.beside.n1: names such as n1 belong to members'],
     [{ preload: [] }, '"preload" is not an option of cluster'],

@@ -153,9 +153,9 @@ describe('a cluster', () => {
   })
 
   it.each([
-    [{ count: 0 }, 'cluster.count: found 0; expected a whole number from 1 to 100'],
-    [{ quorum: 4 }, 'cluster.quorum: found 4; expected a whole number from 1 to 3'],
-    [{ view: {} }, 'cluster.view: found {}'],
+    [{ count: 0 }, 'cluster.count must be an integer from 1 to 100, but got 0'],
+    [{ quorum: 4 }, 'cluster.quorum must be an integer from 1 to 3, but got 4'],
+    [{ view: {} }, "cluster.view must be a function that returns a member's state, but got {}"],
     [{ beside: { n4: './a.js' } }, 'cluster.beside.n4'],
     [{ veiw: view }, 'view'],
   ])('refuses %j', (options, message) => {

@@ -104,13 +104,16 @@ it('draws deployments from the seed', async () => {
 
 it.each([
   [() => programs({ app: { replicas: 2 } }), /give either `file` or `versions`/],
-  [() => programs({ app: { file: '../node/programs/version.cjs', replicas: 0 } }), /replicas: 0 is not/],
+  [
+    () => programs({ app: { file: '../node/programs/version.cjs', replicas: 0 } }),
+    /replicas must be .* but got 0/,
+  ],
   [
     () => programs({ app: { file: '../node/programs/version.cjs', health: '/' } }),
-    /health: "\/" is not a path/,
+    /health must be a path .* the option `port`, but got "\/"/,
   ],
   [() => deployment('app', { strategy: 'blue' as never }), /"blue" is not a strategy/],
-  [() => scaling('app', { between: [3, 1] }), /\[3,1\] is not the least and the most/],
+  [() => scaling('app', { between: [3, 1] }), /must be a range \[min, max\].* but got \[3,1\]/],
 ])('refuses %s', (make, message) => {
   expect(make).toThrow(message)
 })

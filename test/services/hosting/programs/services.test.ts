@@ -124,7 +124,9 @@ describe('a stub', () => {
   })
 
   it('rejects invalid routes', () => {
-    expect(() => stub({ '/mails': 1 })).toThrow('stub: "/mails" is not a route, such as "GET /users/:id"')
+    expect(() => stub({ '/mails': 1 })).toThrow(
+      'stub must be called with routes such as "GET /users/:id", but got "/mails"',
+    )
   })
 })
 

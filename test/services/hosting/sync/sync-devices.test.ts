@@ -197,10 +197,10 @@ describe('a run is undecided', () => {
 
 describe('invalid input', () => {
   it.each([
-    [{ count: 1 }, 'syncDevices.count: found 1; expected a whole number from 2 on'],
-    [{ within: -1 }, 'syncDevices.within: found -1'],
-    [{ restarts: 'client' }, 'syncDevices.restarts: found "client"'],
-    [{ env: {} }, 'because the device is a process'],
+    [{ count: 1 }, 'syncDevices.count must be an integer of at least 2, but got 1'],
+    [{ within: -1 }, 'syncDevices.within must be an integer of at least 1000 milliseconds, but got -1'],
+    [{ restarts: 'client' }, /syncDevices.restarts must be an array .* but got "client"/],
+    [{ env: {} }, 'omitted when the device is a process'],
     [{ chnages: 2 }, 'changes'],
   ])('%j', (options, message) => {
     expect(() => syncDevices(Polling, options as never)).toThrow(message)
