@@ -1,57 +1,57 @@
-/** The options of campaigns. Each has its type, its rule and its flag here, for the library, the tests and the commands. */
+/** Declares the type, validation rule and CLI flag of each campaign option. The library, the test adapters and the CLI share them. */
 import type { Mutant, Parameters, RunOptions, ScenarioOptions } from 'seedbed'
 import type { Shard, Signal } from 'seedbed/search'
 import { CODE, fieldOf, flag, optional, type Rule, seedsIn, whole } from '../../runs/run/check-options.js'
 import type { Home } from './home.js'
 import { MOST_WORKERS } from './threads/engine-settings.js'
 
-/** The options that reach the job of a campaign unchanged. For a new one, add a field here and a row to `SETTINGS`, and read it from the job. */
+/** The options that are copied to a `CampaignJob` unchanged. To add one, add a field here and a row to `SETTINGS`, and read it from the job. */
 export interface Settings {
-  /** The time limit for shrinking, ms. After it, the smallest plan so far is used. Default: none. */
+  /** The time limit for shrinking, in milliseconds. When it expires, the smallest plan so far is used. Default: none. */
   readonly shrinkFor?: number
 }
 
 /** Options of `judgeCampaign`. @public */
 export interface JudgeOptions<G = Parameters> extends Settings {
-  /** The number of seeds. `'auto'` does the work of a plain `seedbed run`. Default: `'auto'`. */
+  /** The number of seeds. `'auto'` runs as many as `seedbed run` does by default. Default: `'auto'`. */
   readonly seeds?: number | 'auto'
   /** The first seed. Default: 0. */
   readonly from?: number
   readonly parameters?: G
   readonly strategy?: RunOptions['strategy']
-  /** A mutant to run instead of the correct protocol. */
+  /** A mutant (a version with a known bug) to run instead of the correct protocol. */
   readonly mutant?: Mutant
   /**
    * The module that exports the scenario, as a path relative to the calling file or as `import.meta.url`. Other threads and `seedbed replay` load it.
    * Default: the module that has created the scenario.
    */
   readonly module?: Home
-  /** The number of threads, with the calling one. Others get seeds only if they load the same code. Default: 1; in `judgeCampaign` with `seeds: 'auto'`, one for each core and at most 4. */
+  /** The number of threads, including the calling thread. Workers run seeds only if they load identical code. Default: 1; in `judgeCampaign` with `seeds: 'auto'`, one per core, up to 4. */
   readonly workers?: number
-  /** Whether programs get the standard outages first. Default: with `seeds: 'auto'` or at least 100 seeds, if the first seed is 0. */
+  /** Whether hosted programs are tested with the standard outages before the seeds. Default: true if the first seed is 0, and `seeds` is `'auto'` or at least 100. */
   readonly outages?: boolean
-  /** The accepted failures: their ids, or their file relative to the calling one. Default: the file that `seedbed run --accept` writes. */
+  /** Known failures to tolerate: an array of ids, or a path relative to the calling file. Default: the file that `seedbed run --accept` writes. */
   readonly accepted?: string | readonly string[]
   /** The maximum number of runs for shrinking a failure. 0 turns shrinking off. Default: as many as a fixed amount of work allows. */
   readonly shrink?: number
-  /** One part of the seeds and outages. The campaign has passed if all its shards have. */
+  /** The share of the seeds and outages to run. The campaign passes if all its shards pass. */
   readonly shard?: Shard
   /** Whether the first failure ends the campaign. Default: true. */
   readonly bail?: boolean
-  /** Ends the campaign after the current runs. It is then undecided, unless it has failed. */
+  /** Aborts the campaign after the current runs. The verdict is then `undecided`, unless a run has already failed. */
   readonly signal?: Signal
 }
 
-/** The number of seeds of a test without `seeds`, and of a default campaign of programs. */
+/** The default number of seeds for a test, and for a campaign of hosted programs. */
 export const DEFAULT_SEEDS = 100
 
-/** Returns that number for a scenario. Each seed of a story with further faults has hundreds of runs, so it gets 3. */
+/** Returns a scenario's default number of seeds. A scripted test with `furtherFaults` gets only 3, because each seed takes hundreds of runs. */
 export const usualSeedsOf = ({ story }: ScenarioOptions): number => (story?.furtherFaults ? 3 : DEFAULT_SEEDS)
 
 export interface Declared {
-  /** Checks the value that the library receives. */
+  /** Validates the option's value. */
   readonly rule: Rule
-  /** The command reads `<time>` as a duration such as `30s`, and checks `<n>` with the rule. */
+  /** The CLI flag. `<time>` is parsed as a duration such as `30s`, and `<n>` is validated with `rule`. */
   readonly flag: string
   readonly help: string
 }
@@ -93,7 +93,7 @@ const { seeds, from, ...others } = Object.fromEntries(
   Object.entries(DECLARED).map(([name, { rule }]) => [name, rule]),
 ) as Record<keyof typeof DECLARED, Rule>
 
-/** The rules for the options of `judgeCampaign` that tests have too. */
+/** The validation rules for the options that `judgeCampaign` and the test adapters share. */
 export const OPTIONS_OF_TESTS = {
   ...{ seeds, from, ...CODE },
   module: optional(
@@ -103,7 +103,7 @@ export const OPTIONS_OF_TESTS = {
   ...others,
 }
 
-/** Returns the settings that are given among other options. */
+/** Returns only the options that are listed in `SETTINGS` and have a value. */
 export const settingsIn = (options: Settings): Settings =>
   Object.fromEntries(
     Object.entries(options).filter(([name, value]) => Object.hasOwn(SETTINGS, name) && value !== undefined),

@@ -19,33 +19,33 @@ export type RunSeeds = (
   signal: Signal,
 ) => Promise<void>
 
-/** Does the work of a campaign in one or more threads, or on other machines. The results do not depend on their number. */
+/** Runs and shrinks a campaign's seeds in local threads or on other machines. Results do not depend on the degree of parallelism. */
 export interface Executor {
-  /** The number of calls of `runSeeds` that it works on at once. */
+  /** The number of `runSeeds` calls that can run concurrently. */
   readonly size: number
-  /** Whether other machines do the work. It then waits in a queue, for a time that no limit covers. */
+  /** Whether other machines do the work. Tasks then wait in a queue, and no time limit covers that wait. */
   readonly remote?: true
   readonly runSeeds: RunSeeds
   /** Returns null if the same violation does not occur any more. */
   shrinkFailure(task: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null>
 }
 
-/** Returns the number of threads for large work. */
+/** Returns the default number of threads for a large campaign. */
 export const defaultWorkers = (): number => Math.min(availableParallelism(), 4)
 
-/** The time after which further threads start, ms. Until then, the engine uses other cores to compile the code of this thread. */
+/** The delay before worker threads start, ms. Until then, V8 uses the other cores to compile this thread's code. */
 const ALONE_MS = 1_500
-/** The time of a candidate of shrinking from which a worker saves more than its messages cost, ms. Three times as much is worth a new worker. */
+/** A shrink candidate must take this long to be worth sending to a worker, ms. Three times as long justifies starting new workers. */
 const SLOW_MS = 8
 
-/** Works in this thread, and in worker threads from the moment at which they are ready. */
+/** Runs tasks in this thread, and also in worker threads once they are ready. */
 export class ThisMachine implements Executor {
   private readonly runners: Slots<RunSeeds>
   /** The workers that have no task. */
   private readonly idle = new Set<Ask>()
   private startAt = performance.now() + ALONE_MS
 
-  /** @param watched - wraps the work of this thread or another one */
+  /** @param watched - wraps each thread's `runSeeds` function, so that the caller can monitor it */
   constructor(
     private readonly code: Code,
     private readonly source: Source,
@@ -72,13 +72,13 @@ export class ThisMachine implements Executor {
     return shrinkWithin(failure, scenario, mutant, limits, watch, others).catch(cannotRun(failure.seed))
   }
 
-  /** Returns a function that offers an idle worker while the candidates of this thread take long enough to be worth it. */
+  /** Returns a predicate that is true while a worker is idle and shrink candidates are slow enough to offload. */
   private idleIfSlow(): () => boolean {
     let last = performance.now()
     let usual = 0
     return () => {
       const now = performance.now()
-      // Calls in quick succession belong to one candidate.
+      // Calls within 1 ms of each other belong to the same shrink candidate.
       if (now - last > 1) usual += (Math.min(now - last, 4 * SLOW_MS) - usual) / 16
       last = now
       if (usual >= 3 * SLOW_MS) this.startWorkers()

@@ -5,12 +5,12 @@ import { record } from './runs.js'
 import { traceWidth } from './story-layout.js'
 import { withAssignments } from './with-assignments.js'
 
-/** Runs the smallest plan of a failure again, and returns the failure with its story. */
+/** Reruns a failure's smallest plan, and returns the failure with its explanation. */
 export async function explained(kept: Kept, { code, source }: Examination): Promise<Kept> {
   const { seed, parameters, plan, digest } = (kept.shrunk ?? kept).failure
   const options = { seed, parameters, plan, trace: true, outsideModel: true, quiet: true }
   const result = await run(code.scenario, { ...options, ...(code.mutant && { mutant: code.mutant }) })
-  // The runs of this thread may depend on those before them.
+  // A different digest means that earlier runs have affected this run, so repeat it in isolation.
   const recorded =
     result.digest === digest
       ? await record(await withAssignments(code, result))

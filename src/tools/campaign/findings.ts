@@ -1,4 +1,4 @@
-/** The causes of failures, as plain data. Only the campaigns of programs have them. */
+/** Plain data types for the causes of failures. Only campaigns of hosted programs group failures by cause. */
 import type { Violation } from 'seedbed'
 import type { OutageResult } from 'seedbed/search'
 import type { Recorded } from './story.js'
@@ -7,15 +7,15 @@ import type { Frequency } from '../files/accepted.js'
 /** A cause of a failed run. It is plain data, which threads send and journals store. */
 export interface RunCause {
   readonly id: string
-  /** The id with the name of its client. Files of accepted causes may have it in place of `id`. */
+  /** A variant of `id` that includes the client's name. An accepted-causes file may contain either form. */
   readonly idWithClient?: string
   /** Causes with the same group probably need the same repair. */
   readonly group: string
-  /** The server whose faults it needs. It divides a group. */
+  /** The server whose faults trigger this cause. A group is split by server. */
   readonly server?: string
-  /** The position of its violation among those of the run. */
+  /** The index into the run's violations. */
   readonly violation: number
-  /** The evidence with its line of code, which the id leaves out because lines move. */
+  /** The evidence, including its source line. `id` omits the line, because line numbers change. */
   readonly detail?: string
 }
 
@@ -30,47 +30,47 @@ export type FailedSeed = Explained & { readonly seed: number }
 
 export type FailedOutage = Explained & { readonly node: string; readonly outage: string }
 
-/** A distinct cause, with the runs that it has failed. */
+/** A distinct cause of failures, with the runs in which it occurred. */
 export interface Finding {
   readonly group: string
-  /** The ways in which it has shown itself. Each is accepted on its own, because it may be another bug. */
+  /** One id for each symptom. Each id must be accepted separately, because it may be a different bug. */
   readonly ids: Set<string>
   readonly isAccepted: boolean
   readonly seeds: Set<number>
-  /** Each as `db is cut off`. */
+  /** The failed outages, as descriptions such as `db is cut off`. */
   readonly outages: Set<string>
-  /** The evidence of its example, if that says more than the violation. */
+  /** The evidence from the example run, if it adds to the violation's message. */
   readonly detail: string | undefined
-  /** The run that shows it: its first seed, or else its first outage. */
+  /** The example run: the first failed seed, or else the first failed outage. */
   readonly example: FailedSeed | FailedOutage
   readonly violation: Violation
 }
 
-/** The causes of a campaign. */
+/** All causes of failures that a campaign has found. */
 export interface Findings {
   readonly all: readonly Finding[]
-  /** The number of seeds that have failed only by accepted causes. */
+  /** The number of failed seeds whose causes are all accepted. */
   readonly acceptedRuns: number
-  /** The accepted ids that no run had. */
+  /** The accepted ids that occurred in no run. */
   readonly unseen: readonly string[]
   /** The file of accepted causes. */
   readonly file: string
-  /** The number of ids that this command has added to it. */
+  /** The number of ids that this command has added to `file`. */
   readonly added?: number
 }
 
-/** The file of accepted causes, and its ids. */
+/** The known failures that the user tolerates, and the file that lists them. */
 export interface Accepted {
   readonly file: string
   readonly ids: readonly string[]
-  /** Absent for the ids that versions up to 1.2.0 have written. */
+  /** How often each id occurred when it was accepted. Absent for ids written by 1.2.0 or earlier. */
   readonly frequencies?: ReadonlyMap<string, Frequency>
 }
 
 /** A standard outage, and its failure file if the service did not survive it. */
 export interface KeptOutage extends OutageResult {
   readonly file?: string
-  /** Its causes and its record, if it has failed and counts for the verdict. */
+  /** The causes and the recorded run, if the outage test failed and counts for the verdict. */
   readonly failed?: FailedOutage & { readonly recorded: Recorded }
 }
 

@@ -1,4 +1,4 @@
-/** Describes all code and data that a scenario can reach. Two threads with equal descriptions run the same code. */
+/** Hashes all code and data that a scenario can reach. Two threads with equal fingerprints run the same code. */
 import { createHash } from 'node:crypto'
 import { dirname } from 'node:path'
 import { types } from 'node:util'
@@ -14,24 +14,24 @@ import { hooksOf } from './hooks.js'
 export type Fingerprint = readonly (readonly [name: string, hash: string])[]
 
 /**
- * Reads the parts that runs may change, so call it before the first one. The returned function adds seedbed's own modules, which takes
- * longer. It returns the fingerprint, or else a clause about the part that cannot be read.
+ * Hashes the values that runs may mutate, so call it before the first run. The returned function also hashes seedbed's own modules, which is
+ * slower. That function returns the fingerprint, or a message about the value that cannot be read.
  */
 export function fingerprintOf({ scenario, parameters, mutant }: Code): () => Fingerprint | string {
-  // Code calls the methods of these classes without naming them.
+  // Always include these built-ins: code calls their methods without naming the class.
   const builtIn = { Object, Array, String, Number, Map, Set, RegExp, Promise, Math, JSON }
   const parts = scenario.options(parameters)
   const roots = { ...parts, scenario, mutant, ...builtIn }
   const walk = new Walk(hooksOf({ scenario, parameters })?.unwrapped ?? unwrapped)
   let obstacle = walk.from(roots)
   return () => {
-    // The modules that host programs lead to all of Node.
+    // Skip seedbed's modules for hosted programs, because the hosting code references all of Node.
     if (!hostingOf(parts).isIsolated) obstacle ??= walk.throughModules()
     return obstacle ?? walk.found
   }
 }
 
-/** Returns the name of the first part that differs. */
+/** Returns the name of the first entry that differs between two fingerprints. */
 export const differingPart = (here: Fingerprint, there: Fingerprint): string | undefined =>
   here.find(([, hash], i) => hash !== there.at(i)?.[1])?.[0] ?? there.at(here.length)?.[0]
 
@@ -39,15 +39,15 @@ const MOST = { parts: 30_000, values: 500_000 }
 
 /** The fields whose values depend on the call stack. */
 const OF_STACKS = new Set<unknown>(['stack', 'stackTraceLimit', 'prepareStackTrace', 'caller', 'arguments'])
-/** The classes of the engine whose instances have no contents besides those that are read here. */
+/** The built-in classes whose instances have no internal state that the fingerprint would miss. */
 const READABLE = /^(Object|Map|Set|Date|RegExp|ArrayBuffer|DataView|\w*Array|\w*Error)$/
-/** The functions of Node and the engine that load code later. */
+/** The names of built-in functions that load code dynamically. */
 const LOADS_CODE = /^(eval|Function|require|createRequire|getBuiltinModule)$/
 
 interface Part {
   readonly value: object
   readonly name: string
-  /** The author of the function through which it was found. */
+  /** Who owns the function that references this value, such as the user, seedbed or Node. */
   readonly by: Author
 }
 
@@ -59,19 +59,19 @@ const isNative = (code: unknown): boolean => sourceOf(code).endsWith('{ [native 
 
 class Walk {
   readonly found: [name: string, hash: string][] = []
-  /** The functions and defaults in the modules of seedbed, with their names. A test can patch them. */
+  /** The functions and default objects in seedbed's modules, with their names. They are hashed because a test can patch them. */
   private readonly ofModules = new Map<unknown, string>()
   private scopes!: Scopes
   private readonly parts: Part[] = []
   private readonly numbers = new Map<unknown, number>()
-  /** The methods that are part of the text of a class of seedbed. */
+  /** The methods that are already hashed as part of a seedbed class's source. */
   private readonly covered = new Set<unknown>()
   private values = 0
   private obstacle: string | undefined
 
   constructor(private readonly originalOf: typeof unwrapped) {}
 
-  /** Returns the obstacle, if there is one. */
+  /** Hashes everything reachable from `roots`. Returns a message if a value cannot be read. */
   from(roots: object): string | undefined {
     this.refer(roots, '', 'seedbed')
     return this.reading(new Map())
@@ -108,12 +108,12 @@ class Walk {
     }
   }
 
-  /** Returns a text for a primitive value, and a number for any other. */
+  /** Returns a string for a primitive. Queues any other value for hashing, and returns its number. */
   private refer(given: unknown, name: string, by: Author): string | number {
     const value = this.originalOf(given)
     this.values++
     if (!isObject(value)) return Object.is(value, -0) ? '-0' : `${typeof value} ${String(value)}`
-    // Each runner has its own console, which returns nothing to a run.
+    // Each test runner installs its own console, which cannot affect a run.
     if (value === console) return 'console'
     if (this.covered.has(value)) return sourceOf(value)
     if (types.isProxy(value)) this.obstacle ??= `${name} is a proxy`
@@ -139,7 +139,7 @@ class Walk {
     const kind = types.isGeneratorObject(value)
       ? 'Generator'
       : (classes.find(isNative) as { name: string } | undefined)?.name
-    // The weak collections and promises of seedbed are caches.
+    // Instances that seedbed owns may be opaque: its weak collections and promises are only caches.
     if (isInstance && by !== 'seedbed' && !READABLE.test(kind ?? 'Object'))
       this.obstacle ??= `${name} is a ${kind}`
     const hasPrivate = classes.some((one) => sourceOf(one).includes('#'))
@@ -153,7 +153,7 @@ class Walk {
     const keys = Reflect.ownKeys(value).filter((key) => !(hasStacks && OF_STACKS.has(key)))
     return [
       keys.map((key) => {
-        // A run freezes the constants that it sends.
+        // Ignore these two attributes, because a run freezes the constants that it sends as messages.
         const { writable: _, configurable: __, ...field } = Object.getOwnPropertyDescriptor(value, key)!
         return [String(key), Object.values(field).map((one) => inner(key, one))]
       }),
@@ -165,7 +165,7 @@ class Walk {
   private ofFunction(part: Part): unknown {
     const { value, name } = part
     const source = sourceOf(value)
-    // The text of a bound function has no name.
+    // A bound function has hidden fields, and is recognised by the missing name in its source.
     if (isNative(value)) return [source, this.fieldsOf(part, source.startsWith('function ()'))]
     const { file, scopes } = this.scopes.closureOf(value)
     const by = this.scopes.authorOf(file)
@@ -178,14 +178,14 @@ class Walk {
     return [code, this.fieldsOf({ ...part, by }, /static\s+#/.test(source))]
   }
 
-  /** Saves most requests to the inspector. */
+  /** Marks a class's methods as covered by its source, which saves most inspector requests. */
   private coverMethods(code: object, source: string): void {
     for (const { value } of Object.values(Object.getOwnPropertyDescriptors(fieldOf(code, 'prototype') ?? {})))
       if (typeof value === 'function' && value !== code && source.includes(sourceOf(value)))
         this.covered.add(value)
   }
 
-  /** Describes the variables of a function of seedbed or Node. Those of its module hold the state of this thread, and are left out. */
+  /** Describes the closure variables of a seedbed or Node function. Module-level variables hold per-thread state, and are omitted. */
   private ofLibrary(code: object, scopes: readonly Variables[], by: Author): unknown {
     return [...new Set(sourceOf(code).match(/(?<![\w$]|[^.]\.)[\w$]+/g))].flatMap((word) => {
       const scope = scopes.find((one) => Object.hasOwn(one, word))
@@ -198,7 +198,7 @@ class Walk {
     })
   }
 
-  /** Replaces the start of a path by its value. Of a module or a global object, only the field that is used counts. */
+  /** Replaces the free variable that begins a path with its value. For a module or global object, only the accessed field is hashed. */
   private outside(
     [first, ...fields]: Path,
     { name, by }: Part,
@@ -232,7 +232,7 @@ const isHidden = (variable: string, value: unknown): boolean =>
   ['this', 'arguments', 'new.target', 'import'].includes(variable) ||
   (typeof value === 'function' && LOADS_CODE.test(String(fieldOf(value, 'name'))))
 
-/** Returns the contents of an object that are no fields. */
+/** Returns the internal contents of a Map, Set, ArrayBuffer, Date or RegExp, which are not properties. */
 function contentsOf(value: object): unknown[] {
   if (types.isMap(value) || types.isSet(value)) return [...value.entries()].flat()
   if (types.isAnyArrayBuffer(value)) return [new Uint8Array(value)]

@@ -23,12 +23,12 @@ import { hasOnlyAccepted, type KnownFailures } from './known-failures.js'
 
 /** The number of failures that get a file. After them, only the first failure of each kind does. */
 export const MOST_FILES = 20
-/** The number of kinds whose first failure is stored and shrunk. */
+/** The maximum number of failure kinds whose first failure is stored and shrunk. */
 export const MOST_KINDS = 20
-/** The most runs that are repeated to find causes. */
+/** The maximum number of runs per verdict that `--causes` repeats. */
 const MOST_REPEATED = { fail: 3_000, pass: 1_000, undecided: 0 }
 
-/** Identifies a stored failure: a seed with the first violation of its run, or a text for an outage or a later violation. */
+/** Identifies a stored failure: the seed for a run's first violation, or a string for an outage or a later violation. */
 type Key = number | string
 
 function keyOf({ example, violation }: Finding): Key {
@@ -37,32 +37,32 @@ function keyOf({ example, violation }: Finding): Key {
 }
 
 /**
- * Writes the runs that did not pass to files, with their lists of events, and then shrinks them. A run without a complete trace is repeated for
- * this. It waits until all lower seeds have finished. So the seeds that get a file do not depend on the order in which runs finish.
+ * Writes failed and undecided runs to failure files, explains them, and shrinks them. A run without a complete trace is repeated first.
+ * Runs are processed in seed order, so the set of files does not depend on the order in which runs finish.
  */
 export class FoundFailures {
   readonly kept = new Map<Key, Kept>()
-  /** Whether runs have turned out to depend on those before them. */
+  /** Whether state from earlier runs has been found to affect later runs. */
   areDependent = false
   /** The first runs with each verdict. */
   private readonly sample: Record<RunSummary['verdict'], RunSummary[]> = { fail: [], pass: [], undecided: [] }
-  /** The failures that are stored and shrunk for a kind or a cause. */
+  /** The failures that represent a failure kind or a cause. Only these are shrunk. */
   private readonly examples = new Set<Key>()
-  /** For the example of a cause, the groups of the other causes of its check. */
+  /** Maps each example failure to the other cause groups that violate the same check. */
   private readonly rivals = new Map<Key, string[]>()
   private readonly ended = new Map<number, RunSummary>()
-  /** The records of the runs in `ended` that came with one. */
+  /** The recorded failures that the executor sent along with its run summaries, by seed. */
   private readonly records = new Map<number, Recorded>()
-  /** Each resolves when a failure has its file. */
+  /** One promise per failure, which resolves when the failure file is written. */
   private readonly writing: Promise<unknown>[] = []
-  /** Each resolves when a failure has its file and has been shrunk. */
+  /** One promise per failure, which resolves when the failure is written and shrunk. */
   private readonly working: Promise<unknown>[] = []
   /** The time from the start of this thread to the end of the first run, ms. */
   private untilFirstRun = 0
-  /** The failure that is shown in full: the first one, or that of the worst cause of programs. */
+  /** The failure to print in full: the first failure, or for hosted programs the example of the worst cause. */
   private first: Key | undefined
   private readonly kinds = new FailureKinds()
-  /** Resolves when the failures that are due so far have been shrunk. */
+  /** Resolves when all failures queued so far have been shrunk. */
   private shrinking: Promise<unknown> = Promise.resolve()
   /** The time at which all runs had ended and their failures had files, ms. The time limit of `--shrink-for` begins then. */
   private allRun = Infinity
@@ -71,7 +71,7 @@ export class FoundFailures {
   /** Whether a run has ended the campaign. Threads may have run later seeds. */
   isOver = false
 
-  /** Set if failures are grouped by their causes. */
+  /** The hooks that group failures by cause. Set only for hosted programs. */
   private readonly causes: CampaignHooks | undefined
 
   /** @param next - the first seed of the campaign */
@@ -89,29 +89,29 @@ export class FoundFailures {
     return left === Infinity || this.job.executor.remote ? undefined : left
   }
 
-  /** Whether the failure that is shown in full still lacks its story. */
+  /** Whether the failure to print in full still lacks its explanation. */
   get isUnexplained(): boolean {
     const shown = this.first === undefined ? undefined : this.kept.get(this.first)
     return this.first !== undefined && (shown?.shrunk ?? shown)?.story === undefined
   }
 
-  /** Returns the stored failure that shows a cause. */
+  /** Returns the stored example failure of a cause. */
   readonly exampleOf = (finding: Finding): Kept | undefined => this.kept.get(keyOf(finding))
 
-  /** Returns whether a run has failed only by accepted causes. */
+  /** Returns whether a run has failed, and all its causes are accepted. */
   private isTolerated(summary: RunSummary): boolean {
     const { ids = [] } = this.job.accepted ?? {}
     return this.causes?.isAccepted(summary, ids) ?? hasOnlyAccepted(summary, this.known?.seen ?? [])
   }
 
-  /** Returns whether no later seed counts after this run. */
+  /** Returns whether the campaign stops at this run and ignores later seeds. */
   readonly endsCampaign = (summary: RunSummary): boolean => {
     const { stopsAt } = this.job
     const isBad = summary.verdict === 'fail' || (summary.verdict === 'undecided' && stopsAt === 'any')
     return stopsAt !== undefined && isBad && !this.isTolerated(summary)
   }
 
-  /** Lets the executor run seeds. It keeps the records of their failures as long as each failure gets a file. */
+  /** Runs seeds on the executor. Requests recorded failures until the limit of failure files is reached. */
   async runSeeds(
     seeds: readonly number[],
     onRun: (summary: RunSummary) => void,
@@ -158,7 +158,7 @@ export class FoundFailures {
 
   private takeRecord(seed: number): Recorded | undefined {
     const recorded = this.records.get(seed)
-    // Its seed alone would give the accepted failure before it, so `keep` may still need this record.
+    // Retain the record of a run with ignored checks: rerunning its seed would stop at the earlier, accepted failure.
     if (recorded?.failure.plan.ignoredChecks === undefined) this.records.delete(seed)
     return recorded
   }
@@ -182,7 +182,7 @@ export class FoundFailures {
     this.store(summary, isNewKind, recorded)
   }
 
-  /** Stores an example of each new cause of programs, and shrinks them, the worst first. Call it after all runs have ended. */
+  /** Stores and shrinks one example for each unaccepted cause in hosted programs, worst first. Call it after all runs have ended. */
   async keepExamples(found: readonly RunSummary[], outages: readonly KeptOutage[] = []): Promise<void> {
     const { accepted, shrink } = this.job
     if (accepted === undefined || this.causes === undefined) return
@@ -224,7 +224,7 @@ export class FoundFailures {
     this.kept.set(keyOf(finding), { ...run, failure: own, file: written })
   }
 
-  /** Returns the first runs that have failed or passed, when all failures have been shrunk. Call it after all runs have ended. */
+  /** Waits for shrinking, then returns a sample of failed and passed runs. Call it after all runs have ended. */
   async sampled(): Promise<RunSummary[]> {
     await this.written()
     await Promise.all(this.working)
@@ -247,7 +247,7 @@ export class FoundFailures {
     this.await(keeping)
   }
 
-  /** Lets `confirmed` await some work, and prevents an unhandled rejection until then. */
+  /** Registers a promise for `confirmed` to await, and prevents an unhandled rejection until then. */
   private await(work: Promise<unknown>): void {
     work.catch(() => undefined)
     this.working.push(work)
@@ -266,7 +266,7 @@ export class FoundFailures {
     return kept
   }
 
-  /** Shrinks the latest example. On this machine it waits for those before it, so that the first failure has all the time that it needs. */
+  /** Queues an example for shrinking. Local shrinking is sequential, so that the first failure gets all the time it needs. */
   private shrinkInTurn(keeping: Promise<Kept | undefined>, key: Key): Promise<unknown> {
     const rank = this.examples.size
     const turn = this.job.executor.remote ? undefined : this.shrinking
@@ -305,7 +305,7 @@ export class FoundFailures {
     const always = { width: traceWidth(), ...(runs !== undefined && { runs }) }
     if (shrinkFor === undefined) return { share: 1 / rank, ...always }
     if (this.job.executor.remote) return { time: shrinkFor, ...always }
-    // On this machine, all kinds share the time limit once the runs have ended.
+    // In local shrinking, all failure kinds share one time limit once the runs have ended.
     const used = rank === 1 ? 0 : Math.max(0, performance.now() - this.allRun)
     return { time: Math.max(0, timeToShrink(shrinkFor, this.untilFirstRun) - used), ...always }
   }
@@ -316,8 +316,8 @@ export class FoundFailures {
   }
 
   /**
-   * Returns the runs that also fail without the runs before them. The failure that is shown in full runs as if it were the first, like a replay. If
-   * the result differs, or the run changes variables outside of it, each failure is judged by its result as a first run.
+   * Confirms that failures do not depend on earlier runs, and returns the corrected summaries. The main failure is rerun in isolation, like a
+   * replay. If its result differs, or it mutates outside variables, every failure gets the verdict of its isolated rerun.
    *
    * @param found - all runs that did not pass, sorted by seed
    */
@@ -335,7 +335,7 @@ export class FoundFailures {
       const [alone] = await source.runFirst([again(failure)])
       const same = isSame(failure, alone)
       if (same && alone!.outliving.length === 0) return found
-      // Other small plans may depend on earlier runs too.
+      // The other shrunk plans may depend on earlier runs too.
       for (const [key, kept] of this.kept)
         if (kept.shrunk !== undefined && (kept !== shown || !same))
           this.keepWhole(key, kept, alone?.outliving ?? source.outliving())
@@ -347,7 +347,7 @@ export class FoundFailures {
     return judged
   }
 
-  /** Gives these failures the stories that they still lack. */
+  /** Adds an explanation to each of these failures that lacks one. */
   private async explain(keys: readonly Key[]): Promise<void> {
     for (const key of keys) {
       const kept = this.kept.get(key)
@@ -357,7 +357,7 @@ export class FoundFailures {
     }
   }
 
-  /** Judges each failure by its result without earlier runs. */
+  /** Reruns failures in isolation, and returns the summaries with the resulting verdicts. */
   private async judgedAlone(found: readonly RunSummary[]): Promise<readonly RunSummary[]> {
     const { source } = this.job
     const failed = found.filter((one) => one.verdict === 'fail' && !this.isTolerated(one))
@@ -373,13 +373,13 @@ export class FoundFailures {
     return found.map((summary) => {
       if (summary.verdict !== 'fail' || this.isTolerated(summary)) return summary
       const alone = runs[tried.indexOf(summary)]?.summary
-      // The same run keeps its causes.
+      // If the rerun is identical, keep the original summary, which has the causes.
       const isKept = this.causes !== undefined && alone?.verdict === 'fail' && alone.digest === summary.digest
       return isKept ? summary : afresh(summary, alone, outliving)
     })
   }
 
-  /** Replaces the failure of a seed by its result as a first run. */
+  /** Replaces a seed's stored failure with the result of its isolated rerun. */
   private keepFirst({ seed, strategy }: RunSummary, first: FirstRun | undefined): void {
     const kept = this.kept.get(seed)
     if (kept !== undefined && isSame(kept.failure, first)) return

@@ -1,19 +1,19 @@
-/** Separates the syntax of a function from the values that it takes from outside. Test runners rewrite the layout and the imports of all code. */
+/** Normalises a function's syntax and finds its free variables. Source text cannot be compared, because test runners rewrite layout and imports. */
 import { createRequire } from 'node:module'
 import type * as Acorn from 'acorn'
 
-/** A variable from outside a function, and the fields that are read from it: `['process', 'env', 'CI']`. */
+/** A free variable and the properties that are read from it, such as `['process', 'env', 'CI']`. */
 export type Path = readonly string[]
 
 type Node = Acorn.AnyNode
 
-/** A class has its parent as its prototype, so `superClass` adds nothing. */
+/** The AST fields to ignore. `superClass` is redundant, because a class's prototype is its parent class. */
 const IGNORED = new Set(['start', 'end', 'shorthand', 'superClass'])
 
 /**
- * Returns the syntax tree of a function as a text; undefined if it cannot be parsed.
+ * Serialises a function's syntax tree to a string. Returns undefined if the source cannot be parsed.
  *
- * @param outside - gets each use of something from outside, also `this` and `import`. It returns what stands for it in the tree
+ * @param outside - called for each free variable, including `this` and `import`. Returns its replacement in the tree
  */
 export function shapeOf(source: string, outside: (path: Path) => Path): string | undefined {
   const shape = (value: unknown, around: ReadonlySet<string>): unknown => {
@@ -36,7 +36,7 @@ export function shapeOf(source: string, outside: (path: Path) => Path): string |
   return tree && JSON.stringify(shape(tree, new Set()))
 }
 
-/** Recognises a member's `loadModule(() => import(…))`. The arrow is never called, and each thread loads the file from the disk. */
+/** Recognises `loadModule(() => import(…))` in a cluster member. The arrow is never called: each thread loads the file from disk. */
 function loadsModule(node: Node, local: ReadonlySet<string>): boolean {
   if (node.type !== 'CallExpression' || node.arguments[0]?.type !== 'ArrowFunctionExpression') return false
   const path = pathOf(node.callee)
@@ -64,7 +64,7 @@ const withoutComma = (node: Node): Node =>
     ? node.expressions[1]
     : node
 
-/** Returns the name of a field or a label, which refers to no variable. */
+/** Returns the name of an identifier that is a property key or a label, and therefore not a variable. */
 function nameIn(node: Node, key: string): string | undefined {
   if (!['key', 'property', 'label'].includes(key) || ('computed' in node && node.computed)) return undefined
   const inner = Reflect.get(node, key) as Node | null
@@ -83,7 +83,7 @@ function pathOf(node: Node): Path | undefined {
   return path && [...path, field!]
 }
 
-/** Returns the names that are local within a node. A name that is missing here only causes a needless comparison. */
+/** Returns the variables that an AST node declares. Missing one is harmless: it only causes a needless comparison. */
 function declaredIn(node: Node): string[] {
   if (node.type === 'ArrowFunctionExpression') return node.params.flatMap(boundBy)
   if ('params' in node)

@@ -13,21 +13,21 @@ import { type FirstRun, type FirstTask, runAsFirst } from './runs.js'
 import { type Ask, ModuleSource, type Source } from './source.js'
 import type { Code } from './code.js'
 
-/** The variables that campaigns of each scenario have changed. A later campaign may write the same values, and then sees no change. */
+/** The outside variables that each scenario's campaigns have mutated. A later campaign may write the same values, and would not notice them. */
 const changedBy = new WeakMap<Scenario, readonly Outliving[]>()
-/** The names of these variables for all scenarios, which may share modules. */
+/** The names of the outside variables that any scenario has mutated. Scenarios may share modules. */
 const usedVariables = new Set<string>()
 
-/** A scenario that a caller has given as an object. This thread confirms its failures, because loading its module again may give other code. */
+/** A scenario that the caller passed as an object. Failures are confirmed in this thread, because reloading the module may yield different code. */
 export class GivenSource implements Source {
-  /** Sentences about the steps that it could not do. */
+  /** Warnings about the campaign steps that could not be performed. Each continues a sentence that begins with the scenario's name. */
   readonly warnings = new Set<string>()
   readonly outer: OuterState | undefined
   /** The reason why seedbed's loader cannot load the scenario. */
   obstacle = 'no module exports the scenario'
   private readonly modules: ModuleSource[] = []
   private located: Promise<ModuleSource | string> | undefined
-  /** The code before the first run, or the reason why no other thread may run seeds. */
+  /** The code's fingerprint from before the first run, or the reason why worker threads cannot be used. */
   private readonly fingerprint: (() => Fingerprint | string) | string
   private readonly usedBefore = new Set(usedVariables)
   private hasRun = false
@@ -49,17 +49,17 @@ export class GivenSource implements Source {
     else this.fingerprint = fingerprintOf(code)
   }
 
-  /** Returns the subject under which a module exports the scenario. Its code may differ. */
+  /** Returns what another thread needs to load the scenario from its module. The loaded code may differ from this thread's. */
   async exported(): Promise<Subject | undefined> {
     return (await this.locate())?.subject
   }
 
-  /** Returns the subject with which the command loads the scenario, unless it is seen to get other code. */
+  /** Returns what the CLI needs to load the scenario, or undefined if the CLI would load different code. */
   async subject(): Promise<Subject | undefined> {
     return (await this.difference()) === undefined ? this.exported() : undefined
   }
 
-  /** Returns the subject for a step that needs seedbed's loader. Prints a warning if that is seen to get other code. */
+  /** Returns what seedbed's loader needs to load the scenario for `step`. Warns if the loader would load different code. */
   async subjectFor(step: string): Promise<Subject | undefined> {
     const difference = await this.difference()
     if (difference !== undefined)
@@ -69,7 +69,7 @@ export class GivenSource implements Source {
     return this.exported()
   }
 
-  /** Call it after each run. */
+  /** Records the first passing seed, and the variables that the first run mutated. Call it after each run. */
   witness({ seed, verdict }: RunSummary): void {
     // Later runs may change a variable back.
     if (!this.hasRun) this.changing()
@@ -91,8 +91,8 @@ export class GivenSource implements Source {
   prepareFirst(): void {}
 
   /**
-   * Some changes of earlier runs cannot be undone, such as that of a counter, and some cannot be seen. So a failure counts only if a seed that
-   * has passed still does: then its plan causes it, and not those changes alone.
+   * Runs tasks in this thread with earlier side effects undone. Some side effects are invisible or irreversible, such as a counter's increment.
+   * So a failure counts only if a seed that passed earlier still passes, which shows that side effects alone do not cause it.
    */
   async runFirst(tasks: readonly FirstTask[]): Promise<(FirstRun | undefined)[]> {
     const fails = ({ summary }: FirstRun): boolean => summary.verdict === 'fail'
@@ -115,7 +115,7 @@ export class GivenSource implements Source {
     const { count, process } = scenario.options(parameters).servers
     if (count < 2 || isHosting(process) || mutant !== undefined) return undefined
     const changed = this.changing().at(0)
-    // Most tests need no thread.
+    // Most tests mutate no outside variable, so no thread needs to be started.
     if (this.outer !== undefined && changed === undefined) return undefined
     const module = await this.locate()
     const found = module === undefined ? this.obstacle : await this.sharingIn(module, seeds)
@@ -127,7 +127,7 @@ export class GivenSource implements Source {
     return undefined
   }
 
-  /** Adds a warning if programs have loaded other files than the test runner would. Call it after the runs. */
+  /** Adds a warning if hosted programs resolved an import differently than the test runner would. Call it after the runs. */
   async compareImports(): Promise<void> {
     const warning = await otherImportIn((await hooksOf(this.code)?.imports()) ?? [])
     if (warning !== undefined) this.warnings.add(warning)
@@ -145,7 +145,7 @@ export class GivenSource implements Source {
   private async runHere(task: FirstTask): Promise<FirstRun> {
     const first = await runAsFirst(this.code, task, this.runAlone)
     if (task.plan !== undefined || first.outliving.length === 0) return first
-    // A strategy may run other seeds to make a plan.
+    // A strategy may have run other seeds to build the plan, so rerun the finished plan in isolation.
     return runAsFirst(this.code, { ...task, plan: first.plan }, this.runAlone)
   }
 
@@ -158,7 +158,7 @@ export class GivenSource implements Source {
     return all
   }
 
-  /** Returns the result of the test for shared state, or the reason why it would be about other code. */
+  /** Runs the shared-state test. Returns a message instead if the test would run different code than this thread. */
   private async sharingIn(
     module: ModuleSource,
     seeds: readonly number[],
@@ -167,7 +167,7 @@ export class GivenSource implements Source {
     const difference = await this.difference()
     if (difference !== undefined) return `${other}: ${difference}`
     const sharing = await module.findSharing(seeds)
-    // Runs can be compared only if this thread can return to the state of a new module.
+    // Digests are comparable only if this thread can restore the state of a freshly loaded module.
     if (!this.outer?.returns || this.changing().some(({ name }) => this.usedBefore.has(name))) return sharing
     const seed = sharing?.seed ?? seeds[0]
     const { plan, summary } = await this.runHere({ seed })
@@ -175,7 +175,7 @@ export class GivenSource implements Source {
     return there?.summary.digest === summary.digest ? sharing : `${other}: seed ${seed} has other events`
   }
 
-  /** Returns a sign that seedbed's loader gets other code than this thread has. */
+  /** Describes a difference between the code that seedbed's loader loads and this thread's code, if one is found. */
   private async difference(): Promise<string | undefined> {
     const there = await (await this.locate())?.inspect<Loaded | undefined>('likeness')
     if (there === undefined || this.outer === undefined) return undefined

@@ -1,4 +1,4 @@
-/** The part of `Hosting` that the campaigns of the command and of tests use. */
+/** The hooks through which campaigns use the features of hosted programs. `Hosting` provides them. */
 import type { Mutant, Parameters, RunResult, Scenario } from 'seedbed'
 import type { CampaignResult, Failure, Shard, Signal } from 'seedbed/search'
 import { hostingOf } from '../../runs/run/hosting.js'
@@ -22,7 +22,7 @@ export interface CampaignHooks {
   keepOutages(job: OutageJob): Promise<{ outages: KeptOutage[]; endsCampaign: boolean }>
   /** Returns the causes of a failed run with a trace. */
   causesIn(result: RunResult, scenario: Scenario, mutant?: Mutant): Promise<RunCause[]>
-  /** Returns whether a shrunk failure has lost its cause, and shows only these other ones. */
+  /** Returns whether shrinking has replaced a failure's original cause with causes from `others`. */
   showsOthers(
     failure: Pick<Failure, 'seed' | 'parameters' | 'plan'>,
     others: readonly string[],
@@ -42,13 +42,13 @@ export interface CampaignHooks {
     outages: readonly FailedOutage[],
     accepted: Accepted,
   ): { result: CampaignResult; findings: Findings }
-  /** Does a run, and finds out whether one package takes most of it. */
+  /** Profiles a run, and reports a package that takes most of its time. */
   sampled<T>(run: () => Promise<T>): Promise<Measured<T>>
-  /** Does the same for one of many runs, but only after a slow one. */
+  /** Performs a run, and profiles it only if an earlier run was slow. */
   sampledIfSlow<T>(run: () => Promise<T>): Promise<Measured<T>>
-  /** Lists what the project's own files have imported in the programs of this thread. */
+  /** Lists the imports that project files have made in this thread's hosted programs. */
   imports(): Promise<ProgramImport[]>
-  /** Returns the function of Node behind a stand-in. The bundle of a worker thread has its own kernel, which does not know them. */
+  /** Returns the original Node function behind a simulated replacement. A worker's bundle has its own kernel copy, which cannot unwrap these. */
   readonly unwrapped: (value: unknown) => unknown
 }
 
@@ -59,7 +59,7 @@ export interface ProgramImport {
   readonly files: readonly string[]
 }
 
-/** The fields of a `CampaignJob` that its outages use. */
+/** The `CampaignJob` fields that are needed to run the standard outages. */
 export interface OutageJob {
   readonly code: Code
   readonly accepted?: Accepted
@@ -72,12 +72,12 @@ export interface OutageJob {
 
 export interface CostlyPackage {
   readonly name: string
-  /** Its part of the run, from 0.5 to 1. It includes Node's functions that the package has called. */
+  /** The package's share of the run time, from 0.5 to 1, including the Node functions that it called. */
   readonly share: number
 }
 
 export type Measured<T> = readonly [result: T, costly?: CostlyPackage | undefined]
 
-/** Returns the hooks of a scenario with programs. */
+/** Returns a scenario's campaign hooks, or undefined if the scenario hosts no programs. */
 export const hooksOf = (code: { scenario: Scenario; parameters: Parameters }): CampaignHooks | undefined =>
   hostingOf(code.scenario.options(code.parameters)).forTools as CampaignHooks | undefined

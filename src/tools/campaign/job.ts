@@ -8,44 +8,44 @@ import { DEFAULT_SEEDS, type Settings } from './declared-options.js'
 
 /** Callbacks for the progress of a campaign. */
 export interface Listener {
-  /** The smoke test begins with this seed, or has ended. */
+  /** Called with the seed when the smoke test starts, and with null when it ends. */
   readonly onSmokeTest?: (seed: number | null) => void
   readonly onOutage?: (of: { readonly outage: string; readonly node: string }) => void
   readonly onRun?: (summary: RunSummary, sofar: CampaignResult) => void
-  /** A run has failed. It is recorded later. */
+  /** Called as soon as a run fails, before the failure is recorded. */
   readonly onFound?: (found: Pick<Failure, 'scenario' | 'seed' | 'violation'>) => void
-  /** A failure has been recorded or has become smaller. Without a failure, the time limit for shrinking has begun. */
+  /** Called when a failure is recorded or gets smaller. Called without an argument when the time limit for shrinking starts. */
   readonly onKept?: (kept?: Kept) => void
   readonly onShrinking?: (partial: ShrinkProgress) => void
-  /** All seeds have run. The failures are confirmed afterwards. */
+  /** Called after all seeds have run, before the failures are confirmed. */
   readonly afterRuns?: () => Promise<void>
 }
 
-/** The code to test, the means to run it, and the treatment of its failures. */
+/** The code under test, its executor, and the settings for storing and shrinking failures. */
 export interface Examination extends Settings {
   readonly code: Code
   readonly source: Source
   readonly executor: Executor
-  /** Default: no files are written. */
+  /** Writes the failure files. Default: no files are written. */
   readonly files?: FailureFiles
-  /** The accepted failures. A campaign of programs always has them, and groups its failures by their causes. */
+  /** The known failures to tolerate. Always set for hosted programs, whose failures are grouped by cause. */
   readonly accepted?: Accepted | undefined
-  /** The first run after which no seed counts: one that fails by a new cause, or one that does not pass. Default: all seeds run. */
+  /** When to stop early: at the first unaccepted failure, or at any run that does not pass. Default: all seeds run. */
   readonly stopsAt?: 'failure' | 'any' | undefined
-  /** The most runs for shrinking a failure. 0 turns it off. Default: a limit of work. */
+  /** The maximum number of runs for shrinking a failure. 0 disables shrinking. Default: a fixed amount of work. */
   readonly shrink?: number | undefined
-  /** Whether every failure with a file gets a story. Default: only the example of each kind does. */
+  /** Whether every stored failure gets an explanation. Default: only one example per failure kind does. */
   readonly explainsAll?: boolean
   /** Ends the runs, and ends shrinking with the smallest plan so far. */
   readonly signal: Signal
   readonly listener: Listener
-  /** Whether the scenario is one of this package. */
+  /** Whether the scenario is one of seedbed's built-in scenarios. */
   readonly isListed?: boolean
 }
 
-/** A campaign whose input has been checked. */
+/** A campaign with validated options. */
 export interface CampaignJob extends Examination {
-  /** The seeds of all shards together. Default: as many as the budget allows. */
+  /** The total number of seeds across all shards. Default: as many as the time budget allows. */
   readonly seeds?: number | 'auto' | undefined
   readonly from: number
   readonly shard?: Shard | undefined
@@ -53,14 +53,14 @@ export interface CampaignJob extends Examination {
   readonly budget?: number | undefined
   /** Whether to run the standard outages first. */
   readonly outages: boolean
-  /** Earlier runs. They count, and are not repeated. */
+  /** The runs from a resumed journal. They count for the verdict, and are not repeated. */
   readonly known?: readonly RunSummary[] | undefined
-  /** Whether this version of seedbed has made the earlier runs. Otherwise their digests may differ from today's. */
+  /** Whether this seedbed version produced the runs in `known`. Otherwise their digests may differ from current ones. */
   readonly knownAreCurrent?: boolean | undefined
-  /** Stores the ids of new causes as accepted ones. Returns whether it could. */
+  /** Adds failure ids to the accepted-causes file. Returns whether the file was written. */
   readonly accept?: ((ids: readonly string[], frequencies: Accepted['frequencies']) => boolean) | undefined
 }
 
-/** Returns whether a campaign has the standard outages by default. A short one is a quick look, and one with later seeds continues another. */
+/** Returns whether a campaign runs the standard outages by default. Short campaigns skip them, as do those that continue from a later seed. */
 export const hasOutages = ({ seeds, from }: Pick<CampaignJob, 'seeds' | 'from'>): boolean =>
   from === 0 && (typeof seeds !== 'number' || seeds >= DEFAULT_SEEDS)

@@ -11,30 +11,30 @@ import { jobOf } from './options.js'
 import { warningsOf } from './warnings.js'
 import { type JudgeOptions, OPTIONS_OF_TESTS } from './declared-options.js'
 
-/** One kind of failure of a protocol, or one cause of failures of programs. @public */
+/** A group of similar failures: one failure kind of a protocol, or one failure cause in hosted programs. @public */
 export interface CampaignFinding {
   readonly violation: Violation
   readonly seeds: readonly number[]
-  /** The standard outages that it has failed, each as `db is cut off`. */
+  /** The standard outages in which the failure occurred, as descriptions such as `db is cut off`. */
   readonly outages: readonly string[]
-  /** The ids with which the option `accepted` accepts it. Only causes of programs have them. */
+  /** The ids to list in the `accepted` option to tolerate this finding. Empty unless the scenario hosts programs. */
   readonly ids: readonly string[]
   readonly accepted: boolean
-  /** Its shrunk example, for `replay`. Absent for accepted causes and shared state, and after twenty findings. */
+  /** A shrunk example to pass to `replay`. Absent for accepted causes, for shared state, and after the first twenty findings. */
   readonly failure?: Failure
-  /** The steps of that example that led to the violation. */
+  /** The steps that led to the violation in `failure`. */
   readonly happened?: readonly string[]
 }
 
 /** The result of `judgeCampaign`. @public */
 export interface JudgedCampaign {
   readonly verdict: RunVerdict
-  /** The reasons why it has not passed, those for a failure first. */
+  /** The reasons why the campaign did not pass. Reasons for `fail` come before reasons for `undecided`. */
   readonly reasons: readonly Reason[]
   readonly findings: readonly CampaignFinding[]
-  /** Sentences about the parts that the campaign has tested little or not at all. They do not change the verdict. */
+  /** Warnings about what the campaign tested little or not at all. Each ends with a stable code in brackets. They do not change the verdict. */
   readonly warnings: readonly string[]
-  /** The statistics of its runs. */
+  /** The statistics of the campaign's runs. */
   readonly result: CampaignResult
 }
 
@@ -52,8 +52,8 @@ function shard(found: unknown): Shard | undefined {
 const rules: Record<keyof JudgeOptions, Rule> = { ...OPTIONS_OF_TESTS, shard, bail: flag, signal }
 
 /**
- * Runs the campaign of `seedbed run`, and returns its verdict. Its steps are the smoke test, the standard outages, the seeds, shrinking, confirmation, the
- * test for shared state, acceptance, and the repetition of a pass. It prints nothing and writes no file.
+ * Runs a scenario with many seeds (a campaign), as `seedbed run` does, and returns the verdict. This includes the smoke test, the standard outages,
+ * shrinking and confirming failures, the shared-state test, filtering accepted failures, and a determinism check. It prints nothing and writes no file.
  *
  * @throws InputError when an option is invalid, or a seed cannot be run
  *
@@ -100,7 +100,7 @@ function findingsIn({ findings, result, found, smoke }: Judgement): CampaignFind
     const example = exampleIn(accepted ? undefined : found.exampleOf(finding))
     return { violation, seeds: [...seeds], outages: [...outages], ids: [...ids], accepted, ...example }
   })
-  // A run that does not repeat has no cause that could be accepted.
+  // Nondeterministic runs have no cause that could be accepted, so list them separately.
   if (causes.every(({ accepted }) => accepted) && smoke === undefined)
     return [
       ...groupFailures(result.failures).map(({ violation, seeds }) => ({ ...plain, violation, seeds })),

@@ -1,4 +1,4 @@
-/** Judges changed code by a stored failure. Tests and `seedbed replay --nearby` display the result. */
+/** Tests a fix against a stored failure. The test adapters and `seedbed replay --nearby` display the result. */
 import { configure, type Mutant, type Parameters, type RunResult, type Scenario } from 'seedbed'
 import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
 import { counted, wordsOf } from '../../runs/run/further/tally.js'
@@ -33,7 +33,7 @@ export function isOf(
   )
 }
 
-/** Runs a plan with a trace, as if it were the first run. Returns undefined if it passes, is discarded, or fails only by accepted causes. */
+/** Runs a plan in isolation, with a trace. Returns undefined if the run passes, is discarded, or has only accepted failures. */
 export async function unlessTolerated(
   { seed, parameters, plan, strategy }: Pick<Failure, 'seed' | 'parameters' | 'plan' | 'strategy'>,
   { code: { scenario, mutant }, accepted, source }: Judged,
@@ -56,7 +56,7 @@ export async function unlessTolerated(
     : { ...result, ...(strategy && { strategy }) }
 }
 
-/** Searches near a stored failure whose own plan passes. A failed run of the result has a trace, and fails without the runs before it. */
+/** Tries plans similar to a stored failure that now passes. A failure in the result has a trace, and was confirmed in isolation. */
 export async function judgeFix(failure: Failure, job: Judged, options: NearbyOptions): Promise<Nearby> {
   let traced: RunResult | undefined
   const confirms = async (failed: RunResult): Promise<boolean> => {
@@ -67,7 +67,7 @@ export async function judgeFix(failure: Failure, job: Judged, options: NearbyOpt
   return nearby.failed === undefined ? nearby : { ...nearby, failed: traced }
 }
 
-/** Returns the answer of a search as a sentence. */
+/** Describes the result of a search for similar failing plans. */
 export function answerOf(nearby: Nearby, { situation, violation }: Failure): string {
   const { answer, runs, missing = 0 } = nearby
   const passes = `passes "${violation.check}" with ${triedIn(nearby)}`

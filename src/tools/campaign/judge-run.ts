@@ -12,7 +12,7 @@ import { withAssignments } from './with-assignments.js'
 
 export interface JudgedRun {
   readonly result: RunResult
-  /** Absent if the run has passed, or has no failure that would replay. */
+  /** The stored failure. Absent if the run passed, or if a replay would not reproduce its failure. */
   readonly kept?: Kept | undefined
 }
 
@@ -23,7 +23,7 @@ async function repeated(job: Examination, run: RunResult): Promise<RunResult> {
   return { ...run, verdict, violations, undecided }
 }
 
-/** Judges a single run that has a trace, with the steps of a campaign. A failure is stored, shrunk and confirmed. */
+/** Evaluates a single traced run as a campaign would. A failure is stored, shrunk and confirmed. */
 export async function judgeRun(job: Examination, run: RunResult): Promise<JudgedRun> {
   if (run.verdict === 'pass') {
     const shared = await failedBySharing(job.source, [run])

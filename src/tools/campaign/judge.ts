@@ -27,7 +27,7 @@ import { type CampaignHooks, hooksOf } from './hooks.js'
 import { DEFAULT_SEEDS, usualSeedsOf } from './declared-options.js'
 import { hasOnlyAccepted, KnownFailures } from './known-failures.js'
 
-/** Everything that is known about a campaign. Commands, tests and reports display it. */
+/** The complete outcome of a campaign, which the CLI, the test adapters and reports display. */
 export interface Judgement {
   readonly verdict: RunVerdict
   readonly reasons: readonly Reason[]
@@ -36,24 +36,24 @@ export interface Judgement {
   readonly ended: 'seeds' | 'budget' | 'interrupt' | 'bail' | 'smoke-test'
   /** The requested number of seeds. Absent if only the budget limits it. */
   readonly seeds: number | undefined
-  /** The earlier runs that count. */
+  /** The runs that were taken from a resumed journal. */
   readonly known: readonly RunSummary[]
   readonly outages: readonly KeptOutage[]
-  /** The causes of the failures, in a campaign of programs. */
+  /** The causes of the failures, if the scenario hosts programs. */
   readonly findings: Findings | undefined
-  /** The number of runs with each accepted failure, in other campaigns. */
+  /** The number of runs per accepted failure id, if the scenario hosts no programs. */
   readonly acceptedCounts?: Readonly<Record<string, number>> | undefined
-  /** The reasons that concern accepted failures which have become worse. */
+  /** The subset of `reasons` about accepted failures that have become worse. */
   readonly regressions?: readonly Reason[] | undefined
   /** The smoke test, if it is among the failures. */
   readonly smoke: KeptSmokeTest | undefined
-  /** The failure to show in full: that of the worst cause, or else the one with the lowest seed. */
+  /** The failure to print in full: the example of the worst cause, or else the failure with the lowest seed. */
   readonly worst: Kept | undefined
   readonly found: Pick<FoundFailures, 'kept' | 'exampleOf'>
   readonly wallMs: number
 }
 
-/** More seeds than any budget allows. */
+/** The number of seeds when only the time budget ends the campaign. No budget reaches it. */
 const ENDLESS = 1e9
 
 const isUnrepeatable = ({ violations }: RunSummary): boolean => violations[0]?.check === 'determinism'
@@ -64,16 +64,16 @@ export class Judge {
   private readonly begun = performance.now()
   private readonly programs: CampaignHooks | undefined
   private readonly knownFailures: KnownFailures | undefined
-  /** The earlier runs that need not be repeated. */
+  /** The runs from a resumed journal that need not be repeated. */
   private readonly earlier: readonly RunSummary[]
   private readonly from: number
-  /** The number of seeds of this shard. That of a default campaign grows. */
+  /** The number of seeds in this shard. It grows during a campaign with `seeds: 'auto'`. */
   private seeds: number
   private readonly known: RunSummary[] = []
   /** The runs that the test for shared state may repeat. */
   private readonly firstRuns: RunSummary[] = []
   private readonly repetition: Repetition
-  /** The run that has passed, and does not repeat. */
+  /** A run that passed, but gave a different result when it was repeated. */
   private unrepeated: RunSummary | undefined
   private outages: readonly KeptOutage[] = []
   private partial: CampaignResult | undefined
@@ -84,7 +84,7 @@ export class Judge {
     const { seeds = ENDLESS, shard, code } = job
     if (seeds !== 'auto') return new Judge(job, seeds)
     const parts = code.scenario.options(code.parameters)
-    // Events say little about the cost of a run of programs, or of a seed with further faults.
+    // Use a fixed number: event counts do not predict the cost of hosted programs or of `furtherFaults`.
     if (hostingOf(parts).isCostly || parts.story?.furtherFaults) return new Judge(job, usualSeedsOf(parts))
     return shard === undefined
       ? new Judge(job, DEFAULT_SEEDS, true)
@@ -122,7 +122,7 @@ export class Judge {
     return this.job.seeds === undefined ? undefined : this.seeds
   }
 
-  /** Whether no further seed may begin. */
+  /** Whether the campaign must stop starting new seeds. */
   get aborted(): boolean {
     return this.isOver || this.job.signal.aborted || this.elapsed >= (this.job.budget ?? Infinity)
   }
@@ -131,7 +131,7 @@ export class Judge {
     const { job, programs } = this
     const smokeTest = await keepSmokeTest(job)
     if (smokeTest?.endsCampaign) return this.judgement(await this.runSeeds(0, smokeTest), 'smoke-test')
-    // Earlier runs include no outages, so those that count run again.
+    // Journals do not store outages, so a resumed campaign reruns them if they count for the verdict.
     if (job.outages && programs && (!job.known?.length || programs.countsOutages(job))) {
       const { outages, endsCampaign } = await programs.keepOutages(job)
       this.outages = outages
@@ -168,7 +168,7 @@ export class Judge {
     if (doubts.length > 0) whole.doubts = [...(whole.doubts ?? []), ...doubts]
   }
 
-  /** Returns the judgement for the case that the campaign is ended now, which is never a pass; undefined before the first run. */
+  /** Returns the outcome to report if the campaign were interrupted now, which is never a pass. Returns undefined before the first run. */
   sofar(): Judgement | undefined {
     const { partial } = this
     if (partial === undefined) return undefined
@@ -295,13 +295,13 @@ export class Judge {
     return interrupted ? 'budget' : 'seeds'
   }
 
-  /** Returns the reason if seeds are missing from a campaign that might have passed with them. */
+  /** Returns a message if the campaign ended early, and might have passed with its remaining seeds. */
   private cutShort({ runs, failures }: CampaignResult, ended: Judgement['ended']): string | undefined {
     const after = `after ${runs}${this.requested === undefined ? '' : ` of ${this.requested}`} runs`
     if (ended === 'interrupt') return `the campaign was interrupted ${after}`
     if (ended === 'budget' && (this.requested !== undefined || runs === 0))
       return `the time limit was reached ${after}`
-    // In a new thread, the last run may have failed by an accepted cause.
+    // The failure that stopped the campaign may have turned out to be an accepted one when it was rerun in a new thread.
     return ended === 'bail' && runs > 0 && failures.length === 0 ? `the campaign ended ${after}` : undefined
   }
 

@@ -17,7 +17,7 @@ export interface KeptShrunk extends LimitedShrunk {
   readonly file?: string
 }
 
-/** Returns a failure without a smaller plan, in the form of a shrinking result that was interrupted at once. */
+/** Wraps an unshrunk failure as the result of shrinking that was interrupted immediately. */
 export function notYetShrunk({ failure, story }: Pick<Kept, 'failure' | 'story'>): LimitedShrunk {
   const size = planSize(failure.plan)
   const stop = { by: 'interrupt', afterMs: 0 } as const

@@ -1,4 +1,4 @@
-/** Keeps accepted bugs from hiding new ones: their runs continue, and their frequencies are compared with the recorded ones. */
+/** Prevents accepted bugs from hiding new bugs: runs continue past an accepted violation, and its frequency is compared with the recorded frequency. */
 import { run, type RunResult, type Violation } from 'seedbed'
 import { type CampaignResult, type RunSummary, seedPlanner, summarize } from 'seedbed/search'
 import { drawPlan, fieldsOf, type Plan, planOf } from '../../runs/run/plan.js'
@@ -13,17 +13,17 @@ import type { CampaignJob } from './job.js'
 import { type NotedSummary, record } from './runs.js'
 import { traceWidth } from './story-layout.js'
 
-/** These make all runs unreliable. */
+/** Violations of these checks cannot be accepted, because they make every run unreliable. */
 const NEVER_ACCEPTED = ['determinism', 'shared-state']
 
-/** A failure is clearly more frequent if its rate has grown by this factor, and chance explains that with less than this probability. */
+/** A failure counts as more frequent if its rate has grown by `MIN_GROWTH`, with a p-value below `MAX_P_VALUE`. */
 const MIN_GROWTH = 1.5
 const MAX_P_VALUE = 0.001
 
-/** The runs without faults: one failure when accepting, but a majority later, so that a rare race does not seem new after an edit. */
+/** The numbers of fault-free runs. When accepting, one failure counts. Later a majority must fail, so that a rare race does not look new after an edit. */
 const FAULT_FREE_RUNS = { accepting: 20, acceptingPrograms: 5, later: 5 }
 
-/** Returns the id of a failure in a scenario without programs. The messages of one bug vary too much, so only those of errors count. */
+/** Returns a failure's id in a scenario without hosted programs. Only thrown errors contribute their message, because check messages vary too much. */
 export function failureIdOf(violation: Violation): string {
   const { check, place } = violation
   if (!isError(violation)) return `${check}: any violation`
@@ -34,7 +34,7 @@ export function failureIdOf(violation: Violation): string {
     .trim()}`
 }
 
-/** Returns whether a run of a scenario without programs has failed, and only by accepted bugs. */
+/** Returns whether a run has violations, and all of them are accepted. For scenarios without hosted programs. */
 export const hasOnlyAccepted = (
   { violations }: Pick<RunSummary, 'violations'>,
   ids: readonly string[],
@@ -59,19 +59,19 @@ export class KnownFailures {
     this.planOfSeed = seedPlanner(scenario, options)
   }
 
-  /** Whether runs may continue. Those with an old entry for programs end at its violation. */
+  /** Whether runs continue past accepted violations. Hosted programs stop there if their accepted entries are old ones without frequencies. */
   get isActive(): boolean {
     return (
       this.programs === undefined || this.job.accept !== undefined || Boolean(this.accepted.frequencies?.size)
     )
   }
 
-  /** The accepted ids that have occurred, or with `--accept` all. */
+  /** The accepted failure ids that have occurred. With `--accept`, all ids that have occurred. */
   get seen(): string[] {
     return [...this.seeds.keys()].sort()
   }
 
-  /** Repeats a run that has failed by accepted bugs without their checks. Returns the repetition if that shows a new bug. */
+  /** Reruns a seed that hit only accepted bugs, with the violated checks disabled. Returns the rerun if it reveals a new bug. */
   async continueRun(first: NotedSummary): Promise<NotedSummary> {
     const { seed, strategy } = first
     const ignoredChecks: string[] = []
@@ -119,7 +119,7 @@ export class KnownFailures {
     let faultFree: string[] | undefined
     for (const [id, before] of frequencies) {
       const seeds = this.seedsOf(id, result)
-      // A single seed has been chosen, and is no sample.
+      // A single seed was picked by the user, so it is not a random sample.
       if (seeds.length === 0 || result.runs === 1) continue
       const isFaultFree =
         !before.occursWithoutFaults &&
@@ -137,8 +137,8 @@ export class KnownFailures {
   }
 
   /**
-   * Returns the number of runs in which each id has occurred. A new failure ends runs and campaigns early, so the absence of an id
-   * then means nothing, and is left out.
+   * Returns the number of runs per failure id. After a new failure, ids with a count of 0 are omitted: the runs and the campaign
+   * ended early, so their absence proves nothing.
    */
   countsIn(result: CampaignResult, hasNewFailure: boolean): Record<string, number> {
     return Object.fromEntries(
@@ -148,7 +148,7 @@ export class KnownFailures {
     )
   }
 
-  /** Threads may have run seeds beyond the end of a campaign. */
+  /** Returns the seeds in which a failure id occurred, except those that workers ran past the campaign's end. */
   private seedsOf(id: string, { from, runs }: CampaignResult): number[] {
     return [...(this.seeds.get(id) ?? [])].filter((seed) => seed < from + runs)
   }
@@ -215,7 +215,7 @@ function logChoose(n: number, k: number): number {
   return sum
 }
 
-/** Returns a sentence for each accepted failure. */
+/** Returns one line per accepted failure, which says how often it occurred. */
 export const describeKnown = (counts: Readonly<Record<string, number>>, runs: number): string[] =>
   Object.entries(counts).map(([id, count]) =>
     count > 0

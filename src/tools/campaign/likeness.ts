@@ -1,4 +1,4 @@
-/** Finds signs that seedbed's loader has loaded other code than a test runner. It accepts what compilers change, so it proves nothing: see `fingerprint.ts`. */
+/** Detects when seedbed's loader and the test runner have loaded different code. This heuristic tolerates compiler changes; `fingerprint.ts` is the strict comparison. */
 import { existsSync, realpathSync } from 'node:fs'
 import { isAbsolute, relative } from 'node:path'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
@@ -6,7 +6,7 @@ import { isObject, Scopes } from '../../runs/search/verify/scopes.js'
 import { plainPath } from './home.js'
 import type { Code } from './code.js'
 
-/** Returns the declared parts of a scenario as a text. */
+/** Serialises a scenario's name, parameters, sizes and check names, to identify it among a module's exports. */
 export function outlineOf({ scenario, parameters }: Code): string {
   const { servers, clients, duration, checks, sometimes = [] } = scenario.options(parameters)
   const names = [...checks, ...sometimes].map(({ name }) => name)
@@ -23,7 +23,7 @@ export interface Loaded {
   readonly settings: Settings
 }
 
-/** Returns undefined if the host cannot determine it. */
+/** Describes what this thread has loaded. Returns undefined if the runtime cannot inspect it. */
 export function loadedWith({ scenario, parameters }: Code): Loaded | undefined {
   const outer = OuterState.latest(scenario, parameters)
   const files = Scopes.use((scopes) => usersFiles(scopes.loadedFiles(), scopes))
@@ -33,7 +33,7 @@ export function loadedWith({ scenario, parameters }: Code): Loaded | undefined {
 }
 
 /**
- * Returns a clause about something that the scenario uses in this thread, and that the other one lacks.
+ * Describes a mock, file or value that the scenario uses in this thread, but not in the loader's thread.
  *
  * @param changing - the variables that runs change
  */
@@ -70,7 +70,7 @@ export function differenceFrom(
   return undefined
 }
 
-/** A simulated browser has empty variables with common names, such as `name` and `status`. */
+/** Returns whether a global holds a non-empty primitive. Simulated browsers define empty globals with common names, such as `name` and `status`. */
 function isGlobalSetting(name: string): boolean {
   const value: unknown = Object.getOwnPropertyDescriptor(globalThis, name)?.value
   return !isObject(value) && value !== undefined && value !== ''
@@ -78,7 +78,7 @@ function isGlobalSetting(name: string): boolean {
 
 function settingsIn(outer: OuterState): Settings {
   const settings = new Map<string, Set<unknown>>()
-  // Compilers also rename functions, and change the number of their parameters.
+  // Skip `name` and `length`: compilers rename functions and change their parameter counts.
   for (const [name, value] of outer.values())
     if (!/\.(name|length)$/.test(name)) settings.set(name, (settings.get(name) ?? new Set()).add(value))
   return settings
@@ -97,7 +97,7 @@ function withMethods(code: object): object[] {
   return found.filter((one) => typeof one === 'function')
 }
 
-/** Leaves out packages, because many have one file for `import` and another for `require`. */
+/** Returns the real paths of the user's scripts. Packages are omitted, because many have separate files for `import` and `require`. */
 function usersFiles(scripts: readonly string[], scopes: Scopes): string[] {
   const paths = [...new Set(scripts)].filter((one) => !scopes.isOfLibrary(one)).map(plainPath)
   return paths.filter((path) => isAbsolute(path) && existsSync(path)).map((path) => realpathSync(path))

@@ -16,11 +16,11 @@ import type { Code } from './code.js'
 import { hooksOf } from './hooks.js'
 import { type JudgeOptions, settingsIn } from './declared-options.js'
 
-/** A campaign of the library. Its caller must close its source. */
+/** A campaign that was started through the API. The caller must close `source`. */
 export type GivenJob = CampaignJob & { readonly source: GivenSource }
 
 /**
- * Prepares a campaign whose options have been checked one by one.
+ * Creates a campaign job from options that have already been validated individually.
  *
  * @param caller - the file to which paths are relative
  * @param accepts - whether the failures of the campaign are added to the accepted ones
@@ -124,7 +124,7 @@ async function acceptedOf(
     'causes',
   )
   if (statOf(ofTest) !== undefined) return readAcceptedCauses(ofTest, 'accepted')
-  // The name of the file depends on the export, which costs a thread to find.
+  // The file name depends on the export's name. Finding that needs a new thread, so first check whether such a file can exist.
   const module = source.guess?.file
   const mayExist =
     module &&

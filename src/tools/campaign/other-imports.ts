@@ -1,17 +1,17 @@
-/** Programs load their files without the test runner. This asks the runner whether it would load the same ones. */
+/** Checks whether the test runner would resolve imports to the same files as hosted programs, which bypass the runner. */
 import { existsSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { relative } from 'node:path'
 import { isOfPackage } from '../system/loops.js'
 import type { ProgramImport } from './hooks.js'
 
-/** The requests of vitest's workers to its server. The first is of version 4 and later. */
+/** The RPC methods with which a vitest worker resolves imports. `resolve` exists from vitest 4 on. */
 type Requests = Record<
   'resolve' | 'resolveId',
   (id: string, from: string, mode: 'ssr') => Promise<{ readonly id: string } | null>
 >
 
-/** Returns a warning without a subject about the first import that the runner maps to another file of the project. */
+/** Returns a warning about the first import that the test runner resolves to a different project file. The caller prepends the test's name. */
 export async function otherImportIn(imports: readonly ProgramImport[]): Promise<string | undefined> {
   const resolved = await Promise.all(imports.map((one) => fileOfRunner(one).catch(() => undefined)))
   for (const [i, { id, files }] of imports.entries()) {

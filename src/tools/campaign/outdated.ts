@@ -9,7 +9,7 @@ import { isInputError } from '../files/bad-input.js'
 import type { Regression } from '../files/regressions.js'
 import type { Played } from './with-states.js'
 
-/** A trait is usual if `least` of the first `seeds` plans have it. It is gone if none of `untilGone` has. Chance alone does not cause both. */
+/** A plan trait is common if `least` of the first `seeds` plans have it, and gone if none of `untilGone` plans has it. Chance alone does not cause both. */
 const SAMPLES = { seeds: 40, least: 4, untilGone: 400 }
 const LOSSES = 'lost messages'
 
@@ -21,7 +21,7 @@ const fieldsOf = (value: unknown): string =>
         .join(', ')}}`
     : ''
 
-/** Returns a word such as `"put"` itself, and of any other value its type. */
+/** Returns a short word such as `"put"` in quotes, and the type name for any other value. */
 const wordOrType = (value: unknown): string =>
   typeof value === 'string' && /^\D{1,30}$/.test(value) ? `"${value}"` : typeof value
 
@@ -46,7 +46,7 @@ function traitsOf({ faults, operations, losses = [] }: Plan): Set<string> {
   ])
 }
 
-/** Returns the traits that fewer than `least` of the scenario's first plans have. */
+/** Returns the traits (request shapes and fault kinds) that occur in fewer than `least` of the scenario's first plans. */
 function rareOf(
   traits: readonly string[],
   { parameters }: Failure,
@@ -65,7 +65,7 @@ function rareOf(
   return [...needed.keys()]
 }
 
-/** Returns the traits of a plan that are usual in its scenario. Strategies and shrinking may have added others. */
+/** Returns a plan's request shapes and fault kinds that are common in its scenario. Strategies and shrinking may have added rare ones. */
 export function usesOf(failure: Failure, scenario: Scenario): string[] {
   const all = [...traitsOf(failure.plan)]
   const rare = rareOf(all, failure, scenario, SAMPLES.seeds, SAMPLES.least)
@@ -83,7 +83,7 @@ function misfitOf(failure: Failure, scenario: Scenario): string | undefined {
 
 export interface Outdated {
   readonly reason: string
-  /** The failure with a plan of today's scenario, from which a search for its bug begins. */
+  /** The failure with its plan adapted to the current scenario. The search for the original bug starts from it. */
   readonly renewed: Failure
 }
 
@@ -94,7 +94,7 @@ export async function outdatedLine(
 ): Promise<Outdated | undefined> {
   if (uses !== undefined || misfitOf(failure, scenario) !== undefined)
     return outdatedOf(failure, uses ?? [], scenario)
-  // Lines of 1.1.0 and earlier do not say what they use. Their requests count only if the plan fails in a new way.
+  // Entries from 1.1.0 and earlier have no `uses` field. Changed requests make them outdated only if the plan fails in a new way.
   const outdated = outdatedOf(
     failure,
     failure.plan.operations.map(({ input }) => formOf(input)),
@@ -108,7 +108,7 @@ export async function outdatedLine(
 function outdatedOf(failure: Failure, uses: readonly string[], scenario: Scenario): Outdated | undefined {
   const { plan, seed } = failure
   const misfit = misfitOf(failure, scenario)
-  // Someone may have edited the plan.
+  // Ignore stored traits that the plan lacks: the user may have edited it.
   const traits = traitsOf(plan)
   const used = uses.filter((trait) => traits.has(trait))
   const gone = misfit === undefined ? rareOf(used, failure, scenario, SAMPLES.untilGone, 1) : []

@@ -1,11 +1,11 @@
-/** Says what a campaign that has passed has tried. */
+/** Summarises what a passing campaign has tested. */
 import type { CampaignResult } from 'seedbed/search'
 import { counted, grouped, type Tally } from '../../runs/run/further/tally.js'
 import { effectiveFaults } from '../../runs/scenario/default-checks.js'
 import { keptRuns } from '../../runs/search/campaign-result.js'
 import { ONE_ROUND, successPercent } from '../../runs/search/check-warnings.js'
 
-/** Returns the line that a test prints. With a short test name, it has about 100 columns. `seedbed run` prints the details. */
+/** Returns the summary line of a passing test: about 100 columns with a short test name. `seedbed run` prints the details. */
 export function passLine(result: CampaignResult): string {
   const { discarded, virtualMs, tried, runs, situations } = result
   const kept = keptRuns(result)
@@ -39,7 +39,7 @@ function furtherFaultsText({ singles, listed, pairs, failedAssertions = 0 }: Tal
   ].join(', ')
 }
 
-/** Says whether the last seeds still reached something new. */
+/** Describes whether the campaign's last seeds still reached new behaviour. */
 export function depthText({ runs, situations }: CampaignResult): string {
   if (runs < ONE_ROUND) return 'too few seeds to tell'
   if (situations === undefined) return 'unknown, because the state of programs is not visible'

@@ -1,7 +1,7 @@
 import { Repetition } from 'seedbed/search'
 import type { Examination } from './job.js'
 
-/** Returns the test that a pass repeats. @param from - the first seed of all shards */
+/** Creates the determinism check, which repeats passing runs. @param from - the first seed across all shards */
 export function repetitionOf({ code, source, signal, isListed }: Examination, from: number): Repetition {
   const { scenario, ...options } = code
   const runFirst = async (seed: number) => (await source.runFirst([{ seed }]))[0]

@@ -1,4 +1,4 @@
-/** The work of a campaign on code that this thread has loaded. Tasks and results are plain data, so that other threads can request the work. */
+/** Runs a campaign's seeds on the code that this thread has loaded. Tasks and results are plain data, so that they can cross threads. */
 import { type Parameters, type Plan, run, type RunResult } from 'seedbed'
 import {
   type Failure,
@@ -21,11 +21,11 @@ import { withAssignments } from './with-assignments.js'
 
 export interface SeedsTask {
   readonly seeds: readonly number[]
-  /** Whether the result of a failed run of programs has its causes. */
+  /** Whether to determine the causes of failed runs of hosted programs. */
   readonly notesCauses?: boolean
-  /** Whether a result may name a package that took most of its run. */
+  /** Whether to report a package that takes most of a run's time. */
   readonly notesCostly?: true
-  /** Requests the records of runs that do not pass, for a terminal of this width. Only runs with a complete trace have one. */
+  /** Requests a failure record for each run that does not pass and has a complete trace. `width` is the terminal width. */
   readonly records?: { readonly width: number }
 }
 
@@ -63,18 +63,18 @@ export async function runSeeds(
   }
 }
 
-/** Returns the record of a run with a trace; undefined if it has passed. */
+/** Returns the failure and the explanation of a traced run, or undefined if the run passed. */
 export async function record(result: RunResult, width?: number): Promise<Recorded | undefined> {
   // Campaigns without a failure do not load the code that describes events.
   return result.verdict === 'pass' ? undefined : (await import('./story.js')).recordOf(result, width)
 }
 
-/** Returns the record of a run without its story, which costs far more. The run needs only its events. */
+/** Returns a run's failure record without the expensive explanation. The run needs only its events, not a full trace. */
 export function unexplained(result: RunResult): Recorded {
   return { failure: failureOf(result, result.scenario), silenced: result.silenced === true }
 }
 
-/** Runs one seed again and returns its record. Returns undefined if it passes. @param explains - whether the record has a story */
+/** Reruns a seed and returns its failure record, or undefined if it passes. @param explains - whether to include an explanation */
 export async function recordSeed(
   { scenario, ...options }: Code,
   seed: number,
@@ -92,11 +92,11 @@ type Known = Pick<Failure, 'digest' | 'violation'>
 
 export interface FirstTask {
   readonly seed: number
-  /** Default: those of the campaign. */
+  /** Default: the campaign's parameters. */
   readonly parameters?: Parameters
-  /** Default: the strategy makes one from the seed. */
+  /** Default: the strategy generates a plan from the seed. */
   readonly plan?: Plan
-  /** The failure that the caller has recorded. The same run needs no second record. */
+  /** The failure that the caller has already recorded. An identical rerun is not recorded again. */
   readonly known?: Known
   /** The width of the terminal, for the list of events. Without it, the run gets neither a trace nor a record. */
   readonly width?: number | undefined
@@ -106,15 +106,15 @@ export interface FirstTask {
 export interface FirstRun {
   readonly plan: Plan
   readonly summary: RunSummary
-  /** Absent if it passed, or is the known failure. */
+  /** The failure record. Absent if the run passed, or reproduced the task's `known` failure. */
   readonly recorded?: Recorded
-  /** Variables outside the run that it changed, which affects later runs. */
+  /** The outside variables that the run mutated, which affect later runs. */
   readonly outliving: readonly Outliving[]
   /** False if some changes of earlier runs could not be undone. */
   readonly alone: boolean
 }
 
-/** Runs a seed or a plan as if it were the first run. */
+/** Runs a seed or a plan in isolation from the side effects of earlier runs. */
 export async function runAsFirst(
   { scenario, strategy, ...options }: Code,
   { plan, width, known, ...task }: FirstTask,
@@ -128,13 +128,13 @@ export async function runAsFirst(
   return { ...first, recorded: await record(result, width) }
 }
 
-/** Returns the task that repeats a failure. @param width - requests the record of a run that differs */
+/** Returns the task that reruns a failure. @param width - the terminal width. If given, a rerun that differs is recorded */
 export function again(failure: Omit<Failure, 'scenario'>, width?: number): FirstTask {
   const { seed, parameters, plan, digest, violation } = failure
   return { seed, parameters, plan, known: { digest, violation }, width }
 }
 
-/** Returns whether a first run is the same failure that was found after other runs. */
+/** Returns whether an isolated rerun has reproduced a failure's digest and violated check. */
 export function isSame({ digest, violation }: Known, first: FirstRun | undefined): boolean {
   return (
     first?.summary.digest === digest &&

@@ -1,4 +1,4 @@
-/** Lets the shards of a campaign reach its verdict without talking to each other. Each runs seeds of the others where it needs their results. */
+/** Lets shards agree on a campaign's verdict without communicating. A shard reruns other shards' seeds when it needs their results. */
 import { campaignRuns, type CampaignOptions, type CampaignResult, type RunSummary } from 'seedbed/search'
 import { keepCommon } from '../../runs/search/campaign-result.js'
 import { gapsOf } from '../../runs/search/verdict.js'
@@ -7,10 +7,10 @@ import type { CampaignJob } from './job.js'
 import { addTraffic } from '../../runs/run/traffic.js'
 import { DEFAULT_SEEDS } from './declared-options.js'
 
-/** The most seeds that a shard runs to find what its own seeds have not reached. */
+/** The maximum number of other shards' seeds that a shard runs to close its coverage gaps. */
 const MOST_BORROWED = 10_000
 
-/** Returns the number of seeds that all shards of a default campaign divide. Each estimates it from the same first runs. */
+/** Returns the total number of seeds for a sharded campaign with `seeds: 'auto'`. Every shard estimates it from the same initial runs. */
 export async function seedsOfAllShards(job: CampaignJob): Promise<number> {
   const sample = await unjudgedRuns(job, { from: job.from, seeds: DEFAULT_SEEDS, signal: job.signal })
   return sample.passed === 0 || sample.passed + (sample.discarded ?? 0) < DEFAULT_SEEDS
@@ -19,7 +19,7 @@ export async function seedsOfAllShards(job: CampaignJob): Promise<number> {
 }
 
 /**
- * Returns a result with the states and servers that the whole campaign reaches, as far as they decide its verdict.
+ * Returns the states and servers that all shards reach together. Stops as soon as no coverage gap affects the verdict.
  *
  * @param own - the result of this shard
  * @param seeds - the number of seeds of all shards

@@ -4,10 +4,10 @@ import type { RunSummary, Sharing } from 'seedbed/search'
 import { SHARED_STATE } from '../../runs/search/verify/sharing.js'
 import type { Source } from './source.js'
 
-/** The maximum number of seeds to compare. */
+/** The maximum number of seeds that the shared-state test compares. */
 export const MOST_COMPARED = 50
 
-/** Looks for servers that depend on shared variables. Their pass proves nothing about a system of several machines. Returns the run that shows it, as a failed one. */
+/** Detects servers that depend on shared variables, which real machines could not share. Returns the run that reveals this, marked as failed. */
 export async function failedBySharing<Run extends { readonly seed: number }>(
   source: Source,
   runs: readonly Run[],
@@ -25,7 +25,7 @@ export async function failedBySharing<Run extends { readonly seed: number }>(
   }
 }
 
-/** Returns a failure as undecided, because its servers share a variable. */
+/** Marks a failed run as undecided, because a variable that its servers share may be the cause. */
 export const afterSharing = (run: RunSummary): RunSummary => ({
   ...run,
   verdict: 'undecided',

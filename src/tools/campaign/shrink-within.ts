@@ -15,16 +15,16 @@ import type { Story } from './story-layout.js'
 import { withAssignments } from './with-assignments.js'
 
 /**
- * Returns the time that shrinking may take, ms. The rest of the time for a failure is for running the small plan in a new thread, which takes as long
- * as this process took until its first run had ended.
+ * Returns the part of the time limit that shrinking may use, ms. The rest is reserved for confirming the shrunk plan in a new thread,
+ * which takes about as long as this process took to finish its first run.
  */
 export function timeToShrink(all: number, untilFirstRun: number): number {
   return all - Math.min(all / 2, untilFirstRun)
 }
 
 /**
- * Returns whether each version of a failure gets its story at once, and not only the last one. A time limit may leave no time at the end, and a run of programs takes
- * longer than its story.
+ * Returns whether to explain every intermediate result of shrinking, and not only the final result. A time limit may leave no time at the end,
+ * and rerunning hosted programs costs more than explaining them.
  */
 export const explainsEarly = (
   { scenario, parameters }: { readonly scenario: Scenario; readonly parameters: Parameters },
@@ -40,9 +40,9 @@ export interface Stopped {
 /** The result of shrinking, and the reason if it was stopped early. */
 export interface LimitedShrunk extends Shrunk {
   readonly stop?: Stopped
-  /** Absent in most results that come before the last one. */
+  /** The failure's explanation. Absent in most intermediate results. */
   readonly story?: Story | undefined
-  /** Whether handlers have written console output, which the run has dropped. */
+  /** Whether the run suppressed console output from handlers. */
   readonly silenced?: boolean
 }
 
@@ -51,7 +51,7 @@ class ShrinkLimit implements Signal {
   private readonly begun = performance.now()
 
   constructor(
-    /** ms */
+    /** The time limit, ms. */
     private readonly time = Infinity,
     private readonly interrupt?: Signal,
   ) {}
@@ -85,13 +85,13 @@ export interface ShrinkWatch {
   readonly onSmaller?: (partial: LimitedShrunk) => void
 }
 
-/** The limits of shrinking. `runs` and `time` replace the default limit of work. */
+/** The limits for shrinking. `runs` and `time` replace the default work budget. */
 export interface ShrinkLimits {
   /** The maximum number of runs. */
   readonly runs?: number
   /** The time limit, ms. */
   readonly time?: number
-  /** The share of the default limit of work. Default: 1. */
+  /** The fraction of the default work budget to use. Default: 1. */
   readonly share?: number
   /** The width of the terminal, for the list of events. */
   readonly width?: number
@@ -134,7 +134,7 @@ export async function shrinkWithin(
       const begun = performance.now()
       const smaller = await record(isEarly ? 'trace' : 'events')
       if (smaller) onSmaller(described(smaller, isEarly ? storyIn(smaller.result, width) : undefined))
-      // These results get 2 % of the time at most.
+      // Spend at most 2 % of the time on intermediate results.
       due = begun + Math.max(EVERY_MS, 50 * (performance.now() - begun))
     },
   })

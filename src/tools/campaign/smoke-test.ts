@@ -12,7 +12,7 @@ export interface KeptSmokeTest extends SmokeResult {
 /**
  * Runs the smoke test of a scenario with programs, and writes its failure file unless it passes.
  *
- * @param isExcused - returns whether a failure does not count. There is no result then
+ * @param isExcused - returns whether to ignore a failure. The function then returns undefined
  */
 export async function keepSmokeTest(
   { code, files, listener }: Pick<Examination, 'code' | 'files' | 'listener'>,
@@ -34,7 +34,7 @@ export async function keepSmokeTest(
 }
 
 /**
- * Judges a single seed whose checks have passed. If its programs seem to have done nothing, the smoke test runs and gives the verdict. A
+ * Guards a single passing seed against a vacuous pass. If its programs seem to have done nothing, the smoke test decides the verdict. A
  * seed in which no request succeeded is undecided at best.
  */
 export async function unlessEmpty(

@@ -7,41 +7,41 @@ import { type AskOptions, Thread } from './threads/thread.js'
 /** The built file of `threads/worker.ts`. */
 export const WORKER = 'cli/campaign-worker.js'
 
-/** Does a task of `threads/tasks.ts` in a thread that has loaded the scenario. */
+/** Calls a task from `threads/tasks.ts` in a thread that has loaded the scenario. */
 export type Ask = <Result, News = never>(
   name: string,
   task: object,
   options?: AskOptions<News>,
 ) => Promise<Result>
 
-/** Provides instances of a scenario that no run has used. */
+/** Provides fresh instances of a scenario, which no earlier run has affected. */
 export interface Source {
-  /** The state of this thread at the start of the campaign, if first runs are made here. */
+  /** A snapshot of the outside variables from the campaign's start. Present if isolated runs happen in this thread. */
   readonly outer?: OuterState | undefined
-  /** Makes a run that begins with that state. */
+  /** Performs a run that starts from the snapshot in `outer`. */
   readonly runAlone?: typeof runAlone
-  /** Starts a thread that runs seeds. Returns undefined if no other thread can. */
+  /** Starts a worker thread that runs seeds. Returns undefined if workers cannot be used. */
   startWorker(): Promise<Ask | undefined>
-  /** Announces a call of `runFirst`, so that its thread can start meanwhile. */
+  /** Starts the thread for `runFirst` ahead of time. */
   prepareFirst(): void
   /**
-   * Runs each task as if it were the first. Only a failure that occurs then is certain to occur in a replay.
+   * Runs each task in isolation from earlier runs. Only a failure that occurs in isolation is certain to replay.
    *
    * @returns undefined for a task that cannot be run in this way
    */
   runFirst(tasks: readonly FirstTask[]): Promise<readonly (FirstRun | undefined)[]>
-  /** Returns the changed variables that keep `runFirst` from running a task. */
+  /** Returns the mutated outside variables that prevent `runFirst` from isolating a run. */
   outliving(): readonly Outliving[]
   /** Looks for servers that depend on shared variables. */
   findSharing(seeds: readonly number[]): Promise<Sharing | undefined>
-  /** Ends all its threads. */
+  /** Terminates all threads that this object has started. */
   close(): Promise<void>
 }
 
-/** A scenario that new threads load by its reference. */
+/** A scenario that new threads load by its module path or built-in name. */
 export class ModuleSource implements Source {
   private readonly threads: Thread[] = []
-  /** A thread that has made no run. */
+  /** A thread that has not run the scenario yet. */
   private unused: Thread | undefined
 
   constructor(public subject: Subject) {}
@@ -53,11 +53,11 @@ export class ModuleSource implements Source {
   }
 
   prepareFirst(): void {
-    // `runFirst` gets the same error.
+    // Ignore a load error here: `runFirst` will report it.
     this.inspect('load').catch(() => undefined)
   }
 
-  /** Does a task that makes no run, so that its thread can do the next task too. */
+  /** Calls a task that does not run the scenario, so that its thread stays fresh for the next task. */
   inspect<Result>(name: string, task: object = {}): Promise<Result> {
     this.unused = this.take()
     return this.unused.ask(name, { ...this.subject, ...task })
@@ -83,7 +83,7 @@ export class ModuleSource implements Source {
     await Promise.all(this.threads.splice(0).map((thread) => thread.end()))
   }
 
-  /** One thread is enough, unless a run leaves changes that cannot be undone. */
+  /** Runs tasks in a new thread, and starts another thread whenever a run leaves irreversible side effects. */
   private async inNewThreads(tasks: readonly FirstTask[]): Promise<FirstRun[]> {
     const runs: FirstRun[] = []
     while (runs.length < tasks.length)

@@ -3,7 +3,7 @@ import { WriteStream } from 'node:tty'
 
 /** The column at which the text after a label begins. */
 export const INDENT = 12
-/** The table of steps begins below its label, because it needs the whole width. */
+/** The indentation of the step table. The table starts below its label, because it needs the full width. */
 export const TABLE_INDENT = 2
 
 /** Returns the maximum length of a trace line: the width of the terminal. */
@@ -13,7 +13,7 @@ export function traceWidth(): number {
 
 const NARROWEST = 50
 
-/** A worker of vitest writes to a pipe. The variable says that the runner itself prints to the terminal. */
+/** Returns the terminal width inside a vitest worker, whose stdout is a pipe. `FORCE_TTY` means that vitest itself prints to a terminal. */
 function widthOfRunner(): number | undefined {
   if (process.env.FORCE_TTY !== 'true') return undefined
   try {
@@ -34,11 +34,11 @@ export interface Story {
   readonly stepCount?: string
   /** A likely cause that the steps show. */
   readonly hint?: readonly string[]
-  /** How the run differs without each fault of a small plan. */
+  /** How the run changes when each fault of the shrunk plan is removed. */
   readonly without?: readonly string[]
 }
 
-/** Returns the lines of a story with their headings. @param label - formats the left column */
+/** Formats a failure's explanation as lines with headings. @param label - formats the left column */
 export function formatStory(story: Story, label: (heading: string) => string): string[] {
   const { race, happened, stepCount, hint = [], without = [] } = story
   const section = (heading: string, lines: readonly string[]): string[] =>
@@ -50,11 +50,11 @@ export function formatStory(story: Story, label: (heading: string) => string): s
   return [...section('race', race), ...steps, ...section('hint', hint), ...section('without', without)]
 }
 
-/** Says that a small plan is not minimal, because shrinking keeps some parts. */
+/** Returns the note that a shrunk plan is not minimal, because shrinking kept some entries deliberately. */
 export const keptText = (count: number): string =>
   `${count === 1 ? '1 part is' : `${count} parts are`} not needed for the failure, but kept on purpose`
 
-/** Returns the warning for a small plan whose check gives no reason. */
+/** Returns the note for a shrunk plan whose check returns only a boolean, so that shrinking may have switched to another bug. */
 export const anotherBugLines = (check: string): string[] => [
   `${check} says only true or false, so this plan may show another bug than the original run.`,
   'Shrinking keeps to one bug if a check returns a sentence for each cause.',

@@ -12,13 +12,13 @@ import { INDENT, TABLE_INDENT, type Story, traceWidth } from './story-layout.js'
 /** A run that did not pass, as plain data that can be sent to another thread. */
 export interface Recorded {
   readonly failure: Omit<Failure, 'scenario'>
-  /** Absent until the failure is explained. */
+  /** The steps that led to the failure. Absent until they have been computed. */
   readonly story?: Story | undefined
-  /** Whether handlers have written console output, which the run has dropped. */
+  /** Whether the run suppressed console output from handlers. */
   readonly silenced?: boolean
 }
 
-/** Returns the failure and the story of a run that has a trace and did not pass. */
+/** Returns the failure and the explanation of a traced run that did not pass. */
 export function recordOf(result: RunResult, width?: number): Recorded & { readonly story: Story } {
   const failure = failureOf(result, result.scenario)
   return { failure, story: storyIn(result, width), silenced: result.silenced === true }
@@ -38,7 +38,7 @@ export function storyIn(result: RunResult, width = traceWidth(), most?: number):
   }
 }
 
-/** Adds to a story how the run differs without each fault. */
+/** Extends an explanation with how the run changes when each fault is removed. */
 export async function withExperiments(
   story: Story,
   result: RunResult,
@@ -49,7 +49,7 @@ export async function withExperiments(
   return { ...story, without: await turningPoints(result, played, width - INDENT, run) }
 }
 
-/** A Go test has one node, whose events are timers. Its log says what has happened. */
+/** Returns the log of a failed Go test. Its trace explains nothing, because it has only one node's timers. */
 function logOfGoTest({ violations: [first] }: RunResult): GoTestDetails | undefined {
   return first?.check === GO_TEST.check ? (first.details as GoTestDetails) : undefined
 }

@@ -17,7 +17,7 @@ export interface Played {
 
 /** The maximum number of events for which all states are stored. Longer runs store only those around the selected time. */
 const SHORT = 20_000
-/** The maximum number of events for which the whole trace of a failure is stored. Its steps are selected from no more. */
+/** The maximum event count for which a failure's whole trace is stored. An explanation never considers more events. */
 const WHOLE = 100_000
 
 /** Runs a plan again, with the trace and the states of nodes that a report shows. */
@@ -41,7 +41,7 @@ export async function withStates(
     const result = await run(scenario, { ...options, states: { from: 0, to: Infinity }, trace: true })
     return withAssignments({ scenario, mutant }, result)
   }
-  // The steps of a violation are those of the terminal only if they come from the same events.
+  // The report shows the same steps as the terminal only if both select them from the same events.
   const fails = first.violations.length > 0
   const traceAround = [...momentsOf(first, around), ...(fails ? momentsOf(first) : [])]
   const kept = { states: focusOf(first, around), ...(!(fails && first.events <= WHOLE) && { traceAround }) }

@@ -11,16 +11,16 @@ import type { Trial } from './holds.js'
 import { LARGEST_SEED, type Source, TrialArbitrary } from './trial-arbitrary.js'
 
 interface TrialOptions {
-  /** An arbitrary for the list of inputs that the clients send. Only it shrinks them. Default: the workload of the scenario. */
+  /** An arbitrary for the array of client inputs. Only this arbitrary shrinks the inputs. Default: the scenario's workload. */
   readonly workload?: GivenArbitrary<readonly unknown[]>
 }
 
 /**
- * Returns an arbitrary for plans of a scenario, from the strategies of `seedbed run`: faults within its fault model, operations of its clients,
- * and orders of messages. A plan shrinks to fewer and simpler faults and operations with round times. Read `trial.plan` after the run: a plan that
- * is read first has only faults that can be drawn in advance.
+ * Returns an arbitrary for property-based testing of a scenario. It generates plans with the strategies of `seedbed run`: faults within the fault model,
+ * client operations and message orders. A plan shrinks to fewer and simpler faults and operations, at round times. Read `trial.plan` after the run:
+ * a plan that is read earlier has only the faults that can be generated without running the scenario.
  *
- * @param options - `workload` is an arbitrary for the list of inputs that the clients send
+ * @param options - `workload` is an arbitrary for the array of client inputs
  * @throws InputError when a parameter or an option is invalid
  *
  * @example
@@ -66,7 +66,7 @@ export function workloadFor(
 }
 
 /**
- * Does the same as `planFor`, but a plan that is read before its run may also have an order of messages: by changing priorities (PCT), or by a
+ * Works like `planFor`, but a plan that is read before its run may also have a message schedule: either changing priorities (PCT), or a
  * priority for each message (POS).
  *
  * @throws InputError when a parameter or an option is invalid
@@ -130,7 +130,7 @@ function trials(
       'workload',
       `"${scenario.name}" has no clients; expected a scenario with one or more`,
     )
-  // Record the variables outside of runs before the first run can change them.
+  // Snapshot the outside variables before the first run can mutate them.
   OuterState.take(scenario, parameters)
   return new TrialArbitrary(scenario, parameters, parts, source, workload)
 }

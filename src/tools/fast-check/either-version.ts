@@ -10,7 +10,7 @@ export interface GivenArbitrary<T> extends Pick<Arbitrary<T>, 'generate' | 'canS
 }
 
 /**
- * An arbitrary of fast-check 4 that fast-check 5 accepts too. The entry exports it only so that the declarations of users can name it.
+ * A fast-check 4 arbitrary that fast-check 5 accepts too. It is exported only so that users' declaration files can name it.
  * @internal
  */
 export interface SharedArbitrary<T> extends Arbitrary<T> {

@@ -15,7 +15,7 @@ import { warnAfter } from './warnings.js'
 
 /**
  * Checks that all checks of a scenario pass. Use it as the property of `fc.asyncProperty`. Like a test, it warns of checks that cannot fail,
- * and of states that the first 100 trials do not reach.
+ * and of `sometimes` states that the first 100 trials do not reach.
  *
  * @throws (rejects) Error with the violated check and its message, also when the run is undecided
  *
@@ -53,15 +53,15 @@ export async function passes(trial: Trial): Promise<boolean> {
   return (await judged(trial)).verdict === 'pass'
 }
 
-/** Scenarios whose runs change nothing outside of them. */
+/** The scenarios whose runs mutate no outside variables. */
 const selfContained = new WeakSet<Scenario>()
 
-/** Scenarios with a pass that has repeated. */
+/** The scenarios that have passed the determinism check at least once. */
 const repeating = new WeakSet<Scenario>()
-/** After the first trial of a scenario, one in so many runs again. */
+/** After a scenario's first trial, one in this many trials is repeated to check determinism. */
 const REPEATED_ONE_IN = 53
 
-/** Runs some of the trials that pass again, as a campaign does. */
+/** Repeats a sample of the passing trials to check determinism, as a campaign does. */
 async function repeated({ scenario, parameters }: Trial, passed: RunResult): Promise<RunSummary | RunResult> {
   const { seed, plan } = passed
   if (repeating.has(scenario) && seed % REPEATED_ONE_IN !== 0) return passed
@@ -74,7 +74,7 @@ async function repeated({ scenario, parameters }: Trial, passed: RunResult): Pro
 
 const aTrial = required('a trial of planFor, workloadFor or runOf', (found) => hasMethod(found, 'run'))
 
-/** Runs a trial. If it fails, it runs again without the changes that earlier runs made outside of them, because these could be the only cause. */
+/** Runs a trial. A failure is rerun with the side effects of earlier runs undone, because those could be its only cause. */
 async function judged(trial: Trial): Promise<Pick<RunSummary, 'verdict' | 'violations' | 'undecided'>> {
   aTrial(trial, 'trial')
   const found = await trial.run()
@@ -90,7 +90,7 @@ async function judged(trial: Trial): Promise<Pick<RunSummary, 'verdict' | 'viola
   return found
 }
 
-/** A possible run: the value that fast-check draws, prints and shrinks. @public */
+/** A test case: the scenario, seed and plan that fast-check generates, prints and shrinks. @public */
 export class Trial {
   constructor(
     readonly scenario: Scenario,

@@ -6,9 +6,9 @@ import { Trial } from './holds.js'
 import type { Stage } from './smaller.js'
 import { warnOfEarlyRead } from './warnings.js'
 
-/** A stage that may need runs. fast-check draws and shrinks synchronously, so the property decides it: by a run, or by reading the plan first. */
+/** A shrink stage that may need asynchronous runs. fast-check generates and shrinks synchronously, so the stage is resolved when the property runs the trial or reads its plan. */
 export class LazyStage {
-  /** The stage once it is decided. It never changes again. */
+  /** The resolved stage. Once set, it never changes. */
   known: Stage | undefined
 
   constructor(
@@ -29,7 +29,7 @@ export class LazyStage {
     return (this.known ??= stage)
   }
 
-  /** Returns the stage after a step. Deciding it decides this one in the same way. */
+  /** Returns the lazy stage that follows a shrink step. Resolving it also resolves this stage, in the same mode. */
   after(step: (stage: Stage) => LazyStage): LazyStage {
     if (this.known !== undefined) return step(this.known)
     return new LazyStage(
@@ -39,19 +39,19 @@ export class LazyStage {
   }
 }
 
-/** The fields that a trial shares with all smaller ones. */
+/** The fields of a trial that shrinking never changes. */
 export type Origin = Pick<Trial, 'scenario' | 'seed' | 'parameters'>
 
 export const stageOf = ({ plan, violations }: RunResult): Stage => ({ plan, violation: violations.at(0) })
 
-/** A trial whose plan is decided when it is first run or read. */
+/** A trial whose plan is generated when it is first run or read. */
 export class LazyTrial extends Trial {
   readonly #stage: LazyStage
   readonly #search: Trial['run'] | undefined
-  /** Whether a read of the plan has replaced the search. */
+  /** Whether `plan` was read before the run, which bypasses the search strategies. */
   #isReadEarly = false
 
-  /** @param search - makes the run that decides the plan, for a trial that is not shrunk */
+  /** @param search - performs the run that generates the plan. Absent for shrunk trials */
   constructor({ scenario, seed, parameters }: Origin, stage: LazyStage, search?: Trial['run']) {
     super(scenario, seed, parameters, { faults: [], operations: [] })
     this.#stage = stage
@@ -77,7 +77,7 @@ export class LazyTrial extends Trial {
     return super.run(options)
   }
 
-  /** Decides nothing, because `skipEqualValues` of fast-check compares these texts before the run. */
+  /** Formats the trial without resolving its plan, because fast-check's `skipEqualValues` compares these strings before the run. */
   override [toStringMethod](): string {
     if (this.#stage.known !== undefined) return super[toStringMethod]()
     return `${this.scenario.name}, seed ${this.seed}, not yet ${this.#search === undefined ? 'shrunk' : 'run'}`

@@ -5,13 +5,13 @@ import { drawPlan, type Plan, type PlannedOperation } from '../../runs/run/index
 import { RandomStreams } from '../../engine/kernel/index.js'
 import { clientIds, type ScenarioOptions, type Workload } from '../../runs/scenario/index.js'
 
-/** The share of the run in which operations begin. */
+/** The fraction of a run's duration in which operations start. */
 const BUSY = 0.9
 
 /**
- * Returns the parts of a scenario whose clients send these inputs. The seed gives each one a client and a time, in the order of the list.
+ * Returns scenario options whose clients send these inputs in array order. The seed assigns a client and a time to each input.
  *
- * @throws InputError if the inputs are not a list
+ * @throws InputError if `inputs` is not an array
  */
 export function withInputs(
   parts: ScenarioOptions,

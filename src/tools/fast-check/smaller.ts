@@ -5,18 +5,18 @@ import { type ScenarioOptions, serverIds } from '../../runs/scenario/index.js'
 import { rounderTimes } from '../../runs/search/shrink/minimise.js'
 import { simplerFaults } from '../../runs/search/shrink/passes/simplify.js'
 
-/** A plan, and how far its shrinking has come. */
+/** A plan with its shrinking progress. */
 export interface Stage {
   readonly plan: Plan
-  /** The violation of the run that has drawn the plan. */
+  /** The violation from the run that generated the plan. */
   readonly violation?: RunResult['violations'][number] | undefined
-  /** The position of the step that has led to the plan. */
+  /** The index of the shrink step that produced the plan. */
   readonly position?: number
   /** Whether all smaller plans have been tried. */
   readonly isMinimal?: boolean
 }
 
-/** Yields the stages that are one step smaller, within the fault model, and keep the fixed settings. The steps that have just been tried in vain come last. */
+/** Yields the plans that are one shrink step smaller, stay within the fault model, and keep the fixed settings. Steps that just failed come last. */
 export function* smallerStages(
   { plan, position: first = 0 }: Stage,
   parts: ScenarioOptions,
@@ -73,7 +73,7 @@ function isInOrder(operations: Plan['operations'], i: number, at: number): boole
   return at >= (operations[i - 1]?.at ?? 0) && at <= (operations[i + 1]?.at ?? Infinity)
 }
 
-/** Yields lists without some of the items: all, halves, quarters, down to single items. */
+/** Yields copies of an array with a chunk removed: everything, then halves, quarters, and so on down to single items. */
 function* fewer<T>(items: readonly T[]): Iterable<readonly T[]> {
   for (let size = items.length; size >= 1; size = Math.floor(size / 2)) {
     for (let from = 0; from < items.length; from += size) {

@@ -1,4 +1,4 @@
-/** Prints the warnings of a campaign for the trials that pass. A property does not learn when fast-check ends, so each has its own moment. */
+/** Prints campaign warnings for passing trials. A property is not told when fast-check finishes, so each warning is printed at a fixed trial count. */
 import { warn } from '../../engine/input/index.js'
 import type { RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
@@ -12,10 +12,10 @@ interface Trials {
   readonly said: Set<string>
 }
 
-/** The trials of each scenario. Null after a failure, because those that fast-check then makes to shrink it reach little. */
+/** The trial statistics per scenario. Null after a failure, because the trials from shrinking would distort the coverage. */
 const trialsOf = new WeakMap<Scenario, Trials | null>()
 
-/** Counts a trial. It examines the checks after the first, sums up after 20, and names the states that 100 have not reached. */
+/** Counts a trial and prints new warnings: about the checks after trial 1, the statistics after trial 20, and unreached states after trial 100. */
 export async function warnAfter(scenario: Scenario, run: RunResult): Promise<void> {
   if (run.verdict !== 'pass') return void trialsOf.set(scenario, null)
   if (!trialsOf.has(scenario)) {
@@ -42,7 +42,7 @@ export async function warnAfter(scenario: Scenario, run: RunResult): Promise<voi
 
 const readEarly = new WeakSet<Scenario>()
 
-/** Warns once for each scenario. */
+/** Warns that `trial.plan` was read before the run, once per scenario. */
 export function warnOfEarlyRead(scenario: Scenario): void {
   if (readEarly.has(scenario)) return
   readEarly.add(scenario)

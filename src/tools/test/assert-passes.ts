@@ -50,21 +50,21 @@ export interface AssertPassesOptions<G = Parameters> extends Omit<
   JudgeOptions<G>,
   'shard' | 'bail' | 'signal'
 > {
-  /** The number of seeds. `'auto'` does the work of a plain `seedbed run`. Default: 100, or 3 for a story with further faults. `SEEDBED_SEEDS` replaces it, and `SEEDBED_SHARD=2/5` runs one of five parts. */
+  /** The number of seeds. `'auto'` runs as many as `seedbed run` does by default. Default: 100, or 3 for a scripted test (`story`) with `furtherFaults`. `SEEDBED_SEEDS` overrides it, and `SEEDBED_SHARD=2/5` runs the second of five shards. */
   readonly seeds?: number | 'auto'
-  /** The first seed. Default: 0. `SEEDBED_FROM` replaces it, and `SEEDBED_SEED` runs only one seed. */
+  /** The first seed. Default: 0. `SEEDBED_FROM` overrides it, and `SEEDBED_SEED` runs a single seed. */
   readonly from?: number
-  /** The time for seeds, ms of real time. Without `seeds`, the test runs as many as fit. With `seeds`, it is undecided unless all fit. Default: none. */
+  /** The wall-clock time budget, in milliseconds. Without `seeds`, the test runs as many seeds as fit. With `seeds`, it is undecided unless all fit. Default: none. */
   readonly budget?: number
-  /** Whether the test writes files: its stored failures, a failure file and its report. It runs the failures that are stored in any case. Default: true. */
+  /** Whether the test writes its regression file, failure file and report. Failures that are already stored run either way. Default: true. */
   readonly store?: boolean
   /** Whether a failure gets an HTML report beside its failure file, or the path of that report. Default: true. */
   readonly report?: boolean | string
-  /** Whether that report contains the source code of its steps. Default: true. */
+  /** Whether the HTML report includes the source code of the failure's steps. Default: true. */
   readonly source?: boolean
-  /** Whether a test that passes repeats its runs, and lists the lines of your processes that none has reached. Default: false. */
+  /** Whether a passing test repeats its runs to measure line coverage, and lists the process code that no run reached. Default: false. */
   readonly lines?: boolean
-  /** The time after which the test runner ends the test, ms. Shrinking ends early enough for the message. Default: that of the running test. */
+  /** The test runner's timeout, in milliseconds. Shrinking stops in time to report the failure. Default: the current test's timeout. */
   readonly timeout?: number
   /** The test file, as a path or as `import.meta.url`. Failures are stored next to it. Default: the file that the runner has started. */
   readonly file?: string
@@ -76,7 +76,7 @@ export interface AssertPassesOptions<G = Parameters> extends Omit<
    * @param failureFile - the value for `SEEDBED_REPLAY`. Undefined if no file could be written
    */
   readonly rerun?: (failureFile: string | undefined) => string
-  /** Called with the reason if `SEEDBED_REPLAY` is a failure of another scenario. Test runners skip the test then. Default: the test passes with a warning. */
+  /** Called with the reason if `SEEDBED_REPLAY` names another scenario's failure, so that the runner can skip the test. Default: the test passes with a warning. */
   readonly skip?: (reason: string) => void
   /** @internal */
   readonly position?: Position
@@ -91,7 +91,7 @@ const rules: Record<keyof AssertPassesOptions, Rule> = {
   position: anything,
 }
 
-/** The error of a failing test. Its message contains the violated check, the seed, a small plan and the command that replays it. @public */
+/** The error that a failing test throws. Its message contains the violated check, the seed, the shrunk plan and the replay command. @public */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure'
   /** The verdict of the campaign. */
@@ -99,8 +99,8 @@ export class SimulationFailure extends Error {
 }
 
 /**
- * Runs the campaign of `seedbed run`, in any test runner. The first failure throws an error with a small plan and the command that
- * replays it. Failures are stored in `<test file>.seedbed.json`. Later test runs begin with them.
+ * Runs a scenario with many seeds (a campaign), as `seedbed run` does, in any test runner. The first failure throws an error with the shrunk plan
+ * and the replay command. Failures are stored in `<test file>.seedbed.json`, and run first in later test runs.
  *
  * @throws SimulationFailure when the campaign fails or is undecided
  * @throws InputError when an option or an environment variable is invalid
@@ -150,10 +150,10 @@ export async function assertPasses(scenario: Scenario, given: AssertPassesOption
   if (outcome === undefined) return
   const { verdict } = outcome
   const message = verdict === 'undecided' ? limit.withAdvice(outcome.message) : outcome.message
-  // The runner has already shown its own error, and jest refuses calls of `console` after a test.
+  // After a timeout, the runner has already shown its own error. Use stderr, because jest rejects `console` calls after a test.
   if (limit.isLate) process.stderr.write(`seedbed: "${name}": ${message}\n`)
   const failure = Object.assign(new SimulationFailure(message), { verdict })
-  // Runners show the code of the first frame. The line of the test follows, which the current stack lacks.
+  // Runners show the source of the first stack frame. Append the test's own frames, which the current stack lacks.
   const ofTest = position.definition?.stack?.split('\n').slice(2) ?? call.stack.split('\n').slice(1)
   failure.stack = [`${failure.name}: ${message}`, outcome.frame ?? [], ofTest].flat().join('\n')
   throw failure
@@ -233,7 +233,7 @@ async function judge(
   }
 }
 
-/** Whether the runner gives tests their own global object, as jest does. Programs need the real one, on which Node's own modules work. */
+/** Whether the runner gives tests their own global object, as jest does. Hosted programs need the real one, which Node's built-in modules use. */
 const IS_SANDBOXED = runInThisContext('globalThis') !== globalThis
 
 function outsideSandbox(
@@ -269,7 +269,7 @@ function outsideSandbox(
 const warnOfSkip = (reason: string): void =>
   console.warn(`seedbed: a test has made no run, because ${reason}`)
 
-/** Returns whether a failure is for this test. If its test file has moved, only the names decide. */
+/** Returns whether a stored failure belongs to this test. If its test file has moved, only the scenario and test names are compared. */
 function isOfTest({ reference, test }: StoredFailure, { job, files }: TestContext): boolean {
   const { name } = job.code.scenario
   if (
@@ -295,7 +295,7 @@ async function replayFile(
   return undefined
 }
 
-/** A stored failure would end the test before its bug could be accepted. */
+/** Runs the stored failures, then the campaign. `SEEDBED_ACCEPT` skips the stored failures, which would end the test before their bugs are accepted. */
 async function judgeAll(place: TestContext, options: AssertPassesOptions): Promise<Outcome | undefined> {
   const stored = place.job.accept ? undefined : await judgeStored(place, isEnabled('SEEDBED_NEARBY'))
   return stored ?? search(place, options)

@@ -1,4 +1,4 @@
-/** Fits the `expect` of vitest and jest to a test with many runs. They have no public interface for this, so each part may be missing. */
+/** Adapts vitest's and jest's `expect` to a test with many runs. This uses private runner state, so any field may be missing. */
 import { actingStory } from '../../engine/kernel/guard/context.js'
 import { currentCheck } from '../../runs/run/monitors.js'
 import type { CurrentTest } from './current-test.js'
@@ -24,7 +24,7 @@ interface Task {
 
 type Undo = () => void
 
-/** Runs the work of a test, and counts it as an assertion. Meanwhile, an `expect` that fails in a run fails that run. */
+/** Runs `work` and counts it as an assertion. While it runs, a failed `expect` inside a simulation fails that simulation run. */
 export async function asAssertion<T>(test: CurrentTest, work: () => Promise<T>): Promise<T> {
   const { context, result } = (test.task ?? {}) as Task
   const { snapshotState, suppressedErrors } = stateOf(test) ?? {}
@@ -48,7 +48,7 @@ function stateOf({ runner }: CurrentTest): ExpectState | undefined {
     : globals[Symbol.for('$$jest-matchers-object')]?.state
 }
 
-/** Satisfies `hasAssertions` and `requireAssertions`. The number is not 0, but vanishes in a sum: `expect.assertions(n)` counts only the user's. */
+/** Satisfies `hasAssertions` and `requireAssertions`. `Number.MIN_VALUE` is not 0, but vanishes in a sum, so `expect.assertions(n)` is unaffected. */
 function count(state: ExpectState | undefined): void {
   if (state?.assertionCalls === 0 && typeof state.expectedAssertionsNumber !== 'number')
     state.assertionCalls = Number.MIN_VALUE
@@ -68,7 +68,7 @@ function hardenSoftAssertions(result: NonNullable<Task['result']>): Undo {
   }
 }
 
-/** Throws the errors that a story or a check adds to a runner's list. The run then fails, and its seed is known. */
+/** Throws the errors that a test script or check pushes to the runner's error array. The run then fails, which identifies the seed. */
 function throwInRuns(errors: Error[], onThrow?: () => void): Undo {
   return override(errors, 'push', (...added: Error[]): number => {
     const story = actingStory()
@@ -77,7 +77,7 @@ function throwInRuns(errors: Error[], onThrow?: () => void): Undo {
     // vitest has already turned the error into plain data.
     const [{ name, message, stack }] = added
     const error = Object.assign(new Error(message), { name, stack })
-    // The story expects no exception here, and may catch it by accident.
+    // Also report the error directly: the test script expects no exception here, and may swallow it.
     story?.strayRejection(error)
     throw error
   })
@@ -86,7 +86,7 @@ function throwInRuns(errors: Error[], onThrow?: () => void): Undo {
 /** The number of running tests that need the overridden method of an object. */
 const overridden = new Map<object, number>()
 
-/** Hides an inherited method until the last of these tests has ended. */
+/** Shadows an inherited method until every test that needs the override has called the returned undo function. */
 function override(holder: object, key: string, value: unknown): Undo {
   const tests = overridden.get(holder) ?? 0
   if (tests === 0) {

@@ -5,7 +5,7 @@ import { explain } from '../report/causes/explanation.js'
 import { findSourceFrames } from '../report/causes/source-lines.js'
 
 /**
- * Returns the stack frame that threw the error of a violation, else that of the violating step, else that of the check's definition.
+ * Returns the stack frame to show for a violation: where the error was thrown, else the violating step, else the check's definition.
  *
  * @param result - a run with a trace
  */
@@ -16,7 +16,7 @@ export function findCodeFrame(result: RunResult, scenario: Scenario): string | u
   const thrown = frameAt(violation.place, result.trace!.processes.errorStack)
   if (thrown !== undefined) return thrown
   const last = past.ends.at(-1)
-  // A check of the history fails at a client, which has only received the wrong response.
+  // A history check fails at a client, which only received the wrong response. Prefer the sender's step.
   const steps = violation.at === undefined ? [last?.received?.sender, last] : [last]
   const findFrame = findSourceFrames(trace, run)
   const observed = steps.map((step) => step && findFrame(step)).find(Boolean)
@@ -25,7 +25,7 @@ export function findCodeFrame(result: RunResult, scenario: Scenario): string | u
   return observed ?? frameAt(origin?.place, origin?.stack)
 }
 
-/** Returns the frame of a stack that is at `file:line`. Runners need its folder and column. */
+/** Returns the full stack frame for `file:line`. Test runners need its directory and column. */
 function frameAt(place: string | undefined, stack = ''): string | undefined {
   return stack.split('\n').find((text) => {
     const frame = frameOf(text)

@@ -1,11 +1,11 @@
-/** Reads the state of the running test from its runner. Runners have no public interface for this, so each fact may be missing. */
+/** Reads the current test's state from the test runner. This uses private runner state, so any field may be missing. */
 import { executionAsyncResource } from 'node:async_hooks'
 import { existsSync, realpathSync } from 'node:fs'
 import { isMainThread } from 'node:worker_threads'
 import type { TestRunner } from '../../runs/search/found-by.js'
 
 export interface CurrentTest {
-  /** Absent in other runners. `node` stands for `node:test` and for plain scripts. */
+  /** The test runner, if it is recognised. `node` stands for `node:test` and for plain scripts. */
   readonly runner?: TestRunner['name']
   /** The file that the runner has started. */
   readonly file?: string
@@ -16,7 +16,7 @@ export interface CurrentTest {
   readonly timeout?: number
   /** Returns whether the runner has cancelled the test, or has ended it. */
   readonly isOver?: () => boolean
-  /** The time limit of the thread that has passed on this test. */
+  /** The parent thread's timeout signal, if the test was delegated to a worker. */
   readonly signal?: { readonly aborted: boolean }
 }
 
@@ -68,7 +68,7 @@ function inVitest(given: VitestTask | undefined): CurrentTest | undefined {
     file: worker.filepath,
     project: worker.config.name || undefined,
   }
-  // Among concurrent tests, the current one is only the last that has begun.
+  // With concurrent tests, `worker.current` is merely the test that started last.
   const task = given ?? (worker.current?.concurrent ? undefined : worker.current)
   if (task?.type !== 'test') return ofFile
   const attempt = task.result?.retryCount
@@ -95,7 +95,7 @@ function inJest(): CurrentTest | undefined {
 function inNode(): CurrentTest | undefined {
   const [, main = ''] = process.argv
   if (!isMainThread || 'Bun' in globalThis || 'Deno' in globalThis || !existsSync(main)) return undefined
-  // A package that starts tests is another runner.
+  // A main script inside node_modules is an unknown test runner.
   if (/[\\/]node_modules[\\/]/.test(main + realpathSync(main))) return undefined
   const ofFile: CurrentTest = { runner: 'node', file: realpathSync(main) }
   const { name, timeout, signal } = executionAsyncResource() as {

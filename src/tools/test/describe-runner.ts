@@ -14,29 +14,29 @@ import {
   valuesOf,
 } from './runner-arguments.js'
 
-/** The options of the three runners that change the loaded code, and that no file stores. */
+/** The vitest, jest and Node options that change the loaded code, but are not stored in failure files. */
 const UNSTORED =
   /^--(automock|dom|env|environment|env-file.*|exec-?argv|globals|module.*|preset|projects|resolver|roots|setup-?files.*|test-?environment.*|transform.*|workspace)(=|$)/i
 
-/** An assignment in a shell, except those that select no code, or that a replay repeats. */
+/** Matches a shell variable assignment, except for variables that do not affect the loaded code or that a replay restores. */
 const ASSIGNMENT =
   /^(?!(CI|DEBUG|TZ|LANG|LC_ALL|\w+_COLORS?|NODE_OPTIONS|NODE_NO_WARNINGS|SEEDBED_\w+)=|NODE_ENV=test$)[A-Z][A-Z\d_]*=/
 
-/** Returns whether the test has a variable that may select its code, and that the shell of a replay lacks. `tsx --tsconfig` sets one. */
+/** Returns whether the test has an environment variable that may affect its code, and that a replay would lack. `tsx --tsconfig` sets one. */
 const hasOwnVariables = (): boolean =>
   process.env.TSX_TSCONFIG_PATH !== undefined ||
   scriptCommands().some((words) => words.some((word) => ASSIGNMENT.test(word)))
 
-/** A test may change the working directory later. */
+/** The initial working directory. A test may change it later. */
 const STARTED_IN = process.cwd()
 
-/** Returns undefined for another runner. @param test - the name under which the failures are stored */
+/** Describes how to start the current test runner, or returns undefined for an unknown runner. @param test - the name under which failures are stored */
 export function describeRunner(current: CurrentTest, testFile: string, test: string): TestRunner | undefined {
   const { runner: name, file, title, project } = current
   if (name === undefined || file === undefined) return undefined
   const description = new Description(testFile)
   const ofNode = description.ofNode(name === 'vitest' ? [] : process.execArgv)
-  // A program such as ts-node has installed its compiler without an option of Node.
+  // A launcher such as ts-node has registered its compiler without a Node option, so a replay could not load the file.
   if (name === 'node' && /\.[cm]?tsx?$/.test(file) && !mayCompile(ofNode)) return undefined
   return {
     name,
@@ -57,7 +57,7 @@ const unlessEmpty = <T>(list: readonly T[]): T[] | undefined =>
   list.length > 0 ? [...new Set(list)] : undefined
 
 class Description {
-  /** Whether something had to be left out. */
+  /** Whether the description lacks a runner setting that could not be stored. */
   isPartial = hasOwnVariables()
 
   constructor(private readonly testFile: string) {}
@@ -76,7 +76,7 @@ class Description {
     if (words === undefined) {
       // Another program has called the runner, as react-scripts does, and may have given it any configuration.
       this.isPartial ||= !hasHiddenArguments()
-      // Each of several files may have been the configuration.
+      // If there are alternative config files, it is unknown which one the runner used.
       const isConfig = new RegExp(String.raw`^${name}(.*\.config|\.config\..*)\.\w+$`)
       this.isPartial ||= readdirSync(STARTED_IN).some(
         (file) => isConfig.test(file) && file.split(/[.-]/).length > 3,
@@ -109,7 +109,7 @@ class Description {
   }
 
   private module(given: string): string | undefined {
-    // The command `tsx` passes two of its files, whose paths may contain its version.
+    // The `tsx` command preloads two of its own files, whose paths may contain its version.
     const [, ofTsx] = /[\\/]tsx[\\/]dist[\\/](loader|preflight)\./.exec(given) ?? []
     if (ofTsx !== undefined) return ofTsx === 'loader' ? 'tsx' : undefined
     return MODULE.test(given) && !given.startsWith('.') ? given : this.path(given)

@@ -1,8 +1,8 @@
-/** Describes the state behind an export in a form that is equal for two copies of its module, even if different compilers have loaded them. */
+/** Snapshots the state reachable from an export. Two copies of a module give equal snapshots, even if different compilers loaded them. */
 import { isMap, isSet } from '../../engine/input/any-realm.js'
 import { isModule, isObject, type Scopes } from '../../runs/search/verify/scopes.js'
 
-/** The number of values to read for one export, beginning with the nearest. */
+/** The maximum number of values to read per export, in breadth-first order. */
 const MAX_VALUES = 100
 
 export const SPY = Symbol('spy')

@@ -8,22 +8,22 @@ import { messageContent, messageName } from '../report/messages.js'
 import { brief } from '../report/values.js'
 import { storageLabelOf } from '../../engine/kernel/storage-event.js'
 
-/** A failure with everything that its message contains. */
+/** The data from which a failing test's message is built. */
 interface FailureDetails {
   readonly failure: Failure
-  /** Its run with a trace. Absent if this thread cannot repeat it. */
+  /** The traced run. Absent if this thread cannot reproduce the failure. */
   readonly result?: RunResult | undefined
-  /** Default: that of the run. */
+  /** The failure's explanation. Default: computed from `result`. */
   readonly story?: Story | undefined
   /** The failure file. Absent if it could not be written. */
   readonly file?: string
-  /** The command that replays it. */
+  /** The command that replays the failure. */
   readonly command: string
-  /** The findings of shrinking about the plan. */
+  /** What shrinking found out about the plan, such as whether it is minimal. */
   readonly shrunk?: Pick<Shrunk, 'minimal' | 'keptOnPurpose' | 'mayBeAnotherBug'> | undefined
   /** The time after which shrinking was stopped, ms. Absent if it was complete. */
   readonly shrunkMs?: number
-  /** Further lines at the end, by their headings. */
+  /** Additional lines for the end of the message, keyed by heading. */
   readonly notes?: Notes
 }
 
@@ -65,7 +65,7 @@ export function failureMessage(details: FailureDetails): string {
   ].join('\n')
 }
 
-/** Says whether the failure needs each part of its plan. */
+/** Returns a note on whether every entry of the plan is needed for the failure. */
 function necessityOf({ faults, operations }: Failure['plan'], shrunk: FailureDetails['shrunk']): string[] {
   if (shrunk?.keptOnPurpose !== undefined) return [`(${keptText(shrunk.keptOnPurpose)})`]
   const isMinimal = shrunk?.minimal === true && faults.length + operations.length > 0

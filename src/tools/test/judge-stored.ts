@@ -10,7 +10,7 @@ import type { Doubtful } from './owners.js'
 import { type TestContext, type Outcome, reportRun } from './report-failure.js'
 import { TestProgress } from './progress.js'
 
-/** A line near which the test searches, because its own plan passes or is outdated. */
+/** A stored failure whose plan passes or is outdated, so that the test tries similar plans. */
 type Searched = Regression & { readonly outdated?: Outdated }
 
 const nameOf = (failure: Failure): string =>
@@ -61,7 +61,7 @@ export async function judgeStored(place: TestContext, isDeep: boolean): Promise<
   return (await judgeDoubtful(doubtful, place)) ?? judgeSimilar(passing, place, isDeep)
 }
 
-/** Runs the failures that this test may have stored under another name or in another file. Those of other scenarios cannot fail it. */
+/** Runs the failures that this test may have stored under another name or in another file. Other scenarios' failures cannot fail this test. */
 async function judgeDoubtful(
   doubtful: readonly Doubtful[],
   place: TestContext,
@@ -76,7 +76,7 @@ async function judgeDoubtful(
     const under = `it was found before by "${line.test}", and runs first: ${file}`
     const remove = isElsewhere ? '. This test stores it too, so delete that line' : ''
     if (failed) return reportRun(failed, place, under + remove, 0)
-    // Other warnings name the files and lines that have no test.
+    // Stored failures whose test no longer exists get a separate warning.
     if (!isElsewhere)
       warn(
         line,
@@ -88,7 +88,7 @@ async function judgeDoubtful(
   return undefined
 }
 
-/** Returns the run of a line if this scenario claims to survive its plan, and violates the same check. */
+/** Reruns a stored failure. Returns the run if its plan is within this scenario's fault model, and violates the same check. */
 async function failsAgain(line: Regression, { job, files }: TestContext): Promise<RunResult | undefined> {
   const { failure } = line
   const claims = files.owner.claimsAs(line)
@@ -149,7 +149,7 @@ async function judgeSimilar(
 const deepSearchCommand = (file: string, failure: Failure): string =>
   `${replayCommand(`${file}#${idOf(failure)}`)} --nearby`
 
-/** Records a first or deep search that has found no failure, so that later searches are short. */
+/** Records that a first or deep search for similar plans found no failure, so that later searches can be short. */
 function recordSearch(
   line: Regression,
   outdated: Outdated | undefined,
@@ -172,7 +172,7 @@ function recordSearch(
   }
 }
 
-/** Returns the result of a search that has found no failure. `seedbed replay --nearby` prints the details. */
+/** Summarises a search for similar plans that found no failure. `seedbed replay --nearby` prints the details. */
 function summarizeSearch(nearby: Nearby, failure: Failure): string {
   const { answer, runs, missing = 0 } = nearby
   if (answer === 'unchecked') return answerOf(nearby, failure)

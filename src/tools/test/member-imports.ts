@@ -1,4 +1,4 @@
-/** Members load their modules without the test runner. This reports what the test has set up in vain: mocks, aliases, spies and settings. */
+/** Reports the test's mocks, aliases, spies and settings that have no effect, because cluster members load modules without the test runner. */
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { InputError } from '../../engine/input/index.js'
@@ -12,10 +12,10 @@ import type { CurrentTest } from './current-test.js'
 import { type ExportedState, readExportedState, SPY } from './exported-state.js'
 import { findCopiesOfTest, isMocked } from './runner-modules.js'
 
-/** The number of exports whose copies are compared, in the order in which members import their files. */
+/** The maximum number of exports to compare between the test and the cluster members, in import order. */
 const MAX_EXPORTS = 60
 
-/** Runs a test, and then checks what its members have imported. @throws InputError if the runner would have loaded other code */
+/** Runs a test, then checks the cluster members' imports. @throws InputError if the test runner would have loaded different code */
 export async function checkingMemberImports<T>(
   parts: ScenarioOptions,
   test: CurrentTest & { readonly file: string },
@@ -95,7 +95,7 @@ async function compareCopies(
         'loadModule',
         `the spy on ${spy} of ${place} does not reach members, which load their own copies. Set it on the result of loadModule`,
       )
-    // A value that differs between two new members is drawn at import.
+    // Ignore values that differ between two fresh copies: they are generated randomly at import time.
     const findChange = (state: ExportedState): string | undefined =>
       [...first].find(
         ([path, value]) => second.get(path) === value && state.has(path) && state.get(path) !== value,

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { readRegressions, regressionsFile } from '../files/regressions.js'
 
-/** Returns a warning for each name in the file that is not among those of the tests. */
+/** Returns a warning for each test name in the regression file that matches no test. */
 export function orphanWarnings(
   testFile: string,
   tests: readonly string[],
@@ -20,7 +20,7 @@ export function orphanWarnings(
     )
 }
 
-/** Returns a warning for each of these test files that is gone, and has left its stored failures. */
+/** Returns a warning for each regression file whose test file no longer exists. */
 export function strayFileWarnings(testFiles: readonly string[]): string[] {
   return testFiles
     .filter((file) => !existsSync(file))
@@ -33,8 +33,8 @@ export function strayFileWarnings(testFiles: readonly string[]): string[] {
 const begun = new Map<string, () => readonly string[]>()
 
 /**
- * Call it when the first test of a file begins. `assertPasses` does not know the other tests, so it can report their failures only at the end
- * of the process.
+ * Warns about stored failures that no test runs. Call it when a file's first test starts. `assertPasses` does not know the file's other tests,
+ * so unused entries can be reported only when the process exits.
  *
  * @param others - the other test files of the project that have stored failures
  */
@@ -55,6 +55,6 @@ function warnAtEnd(): void {
     try {
       for (const warning of orphanWarnings(file, tests(), 'has not run')) console.warn(warning)
     } catch {
-      // Its tests have reported the damaged file.
+      // The tests have already reported the corrupt regression file.
     }
 }

@@ -1,4 +1,4 @@
-/** Decides which stored failures belong to a test. Names cannot, because tests move, get new names, and share names. */
+/** Decides which stored failures belong to a test. Names are not enough, because tests are moved, renamed, and share names. */
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import type { Scenario } from 'seedbed'
@@ -20,7 +20,7 @@ const hashOf = (value: unknown): string =>
     .digest('hex')
     .slice(0, 6)
 
-/** Returns two hashes without the name of a scenario: one of the faults that it claims to survive, and one of its code. */
+/** Identifies a scenario independently of its name, by two hashes: one of the faults that it must tolerate, and one of its code. */
 function markOf(scenario: Scenario): string {
   const { faults, faultModel, story } = scenario.options(scenario.parameters)
   const outer = OuterState.earliest(scenario)
@@ -30,31 +30,31 @@ function markOf(scenario: Scenario): string {
   return `${hashOf(claims)}-${hashOf([outer?.sources(), values])}`
 }
 
-/** The place of a test among the tests of its file. */
+/** Identifies a test within its file. */
 export interface Position {
-  /** Tells this test from the others of its file. */
+  /** An id that is unique within the test file. */
   readonly id: string
   /** The names of all tests of the file, if they are known. */
   readonly tests?: readonly string[]
-  /** Present for `simTest`. */
+  /** The vitest task. Present only for `simTest`. */
   readonly task?: VitestTask
-  /** An error with the stack of the call of `simTest`. The stack of the running test lacks that line. */
+  /** An error that captures the call site of `simTest`, which the running test's stack lacks. */
   readonly definition?: Error
-  /** These two are present if the test has moved into a thread that cannot see its runner. */
+  /** `current` and `runner` are set if the test was delegated to a worker thread, which cannot see the test runner. */
   readonly current?: CurrentTest
   readonly runner?: TestRunner
 }
 
-/** A line that may be of another scenario. It counts only if its plan violates the same check again. */
+/** A stored failure that may belong to another scenario. It counts only if its plan violates the same check again. */
 export interface Doubtful {
   readonly line: Regression
-  /** The test file beside which it is stored. */
+  /** The test file next to which the failure is stored. */
   readonly testFile: string
 }
 
-/** A test file as this process has seen it. */
+/** What this process knows about a test file. */
 interface Seen {
-  /** A runner in watch mode loads a changed file again. */
+  /** The file's modification time. A runner in watch mode reloads a changed file. */
   readonly changed: number | undefined
   readonly begun: Owner[]
   /** The other test files of the project that have stored failures. */
@@ -67,7 +67,7 @@ function seenOf(testFile: string): Seen {
   const changed = statOf(testFile)?.mtimeMs
   const known = seen.get(testFile)
   if (known !== undefined && known.changed === changed) return known
-  // The option `file` may name a file that does not exist. Then others like it are no sign of a move.
+  // The `file` option may name a nonexistent file. Other missing test files then do not indicate a move.
   const others =
     changed === undefined ? [] : testFilesWithFailures(testFile).filter((one) => one !== testFile)
   const file: Seen = { changed, begun: [], others }
@@ -88,7 +88,7 @@ export class Owner {
     private readonly position: Position,
   ) {}
 
-  /** Call it when the test begins with its stored failures. */
+  /** Registers the test as started. Call it before running the stored failures. */
   begin(): void {
     seenOf(this.testFile).begun.push(this)
   }
@@ -104,11 +104,11 @@ export class Owner {
     uses: usesOf(failure, this.scenario),
   })
 
-  /** The tests of this name that have begun with another scenario. */
+  /** The started tests that have the same name, but a different scenario. */
   private get namesakes(): Owner[] {
     const { begun = [], changed } = seen.get(this.testFile) ?? {}
     const { id, tests } = this.position
-    // The same call is a loop over scenarios, unless the test may have run before with other code.
+    // The same call site indicates a loop over scenarios, unless this test may be rerunning after an edit.
     const mayRunAgain = tests !== undefined || changed === undefined || isWatching()
     return begun
       .filter((one) => one.test === this.test && !(mayRunAgain && one.position.id === id))
@@ -121,17 +121,17 @@ export class Owner {
     return tests.indexOf(this.test) !== tests.lastIndexOf(this.test) || this.namesakes.length > 0
   }
 
-  /** Returns whether the scenario of a line had the same faults and story as this one; undefined if the line does not say. */
+  /** Returns whether a stored failure's scenario had the same faults and script as this scenario, or undefined if that was not stored. */
   claimsAs({ owner }: Regression): boolean | undefined {
     return owner === undefined ? undefined : owner.split('-')[0] === this.mark.split('-')[0]
   }
 
-  /** Returns whether a line under the name of this test may be of another test. */
+  /** Returns whether a failure that is stored under this test's name may belong to another test. */
   mayBeOfOther(line: Regression): boolean {
     return line.owner !== this.mark && (line.shared === true || this.isShared)
   }
 
-  /** Sorts the stored failures of the project. */
+  /** Classifies the project's stored failures as this test's, possibly this test's, or another test's. */
   lines(): { readonly own: Regression[]; readonly doubtful: Doubtful[]; readonly ofOthers: Regression[] } {
     const { testFile, test } = this
     const all = readRegressions(testFile)
@@ -146,7 +146,7 @@ export class Owner {
     }
   }
 
-  /** Returns whether a line of this file has the name of no test, and seems to be of this one. */
+  /** Returns whether a stored failure names no existing test, and seems to come from this test before a rename. */
   private hadName({ test, owner, failure }: Regression): boolean {
     const { tests } = this.position
     if (tests !== undefined)
@@ -155,7 +155,7 @@ export class Owner {
     return !hasBegun && owner === this.mark && !isOption(test, textOf(this.testFile))
   }
 
-  /** Returns the lines that seem to be of this test, beside files that no longer have it. */
+  /** Returns the stored failures that this test seems to have left behind when it moved from another file. */
   private leftBehind(): Doubtful[] {
     return seenOf(this.testFile).others.flatMap((testFile) => {
       const isGone = !existsSync(testFile)
@@ -167,7 +167,7 @@ export class Owner {
   }
 }
 
-/** Returns whether the text of a test file gives a test this name. */
+/** Returns whether a test file's source passes this string as a `name` option. */
 const isOption = (name: string, text: string): boolean =>
   [...text.matchAll(/\bname: *(['"`])(.*?)\1/g)].some((found) => found[2] === name)
 
@@ -175,7 +175,7 @@ function readableLines(testFile: string): Regression[] {
   try {
     return readRegressions(testFile)
   } catch {
-    // A damaged file of another test does not fail this one.
+    // Another test's corrupt regression file must not fail this test.
     return []
   }
 }

@@ -3,10 +3,10 @@ import { visible } from '../report/text/safe-text.js'
 import type { Listener } from '../campaign/job.js'
 
 const INTERVAL_MS = 5000
-/** A usual test that passes prints no progress. */
+/** The interval between seed counts. It is long enough that a typical passing test prints no progress. */
 const SEEDS_INTERVAL_MS = 30_000
 
-/** Tells the user what a slow test is doing. It writes whole lines to stderr, because runners hold back `console`, and reporters own stdout. */
+/** Prints a slow test's progress. It writes whole lines to stderr, because test runners buffer `console`, and reporters own stdout. */
 export class TestProgress {
   private lastAt = performance.now()
 
@@ -27,7 +27,7 @@ export class TestProgress {
     process.stderr.write(`${visible(`seedbed: "${this.test}": ${text}`)}\n`)
   }
 
-  /** Prints the text only after a silence. */
+  /** Prints a progress line, unless one was printed within the last `interval` ms. */
   update(text: () => string, interval = INTERVAL_MS): void {
     if (performance.now() - this.lastAt >= interval) this.announce(text())
   }

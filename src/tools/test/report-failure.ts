@@ -1,4 +1,4 @@
-/** Displays what a campaign has found as the message and the files of a failing test. */
+/** Turns a campaign's findings into a failing test's error message and files. */
 import inspector from 'node:inspector'
 import { isInStory, isTypo } from './typos.js'
 import type { RunResult } from 'seedbed'
@@ -30,13 +30,13 @@ export interface TestContext {
   readonly rerun: ((failureFile: string | undefined) => string) | undefined
 }
 
-/** The end of a test that has not passed. */
+/** The verdict and message of a test that did not pass. */
 export interface Outcome extends Pick<Reason, 'verdict' | 'message'> {
   /** The stack frame whose code the runner should show. */
   readonly frame?: string | undefined
 }
 
-/** A call of `console` in the thread of a test. An empty one only asks whether the test may go on. */
+/** A `console` call forwarded from a test's worker thread. An empty message only polls the abort signal. */
 export interface Printed {
   readonly method?: 'log' | 'warn'
   readonly text?: string
@@ -58,7 +58,7 @@ export function reportCampaign(
 /**
  * Shrinks and describes a single run that has a trace and did not pass.
  *
- * @param known - a sentence about the stored failure that led to this one
+ * @param known - a note about the stored failure that led to this run
  */
 export async function reportRun(
   run: RunResult,
@@ -114,7 +114,7 @@ async function keepAndDescribe(
   return { message, frame: result && findCodeFrame(result, job.code.scenario) }
 }
 
-/** Returns the module for a failure file. A built-in scenario replays without its test too, and so must the scenario of an unknown runner. */
+/** Returns the scenario reference for a failure file that replays without its test: for a built-in scenario, or under an unknown test runner. */
 async function moduleOf({ files, job: { source } }: TestContext): Promise<Reference | undefined> {
   const isNeeded = files.writes && (files.runner() === undefined || source.guess?.name !== undefined)
   return isNeeded ? (await source.subject())?.reference : undefined
@@ -130,13 +130,13 @@ function writePage(
   return page && files.attempt(page, () => writeWhole(page, runReport(result, { source }))) ? page : undefined
 }
 
-/** Returns the note on the file of stored failures, if this failure is new and the file stays. */
+/** Returns the reminder to commit the regression file, unless the failure is already known or the test runs in CI. */
 const storage = ({ testFile }: TestFiles, { known }: Notes): Notes =>
   known !== undefined || process.env.CI
     ? {}
     : { commit: `${regressionsFile(testFile)}: it has this failure, which now runs first` }
 
-/** Returns the note on how to store a failure, if the test has not, or if its files are lost with the machine. */
+/** Returns advice on storing a failure with `seedbed adopt`, if the test did not store it or runs on a disposable CI machine. */
 function adoption(file: string | undefined, isLeftOut: boolean): Notes {
   if (file === undefined) return {}
   const command = `npx seedbed adopt ${quotedPath(file)}`
@@ -144,14 +144,14 @@ function adoption(file: string | undefined, isLeftOut: boolean): Notes {
   return process.env.CI ? { keep: `download the file, and run: ${command}` } : {}
 }
 
-/** Runs a failure again for its report. Returns undefined if earlier runs of this thread change it. */
+/** Reruns a failure for its report. Returns undefined if side effects of earlier runs change the result. */
 async function repeated(failure: Failure, { code, source }: GivenJob): Promise<RunResult | undefined> {
   const { outer } = source
   const result = await (outer?.asAtFirst(() => withStates(code, failure)) ?? withStates(code, failure))
   return result.digest === failure.digest && result.verdict !== 'pass' ? result : undefined
 }
 
-/** Returns the command or the advice that repeats a failure. */
+/** Returns the command or instruction that reproduces a failure. */
 function commandOf(
   { seed }: Failure,
   {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { parse } from 'shell-quote'
 import { textOf } from '../files/project.js'
 
-/** Splits a line of a shell into its commands, and each into its words. */
+/** Splits a shell command line into commands, and each command into words. */
 export function commandsIn(line: string): string[][] {
   const commands: string[][] = [[]]
   try {
@@ -31,12 +31,12 @@ function processOf(pid: number): { readonly commands: string[][]; readonly paren
     })
     return { commands: commandsIn(line), parent: Number.parseInt(line) }
   } catch {
-    // Windows has no such program.
+    // Windows has no `ps`.
     return { commands: [], parent: 0 }
   }
 }
 
-/** This process, the runner, and the shell that has started it. vitest 2 and 3 overwrite their own arguments. */
+/** The number of processes to inspect: this process, the test runner, and its shell. vitest 2 and 3 overwrite their own arguments. */
 const GENERATIONS = 3
 
 function* processesAbove(): Generator<string[][]> {
@@ -66,7 +66,7 @@ export function hasHiddenArguments(): boolean {
 
 const known = new Map<string, string[] | undefined>()
 
-/** Returns the arguments of the runner of this process; undefined if they cannot be read. */
+/** Returns the test runner's command-line arguments, or undefined if they cannot be read. */
 export function runnerArguments(runner: string): string[] | undefined {
   if (!known.has(runner)) known.set(runner, search(new RegExp(String.raw`(^|[\\/])${runner}(\.m?js)?$`)))
   return known.get(runner)

@@ -1,4 +1,4 @@
-/** Asks the test runner about its modules, without running any. Runners have no public interface for this, so an answer may be missing. */
+/** Queries the test runner's mocks and loaded modules without executing any module. This uses private APIs, so results may be incomplete. */
 import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import { runInThisContext } from 'node:vm'
@@ -11,7 +11,7 @@ interface VitestMocker {
   importActual(id: string, importer: string): Promise<unknown>
 }
 
-/** `mockState` has replaced the next two fields during jest 30. */
+/** The private API of jest's runtime. During jest 30, `mockState` replaced `_explicitShouldMock` and `_shouldMockCjs`. */
 interface JestRuntime {
   readonly mockState?: { shouldMockCjs(from: string, id: string): { readonly shouldMock: boolean } }
   readonly _explicitShouldMock?: unknown
@@ -37,7 +37,7 @@ export function isMocked({ runner }: CurrentTest, imported: MemberImport, resolv
   }
 }
 
-/** Replaces the method behind jest's `require` for one call, so that it returns the decision and loads nothing. */
+/** Returns whether jest mocks an import. It patches jest's `require` for one call, so that nothing is loaded. */
 function isMockedInJest(from: string, id: string): boolean {
   const { cache } = (runInThisContext('process') as NodeJS.Process)
     .getBuiltinModule('node:module')
@@ -68,7 +68,7 @@ export async function findCopiesOfTest(
   for (const file of files) {
     const url = pathToFileURL(file).href
     const required = createRequire(file).cache[file]
-    // The script of a member is named by its path, unless that has a space or a quote.
+    // A cluster member's script is named by its path. If the path has a space or quote, it has this URL too, and must not be counted.
     const isImported = scripts.filter((one) => one === url).length > (/[\s'"]/.test(file) ? 1 : 0)
     if (required !== undefined) copies.set(file, required.exports)
     else if (isImported)

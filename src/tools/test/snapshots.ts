@@ -1,4 +1,4 @@
-/** Lets all runs of a story share their snapshots. vitest and jest number the snapshots of a test, so each run would get its own. */
+/** Lets all runs of a scripted test share their snapshots. vitest and jest number a test's snapshots, so each run would otherwise get its own. */
 import { actingStory } from '../../engine/kernel/guard/context.js'
 
 interface Comparison {
@@ -10,7 +10,7 @@ interface Comparison {
   readonly testIdentity?: unknown
 }
 
-/** The snapshots of a test file, in both runners. */
+/** The private snapshot state of a test file, as both vitest and jest keep it. */
 export interface SnapshotState {
   readonly _counters: ReadonlyMap<string, number>
   readonly _snapshotData: Readonly<Record<string, string | undefined>>
@@ -23,7 +23,7 @@ const SUFFIX = ' > every run'
 /** Returns a replacement for `match`. The first run that reaches a snapshot may write it, and the others only compare. */
 export function sameInEveryRun(state: SnapshotState): SnapshotState['match'] {
   const { match } = state
-  /** The keys of the snapshots with each name, in the order of the story. Null if each run has its own. */
+  /** The snapshot keys per snapshot name, in script order. Null if each run has its own snapshots. */
   const keysByName = new Map<string, string[] | null>()
   const namesByRun = new WeakMap<object, string[]>()
   return (given) => {
@@ -52,7 +52,7 @@ function isStoredForEachRun(state: SnapshotState, name: string): boolean {
   return state._updateSnapshot !== 'all' && hasNext(name) && !hasNext(name + SUFFIX)
 }
 
-/** Returns a view that writes no snapshot and has its own counters. */
+/** Returns a view of the snapshot state that writes nothing and has its own counters. */
 function readOnly(state: SnapshotState, { testName, key }: Comparison): SnapshotState {
   const view = Object.create(state) as Record<string, object | undefined> & { _counters: Map<string, number> }
   for (const field of ['_counters', '_matched', '_unmatched'])

@@ -1,18 +1,18 @@
-/** Finds the files of stored failures whose tests have moved. */
+/** Finds a project's regression files, including those whose tests have moved. */
 import { type Dirent, readdirSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { projectOf } from '../files/project.js'
 import { REGRESSIONS } from '../files/regressions.js'
 
-/** The most folders to read, those nearest to the root first. */
+/** The maximum number of directories to scan, in breadth-first order. */
 const MOST_FOLDERS = 5_000
 const GENERATED = /^(\..*|node_modules|dist|build|out|coverage|target|vendor)$/
 
-/** Returns the paths of all test files in the project of a test that have stored failures. These test files may be gone. */
+/** Returns the project's test files that have a regression file. The test files themselves may no longer exist. */
 export function testFilesWithFailures(testFile: string): string[] {
   const found: string[] = []
   const folders = [projectOf(testFile)]
-  // The loop adds items to the list that it reads.
+  // The loop appends to the array that it iterates.
   for (const folder of folders)
     for (const entry of entriesOf(folder)) {
       const path = join(folder, entry.name)

@@ -10,7 +10,7 @@ import type { CurrentTest } from './current-test.js'
  *
  * @param option - the option `file`
  * @param caller - the file that has called `assertPasses`. It may be a module that several test files share
- * @throws InputError if it is not known
+ * @throws InputError if the test file cannot be determined
  */
 export function testFileOf(
   option: string | undefined,
@@ -19,7 +19,7 @@ export function testFileOf(
   name: string,
 ): string {
   if (option !== undefined) return pathOf(plainPath(option), caller)
-  // Version 1.1.0 has stored failures beside the caller.
+  // Version 1.1.0 stored failures next to the calling file, so keep using such a regression file.
   if (
     caller !== undefined &&
     (file === undefined || readRegressions(caller).some(({ test }) => test === name))
@@ -29,7 +29,7 @@ export function testFileOf(
   throw new InputError('file', 'the file of this test is not known: give its path, or import.meta.url')
 }
 
-/** Tests may start in any folder, so a relative path that leads nowhere is tried from the folders above the caller. */
+/** Resolves a relative path from the working directory, or else from the caller's ancestor directories, because tests may start anywhere. */
 function pathOf(file: string, caller: string | undefined): string {
   const paths = [resolve(file)]
   for (let below = caller ?? '.'; dirname(below) !== below; below = dirname(below))

@@ -21,7 +21,7 @@ import { isWatching, mayBeTypo } from './typos.js'
 export class TestFiles {
   /** The reasons why files could not be written. */
   readonly troubles: string[] = []
-  /** The file and the new line of a failure that is not confirmed yet. */
+  /** The failure file and the new regression entry of a failure that is not confirmed yet. */
   private provisional: { readonly file: string | undefined; readonly line: Regression | false } | undefined
 
   readonly testFile: string
@@ -59,7 +59,7 @@ export class TestFiles {
     this.troubles.length = 0
   }
 
-  /** Adds a failure to the file beside the test, and returns whether it has. A smoke test is not stored, because every campaign begins with it. */
+  /** Adds a failure to the test's regression file, and returns whether it is stored. Smoke tests are not stored, because every campaign runs them. */
   store(failure: Failure): boolean {
     const { testFile, owner } = this
     const line = lineOf(withVersion(failure), this.foundBy(failure))
@@ -70,13 +70,13 @@ export class TestFiles {
     return this.writes && failure.plan.smoke !== true && this.attempt(regressionsFile(testFile), write)
   }
 
-  /** Records that a line has the name of several tests. A test that runs alone cannot know this. */
+  /** Records that several tests share a stored failure's test name. A test that later runs alone could not detect this. */
   markAsShared(line: Regression): void {
     // In watch mode, the other test may be this one before an edit.
     if (line.shared !== true && !isWatching()) this.mark(line, { shared: true })
   }
 
-  /** Returns whether the mark was written. */
+  /** Updates fields of a stored failure. Returns whether the regression file was written. */
   mark(line: Regression, mark: Parameters<typeof markRegression>[2]): boolean {
     const { testFile } = this
     return this.writes && this.attempt(regressionsFile(testFile), () => markRegression(testFile, line, mark))
@@ -107,7 +107,7 @@ export class TestFiles {
     return this.attempt(file, () => writeFailure(file, own, home)) ? file : undefined
   }
 
-  /** Returns whether a file was written. */
+  /** Calls `write` and returns whether it succeeded. An error is recorded instead of thrown. */
   attempt(path: string, write: () => void): boolean {
     try {
       write()

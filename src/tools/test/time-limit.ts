@@ -1,10 +1,10 @@
 import { performance } from 'node:perf_hooks'
 import type { CurrentTest } from './current-test.js'
 
-/** The part of a test's time after which a test that cannot pass stops its work. The rest is for its message. */
+/** The fraction of the timeout after which a failing test stops working. The rest is reserved for reporting the failure. */
 const SHARE_IF_FAILING = 0.8
 
-/** Ends the work of a test just before its runner does, so that the test can say how far it came. */
+/** Aborts a test just before the runner's timeout, so that the test can report how far it got. */
 export class TimeLimit {
   /** Whether the test has found a failure. */
   isFailing = false
@@ -12,7 +12,7 @@ export class TimeLimit {
   private readonly ofRunner: number
   private readonly ofFailure: number
 
-  /** @param timeout - the option of the test. For runners, 0 means no limit */
+  /** @param timeout - the test's `timeout` option. As in test runners, 0 means no limit */
   constructor(
     private readonly test: CurrentTest,
     timeout: number | undefined,
@@ -40,7 +40,7 @@ export class TimeLimit {
     return this.test.isOver?.() === true
   }
 
-  /** Returns the message of an undecided test. If its time was up, a further line names the option for more. */
+  /** Appends advice on raising the timeout to an undecided test's message, if the test ran out of time. */
   withAdvice(message: string): string {
     if (!this.aborted || this.test.signal !== undefined) return message
     const option = this.isSimTest

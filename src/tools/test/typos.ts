@@ -1,4 +1,4 @@
-/** Tells a typo from a bug that is worth a permanent line. */
+/** Distinguishes typos from bugs that are worth storing as regressions. */
 import { run } from 'seedbed'
 import { drawPlan, type Failure } from 'seedbed/search'
 import { fixedSettingsOf } from '../../runs/scenario/fixed-settings.js'
@@ -16,7 +16,7 @@ export const isWatching = (): boolean =>
     /^--watch(-?all)?(=true)?$/i.test(option),
   )
 
-/** Returns whether a story fails by itself, without a plan. */
+/** Returns whether a scripted test fails without any planned faults or operations. */
 export const isInStory = ({ plan }: Failure): boolean =>
   plan.storyEnd !== undefined &&
   plan.faults.length + plan.operations.length + (plan.furtherFaults?.length ?? 0) === 0
@@ -27,7 +27,7 @@ export const mayBeTypo = (failure: Failure): boolean =>
 
 const SEEDS = [0, 1, 2]
 
-/** Returns whether such a failure is an unknown variable, or occurs in every run without faults. A test finds the second kind again by itself. */
+/** Returns whether a suspected typo is an undefined variable, or fails every fault-free run. The test finds the latter again without storing it. */
 export async function isTypo(failure: Failure, { scenario, parameters, mutant }: Code): Promise<boolean> {
   if (!mayBeTypo(failure)) return false
   if (isWatching() && failure.violation.message.includes('ReferenceError: ')) return true

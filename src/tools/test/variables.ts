@@ -38,13 +38,13 @@ export function asked(
   return shard ? { ...all, shard: withSeeds(parseShard(shard, 'SEEDBED_SHARD'), all.seeds) } : all
 }
 
-/** The variable applies to all tests. If one has fewer seeds than there are shards, the further shards repeat a seed, so that none passes without a run. */
+/** Adapts `SEEDBED_SHARD` to a test with fewer seeds than shards. The extra shards repeat a seed, so that no shard passes without a run. */
 function withSeeds(shard: Shard, seeds: SeedSelection['seeds']): Shard {
   if (typeof seeds !== 'number' || seeds >= shard.count) return shard
   return { index: ((shard.index - 1) % seeds) + 1, count: seeds }
 }
 
-/** Reads a variable that is 0 or 1. @throws InputError */
+/** Reads an environment variable that must be 0 or 1. @throws InputError */
 export function isEnabled(variable: 'SEEDBED_NEARBY' | 'SEEDBED_ACCEPT'): boolean {
   const value = process.env[variable] ?? ''
   if (!['', '0', '1'].includes(value)) throw new InputError(variable, `${shown(value)} is not 0 or 1`)

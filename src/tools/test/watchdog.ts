@@ -3,7 +3,7 @@ import { runInThisContext } from 'node:vm'
 import { Worker } from 'node:worker_threads'
 import { CHECKS, eventTimeout, KEY, noVerdict } from '../campaign/threads/pulse.js'
 
-/** The code of the thread that watches. Only a signal can end a process whose main thread is blocked. */
+/** The source of the watchdog thread. Only a signal can end a process whose main thread is blocked. */
 const WATCH = `
 const { pulse, every, text } = require('node:worker_threads').workerData
 let [events, checks] = [0, 0]
@@ -22,7 +22,7 @@ setInterval(() => {
 export function startWatchdog(): void {
   // A debugger may pause a handler for any time.
   if (Symbol.for(KEY) in globalThis || inspector.url() !== undefined) return
-  // jest gives each test file its own global object. They share the pulse of the main one.
+  // jest gives each test file its own global object. All of them share the event counter on the real global object.
   const main = runInThisContext('globalThis') as Record<symbol, Float64Array | undefined>
   const value = main[Symbol.for(KEY)] ?? watchedPulse()
   for (const holder of [main, globalThis]) Object.defineProperty(holder, Symbol.for(KEY), { value })
@@ -36,7 +36,7 @@ function watchedPulse(): Float64Array {
   try {
     new Worker(WATCH, { eval: true, workerData, env: {}, execArgv: [] }).on('error', () => undefined).unref()
   } catch {
-    // The process may not start threads. Its tests run without the watch.
+    // The process is not allowed to start threads, so its tests run without a watchdog.
   }
   return pulse
 }

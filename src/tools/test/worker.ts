@@ -1,4 +1,4 @@
-/** Runs a whole test for a runner in whose sandbox programs cannot run. */
+/** Runs a whole test in a worker thread, because hosted programs cannot run in a sandbox such as jest's. */
 import { format } from 'node:util'
 import type { Signal } from 'seedbed/search'
 import { assertPasses, type AssertPassesOptions, SimulationFailure } from 'seedbed/test'

@@ -10,7 +10,7 @@ export interface SimMatchers<R = unknown> {
   toBeLinearizable(model: Model<any, any, any>): R
   /** Checks that the verdict of the run is `pass`. */
   toPass(): R
-  /** Checks that the run, or one run of the campaign, reached this state. */
+  /** Checks that the run, or at least one run of the campaign, reached this `sometimes` state. */
   toHaveReached(state: string): R
 }
 
@@ -28,7 +28,7 @@ interface Matched {
   readonly message: () => string
 }
 
-// These throw, so that `not` cannot turn a wrong argument into a pass.
+// These validators throw, so that `.not` cannot turn an invalid argument into a pass.
 const aRun = required('the result of a run', (found) => Array.isArray(fieldOf(found, 'violations')))
 const aHistory = required('the result of a run, nor a history', (found) =>
   Array.isArray(fieldOf(found, 'history') ?? found),

@@ -17,11 +17,11 @@ export interface SimTestOptions<G = Parameters> extends Omit<
   AssertPassesOptions<G>,
   'file' | 'name' | 'rerun' | 'skip' | 'position'
 > {
-  /** The timeout of the test runner, ms of real time. Shrinking ends early enough for the message. Default: ten minutes, plus `budget`. */
+  /** The test's wall-clock timeout, in milliseconds. Shrinking stops in time to report the failure. Default: ten minutes, plus `budget`. */
   readonly timeout?: number
-  /** For a story: whether the faults and the workload of the scenario follow it. A number is their duration, ms. Default: false. */
+  /** For a scripted test (`story`): whether the scenario's faults and workload run after the script. A number sets their duration in milliseconds. Default: false. */
   readonly handOver?: boolean | number
-  /** For a story: with 1, it also runs with further faults at its steps; with 2, with pairs of them. Default: 0. */
+  /** For a scripted test (`story`): 1 reruns the script with an additional fault injected at its steps, and 2 with pairs of faults. Default: 0. */
   readonly furtherFaults?: 0 | 1 | 2
 }
 
@@ -32,9 +32,9 @@ const rules: Record<keyof SimTestOptions, Rule> = {
 }
 
 /**
- * Defines a test that runs the campaign of `seedbed run`. The test fails unless the campaign passes, with a small plan and the
- * command that replays it. Failures are stored in `<test file>.seedbed.json`. Later test runs begin with them.
- * A function as the last argument drives each run step by step; see `story`.
+ * Defines a vitest test that runs a scenario with many seeds (a campaign), as `seedbed run` does. Unless the campaign passes, the test fails with
+ * the shrunk plan and the replay command. Failures are stored in `<test file>.seedbed.json`, and run first in later test runs.
+ * A function as the last argument makes it a scripted test, which drives each run step by step; see `story`.
  *
  * @throws InputError (in the test) when an option or an environment variable is invalid
  *
@@ -63,15 +63,15 @@ export function simTest(...given: unknown[]): void {
   define(test, given, new Error())
 }
 
-/** Defines a test that does not run. */
+/** Defines a skipped test. */
 simTest.skip = ((...given: unknown[]) => define(test.skip, given, new Error())) as Define
 
 /** Defines a test, and skips the tests of its file that have no `only`. */
 simTest.only = ((...given: unknown[]) => define(test.only, given, new Error())) as Define
 
 /**
- * Defines a test for each row, and fills in its name as `test.each` does. Give a function that returns the scenario of a row. If you give a
- * scenario instead, each row has its parameters. A story gets the row as its second argument.
+ * Defines one test per row, and formats its name as `test.each` does. Pass a function that returns a row's scenario, or pass a scenario,
+ * in which case each row holds its parameters. A test script receives the row as its second argument.
  */
 simTest.each =
   <Row>(rows: readonly Row[]) =>
@@ -101,7 +101,7 @@ simTest.each =
     })
   }
 
-/** The two forms of `simTest`. */
+/** The two overloads of `simTest`. */
 interface Define {
   <P = Parameters, const G extends Parameters = Parameters>(
     scenario: Scenario<P>,
@@ -118,7 +118,7 @@ interface Define {
 const timeoutOf = ({ timeout, budget }: SimTestOptions): number => timeout ?? 600_000 + (Number(budget) || 0)
 
 function checkVersion(): void {
-  // The manifest accepts every version. `test.for` came with vitest 2.
+  // package.json accepts any vitest version, but `test.for` requires vitest 2.
   if (typeof test.for !== 'function')
     throw new InputError('simTest', 'requires vitest 2 or later; use assertPasses of seedbed/test')
 }
@@ -142,7 +142,7 @@ async function runTest(
   const names = namesOf(task)
   const position = { id: task.id, tests: testsIn(task.file), task, definition }
   warnOfOrphans(task.file)
-  // A plain `npx vitest` would lack the options that the file cannot store.
+  // A plain `npx vitest` would lack the runner options that the failure file cannot store.
   const rerun = (failure: string | undefined): string =>
     describeRunner(currentTest(task), file, names.join(' '))?.partial
       ? `run this test again${failure === undefined ? '' : ` with SEEDBED_REPLAY=${quotedPath(failure)}`}`
@@ -158,7 +158,7 @@ async function runTest(
   })
 }
 
-/** Returns the command that runs one test again. On Windows, no syntax sets a variable in every shell, so it relies on the stored failures, which run first. */
+/** Returns the command that reruns one test. Windows shells share no syntax for variables, so there the command relies on stored failures running first. */
 function vitestCommand(file: string, names: readonly string[], failure: string | undefined): string {
   const command = `npx vitest run ${quotedPath(relative('', file))} -t ${quotedPattern(names)}`
   return failure === undefined || process.platform === 'win32'

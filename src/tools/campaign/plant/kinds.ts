@@ -1,14 +1,14 @@
-/** Sorts mistakes into kinds. A kind only decides where a report shows a mistake. */
+/** Classifies the mutations of mutation testing. The kind only decides where a report lists a mutation. */
 import { isCall, methodOf, type Place, type Syntax } from './syntax.js'
 
-/** The kinds of mistakes. The earlier a kind is, the more likely it breaks a guarantee. */
+/** The mutation kinds, ordered from most to least likely to break a guarantee. */
 export const KINDS = ['once', 'durable', 'flush', 'quorum', 'guard', 'write', 'other', 'constant'] as const
 
 export type Kind = (typeof KINDS)[number]
 
 const WRITES = /^(set|put|write|save|persist|update|append|replace|truncate|push|add|delete|clear)$/
 
-/** Returns the kind of the mistake that leaves out a statement. */
+/** Classifies a mutation that deletes a statement. */
 export function kindOfOmission(statement: Syntax): Kind {
   if (isExit(statement)) return 'guard'
   const { expression } = statement
@@ -19,7 +19,7 @@ export function kindOfOmission(statement: Syntax): Kind {
   return isWrite ? 'write' : 'other'
 }
 
-/** Returns the kind of the mistake that replaces an expression. */
+/** Classifies a mutation that replaces an expression. */
 export function kindOfReplacement({ node, parent }: Place, wrong: string): Kind {
   if (isFlush(node)) return 'flush'
   if (node.type === 'NumericLiteral') {
@@ -27,7 +27,7 @@ export function kindOfReplacement({ node, parent }: Place, wrong: string): Kind 
     return isOffByOne && !/^(=|\?\?)$/.test(parent.operator) ? 'other' : 'constant'
   }
   if (parent.test === node && /^(true|false)$/.test(wrong))
-    // A guard either leaves early, or encloses the code that it protects.
+    // A guard condition either exits early, or encloses the code that it protects.
     return isExit(parent.consequent!) === (wrong === 'false') ? 'guard' : 'other'
   return node.type === 'LogicalExpression' ? 'guard' : 'other'
 }
@@ -35,7 +35,7 @@ export function kindOfReplacement({ node, parent }: Place, wrong: string): Kind 
 export const isFlush = (node: Syntax): boolean =>
   isCall(node) && /^flush(Only)?$/.test(node.callee!.name ?? methodOf(node))
 
-/** Returns whether a statement or a block ends with a jump. */
+/** Returns whether a statement or block ends with `return`, `continue`, `break` or `throw`. */
 function isExit({ type, body }: Syntax): boolean {
   const last = type === 'BlockStatement' ? (body as readonly Syntax[]).at(-1)?.type : type
   return /^(Return|Continue|Break|Throw)Statement$/.test(last ?? '')

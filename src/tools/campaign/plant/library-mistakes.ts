@@ -1,6 +1,6 @@
 /**
- * The mistakes that disable `once`, a `Durable` or the quorum of `callQuorum`. The syntax only names candidates. The values of a run decide,
- * so that an alias gets the mistake, and `once` of an event emitter does not.
+ * Mutations that disable `once`, a `Durable` or the quorum of `callQuorum`. Syntax only selects candidates, and runtime values decide.
+ * So an alias is mutated too, but an event emitter's `once` is not.
  */
 import { callQuorum, Durable, type Env, Sessions } from 'seedbed'
 import type { Kind } from './kinds.js'
@@ -10,11 +10,11 @@ interface Candidate {
   readonly kind: Kind
   /** The call that reports show. */
   readonly call: Syntax
-  /** The wrong code that has the same effect. */
+  /** The mutated code that reports show. */
   readonly after: string
 }
 
-/** Returns the mistake that another value of this expression would make, if the expression may be a part of the library. */
+/** Returns the mutation that replaces an expression's value, if the expression may refer to one of the seedbed helpers. */
 export function libraryMistake({ node, parent, source }: Place, grandparent?: Syntax): Candidate | undefined {
   const remarked = (kind: Kind, call: Syntax, remark: string): Candidate => ({
     kind,
@@ -32,7 +32,7 @@ export function libraryMistake({ node, parent, source }: Place, grandparent?: Sy
   return node.type === 'NewExpression' ? remarked('durable', node, 'not kept on the disk') : undefined
 }
 
-/** Returns a function that makes the faulty replacement of a value, or undefined if the value is not the part that the kind disables. */
+/** Returns a factory for a broken replacement of `value`, or undefined if this mutation kind does not apply to the value. */
 export function disablerOf(kind: Kind, value: unknown): (() => unknown) | undefined {
   if (kind === 'once')
     return value instanceof Durable || value instanceof Sessions ? () => WITHOUT_ONCE : undefined

@@ -1,7 +1,7 @@
 import { relative } from 'node:path'
 import type { UnreachedLines } from './switchboard.js'
 
-/** Returns a place such as `raft.ts:12-15`. */
+/** Formats a source location, such as `raft.ts:12-15`. */
 export const placeText = ({
   file,
   line,

@@ -1,11 +1,11 @@
-/** The kinds of small mistakes. Besides wrong operators, they include a missing statement, because a forgotten flush or timer is typical of protocols. */
+/** The mutation operators. They include statement deletion, because a forgotten flush or timer is a typical protocol bug. */
 import { isFlush, type Kind, kindOfReplacement } from './kinds.js'
 import { smallerQuorum } from './quorums.js'
 import { isFunction, type Place, type Syntax, textOf } from './syntax.js'
 
 export interface Mistake {
   readonly kind: Kind
-  /** The wrong code; empty if the code is left out. */
+  /** The mutated code. Empty if the code is deleted. */
   readonly after: string
 }
 
@@ -14,7 +14,7 @@ const SWAPPED = new Map(
   PAIRS.map((pair) => pair.split(' ')).flatMap(([a, b]) => [[a, b] as const, [b, a] as const]),
 )
 
-/** Returns the wrong expressions that may replace one. */
+/** Returns all mutations of an expression. */
 export function wrongExpressions(place: Place, grandparent: Syntax | undefined): Mistake[] {
   const { node, parent, source } = place
   const decides = parent.test === node && /^(IfStatement|ConditionalExpression)$/.test(parent.type)
@@ -26,7 +26,7 @@ export function wrongExpressions(place: Place, grandparent: Syntax | undefined):
   return quorum === undefined ? mistakes : [...mistakes, { kind: 'quorum', after: quorum }]
 }
 
-/** Returns whether a call can be left out only by replacing it: it is no statement, and no field of its result is read. */
+/** Returns whether a call can be removed only by substituting a value: it is not a statement, and no property of its result is read. */
 function isInExpression(parent: Syntax, grandparent: Syntax | undefined): boolean {
   const user = parent.type === 'AwaitExpression' ? grandparent! : parent
   return !/^ExpressionStatement$|MemberExpression$/.test(user.type)
@@ -70,16 +70,16 @@ function otherMethod({ node, source }: Place): string[] {
   return name === 'filter' || name === 'slice' ? [textOf(object!, source)] : []
 }
 
-/** Returns whether leaving out a statement is a mistake of its own. */
+/** Returns whether deleting a statement is a mutation that no other mutation covers. */
 export function mayBeLeftOut({ node, parent, source }: Place, grandparent: Syntax | undefined): boolean {
   if (node.type === 'ExpressionStatement') return !textOf(node, source).startsWith('super(')
   if (/^(For|ForOf|ForIn|While)Statement$/.test(node.type)) return true
   if (!/^(Return|Continue|Break|Throw)Statement$/.test(node.type)) return false
-  // If it is the only statement behind a condition, a mistake in the condition has the same effect.
+  // Deleting the only statement of a branch is equivalent to mutating the branch's condition.
   return Array.isArray(parent.body) && parent.body.length > 1 && !isFunction(grandparent!)
 }
 
-/** Returns whether a node only reports something. A mistake in it changes the digest, but not what the protocol does. */
+/** Returns whether an AST node is a logging call. Mutating it changes the digest, but not the protocol's behaviour. */
 export function onlyReports({ node, source }: Place): boolean {
   const call = node.type === 'ExpressionStatement' ? node.expression! : node
   return (

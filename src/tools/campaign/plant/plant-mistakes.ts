@@ -17,13 +17,13 @@ import { jobOf } from '../options.js'
 import { plant, type Planting, realFiles } from './plant.js'
 
 interface PlantOptions extends Pick<JudgeOptions, 'from' | 'parameters' | 'module' | 'signal'> {
-  /** The files that get mistakes, relative to the calling file. Default: all that the scenario loads, except those of packages. */
+  /** The files to mutate, relative to the calling file. Default: all files that the scenario loads, except packages. */
   readonly files?: readonly string[]
-  /** The number of seeds that may catch each mistake. Default: 100, or 3 for a story with further faults. */
+  /** The maximum number of seeds per mutation. Default: 100, or 3 for a scripted test (`story`) with `furtherFaults`. */
   readonly seeds?: number
   /** The number of threads. Default: one for each core, and at most 4. */
   readonly workers?: number
-  /** Called after each mistake. */
+  /** Called after each mutation has been tested. */
   readonly onProgress?: (tried: number, all: number) => void
 }
 
@@ -38,10 +38,10 @@ const rules: Record<keyof PlantOptions, Rule> = {
 }
 
 /**
- * Shows what the checks of a scenario would not notice. It makes one small mistake at a time in the code that processes run, and runs the seeds with
- * it. Other threads load the module that exports the scenario. No file is changed.
+ * Runs mutation testing, to show which bugs a scenario's checks would miss. It applies one small mutation ("mistake") at a time to the code of
+ * the processes, and runs the seeds. Worker threads load the module that exports the scenario. No file is changed.
  *
- * @throws InputError if an option is invalid, if no module exports the scenario, or if it does not pass without mistakes
+ * @throws InputError if an option is invalid, if no module exports the scenario, or if the unmutated scenario does not pass
  *
  * @example
  * ```typescript

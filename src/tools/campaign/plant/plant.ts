@@ -1,4 +1,4 @@
-/** Distributes the mistakes of some files over threads. */
+/** Distributes mutation testing over worker threads. */
 import { realpathSync } from 'node:fs'
 import type { Signal } from 'seedbed/search'
 import { assertFile } from '../../load/module.js'
@@ -9,36 +9,36 @@ import type { Kind } from './kinds.js'
 import type { UnreachedLines } from './switchboard.js'
 import type { Judged, PlantTask, Survey } from './trials.js'
 
-/** A small change of the code of a process. */
+/** A mutation: a small change to a process's code. */
 export interface PlantedMistake {
   readonly file: string
   readonly line: number
-  /** The kind of the change, as far as its code shows it. */
+  /** The mutation's kind, inferred from its syntax. */
   readonly kind: Kind
-  /** The correct code. */
+  /** The original code. */
   readonly before: string
-  /** The wrong code; empty if the code was left out. */
+  /** The mutated code. Empty if the code was deleted. */
   readonly after: string
   /** The check that has failed, or another reason why the campaign would not pass. Absent if all runs have passed. */
   readonly caughtBy?: string
   /** The first seed that has not passed. */
   readonly seed?: number
-  /** The number of runs whose events the mistake has changed. */
+  /** The number of runs whose events the mutation changed. */
   readonly changedRuns: number
 }
 
-/** The result of `plantMistakes`. Mistakes and lines are ordered by file and line. */
+/** The result of mutation testing with `plantMistakes`. Mutations and unreached code are sorted by file and line. */
 export interface Planting {
-  /** All checks of the scenario, each with the number of mistakes for which it was the first to fail. */
+  /** The scenario's checks, each with the number of mutations that it caught first. */
   readonly checks: readonly { readonly name: string; readonly caught: number }[]
   readonly caught: readonly PlantedMistake[]
-  /** The mistakes that have changed runs, all of which have passed. */
+  /** The surviving mutations: they changed some runs, but all runs passed. */
   readonly survivors: readonly PlantedMistake[]
-  /** The mistakes whose code has run without changing any event. No check could have noticed them in these runs. */
+  /** The mutations that were executed without changing any event. No check could have caught them in these runs. */
   readonly unchanged: readonly PlantedMistake[]
-  /** The code that no run has reached. It gets no mistakes. */
+  /** The code that no run reached. It is not mutated. */
   readonly unreached: readonly UnreachedLines[]
-  /** The number of mistakes that were not tried, because the signal was aborted. */
+  /** The number of mutations that were not tested, because the signal was aborted. */
   readonly skipped: number
 }
 
@@ -52,7 +52,7 @@ export interface PlantJob extends PlantTask {
 export const realFiles = (files: readonly string[], field: string): string[] =>
   files.map((file) => (assertFile(file, field), realpathSync(file)))
 
-/** Makes each mistake in turn. The result does not depend on the number of threads. @throws InputError */
+/** Tests each mutation separately. The result does not depend on the number of threads. @throws InputError */
 export async function plant({ workers, signal, onProgress, ...task }: PlantJob): Promise<Planting> {
   const threads = Array.from({ length: workers }, () => new Thread(WORKER))
   try {
@@ -63,7 +63,7 @@ export async function plant({ workers, signal, onProgress, ...task }: PlantJob):
     const tried = new Map<number, PlantedMistake>()
     const judge = (i: number, number: number): Promise<Judged> =>
       threads[i].ask<Judged>('judge', { number }).catch(async () => {
-        // The mistake has blocked the thread, or filled its memory.
+        // The mutation has blocked the thread or exhausted its memory.
         await threads[i].end()
         await (threads[i] = new Thread(WORKER)).ask('survey', task)
         return { caughtBy: 'a run that does not end', changedRuns: 1 }
@@ -95,7 +95,7 @@ export async function plant({ workers, signal, onProgress, ...task }: PlantJob):
   }
 }
 
-/** Runs the seeds of a campaign again in a new thread, and returns the code of processes that they do not reach. @throws InputError */
+/** Reruns a campaign's seeds in a new thread, and returns the process code that no run reaches. @throws InputError */
 export async function unreachedLines(
   subject: Subject,
   { from, runs }: { readonly from: number; readonly runs: number },

@@ -1,11 +1,11 @@
-/** Finds quorums that are computed by hand. It guesses from names, and a wrong guess only adds a mistake of little interest. */
+/** Finds hand-written quorum computations to mutate. It guesses from variable names; a wrong guess only adds an uninteresting mutation. */
 import { type Place, type Syntax, textOf } from './syntax.js'
 
 const SERVERS = /length|size|count|total|server|peer|node|member|replica|\bn\b/i
 const VOTES = /vote|(?<![a-z])ack|acks\b|promise|accept|grant|confirm|repl(ie|y)|respon|answer/i
 const QUORUM = /(quorum|majority|need|required|threshold)\w*(\(\))?$/i
 
-/** Returns an expression in which the quorum is one too small, or undefined if there is no quorum in it. */
+/** Returns the expression with its quorum reduced by one, or undefined if it contains no quorum. */
 export function smallerQuorum({ node, source }: Place): string | undefined {
   if (node.type !== 'BinaryExpression') return undefined
   const { operator, left, right } = node as Required<Syntax>
@@ -21,7 +21,7 @@ export function smallerQuorum({ node, source }: Place): string | undefined {
   return lowered(right, left) ?? lowered(left, right)
 }
 
-/** Returns the limit that a count reaches one vote earlier, or undefined if the comparison seems to be about something else. */
+/** Returns a comparison's threshold lowered by one vote, or undefined if the comparison does not seem to count votes. */
 function lowerLimit(limit: Syntax, count: Syntax, source: string): string | undefined {
   const text = textOf(limit, source)
   const counted = textOf(count, source)

@@ -1,4 +1,4 @@
-/** Turns mistakes on and off in one thread, and records which code has run. */
+/** Enables and disables mutations in one thread, and records code coverage. */
 import { realpathSync } from 'node:fs'
 import { actingHost, actingTurn } from '../../../engine/kernel/index.js'
 import { editSources } from '../../system/edited-sources.js'
@@ -12,23 +12,23 @@ export interface UnreachedLines {
   readonly file: string
   readonly line: number
   readonly lastLine: number
-  /** The first statement or expression in them that has not run. Other code in its line may have. */
+  /** The first unreached statement or expression in these lines. Other code on the same line may have run. */
   readonly code: string
 }
 
 export class Switchboard {
   readonly switches: Switch[] = []
-  /** The number of the mistake that is made. */
+  /** The index of the active mutation. */
   on: number | undefined
-  /** The switches that processes have reached since `take`. */
+  /** The instrumented locations that processes have reached since the last call of `take`. */
   private recent = new Set<number>()
   private readonly byProcesses = new Set<number>()
-  /** The switches that checks, workloads and stories have reached. Mistakes in them say nothing about the checks. */
+  /** The instrumented locations that checks, workloads and test scripts have reached. Mutating them would say nothing about the checks. */
   private readonly byOthers = new Set([AT_LOAD])
 
-  /** @param files - the real paths of the files that get switches. Default: all that belong to no package */
+  /** @param files - the real paths of the files to instrument. Default: all files outside packages */
   constructor(files: readonly string[] | undefined) {
-    // A loader may try Node first, and then read the file again.
+    // Cache the instrumented source: a loader may try Node's import first, and then read the file again.
     const texts = new Map<string, string>()
     editSources((path, source) => {
       const file = realpathSync(path)
@@ -46,7 +46,7 @@ export class Switchboard {
     return isOfProcess && number === this.on
   }
 
-  /** Asks the switch only for a part of the library, so that no other value counts as a mistake. */
+  /** Returns a value, or its broken replacement while the mutation is active. Only seedbed's helpers count as mutation targets. */
   private readonly askForValue = (
     number: number,
     value: unknown,
@@ -56,7 +56,7 @@ export class Switchboard {
     return { value: disable !== undefined && this.ask(number) ? disable() : value }
   }
 
-  /** Returns the switches that processes have reached since the last call. */
+  /** Returns the instrumented locations that processes have reached since the last call. */
   take(): ReadonlySet<number> {
     const { recent } = this
     for (const number of recent) this.byProcesses.add(number)
@@ -69,14 +69,14 @@ export class Switchboard {
     return [...new Set([...this.byProcesses].map((number) => this.switches[number].file))]
   }
 
-  /** Returns the mistakes in code that processes have run, by their numbers. */
+  /** Returns the indexes of the mutations in code that processes have run. */
   reachedMistakes(): number[] {
     return [...this.byProcesses]
       .filter((number) => this.switches[number].after !== undefined)
       .sort((a, b) => a - b)
   }
 
-  /** Returns the code of processes that has not run. Neighbouring statements are one item. */
+  /** Returns the process code that has not run. Adjacent statements are merged into one entry. */
   unreached(): UnreachedLines[] {
     const files = this.files()
     const found = [] as UnreachedLines[]

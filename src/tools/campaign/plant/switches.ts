@@ -1,35 +1,35 @@
-/** Rewrites a file so that it contains all its mistakes at once. A call at each place asks whether that mistake is switched on. */
+/** Instruments a file with all its mutations at once. Each mutation is guarded by a switch: a call that returns whether the mutation is active. */
 import { type Kind, kindOfOmission } from './kinds.js'
 import { libraryMistake } from './library-mistakes.js'
 import { mayBeLeftOut, type Mistake, onlyReports, wrongExpressions } from './mistakes.js'
 import { isFunction, partsOf, type Place, type Syntax, textOf, withSyntax } from './syntax.js'
 
-/** The global function that gets the number of a switch. It returns whether the switch is on. */
+/** The name of the global function that takes a mutation's index, and returns whether the mutation is active. */
 export const SWITCH = '$seedbedSwitch'
 
-/** The global function that gets the number of a switch and a value. It returns `{ value }` with the value to use, or undefined for none. */
+/** The name of the global function that takes a mutation's index and a value. It returns `{ value }` with the value to use, or undefined for a nullish value. */
 export const SWITCH_VALUE = '$seedbedSwitchValue'
 
-/** Stands for the code that runs when a file is loaded, such as a call that creates a check. */
+/** The pseudo-index of code that runs when a file is loaded, such as a call that creates a check. */
 export const AT_LOAD = -1
 
-/** A mistake, or a piece of code of which only the execution is recorded. */
+/** An instrumented location: a mutation, or a probe that only records coverage. */
 export interface Switch {
   readonly file: string
   readonly line: number
   readonly lastLine: number
-  /** The correct code, shortened to one line. */
+  /** The original code, collapsed to one line. */
   readonly before: string
-  /** The wrong code; empty if the code is left out. Absent if the switch is no mistake. */
+  /** The mutated code. Empty if the code is deleted, and absent for a coverage probe. */
   readonly after?: string
-  /** Absent if the switch is no mistake. */
+  /** The mutation's kind. Absent for a coverage probe. */
   readonly kind?: Kind
-  /** The number of the piece of code that contains it. Absent in a function or a class at the top of a file. */
+  /** The index of the enclosing coverage probe. Absent directly inside a top-level function or class. */
   readonly within: number | undefined
 }
 
 interface Context {
-  /** Whether the code runs later than the file is loaded. */
+  /** Whether the code runs after the file has been loaded, as a function body does. */
   readonly runsLater: boolean
   readonly hasMistakes: boolean
   readonly within: number | undefined
@@ -38,9 +38,9 @@ interface Context {
 }
 
 /**
- * Returns the text of a file with switches. Invalid code stays as it is, and the loader reports it.
+ * Returns a file's instrumented source. Invalid code is returned unchanged, so that the loader reports the error.
  *
- * @param switches - gets the new switches. Their positions in this list are their numbers
+ * @param switches - receives the instrumented locations, which the code refers to by array index
  */
 export function withSwitches(file: string, source: string, switches: Switch[]): string {
   const rewriter = new Rewriter(file, source, switches)
@@ -91,13 +91,13 @@ class Rewriter {
     return before.length === 0 ? text : `(${before.join('')}${text})`
   }
 
-  /** Returns an expression whose value a switch can replace, if it may be a part of the library. */
+  /** Wraps an expression that may refer to a seedbed helper, so that a mutation can replace its value. */
   private replaceable(place: Place, context: Context): string {
     const text = this.withParts(place.node, context)
     const mistake = context.hasMistakes ? libraryMistake(place, context.grandparent) : undefined
     if (mistake === undefined) return text
     const call = `${SWITCH_VALUE}(${this.add(mistake.call, context, mistake)}, (${text}))`
-    // The call splits an optional chain, whose rest must still be skipped.
+    // The wrapper call splits an optional chain, which must still short-circuit.
     return place.parent.type.startsWith('Optional') ? `${call}?.value` : `(${call}.value)`
   }
 
@@ -116,7 +116,7 @@ class Rewriter {
     const wrong = mistake?.after
     const { file, source, switches } = this
     const { start, end } = node.loc
-    // A line may have several equal numbers.
+    // Show a literal with its parent expression, because a line may contain the same literal twice.
     const shown = wrong && node.type.endsWith('Literal') && !isFunction(parent) ? parent : node
     const isChoice = wrong === undefined && parent.type === 'ConditionalExpression'
     const context = isChoice ? ` in ${oneLine(textOf(parent, source))}` : ''
@@ -135,7 +135,7 @@ class Rewriter {
 }
 
 function isStatement({ node: { type }, parent }: Place): boolean {
-  // The declaration in the head of a loop is no statement of its own.
+  // A declaration in a loop header is not a separate statement.
   if (type === 'VariableDeclaration') return Array.isArray(parent.body) || parent.type === 'SwitchCase'
   return type.endsWith('Statement') && !/^(Block|Empty)/.test(type)
 }

@@ -1,7 +1,7 @@
 /** Reads the syntax tree of a TypeScript or JavaScript file, with the Babel that jiti contains. */
 import { createJiti } from '../../system/jiti.js'
 
-/** A node of Babel's tree, with the fields that planting reads. */
+/** A Babel AST node, with the fields that mutation testing reads. */
 export interface Syntax {
   readonly type: string
   readonly start: number
@@ -26,7 +26,7 @@ export interface Syntax {
   readonly body?: Syntax | readonly Syntax[]
 }
 
-/** A node with its surroundings. */
+/** An AST node with its parent and the file's source. */
 export interface Place {
   readonly node: Syntax
   readonly parent: Syntax
@@ -35,11 +35,11 @@ export interface Place {
 
 export const textOf = ({ start, end }: Syntax, source: string): string => source.slice(start, end)
 
-/** Calls a function with the tree of a file, before the compiler changes that tree. Returns undefined for invalid code. */
+/** Calls `read` with a file's AST, before the compiler transforms it. Returns undefined for invalid code. */
 export function withSyntax<T>(filename: string, source: string, read: (program: Syntax) => T): T | undefined {
   let outcome: { readonly result: T } | { readonly error: unknown } | undefined
   const pre = ({ ast }: { readonly ast: { readonly program: Syntax } }): void => {
-    // jiti would report an error of `read` as one of the file.
+    // Catch errors from `read`, which jiti would report as errors in the parsed file.
     try {
       outcome = { result: read(ast.program) }
     } catch (error) {
@@ -62,11 +62,11 @@ export function withSyntax<T>(filename: string, source: string, read: (program: 
   return outcome?.result
 }
 
-/** The nodes of TypeScript that contain code which runs. All others are types. */
+/** The TypeScript AST nodes that contain runtime code. All other `TS…` nodes are types. */
 const RUNS =
   /^TS(AsExpression|SatisfiesExpression|NonNullExpression|TypeAssertion|ParameterProperty|Module\w+)$/
 
-/** Returns the parts of a node that are code, in the order of the text. */
+/** Returns an AST node's children in source order, without types and comments. */
 export function partsOf(node: Syntax): Syntax[] {
   const parts = Object.values(node)
     .flat()
@@ -82,7 +82,7 @@ export const isFunction = ({ type }: Syntax): boolean =>
 
 export const isCall = ({ type }: Syntax): boolean => /^(Optional)?CallExpression$/.test(type)
 
-/** Returns the name of the method that a node calls, or an empty text if it calls none. */
+/** Returns the name of the method that an AST node calls, or an empty string if it is not a method call. */
 export function methodOf(node: Syntax): string {
   if (!isCall(node)) return ''
   const { computed, property } = node.callee!

@@ -1,4 +1,4 @@
-/** The tasks of a thread that runs a scenario with switches. Such a thread does no other task, because its modules have been rewritten. */
+/** The worker tasks of mutation testing. Such a worker runs no other tasks, because its modules are instrumented. */
 import { relative } from 'node:path'
 import { type Plan, run, type RunResult } from 'seedbed'
 import { seedPlanner, seedRunner } from 'seedbed/search'
@@ -18,7 +18,7 @@ export interface PlantTask extends Subject {
   readonly seeds: number
 }
 
-/** The results of the runs without a mistake. */
+/** The results of the baseline runs, without any mutation. */
 export interface Survey {
   readonly mistakes: readonly (Switch & { readonly number: number })[]
   readonly unreached: readonly UnreachedLines[]
@@ -26,7 +26,7 @@ export interface Survey {
   readonly checks: readonly string[]
 }
 
-/** The results of the runs with one mistake. */
+/** The results of the runs with one mutation. */
 export interface Judged {
   readonly caughtBy?: string
   readonly seed?: number
@@ -38,7 +38,7 @@ interface CorrectRun extends Pick<RunResult, 'seed' | 'digest' | 'reached'> {
   readonly switches: ReadonlySet<number>
 }
 
-/** The least number of runs that must reach a state. If none does with a mistake, a longer campaign would miss it too, and fail. */
+/** A mutation counts as caught if it prevents a `sometimes` state that this many baseline runs reached. A longer campaign would miss the state too, and fail. */
 const USUAL_STATE = 10
 
 let planted: { readonly board: Switchboard; readonly runs: CorrectRun[] } | undefined
@@ -55,7 +55,7 @@ async function loadedWith({ files, ...subject }: PlantTask) {
   return { board, scenario, options, parts }
 }
 
-/** @throws InputError if a chosen file, or each file, has no code that a process has run */
+/** @throws InputError if processes have run no code from one of the selected files, or from any file at all */
 function refuseIdleFiles(board: Switchboard, { files }: PlantTask): void {
   const used = board.files()
   const idle = files?.find((file) => !used.includes(file))
@@ -77,13 +77,13 @@ export async function unreached(task: PlantTask): Promise<readonly UnreachedLine
   return board.unreached()
 }
 
-/** Runs all seeds without a mistake. @throws InputError if one of them does not pass */
+/** Runs all seeds without a mutation, as a baseline. @throws InputError if a seed does not pass */
 export async function survey(task: PlantTask): Promise<Survey> {
   const { board, scenario, options, parts } = await loadedWith(task)
   const planOf = seedPlanner(scenario, options)
   const runs = [] as CorrectRun[]
   for (let seed = task.from; seed < task.from + task.seeds; seed++) {
-    // Some plans depend on other runs, so they are made only once. A run with a given plan gets no further faults.
+    // Some plans depend on other runs, so build each plan only once. An explicit plan would disable `furtherFaults`.
     const plan: Plan | undefined = parts.story?.furtherFaults
       ? undefined
       : await planOf(seed).catch(cannotRun(seed))
@@ -108,7 +108,7 @@ export async function survey(task: PlantTask): Promise<Survey> {
 const requiredStates = ({ reached, optionalStates = [] }: RunResult): string[] =>
   reached.filter((state) => !optionalStates.includes(state))
 
-/** Runs the seeds that reach a mistake, until one does not pass. Call `survey` first. */
+/** Tests one mutation with the seeds that reach it, until a seed does not pass. Call `survey` first. */
 export async function judge({ number }: { readonly number: number }): Promise<Judged> {
   const { board, runs } = planted!
   const states = new Set<string>()

@@ -1,34 +1,34 @@
-/** Notices when a single event blocks a thread for minutes. The kernel cannot stop code whose steps are not counted. */
+/** Detects when a single event blocks a thread for minutes. The kernel cannot interrupt code that has no step counters. */
 import { getEnvironmentData, setEnvironmentData, type Worker } from 'node:worker_threads'
 import { realInterval } from '../../system/real-interval.js'
 
 export const KEY = 'seedbed.pulse'
 /** The default of `SEEDBED_EVENT_TIMEOUT`, ms. */
 const TIMEOUT = 300_000
-/** The number of checks within that time. Checks are counted, so a suspended process does not reach the limit. */
+/** The number of progress polls per event timeout. Counting polls instead of time keeps a suspended process from timing out. */
 export const CHECKS = 10
 
-/** Returns the limit of real time for an event, ms. */
+/** Returns the wall-clock timeout for a single event, ms. */
 export function eventTimeout(): number {
   const asked = Number(process.env.SEEDBED_EVENT_TIMEOUT)
   return asked >= 1 ? asked : TIMEOUT
 }
 
-/** Returns the message about a seed whose event has taken that time, without the seed. */
+/** Returns the message for an event timeout. The caller prepends the seed. */
 export const noVerdict = (timeout: number): string =>
   `gets no verdict, because one event has not ended after ${timeout / 1000} s (SEEDBED_EVENT_TIMEOUT). Look for an endless loop or a regular expression that backtracks`
 
 interface Shared {
-  /** The number of threads that have taken their place. */
+  /** The number of threads that have claimed a slot in `pulses`. */
   readonly taken: Int32Array
-  /** Two numbers for each thread, which the kernel writes: a count of events, and the seed plus 1 while a world runs. */
+  /** Two numbers per thread, written by the kernel: the event count, and the seed plus 1 while a simulation runs. */
   readonly pulses: Float64Array
 }
 
 /**
- * Watches the threads that are started next. Returns the function that ends the watch.
+ * Monitors the progress of the threads that are started next. Returns a function that stops monitoring.
  *
- * @param blocked - is called once, with the seed and the first part of a message
+ * @param blocked - called once if a thread is blocked, with the seed and the start of an error message
  */
 export function watchPulses(threads: number, blocked: (seed: number, text: string) => void): () => void {
   const timeout = eventTimeout()
@@ -49,7 +49,7 @@ export function watchPulses(threads: number, blocked: (seed: number, text: strin
   return stop
 }
 
-/** Lets the kernel of this thread show its progress to the thread that has started it. */
+/** Publishes this thread's event counter to the parent thread. */
 export function sharePulse(): void {
   const shared = getEnvironmentData(KEY) as Shared | undefined
   if (shared === undefined) return
@@ -57,11 +57,11 @@ export function sharePulse(): void {
   Object.defineProperty(globalThis, Symbol.for(KEY), { value: shared.pulses.subarray(at, at + 2) })
 }
 
-/** Ends blocked threads. The request is repeated, because Node loses one that arrives during a hook of a promise. */
+/** Terminates blocked threads. It retries, because Node loses a termination request that arrives during a promise hook. */
 export async function endThreads(
   threads: readonly (Pick<Worker, 'terminate'> & Partial<Worker>)[],
 ): Promise<void> {
-  // Each request adds a listener.
+  // Each call of `terminate` adds a listener.
   for (const thread of threads) thread.setMaxListeners?.(0)
   const end = (): Promise<unknown> => Promise.all(threads.map((thread) => thread.terminate()))
   const stop = realInterval(() => void end(), 20)

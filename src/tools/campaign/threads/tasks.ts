@@ -1,4 +1,4 @@
-/** The tasks of a campaign that load its scenario. Each is a `Task` of a thread. */
+/** The campaign tasks that a worker thread offers. Each task loads the scenario first. */
 import { findSharing, runCandidate, type Sharing, type Signal } from 'seedbed/search'
 import { isScenario } from '../../../runs/scenario/scenario.js'
 import type { Reference } from '../../files/reference.js'
@@ -36,7 +36,7 @@ export async function candidate(task: Subject & { readonly candidate: unknown })
   return runCandidate(scenario, mutant, task.candidate)
 }
 
-/** Runs each task as if it were the first. It ends early if a run leaves a change that cannot be undone. */
+/** Runs each task in isolation from earlier runs. Stops early if a run leaves an irreversible side effect. */
 export async function first({
   tasks,
   ...subject
@@ -50,7 +50,7 @@ export async function first({
   return runs
 }
 
-/** Returns the reference to the only scenario of a module that has this outline. It names the export only if it must. */
+/** Finds the module's only scenario that matches `outline`. The returned reference names the export only if necessary. */
 export async function locate({
   outline,
   ...subject

@@ -7,12 +7,12 @@ import { builtFile } from '../../system/own-package.js'
 import { resourceLimits } from './engine-settings.js'
 import { endThreads, sharePulse, watchPulses } from './pulse.js'
 
-/** A function that a thread offers. It may send news while it works. */
+/** A function that a worker thread offers. It may send progress messages through `onNews`. */
 type Task = (task: never, onNews: (news: unknown) => void, signal: Signal) => Promise<unknown>
 
 export interface AskOptions<News = never> {
   readonly onNews?: (news: News) => void
-  /** Reaches the task after its next news. */
+  /** Aborts the task. The worker sees the abort after its next progress message. */
   readonly signal?: Signal | undefined
   readonly transfer?: readonly Transferable[]
 }
@@ -27,7 +27,7 @@ interface Request {
 
 type Answer = { readonly news: never } | { readonly result: unknown } | { readonly error: string }
 
-/** The module of this thread, if it does the tasks of another one. */
+/** This thread's entry module, if a `Thread` has started it as a worker. */
 export const servedFile = (workerData as { readonly servedFile?: string } | null)?.servedFile
 
 export class Thread {
@@ -35,12 +35,12 @@ export class Thread {
   private readonly open = new Map<number, (answer: Answer) => void>()
   private readonly endWatch: () => void
   private requests = 0
-  /** The reason why it takes no more tasks. */
+  /** The reason why the thread accepts no more tasks. */
   private ended: string | undefined
 
   /**
    * @param file - the built module that calls `serve`
-   * @param where - says how the user finds the position of a blocked thread
+   * @param where - returns advice on how to find the code in which a blocked thread is stuck
    */
   constructor(file: string, where = (seed: number): string => `\`--seed ${seed}\` shows its position`) {
     this.endWatch = watchPulses(1, (seed, text) => {
@@ -58,7 +58,7 @@ export class Thread {
       .on('exit', () => this.refuse('a worker thread has ended'))
   }
 
-  /** Calls a task by its name. @throws InputError with the message of its error, because errors lose their class between threads */
+  /** Calls a worker task by name. @throws InputError with the task's error message, because errors lose their class between threads */
   ask<Result, News = never>(
     name: string,
     task: object,
@@ -82,7 +82,7 @@ export class Thread {
     }).finally(() => this.open.delete(id))
   }
 
-  /** Ends the thread at once. Its open tasks fail. */
+  /** Terminates the thread immediately. Pending tasks are rejected. */
   async end(reason?: string): Promise<void> {
     this.ended ??= reason
     await endThreads([this.worker])
@@ -97,7 +97,7 @@ export class Thread {
 
 const messageOf = (error: unknown): string => String((error as Error | null)?.message ?? error)
 
-/** Does the tasks that a `Thread` requests. */
+/** Handles the task requests of the parent's `Thread` object. Call it in the worker. */
 export function serve(tasks: Readonly<Record<string, Task>>): void {
   if (servedFile === undefined) return
   sharePulse()
