@@ -79,7 +79,7 @@ export const DECLARED = {
     help: 'skip the standard outages, which campaigns of programs run before seed 0',
   },
   accepted: {
-    rule: optional('the path of a file, nor a list of ids', (found) =>
+    rule: optional('a file path or an array of ids', (found) =>
       [found].flat().every((text) => typeof text === 'string'),
     ),
     flag: '--accepted <file>',
@@ -97,7 +97,7 @@ const { seeds, from, ...others } = Object.fromEntries(
 export const OPTIONS_OF_TESTS = {
   ...{ seeds, from, ...CODE },
   module: optional(
-    'the path of a file, nor { file, export }',
+    'a file path or { file, export }',
     (found) => typeof found === 'string' || typeof fieldOf(found, 'file') === 'string',
   ),
   ...others,

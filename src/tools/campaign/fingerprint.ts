@@ -104,7 +104,7 @@ class Walk {
       )
       this.found.push([part.name || 'an option', createHash('sha256').update(text).digest('base64')])
       if (this.parts.length > MOST.parts || this.values > MOST.values)
-        this.obstacle ??= 'it reaches very much code or data'
+        this.obstacle ??= 'it references a very large amount of code or data'
     }
   }
 

@@ -289,7 +289,7 @@ export class FoundFailures {
     const shrunk = await this.job.executor.shrinkFailure({ failure, limits }, watch)
     const isOther = shrunk !== null && (await this.showsRival(key, shrunk.failure))
     if (shrunk !== null && !isOther) return keepSmall(shrunk)
-    this.kept.set(key, isOther ? { ...kept, unshrunk: 'its smaller plan fails by another cause' } : kept)
+    this.kept.set(key, isOther ? { ...kept, unshrunk: 'the shrunk plan fails for a different cause' } : kept)
     if (file !== undefined) rmSync(shrunkPath(file), { force: true })
   }
 

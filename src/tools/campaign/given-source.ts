@@ -1,6 +1,7 @@
 import { relative } from 'node:path'
 import { run, type Scenario } from 'seedbed'
 import { outlives, type Outliving, runAlone, type RunSummary, type Sharing } from 'seedbed/search'
+import { withCode } from '../../engine/input/index.js'
 import { isHosting } from '../../engine/kernel/index.js'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
 import type { Reference } from '../files/reference.js'
@@ -45,7 +46,7 @@ export class GivenSource implements Source {
     if (!hasWorkers || guess === undefined) this.fingerprint = this.obstacle
     else if (typeof code.strategy !== 'string') this.fingerprint = 'its strategy is an object'
     // Other threads find a mutant only by its name.
-    else if (code.mutant && guess.file) this.fingerprint = 'it has a mutant of its own scenario'
+    else if (code.mutant && guess.file) this.fingerprint = 'worker threads cannot load a custom mutant'
     else this.fingerprint = fingerprintOf(code)
   }
 
@@ -64,7 +65,10 @@ export class GivenSource implements Source {
     const difference = await this.difference()
     if (difference !== undefined)
       console.warn(
-        `seedbed: "${this.code.scenario.name}": ${step} loads the scenario without the test runner, so its result is about other code: ${difference}`,
+        withCode(
+          'loader-mismatch',
+          `seedbed: "${this.code.scenario.name}": ${step} loads the scenario without the test runner, so it tests different code: ${difference}`,
+        ),
       )
     return this.exported()
   }
@@ -81,7 +85,9 @@ export class GivenSource implements Source {
     const worker = await this.equalWorker().catch((error: Error) => error.message)
     if (typeof worker !== 'string') return worker
     if (!this.isClosed)
-      this.warnings.add(`runs in one thread, because ${worker}. \`workers: 1\` hides this warning`)
+      this.warnings.add(
+        withCode('single-thread', `runs in one thread, because ${worker}. \`workers: 1\` hides this warning`),
+      )
     return undefined
   }
 
@@ -102,7 +108,9 @@ export class GivenSource implements Source {
       return runs.map((run) => (run.alone && !fails(run) ? run : undefined))
     const affected = runs.find((run) => fails(run) && !run.alone && run.outliving.length > 0)
     if (affected !== undefined)
-      this.warnings.add(`may fail differently in a replay: ${outlives(affected.outliving)}`)
+      this.warnings.add(
+        withCode('replay-may-differ', `may fail differently in a replay: ${outlives(affected.outliving)}`),
+      )
     return runs.map((run) => (run.alone || fails(run) ? run : undefined))
   }
 
@@ -122,7 +130,10 @@ export class GivenSource implements Source {
     if (typeof found !== 'string') return found
     if (changed !== undefined)
       this.warnings.add(
-        `changes the variable ${changed.name} outside its processes. Whether servers share it is not tested, because ${found}`,
+        withCode(
+          'scenario-not-reloadable',
+          `changes the variable ${changed.name} outside its processes. Whether servers share it is not tested, because ${found}`,
+        ),
       )
     return undefined
   }
@@ -163,7 +174,7 @@ export class GivenSource implements Source {
     module: ModuleSource,
     seeds: readonly number[],
   ): Promise<Sharing | string | undefined> {
-    const other = 'loading it without the test runner gives other code'
+    const other = 'loading it without the test runner gives different code'
     const difference = await this.difference()
     if (difference !== undefined) return `${other}: ${difference}`
     const sharing = await module.findSharing(seeds)
@@ -172,7 +183,7 @@ export class GivenSource implements Source {
     const seed = sharing?.seed ?? seeds[0]
     const { plan, summary } = await this.runHere({ seed })
     const [there] = await module.runFirst([{ seed, plan }]).catch((): undefined[] => [])
-    return there?.summary.digest === summary.digest ? sharing : `${other}: seed ${seed} has other events`
+    return there?.summary.digest === summary.digest ? sharing : `${other}: seed ${seed} has different events`
   }
 
   /** Describes a difference between the code that seedbed's loader loads and this thread's code, if one is found. */

@@ -8,7 +8,7 @@ import { callingFile } from './home.js'
 import { Judge, type Judgement } from './judge.js'
 import type { Kept } from './kept.js'
 import { jobOf } from './options.js'
-import { warningsOf } from './warnings.js'
+import { warningsOf } from '../../runs/search/campaign-warnings.js'
 import { type JudgeOptions, OPTIONS_OF_TESTS } from './declared-options.js'
 
 /** A group of similar failures: one failure kind of a protocol, or one failure cause in hosted programs. @public */

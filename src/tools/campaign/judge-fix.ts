@@ -1,7 +1,7 @@
 /** Tests a fix against a stored failure. The test adapters and `seedbed replay --nearby` display the result. */
 import { configure, type Mutant, type Parameters, type RunResult, type Scenario } from 'seedbed'
 import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
-import { counted, wordsOf } from '../../runs/run/further/tally.js'
+import { counted, grouped, wordsOf } from '../../runs/run/further/tally.js'
 import { spoilsPass } from '../../runs/run/run-result.js'
 import type { NearbyOptions } from '../../runs/search/nearby/search.js'
 import type { Examination } from './job.js'
@@ -74,7 +74,7 @@ export function answerOf(nearby: Nearby, { situation, violation }: Failure): str
   const steps = situation?.steps ?? []
   switch (answer) {
     case 'fails':
-      return `still fails: a similar plan fails (attempt ${runs.toLocaleString('en')})`
+      return `still fails: a similar plan fails (attempt ${grouped(runs)})`
     case 'survived':
       return `its situation occurred again, and your code ${passes}. This does not prove the fix`
     case 'no-longer-occurs':

@@ -61,7 +61,7 @@ export async function jobOf(
   if (options.outages === true && !countsOutages)
     throw new InputError(
       'outages',
-      'only programs with a plain nemesis() and the fault model inProduction claim to survive them; leave the option out',
+      'only programs with a plain nemesis() and the fault model inProduction are tested with the standard outages. Remove this option',
     )
   return { ...job, outages: outages && countsOutages }
 }
@@ -95,7 +95,10 @@ async function acceptanceOf(
   )
   if (!accepts) return hooksOf(code) !== undefined || accepted.ids.length > 0 ? { accepted } : {}
   if (accepted.file === '')
-    throw new InputError('SEEDBED_ACCEPT', 'the option accepted is a list; name a file instead')
+    throw new InputError(
+      'SEEDBED_ACCEPT',
+      'cannot add failures, because the option `accepted` is an array. Set it to a file path',
+    )
   assertWritableFile(accepted.file, 'SEEDBED_ACCEPT')
   const accept: CampaignJob['accept'] = (ids, frequencies) => {
     addAccepted(accepted.file, ids, 'seedbed', frequencies)

@@ -2,6 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { relative } from 'node:path'
+import { withCode } from '../../engine/input/index.js'
 import { isOfPackage } from '../system/loops.js'
 import type { ProgramImport } from './hooks.js'
 
@@ -18,7 +19,10 @@ export async function otherImportIn(imports: readonly ProgramImport[]): Promise<
     const other = resolved[i]
     if (other === undefined || isOfPackage(other) || !existsSync(other)) continue
     if (!files.some((file) => !existsSync(file) || realpathSync(file) === realpathSync(other)))
-      return `has a program that loads "${id}" from ${relative('', files[0])}, but the test runner would load ${relative('', other)}. Programs do not use the runner's aliases, conditions or mocks`
+      return withCode(
+        'import-mismatch',
+        `has a program that loads "${id}" from ${relative('', files[0])}, but the test runner would load ${relative('', other)}. Programs do not use the runner's aliases, conditions or mocks`,
+      )
   }
   return undefined
 }

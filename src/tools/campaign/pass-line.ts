@@ -45,6 +45,6 @@ export function depthText({ runs, situations }: CampaignResult): string {
   if (situations === undefined) return 'unknown, because the state of programs is not visible'
   const { reached, late, lastNewSeed } = situations
   return late > 0
-    ? `${grouped(late)} of ${grouped(reached)} kinds of steps were new in the last quarter`
+    ? `the last seeds reached new behaviour (${grouped(late)} of ${grouped(reached)} kinds of steps)`
     : `${counted(reached, 'kind')} of steps, none new since seed ${lastNewSeed}; rare orders may remain`
 }

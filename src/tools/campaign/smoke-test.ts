@@ -53,10 +53,3 @@ export async function unlessEmpty(
   const undecided = ['no request succeeded in this run, although requests succeed without faults']
   return { result: { ...result, verdict: 'undecided', undecided } }
 }
-
-/** Returns the warnings of a smoke test, or says that there was none. */
-export function smokeWarnings(smokeTest: SmokeResult | undefined): string[] {
-  if (smokeTest?.verdict === 'skipped')
-    return ['the smoke test is skipped, so programs that do nothing may pass']
-  return (smokeTest?.warnings ?? []).map((text) => `without faults, ${text}`)
-}

@@ -56,6 +56,6 @@ export const keptText = (count: number): string =>
 
 /** Returns the note for a shrunk plan whose check returns only a boolean, so that shrinking may have switched to another bug. */
 export const anotherBugLines = (check: string): string[] => [
-  `${check} says only true or false, so this plan may show another bug than the original run.`,
-  'Shrinking keeps to one bug if a check returns a sentence for each cause.',
+  `${check} returns only true or false, so this plan may show a different bug than the original run.`,
+  'To keep the same bug while shrinking, return a distinct error message for each cause.',
 ]

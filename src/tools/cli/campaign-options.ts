@@ -42,4 +42,4 @@ export const junitOption = (): Option =>
   new Option('--junit <file>', 'write the verdict and its reasons as JUnit XML')
 
 export const statsOption = (): Option =>
-  new Option('--stats', 'print the tables of faults, states, strategies and answers')
+  new Option('--stats', 'print the tables of faults, states, strategies and responses')

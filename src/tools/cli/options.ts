@@ -1,4 +1,4 @@
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue } from '../../engine/input/index.js'
 import { wholeNumber as checked } from '../../runs/run/check-options.js'
 
 /** Parses an option that is a whole number within these bounds. */
@@ -26,9 +26,10 @@ export function exportFile(option: string): (path: string, before?: readonly str
   return (path, before = []) => {
     if (exportFormat(path) !== undefined) return [...before, path]
     const allowed = Object.entries(EXPORTS).map(([ending, format]) => `${ending} (${format})`)
-    throw new InputError(
+    throw invalidValue(
       option,
-      `${shown(path)} does not end in ${allowed.slice(0, -1).join(', ')} or ${allowed.at(-1)}`,
+      `a file name that ends in ${allowed.slice(0, -1).join(', ')} or ${allowed.at(-1)}`,
+      path,
     )
   }
 }
@@ -39,7 +40,7 @@ type Pairs = Readonly<Record<string, string>>
 export function pair(option: string): (text: string, before?: Pairs) => Pairs {
   return (text, before = {}) => {
     const at = text.indexOf('=')
-    if (at < 1) throw new InputError(option, `${shown(text)} does not have the form key=value`)
+    if (at < 1) throw invalidValue(option, 'of the form key=value', text)
     const key = text.slice(0, at)
     if (Object.hasOwn(before, key)) throw new InputError(option, `"${key}" is set twice`)
     return { ...before, [key]: text.slice(at + 1) }
@@ -50,10 +51,7 @@ export function pair(option: string): (text: string, before?: Pairs) => Pairs {
 export function headerIn(text: string): [name: string, value: string] {
   const [, name, value] = /^([\w!#$%&'*+.^`|~-]+):[ \t]*([ -~]*)$/.exec(text) ?? []
   if (name === undefined)
-    throw new InputError(
-      '--header',
-      `${shown(text)} does not have the form NAME: VALUE, such as x-api-key: 123`,
-    )
+    throw invalidValue('--header', 'of the form NAME: VALUE, such as x-api-key: 123', text)
   return [name, value]
 }
 
@@ -66,7 +64,7 @@ export function budget(option: string): (text: string) => number {
     const [, amount, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text) ?? []
     const ms = Number(amount) * units[unit as keyof typeof units]
     if (ms > 0 && ms <= LONGEST) return ms
-    throw new InputError(option, `${shown(text)} is not a duration such as 30s, 5m or 2h, at most 30 days`)
+    throw invalidValue(option, 'a duration such as 30s, 5m or 2h, at most 30 days', text)
   }
 }
 

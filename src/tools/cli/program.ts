@@ -44,7 +44,7 @@ export async function main(args: readonly string[]): Promise<Exit> {
     exit = code
   }
   const program = new Command('seedbed')
-    .description('A deterministic test bed for distributed systems: one seed determines a whole run.')
+    .description('Deterministic simulation testing for distributed systems: one seed determines a whole run.')
     .option('-V, --version', 'print the version, with a hash of this build')
     .on('option:version', () => {
       printRaw(buildName())

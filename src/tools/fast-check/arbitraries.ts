@@ -109,9 +109,7 @@ export function seeds(): SharedArbitrary<number> {
 }
 
 const rules = {
-  workload: optional('an arbitrary of fast-check, such as fc.array(…)', (found) =>
-    hasMethod(found, 'generate'),
-  ),
+  workload: optional('a fast-check arbitrary, such as fc.array(…)', (found) => hasMethod(found, 'generate')),
 }
 
 function trials(
@@ -128,7 +126,7 @@ function trials(
   if (workload !== undefined && clientIds(parts).length === 0)
     throw new InputError(
       'workload',
-      `"${scenario.name}" has no clients; expected a scenario with one or more`,
+      `"${scenario.name}" has no clients to send the inputs. Add clients to the scenario, or remove this option`,
     )
   // Snapshot the outside variables before the first run can mutate them.
   OuterState.take(scenario, parameters)

@@ -72,7 +72,7 @@ async function repeated({ scenario, parameters }: Trial, passed: RunResult): Pro
   return failure ?? passed
 }
 
-const aTrial = required('a trial of planFor, workloadFor or runOf', (found) => hasMethod(found, 'run'))
+const aTrial = required('a trial from planFor, workloadFor or runOf', (found) => hasMethod(found, 'run'))
 
 /** Runs a trial. A failure is rerun with the side effects of earlier runs undone, because those could be its only cause. */
 async function judged(trial: Trial): Promise<Pick<RunSummary, 'verdict' | 'violations' | 'undecided'>> {

@@ -1,6 +1,6 @@
 /** Turns the values of a user's arbitrary into operations. */
 import { stringify } from 'fast-check'
-import { InputError, shown } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 import { drawPlan, type Plan, type PlannedOperation } from '../../runs/run/index.js'
 import { RandomStreams } from '../../engine/kernel/index.js'
 import { clientIds, type ScenarioOptions, type Workload } from '../../runs/scenario/index.js'
@@ -19,9 +19,11 @@ export function withInputs(
   seed: number,
 ): ScenarioOptions {
   if (!Array.isArray(inputs as unknown))
-    throw new InputError(
+    throw invalidValue(
       'workload',
-      `it drew ${shown(inputs)}; expected a list of inputs, as from fc.array(…)`,
+      'an arbitrary that generates arrays of inputs',
+      inputs,
+      'Wrap it in fc.array(…).',
     )
   const random = new RandomStreams(seed).get('plan/workload')
   const times = inputs.map(() => Math.floor(BUSY * parts.duration * random.next())).sort((a, b) => a - b)

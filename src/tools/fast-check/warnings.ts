@@ -1,11 +1,10 @@
 /** Prints campaign warnings for passing trials. A property is not told when fast-check finishes, so each warning is printed at a fixed trial count. */
-import { warn } from '../../engine/input/index.js'
+import { warn, withCode } from '../../engine/input/index.js'
 import type { RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
-import { addRun, type CampaignResult, emptyResult, ENOUGH_RUNS } from '../../runs/search/campaign-result.js'
-import { checkWarnings, ONE_ROUND } from '../../runs/search/check-warnings.js'
+import { addRun, type CampaignResult, emptyResult } from '../../runs/search/campaign-result.js'
+import { collectTrialWarnings } from '../../runs/search/campaign-warnings.js'
 import { examineChecks, summarize } from '../../runs/search/index.js'
-import { gapsOf } from '../../runs/search/verdict.js'
 
 interface Trials {
   readonly result: CampaignResult
@@ -28,15 +27,9 @@ export async function warnAfter(scenario: Scenario, run: RunResult): Promise<voi
   addRun(result, summarize(run))
   const { runs } = result
   const examined = runs === 1 ? await examineChecks(scenario, { parameters: run.parameters }) : undefined
-  const sentences = [
-    ...(run.doubts ?? []),
-    ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
-    ...(runs === ONE_ROUND ? checkWarnings(result) : []),
-    ...(runs === ENOUGH_RUNS ? gapsOf(result).map(({ message }) => message) : []),
-  ]
-  for (const sentence of sentences) {
-    if (!said.has(sentence)) warn(`"${scenario.name}": ${sentence}`)
-    said.add(sentence)
+  for (const warning of collectTrialWarnings(result, run, examined)) {
+    if (!said.has(warning)) warn(`"${scenario.name}": ${warning}`)
+    said.add(warning)
   }
 }
 
@@ -47,6 +40,9 @@ export function warnOfEarlyRead(scenario: Scenario): void {
   if (readEarly.has(scenario)) return
   readEarly.add(scenario)
   warn(
-    `"${scenario.name}": trial.plan was read before the run, so it has only faults that are drawn in advance. These find fewer flaws. Read it after the run`,
+    withCode(
+      'plan-read-early',
+      `"${scenario.name}": trial.plan was read before the run, so it has only faults that are generated in advance, which find fewer bugs. Read it after the run`,
+    ),
   )
 }

@@ -37,7 +37,7 @@ const lineSchema = v.object({
   failure: v.unknown(),
   fixed: v.optional(v.unknown()),
 })
-const fileSchema = v.object({ regressions: v.array(lineSchema, 'a list of failures') })
+const fileSchema = v.object({ regressions: v.array(lineSchema, 'an array of failures') })
 
 /**
  * Returns the failures that tests of this file found earlier.

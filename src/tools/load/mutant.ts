@@ -1,5 +1,5 @@
 import type { Check, Mutant, Scenario } from 'seedbed'
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, unknownWord } from '../../engine/input/index.js'
 import { loadModule } from './module.js'
 import { parseReference, type Reference } from '../files/reference.js'
 import { loadScenario, scenarioIn, settings } from './scenario.js'
@@ -47,10 +47,7 @@ export async function loadMutants(named: string | undefined): Promise<readonly T
   }
   const { file, member: given } = parseReference(named, process.cwd())
   if (file === undefined)
-    throw new InputError(
-      'file',
-      `${shown(named)} is not the path of a file (for the mutants of a protocol: --family)`,
-    )
+    throw invalidValue('file', 'a file path', named, 'For the mutants of a built-in protocol, use --family.')
   const module = await loadModule(file, 'file')
   const own = mutantsIn(module)
   if (own.length === 0)

@@ -8,7 +8,7 @@ import type { Reference } from '../files/reference.js'
 
 const wanted = {
   what: 'scenario',
-  made: 'a scenario is made by scenario({ … }) and exported, best as the default',
+  made: 'add `export default scenario({ … })`',
   is: isScenario,
 }
 

@@ -14,7 +14,7 @@ export function readSimTest<O>(given: readonly unknown[]): { name: string; scena
   if (second !== undefined)
     throw new InputError(
       'simTest',
-      `${shown(second)} is an argument too many; give one object of options and one story`,
+      `unexpected argument ${shown(second)}. Pass at most one options object and one script function`,
     )
   const { handOver, furtherFaults, ...options } = (record(first, 'simTest') ?? {}) as StoryOptions
   if (script !== undefined)
@@ -23,7 +23,7 @@ export function readSimTest<O>(given: readonly unknown[]): { name: string; scena
     if (value !== undefined)
       throw new InputError(
         `simTest.${option}`,
-        `found ${shown(value)}, but no story; add a function as the last argument`,
+        `${shown(value)} applies only to a scripted test (story). Pass the script function as the last argument`,
       )
   return { name, scenario, options: options as O }
 }

@@ -1,7 +1,7 @@
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { existsSync } from 'node:fs'
-import { frameOf, InputError, shown } from '../../engine/input/index.js'
+import { frameOf, InputError, invalidValue } from '../../engine/input/index.js'
 import { isOwnCode, packageFolderOf } from '../../engine/kernel/own-code.js'
 import { reportUse } from './used-files.js'
 import { fromHostCwd, onMachine, pathOfUrl } from './paths.js'
@@ -33,7 +33,7 @@ export function callersFolder(): string {
  */
 export function located(field: string, file: string | URL, folder: string): string {
   if (typeof file !== 'string' && !(file instanceof URL))
-    throw new InputError(field, `${shown(file)} is not the path of a file`)
+    throw invalidValue(field, 'a file path or URL', file)
   const found =
     file instanceof URL || file.startsWith('file:') ? fileURLToPath(file) : path.resolve(folder, file)
   if (!existsSync(found)) throw new InputError(field, `there is no file ${found}`)

@@ -3,7 +3,7 @@ import { dirname, relative, resolve } from 'node:path'
 import { runInThisContext } from 'node:vm'
 import type { Parameters, Scenario } from 'seedbed'
 import type { CampaignResult } from 'seedbed/search'
-import { InputError } from '../../engine/input/index.js'
+import { InputError, withCode } from '../../engine/input/index.js'
 import { anything, callback, checkedOptions, type Rule, text } from '../../runs/run/check-options.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import type { Given } from '../../runs/scenario/types.js'
@@ -15,7 +15,7 @@ import { passLine } from '../campaign/pass-line.js'
 import { unreachedText } from '../campaign/plant/lines-text.js'
 import { unreachedLines } from '../campaign/plant/plant.js'
 import { Thread } from '../campaign/threads/thread.js'
-import { warningsOf } from '../campaign/warnings.js'
+import { warningsOf } from '../../runs/search/campaign-warnings.js'
 import { readStored, type StoredFailure } from '../files/stored-failures.js'
 import type { Subject } from '../load/subject.js'
 import { judgeStored } from './judge-stored.js'
@@ -267,7 +267,7 @@ function outsideSandbox(
 }
 
 const warnOfSkip = (reason: string): void =>
-  console.warn(`seedbed: a test has made no run, because ${reason}`)
+  console.warn(withCode('replay-skipped', `seedbed: a test ran no seeds, because ${reason}`))
 
 /** Returns whether a stored failure belongs to this test. If its test file has moved, only the scenario and test names are compared. */
 function isOfTest({ reference, test }: StoredFailure, { job, files }: TestContext): boolean {
@@ -287,7 +287,7 @@ async function replayFile(
   { skip }: AssertPassesOptions,
 ): Promise<Outcome | undefined> {
   const own = readStored(file).filter((one) => isOfTest(one, place))
-  if (own.length === 0) (skip ?? warnOfSkip)(`${file} is of another scenario`)
+  if (own.length === 0) (skip ?? warnOfSkip)(`${file} belongs to another scenario`)
   for (const one of own) {
     const outcome = await reportReplay(one.failure, one.file, place)
     if (outcome !== undefined) return outcome

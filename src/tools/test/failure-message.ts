@@ -122,7 +122,7 @@ function describeEvent({ kind, peer, payload }: TraceEvent): string {
     case 'invoke':
       return `asked for ${shown(payload)}`
     case 'wake':
-      return 'what it had waited for'
+      return 'resumed after waiting'
     default:
       return `its ${kind}`
   }

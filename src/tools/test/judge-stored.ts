@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { run, type RunResult } from 'seedbed'
 import { type Failure, type Nearby, storedPlan } from 'seedbed/search'
+import { withCode } from '../../engine/input/index.js'
 import { counted } from '../../runs/run/further/tally.js'
 import { answerOf, isOf, judgeFix, unlessTolerated } from '../campaign/judge-fix.js'
 import { type Outdated, outdatedLine } from '../campaign/outdated.js'
@@ -36,7 +37,10 @@ export async function judgeStored(place: TestContext, isDeep: boolean): Promise<
     if (!isOf(failure, code.scenario, code)) {
       warn(
         line,
-        `was not run, because it has other parameters: ${JSON.stringify(failure.parameters)}. It is in ${file}`,
+        withCode(
+          'stored-parameters-differ',
+          `was not run, because it has other parameters: ${JSON.stringify(failure.parameters)}. It is in ${file}`,
+        ),
       )
       continue
     }
@@ -52,10 +56,19 @@ export async function judgeStored(place: TestContext, isDeep: boolean): Promise<
     if (discarded)
       warn(
         line,
-        `is not tested, because sim.assume discards its seed. If that is right, delete its line in ${file}`,
+        withCode(
+          'stored-seed-discarded',
+          `is not tested, because sim.assume discards its seed. If that is right, delete its line in ${file}`,
+        ),
       )
     else if (skippedRules.includes(failure.violation.check))
-      warn(line, `passes, because this conformance rule no longer judges these processes. It is in ${file}`)
+      warn(
+        line,
+        withCode(
+          'stored-rule-skipped',
+          `passes, because this conformance rule no longer applies to these processes. It is in ${file}`,
+        ),
+      )
     else if ((verdict === 'pass' || vacuousChecks) && failure.verdict === undefined) passing.push(line)
   }
   return (await judgeDoubtful(doubtful, place)) ?? judgeSimilar(passing, place, isDeep)
@@ -80,10 +93,19 @@ async function judgeDoubtful(
     if (!isElsewhere)
       warn(
         line,
-        `may be of another test with this name, so no similar plans were run. Give each test its own name, and write it into the field "test" in ${file}`,
+        withCode(
+          'duplicate-test-name',
+          `may belong to another test with this name, so no similar plans were run. Give each test its own name, and write it into the field "test" in ${file}`,
+        ),
       )
     else if (testFile !== files.testFile && existsSync(testFile))
-      warn(line, `is in ${file}, whose test file no longer has this test. Move its line`)
+      warn(
+        line,
+        withCode(
+          'stored-test-moved',
+          `is in ${file}, whose test file no longer has this test. Move its line`,
+        ),
+      )
   }
   return undefined
 }
@@ -137,7 +159,7 @@ async function judgeSimilar(
       const text = [
         `${job.code.scenario.name} is undecided`,
         `the search near ${nameOf(failure)} was interrupted after ${runs} runs`,
-        `This command makes it short: ${deepSearchCommand(file, failure)}`,
+        `Run this command once to shorten later searches: ${deepSearchCommand(file, failure)}`,
       ]
       return { verdict: 'undecided', message: text.join('\n  ') }
     }
@@ -163,12 +185,24 @@ function recordSearch(
   const answer = outdated ? `is outdated: ${outdated.reason}` : summarizeSearch(nearby, line.failure)
   if (isDeep && fix !== undefined) {
     if (files.mark(line, outdated ? { retired: true } : { fixed: fix }))
-      warn(line, `${answer}. This is recorded in ${file}`)
-  } else if (outdated) warn(line, `${answer}.\n  To find its bug again, or to retire it: ${command}`)
+      warn(line, withCode('stored-search-recorded', `${answer}. This is recorded in ${file}`))
+  } else if (outdated)
+    warn(
+      line,
+      withCode(
+        'stored-plan-outdated',
+        `${answer}.\n  To find its bug again, or to retire it: \`${command}\``,
+      ),
+    )
   else if (fix === undefined || line.fixed === undefined) {
     const isRecorded = fix !== undefined && files.mark(line, { fixed: fix })
     const advice = isRecorded ? 'Commit its file. Search deeper' : 'Search deeper'
-    console.warn(`seedbed: "${line.test}": the stored failure ${answer}. ${advice}: ${command}`)
+    console.warn(
+      withCode(
+        'stored-failure-passes',
+        `seedbed: "${line.test}": the stored failure ${answer}. ${advice}: \`${command}\``,
+      ),
+    )
   }
 }
 

@@ -1,7 +1,7 @@
 /** Reports the test's mocks, aliases, spies and settings that have no effect, because cluster members load modules without the test runner. */
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
-import { InputError } from '../../engine/input/index.js'
+import { InputError, withCode } from '../../engine/input/index.js'
 import { clusterOf, type MemberImport } from '../../engine/kernel/member-state.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
 import { OuterState } from '../../runs/search/verify/outer-state.js'
@@ -103,11 +103,17 @@ async function compareCopies(
     const changed = findChange(inTest)
     if (changed !== undefined)
       warnings.add(
-        `the test has changed ${changed} of ${place}, but members load their own copies. Configure them in the function of cluster`,
+        withCode(
+          'test-module-changed',
+          `the test has changed ${changed} of ${place}, but members load their own copies. Configure them in the function that you pass to cluster()`,
+        ),
       )
     else if (used?.reaches(values[0]) && (hasIdentity(values[0]) || findChange(inMember) !== undefined))
       warnings.add(
-        `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return what checks need in the view`,
+        withCode(
+          'test-module-used',
+          `the scenario uses the test's copy of ${name} of ${place}, but members load their own. Take it from loadModule, and return what checks need in the view`,
+        ),
       )
   }
   for (const warning of warnings) console.warn(`seedbed: ${warning}`)

@@ -7,9 +7,10 @@ export const OPTIONS_OF_RUNNERS = {
   budget: whole(1, 1e9),
   store: flag,
   lines: flag,
-  report: optional('true, false or the path of a file', (found) =>
-    ['boolean', 'string'].includes(typeof found),
-  ),
+  report: optional('true, false or a file path', (found) => ['boolean', 'string'].includes(typeof found)),
   source: flag,
-  timeout: optional('a number of ms, 0 or more', (found) => typeof found === 'number' && found >= 0),
+  timeout: optional(
+    'a non-negative number of milliseconds',
+    (found) => typeof found === 'number' && found >= 0,
+  ),
 }

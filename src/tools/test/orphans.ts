@@ -1,5 +1,6 @@
 /** Reports stored failures that no test runs. */
 import { existsSync } from 'node:fs'
+import { withCode } from '../../engine/input/index.js'
 import { readRegressions, regressionsFile } from '../files/regressions.js'
 
 /** Returns a warning for each test name in the regression file that matches no test. */
@@ -14,9 +15,11 @@ export function orphanWarnings(
   )
   return [...new Set(lines.map(({ test }) => test))]
     .filter((name) => !tests.includes(name))
-    .map(
-      (name) =>
+    .map((name) =>
+      withCode(
+        'stored-test-missing',
         `seedbed: ${regressionsFile(testFile)} has failures of "${name}", which ${reason}. If the test has a new name, write it into their field "test"`,
+      ),
     )
 }
 
@@ -24,8 +27,11 @@ export function orphanWarnings(
 export function strayFileWarnings(testFiles: readonly string[]): string[] {
   return testFiles
     .filter((file) => !existsSync(file))
-    .map(
-      (file) => `seedbed: ${regressionsFile(file)} belongs to no test file. Rename or move it with its tests`,
+    .map((file) =>
+      withCode(
+        'stored-file-orphaned',
+        `seedbed: ${regressionsFile(file)} belongs to no test file. Rename or move it with its tests`,
+      ),
     )
 }
 

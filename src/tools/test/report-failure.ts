@@ -1,5 +1,6 @@
 /** Turns a campaign's findings into a failing test's error message and files. */
 import inspector from 'node:inspector'
+import { withCode } from '../../engine/input/index.js'
 import { isInStory, isTypo } from './typos.js'
 import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
@@ -140,7 +141,7 @@ const storage = ({ testFile }: TestFiles, { known }: Notes): Notes =>
 function adoption(file: string | undefined, isLeftOut: boolean): Notes {
   if (file === undefined) return {}
   const command = `npx seedbed adopt ${quotedPath(file)}`
-  if (isLeftOut) return { keep: `it looks like a typo, and is not stored. If it is none: ${command}` }
+  if (isLeftOut) return { keep: `it looks like a typo, and is not stored. To store it anyway: ${command}` }
   return process.env.CI ? { keep: `download the file, and run: ${command}` } : {}
 }
 
@@ -177,7 +178,12 @@ export async function reportReplay(
 ): Promise<Outcome | undefined> {
   const { result, sameDigest } = await replay(failure, job.code.scenario, job.code.mutant)
   if (!sameDigest)
-    console.warn(`seedbed: the run of ${file} has changed, so a pass does not show that its bug is gone`)
+    console.warn(
+      withCode(
+        'replay-changed',
+        `seedbed: the run of ${file} has changed, so a pass does not show that its bug is gone`,
+      ),
+    )
   if (result.verdict === 'pass') return undefined
   // A second run would hit each breakpoint again.
   if (inspector.url() === undefined) await withAssignments(job.code, result)

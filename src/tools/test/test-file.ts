@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { InputError } from '../../engine/input/index.js'
+import { invalidValue } from '../../engine/input/index.js'
 import { plainPath } from '../campaign/home.js'
 import { readRegressions } from '../files/regressions.js'
 import type { CurrentTest } from './current-test.js'
@@ -26,7 +26,12 @@ export function testFileOf(
   )
     return caller
   if (file !== undefined) return resolve(file)
-  throw new InputError('file', 'the file of this test is not known: give its path, or import.meta.url')
+  throw invalidValue(
+    'file',
+    'the path of the test file',
+    option,
+    'It cannot be detected in this test runner: pass { file: import.meta.url }.',
+  )
 }
 
 /** Resolves a relative path from the working directory, or else from the caller's ancestor directories, because tests may start anywhere. */

@@ -1,6 +1,6 @@
 /** Reads the environment variables of tests. */
 import { parseShard, type Shard } from 'seedbed/search'
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue } from '../../engine/input/index.js'
 import { seedsIn, wholeNumber } from '../../runs/run/check-options.js'
 import type { JudgeOptions } from '../campaign/declared-options.js'
 
@@ -47,6 +47,6 @@ function withSeeds(shard: Shard, seeds: SeedSelection['seeds']): Shard {
 /** Reads an environment variable that must be 0 or 1. @throws InputError */
 export function isEnabled(variable: 'SEEDBED_NEARBY' | 'SEEDBED_ACCEPT'): boolean {
   const value = process.env[variable] ?? ''
-  if (!['', '0', '1'].includes(value)) throw new InputError(variable, `${shown(value)} is not 0 or 1`)
+  if (!['', '0', '1'].includes(value)) throw invalidValue(variable, '0 or 1', value)
   return value === '1'
 }

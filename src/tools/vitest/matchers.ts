@@ -30,7 +30,7 @@ interface Matched {
 
 // These validators throw, so that `.not` cannot turn an invalid argument into a pass.
 const aRun = required('the result of a run', (found) => Array.isArray(fieldOf(found, 'violations')))
-const aHistory = required('the result of a run, nor a history', (found) =>
+const aHistory = required('the result of a run, or a history', (found) =>
   Array.isArray(fieldOf(found, 'history') ?? found),
 )
 const aResult = required(
@@ -46,7 +46,7 @@ export const matchers = {
     const history = 'history' in found ? found.history : found
     const { verdict, counterexample, steps, partition } = checkLinearizability(history as never, model)
     if (verdict === 'unknown')
-      throw new Error(`linearizability is undecided: no answer within ${steps} steps`)
+      throw new Error(`linearizability is undecided: the search reached its limit of ${steps} steps`)
     const where = partition === undefined ? '' : ` of key ${JSON.stringify(partition)}`
     return {
       pass: verdict === 'ok',

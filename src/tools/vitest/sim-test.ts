@@ -2,7 +2,7 @@ import { relative } from 'node:path'
 import type { Parameters, Scenario, Sim } from 'seedbed'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { test, type TestContext } from 'vitest'
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue } from '../../engine/input/index.js'
 import { anything, checkedOptions, record, type Rule } from '../../runs/run/check-options.js'
 import { quotedPath, quotedPattern } from '../files/quoted.js'
 import { currentTest, namesOf, type VitestTask } from '../test/current-test.js'
@@ -83,7 +83,7 @@ simTest.each =
   ): void => {
     checkVersion()
     if (!Array.isArray(rows) || rows.length === 0)
-      throw new InputError('simTest.each', `found ${shown(rows)}; expected a list with at least one row`)
+      throw invalidValue('simTest.each', 'called with a non-empty array of rows', rows)
     const definition = new Error()
     const timeout = timeoutOf(typeof options === 'object' ? options : {})
     test.for<Row>(rows)(name, { timeout }, (row, { task, skip }) => {

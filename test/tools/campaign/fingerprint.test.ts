@@ -48,7 +48,7 @@ it.each([
   ['uses `import`', 'const server = () => import("x")'],
   ['uses `this`', 'const server = () => this.n'],
   ['all of globalThis', 'const server = (name) => globalThis[name]'],
-  ['very much', 'const a = Array.from({ length: 30001 }, () => ({})), server = () => a'],
+  ['a very large amount', 'const a = Array.from({ length: 30001 }, () => ({})), server = () => a'],
 ])('has none for what it cannot read: %s', (reason, code) => {
   expect(of(code)).toContain(reason)
 })

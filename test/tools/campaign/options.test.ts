@@ -70,9 +70,9 @@ describe.each(entries)('%s', (_, entry, valid) => {
 
 describe('a campaign without a run', () => {
   it('is refused', async () => {
-    await expect(campaign(idle, {} as never)).rejects.toThrow('seeds: ')
+    await expect(campaign(idle, {} as never)).rejects.toThrow('seeds is required')
     await expect(campaign(idle, { seeds: 'auto' as never })).rejects.toThrow('judgeCampaign')
-    await expect(hunt(idle, undefined as never, { runs: 1 })).rejects.toThrow('is not a mutant')
+    await expect(hunt(idle, undefined as never, { runs: 1 })).rejects.toThrow('must be a mutant')
     const shard = { index: 1, count: 3 }
     await expect(judgeCampaign(idle, { seeds: 2, shard })).rejects.toThrow('1/3 has none of the 2 seeds')
   })
@@ -103,9 +103,9 @@ it('refuses wrong arguments of simTest, matchers and properties', async () => {
     expect(await errorOf(() => readSimTest(given))).toBe('InputError')
   const result = await campaign(idle, { seeds: 1 })
   expect(() => matchers.toPass(run(idle, { seed: 0 }) as never)).toThrow('a promise without await')
-  expect(() => matchers.toPass(result as never)).toThrow('is not the result of a run')
+  expect(() => matchers.toPass(result as never)).toThrow('must be the result of a run')
   expect(() => matchers.toHaveReached(result, 'a typo')).toThrow('a state of this scenario')
-  await expect(holds(idle as never)).rejects.toThrow('is not a trial')
+  await expect(holds(idle as never)).rejects.toThrow('must be a trial')
   const [trial] = fc.sample(planFor(idle), { numRuns: 1, seed: 1 })
   await expect(trial.run({ traces: true } as never)).rejects.toThrow('an option of run')
 })

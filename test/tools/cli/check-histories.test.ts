@@ -362,7 +362,7 @@ describe('files that are easily misread', () => {
     expect(await said(stale, { model })).toMatch(/^violation: The time in line 3 is before that in line 2/)
     expect(await said(stale, { model, order: 'lines' })).toBe('ok')
     expect(await said(calls(['read', null, 1, [50, 60]], ['write', 1, 1, [10, 20]]), { model })).toMatch(
-      /^ok: .*by its times/,
+      /^ok: .*by its timestamps/,
     )
     await expect(
       check(calls(['read', null, null, [50, 60]], ['raed', 1, 1, [10, 20]]), { model }),
@@ -404,10 +404,10 @@ describe('files that are easily misread', () => {
       /^unknown: No operation completed/,
     )
     expect(await said(calls(['read', null, { a: 1 }], ['raed', null, { a: 2 }]), { model: 'bank' })).toMatch(
-      /^ok: Not judged: raed in line 3/,
+      /^ok: Not checked: raed in line 3/,
     )
     expect(await said(calls(['acquire', null, 1], ['write', 1]), { model: 'fencing' })).toMatch(
-      /^ok: Not judged: write/,
+      /^ok: Not checked: write/,
     )
   })
   it.each([
@@ -416,7 +416,7 @@ describe('files that are easily misread', () => {
     [
       calls(['add', '1'], ['read', null, 1]),
       'counter-bounds',
-      'it cannot be judged: operation 0: value: "1" is not a number',
+      'the history cannot be checked: operation 0: value: "1" is not a number',
     ],
     [
       file('INFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.util - 0 ok :read 7'),

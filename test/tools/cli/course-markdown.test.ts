@@ -119,7 +119,7 @@ describe('the outline', () => {
     ['nested lists', `${'- '.repeat(5000)}b`, /more than 20 levels/],
     ['a long paragraph', '*a '.repeat(20_000), /at most 10000/],
     ['a large file', 'a\n\n'.repeat(400_000), /at most 1000000/],
-    ['an empty id', '---\nid:\n---', /the id must be a text/],
+    ['an empty id', '---\nid:\n---', /the id must be a string/],
   ])('refuses %s', async (_, text, error) => {
     await expect(publish(text + ONE)).rejects.toThrow(error)
   })

@@ -21,7 +21,7 @@ it('the address comes from the option, or else from SEEDBED_QUEUE', () => {
     '--queue: give the address of a Redis server, or set SEEDBED_QUEUE',
   )
   expect(() => queueAddress(true, { SEEDBED_QUEUE: 'host' })).toThrow(
-    'SEEDBED_QUEUE: "host" is not an address',
+    /^SEEDBED_QUEUE must be a URL .*but got "host"/,
   )
 })
 
@@ -40,7 +40,7 @@ const invalid = [
 ]
 
 it.each(invalid)('%s is refused without its password', (text) => {
-  expect(() => queueAddress(text)).toThrow('is not an address')
+  expect(() => queueAddress(text)).toThrow('must be a URL')
   expect(() => queueAddress(text)).not.toThrow(/cret|123/)
 })
 

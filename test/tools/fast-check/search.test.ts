@@ -142,8 +142,8 @@ describe('a workload of the user', () => {
   })
 
   it.each([
-    [{ workload: 3 }, 'workload: 3 is not an arbitrary'],
-    [{ workload: fc.constant(3) }, 'workload: it drew 3; expected a list of inputs'],
+    [{ workload: 3 }, 'workload must be a fast-check arbitrary, such as fc.array(…), but got 3'],
+    [{ workload: fc.constant(3) }, 'generates arrays of inputs, but got 3'],
     [{ worklod: workload }, 'did you mean "workload"?'],
   ])('is rejected if it is invalid: %#', (options, message) => {
     expect(() => fc.sample(planFor(bank, {}, options as never), 1)).toThrow(message)

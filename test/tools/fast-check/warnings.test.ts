@@ -41,7 +41,7 @@ it('a property warns of a state that 100 trials have not reached', async () => {
     sometimes(`the count ${count}`, () => ({ changed: ({ process }) => process?.count === count })),
   )
   expect(await warningsOf({ sometimes: states }, 100)).toEqual([
-    expect.stringContaining('none of 100 runs reached the count 2'),
+    expect.stringMatching(/none of 100 runs reached the count 2.* \[unreached-state\]$/),
   ])
 })
 

@@ -100,7 +100,7 @@ it.each([
 it('a test names the step that no longer occurs', async () => {
   keepRegression('pay.js', { test: 'paying', failure })
   expect(await tested({ retries: 0 })).toMatch(
-    /^[^\n]*"bank gets a request from c1 again" no longer occurs, which may only hide the bug\. Commit its file\. [^\n]* --nearby$/,
+    /^[^\n]*"bank gets a request from c1 again" no longer occurs, which may only hide the bug\. Commit its file\. [^\n]* --nearby` \[stored-failure-passes\]$/,
   )
   // The first search is recorded, so later tests are silent.
   expect(readRegressions('pay.js')[0].fixed).toBeDefined()

@@ -110,7 +110,7 @@ describe('a stored failure', () => {
     const alone = testFile('alone.test.ts')
     renameSync(regressionsFile(file), regressionsFile(alone))
     expect(await outcome(calm, alone)).toBe('passes')
-    expect(warnings.at(-1)).toContain('may be of another test with this name')
+    expect(warnings.at(-1)).toContain('may belong to another test with this name')
     expect(await outcome(tillOf(), alone)).toContain('found before')
     expect(readRegressions(alone)).toHaveLength(1)
   })

@@ -24,11 +24,11 @@ export function libraryMistake({ node, parent, source }: Place, grandparent?: Sy
   const isReceiver = parent.object === node && grandparent?.callee === parent && node.type !== 'Super'
   const method = isReceiver ? methodOf(grandparent) : ''
   if (method === 'once') return remarked('once', grandparent!, 'runs the function every time')
-  if (method === 'callQuorum') return remarked('quorum', grandparent!, 'needs one answer less')
+  if (method === 'callQuorum') return remarked('quorum', grandparent!, 'needs one response fewer')
   const isCalled = isCall(parent) && parent.callee === node && node.type === 'Identifier'
   const mayBeAlias = parent.arguments?.length === 4 && source.includes('callQuorum')
   if (isCalled && (node.name === 'callQuorum' || mayBeAlias))
-    return remarked('quorum', parent, 'needs one answer less')
+    return remarked('quorum', parent, 'needs one response fewer')
   return node.type === 'NewExpression' ? remarked('durable', node, 'not kept on the disk') : undefined
 }
 

@@ -32,7 +32,7 @@ const isPaths = (found: unknown): boolean =>
   Array.isArray(found) && found.length > 0 && found.every((path) => typeof path === 'string')
 const rules: Record<keyof PlantOptions, Rule> = {
   ...{ from, parameters, module, workers, signal },
-  files: optional('a list of one or more paths', isPaths),
+  files: optional('a non-empty array of file paths', isPaths),
   seeds: whole(1, 1e5),
   onProgress: callback,
 }

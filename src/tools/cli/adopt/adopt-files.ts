@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
+import { InputError, invalidValue, shown, unknownWord } from '../../../engine/input/index.js'
 import { refused } from '../../files/bad-input.js'
 import { replayCommand } from '../../files/quoted.js'
 import {
@@ -127,11 +127,12 @@ async function testFor(
   )
   if (namesOf(fitting).length === 1) return fitting[0]
   if (fitting.length > 0)
-    throw new InputError(
+    throw invalidValue(
       '--test',
-      `it is missing; expected one of ${namesOf(fitting)
+      `one of ${namesOf(fitting)
         .map((name) => shown(name))
         .join(', ')}`,
+      undefined,
     )
   const mutant = failure.mutant === undefined ? 'no mutant' : `the mutant ${failure.mutant}`
   throw new InputError(

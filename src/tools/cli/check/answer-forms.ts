@@ -88,7 +88,7 @@ export function assertAnswers(model: string, history: readonly Operation[], sour
     if (outcome !== 'ok' || !Array.isArray(form)) continue
     const [expected, fits] = form as Form
     if (fits(output, input.value)) continue
-    const found = output === undefined ? 'has no answer' : `was answered ${shown(output)}`
+    const found = output === undefined ? 'has no return value' : `returned ${shown(output)}`
     throw new InputError(`${source}:${completed}`, `${input.f} ${found}; expected ${expected}`)
   }
 }

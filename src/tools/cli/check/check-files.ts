@@ -159,13 +159,13 @@ export async function judgeFile(
       return noted(
         { ...judged, verdict: 'unknown', ...(judged.verified && { verified: null }) },
         source,
-        'No operation completed with ok, so there is nothing to judge.',
+        'No operation completed with ok, so there is nothing to check.',
       )
     if (read.ignoredTime !== undefined)
       return noted(
         judged,
         source,
-        `The time in line ${read.ignoredTime} is no number and no date, so the order of the lines decides.`,
+        `The time in line ${read.ignoredTime} is neither a number nor a date, so the order of the lines decides.`,
       )
     if (judged.verdict === 'ok' && read.lacksAnswers)
       return noted(judged, source, 'No read has the field value, so each counts as having found null.')
@@ -182,7 +182,7 @@ export async function judgeFile(
     const hint = keyed
       ? '. Values were read as pairs [key value] of independent keys; if they are not, use --no-independent'
       : ''
-    throw new InputError(source, `it cannot be judged: ${(error as Error).message}${hint}`)
+    throw new InputError(source, `the history cannot be checked: ${(error as Error).message}${hint}`)
   }
 }
 

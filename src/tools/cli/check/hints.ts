@@ -81,7 +81,7 @@ export function aboutFailedWrites(
         : appearsIn(value, effect) && !others.some((other) => sameValue(other.value, effect.value))
     const named = failed.filter(isSource).slice(-MOST_NAMED).map(describeEffect)
     if (named.length > 0)
-      return `The answer in line ${blocked.completed} shows what was reported as failed: ${named.join(', ')}. A failed operation must have no effect.`
+      return `The response in line ${blocked.completed} shows the effect of an operation that was reported as failed: ${named.join(', ')}. A failed operation must have no effect.`
   }
   return undefined
 }

@@ -51,7 +51,7 @@ function opened(file: string): number {
 /** Returns the reason for which the process has ended without an answer. Only V8's report tells that the heap was full. */
 function describeEnd(stderr: string, end: string): string {
   if (!/out of memory/i.test(stderr))
-    return `the process that judged it ended with ${end}: ${stderr.trim().slice(0, 300) || 'the machine may lack memory'}`
+    return `the checker process ended with ${end}: ${stderr.trim().slice(0, 300) || 'the machine may lack memory'}`
   const mb = Math.round(heapBytes() / 2 ** 20)
   return `the history and its check need more than Node's heap of ${mb} MB. Split the history, or set NODE_OPTIONS=--max-old-space-size=${2 * mb}`
 }

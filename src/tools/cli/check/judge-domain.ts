@@ -12,7 +12,7 @@ import {
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { logOperations } from '../../../checks/check/domain/log-offsets.js'
-import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
+import { InputError, invalidValue, unknownWord } from '../../../engine/input/index.js'
 import { type CheckArguments, type HistoryJudge, type Judged, noted, since } from './judged.js'
 import { haveKeys } from './stock-model.js'
 import { count } from '../output/table.js'
@@ -69,7 +69,7 @@ const skips: Readonly<
       return all.filter(({ input }) => !usual.includes(input.f))
     },
   ],
-  'unique-ids': ['operations with an answer', (all) => all.filter(({ output }) => output === undefined)],
+  'unique-ids': ['operations with a return value', (all) => all.filter(({ output }) => output === undefined)],
 }
 
 /** Adds a note about answered operations that the check has skipped, and that may be misspelt. */
@@ -79,7 +79,7 @@ function withSkipped(judged: Judged, model: string, history: readonly Recorded[]
   if (skipped.length === 0) return judged
   const [{ input, invoked }] = skipped
   const more = skipped.length === 1 ? '' : ` and ${count(skipped.length - 1)} more`
-  return noted(judged, source, `Not judged: ${input.f} in line ${invoked}${more}. ${model} judges ${needs}.`)
+  return noted(judged, source, `Not checked: ${input.f} in line ${invoked}${more}. ${model} checks ${needs}.`)
 }
 
 /** The checks of one object. A history with keys has one object for each key. */
@@ -131,7 +131,7 @@ export function domainJudge({
     if (value !== undefined) throw new InputError(`--${name}`, `it has no effect on the check ${model}`)
   const begin = initial === undefined ? undefined : Number(initial)
   if (initial?.trim() === '' || !Number.isFinite(begin ?? 0))
-    throw new InputError('--initial', `${shown(initial)} is not a number, as ${model} requires`)
+    throw invalidValue('--initial', `a number for ${model}`, initial)
   return (source, operations) => {
     const history = operations as readonly Recorded[]
     assertKnown(model, history, source)
@@ -164,7 +164,7 @@ function storyOf(
   if (verdict === 'unknown')
     return {
       heading: `${source} · unknown`,
-      lines: [undecided ?? `no operation has an answer that ${model} can judge`],
+      lines: [undecided ?? `no operation has a return value that ${model} can check`],
     }
   const line = ({ operations }: (typeof problems)[number]): number =>
     Math.max(...operations.map(({ invoked, completed = invoked }) => completed))

@@ -36,7 +36,7 @@ export function judgeInOrder(
   const otherClocks = 'If the times come from clocks that differ, add --order lines.'
   if (timeConflict.isJoined) {
     const judged = judgeBy()
-    const note = `${conflict} The lines cannot be in the order of the events, so the history was judged by its times. ${otherClocks}`
+    const note = `${conflict} The lines cannot be in the order of the events, so the history was ordered by its timestamps. ${otherClocks}`
     return noted(judged, source, judged.verdict === 'ok' ? note : `${note} ${RENUMBERED}`)
   }
   const byLines = judge(history)

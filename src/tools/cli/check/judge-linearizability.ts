@@ -31,7 +31,7 @@ export function linearizabilityJudge(model: Model, { every, verify, steps }: Jud
     const wrong = verify ? verifyResult(history, model, result) : undefined
     const isTooMuch = wrong === TOO_MANY
     if (wrong !== undefined && !isTooMuch)
-      throw new InputError(source, `a mistake in seedbed: the certificate does not verify: ${wrong}`)
+      throw new InputError(source, `internal error in seedbed: the certificate does not verify: ${wrong}`)
     const counterexample = explained(result)
     const story = storyOf(source, result, counterexample, model)
     return {

@@ -37,7 +37,7 @@ export function transactionJudge(name: string, level: ConsistencyLevel, verify: 
     const ms = since(begun)
     const wrong = verify ? verifyTransactions(recorded, model, result) : undefined
     if (wrong !== undefined)
-      throw new InputError(source, `a mistake in seedbed: the certificate does not verify: ${wrong}`)
+      throw new InputError(source, `internal error in seedbed: the certificate does not verify: ${wrong}`)
     const { verdict, transactions, strongest, broken, undecided } = result
     const kinds = firstOfEach(result.anomalies)
     const story = verdict === 'ok' ? uncertified(source, result, verify) : storyOf(source, result, kinds)

@@ -1,7 +1,7 @@
 import { type Model, modelByName } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { isUnknownOperation } from '../../../checks/check/model.js'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, invalidValue, shown } from '../../../engine/input/index.js'
 
 /** The models that accept `--initial`. */
 export const withInitial: readonly string[] = ['register', 'cas-register', 'multi-register', 'kv', 'counter']
@@ -15,7 +15,7 @@ export function stockModel(name: string, initial: string | undefined): Model {
   }
   const value = parsed(initial)
   if (name === 'counter' && typeof value !== 'number')
-    throw new InputError('--initial', `${shown(initial)} is not a number, as a counter requires`)
+    throw invalidValue('--initial', 'a number for the model counter', initial)
   return modelByName(name, { initial: value })
 }
 
@@ -78,7 +78,7 @@ function attempt(model: Model, input: unknown, output: unknown, place: string): 
     else model.step(model.init(), input, output)
   } catch (error) {
     if (isUnknownOperation(error)) throw new InputError(place, error.message)
-    const answered = output === undefined ? '' : ` answered ${shown(output)}`
+    const answered = output === undefined ? '' : ` that returned ${shown(output)}`
     throw new InputError(
       place,
       `expected an operation of the model ${model.name}, found ${shown(input)}${answered}`,

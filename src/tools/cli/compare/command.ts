@@ -10,7 +10,7 @@ Examples:
   seedbed compare raft-kv --by servers=3,5,7
   seedbed compare ./orders.ts --by retries=0,3 --seeds 200 --report retries.html
 
-Each value runs with the same seeds. An operation counts as answered if its answer arrives within --within ms of its planned start. The
+Each value runs with the same seeds. An operation counts as answered if its response arrives within --within ms of its planned start. The
 numbers of messages and the response times come from runs without faults.`
 
 export function compareCommand(done: (exit: Exit) => void): Command {
@@ -24,7 +24,7 @@ export function compareCommand(done: (exit: Exit) => void): Command {
     )
     .option('--seeds <n>', 'number of seeds for each value', wholeNumber('--seeds', 1, 1e6), 50)
     .option('--from <n>', 'the first seed', wholeNumber('--from', 0, Number.MAX_SAFE_INTEGER - 1e6), 0)
-    .option('--within <ms>', 'maximum time for an answer', wholeNumber('--within', 1, 1e9), 500)
+    .option('--within <ms>', 'response timeout', wholeNumber('--within', 1, 1e9), 500)
     .option('--set <key=value>', 'set another parameter; may be given several times', pair('--set'))
     .option('--strategy <name>', 'strategy that generates faults and message order', 'swarm')
     .option('--report <file>', 'write the table and a picture of one seed as one HTML file')

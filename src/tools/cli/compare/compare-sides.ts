@@ -65,8 +65,8 @@ function pictures({ sides }: Comparison): string[] {
   const [{ shown }] = sides
   const cut = cutIn(shown, STRETCHES).map((is) => (is ? '▔' : ' '))
   return [
-    `  what clients met in seed ${shown.seed}, ${shown.duration / 1000} s from left to right`,
-    `  ${signs.answered} answered   ${signs.unanswered} no answer in time   ${signs.stale} stale read   ▔ partition`,
+    `  what clients saw in seed ${shown.seed}, ${shown.duration / 1000} s from left to right`,
+    `  ${signs.answered} answered   ${signs.unanswered} timed out   ${signs.stale} stale read   ▔ partition`,
     ...sides.flatMap(({ value, shown: run }) => [
       '',
       `  ${colour.bold(String(value))}`,

@@ -40,7 +40,7 @@ export async function demonstrate({ report, out, open }: DemoArguments): Promise
 
   print(
     colour.bold(
-      'Five Raft servers keep a store. Each run has other network partitions, which its seed decides.',
+      'Five Raft servers replicate a key-value store. Each seed gives different network partitions.',
     ),
   )
   for (let seed = 0; seed < CORRECT_RUNS; seed++) {

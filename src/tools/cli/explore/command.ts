@@ -24,7 +24,7 @@ export function exploreCommand(done: (exit: Exit) => void): Command {
     .description('explore every state of a model')
     .argument('<model>', 'the name of a model, or the path of a .ts or .js file that exports one')
     .option('--set <key=value>', 'set a parameter of the model; may be given several times', pair('--set'))
-    .option('--variant <name>', 'explore the model with a known mistake')
+    .option('--variant <name>', 'explore the model with a known bug')
     .addOption(
       new Option('--order <order>', 'breadth-first or depth-first')
         .choices(['breadth', 'depth'])

@@ -215,7 +215,7 @@ async function explored(model: Model<unknown>, options: ExploreOptions): Promise
 /** Adds the dashes of the command line to the name of an option. */
 function option(error: InputError): InputError {
   return ['symmetry', 'reduction'].includes(error.field)
-    ? new InputError(`--${error.field}`, error.message.slice(error.field.length + 2))
+    ? new InputError(`--${error.field}`, `--${error.message}`, '')
     : error
 }
 

@@ -50,11 +50,11 @@ export async function printOverview(): Promise<void> {
   const first = FIRST.flatMap((wanted) => rows.filter(({ name }) => name === wanted))
   heading('Begin with these', 'seedbed run SCENARIO', '')
   for (const { head, scenarios } of first) row(head, scenarios)
-  heading('Further protocols and systems', 'seedbed run SCENARIO')
+  heading('More protocols and systems', 'seedbed run SCENARIO')
   for (const one of rows) if (!first.includes(one)) row(one.head, one.scenarios)
   heading('Small models', 'seedbed explore MODEL')
   row('every state', models)
-  print('\nIn brackets: the number of known mistakes (mutants). seedbed mutants --family raft runs them.')
+  print('\nIn brackets: the number of known bugs (mutants). seedbed mutants --family raft runs them.')
   print('seedbed list raft-kv describes a scenario, and seedbed list raft the mutants of a protocol.')
 }
 

@@ -15,22 +15,19 @@ Examples:
   seedbed mutants --only votes-twice --only commits-old-terms --campaigns 10
   seedbed mutants --family raft --out mutant-failures --json
   seedbed mutants ./orders.ts                runs the mutants that a file exports
-  seedbed mutants ./store.ts --plant         plants small mistakes in your code, and lists those that no check notices
+  seedbed mutants ./store.ts --plant         mutates your code, and lists the mutations that no check catches
 
-Exit code 1 when a mutant was not caught by the check that must catch it. Planted mistakes may survive.`
+Exit code 1 when a mutant was not caught by the check that must catch it. Survivors of --plant do not change the exit code.`
 
 export function mutantsCommand(done: (exit: Exit) => void): Command {
   const collect = (name: string, before: readonly string[] = []): string[] => [...before, name]
   return new Command('mutants')
-    .description('test checks with known or planted mistakes')
+    .description('run mutation testing on your checks')
     .argument(
       '[file]',
       'a .ts or .js file that exports mutants and their scenario (default: all mutants of the package)',
     )
-    .option(
-      '--plant [files...]',
-      'plant mistakes in these files (default: all of yours that the scenario loads)',
-    )
+    .option('--plant [files...]', 'mutate these files (default: all project files that the scenario loads)')
     .option('--set <key=value>', 'with --plant: set a parameter of the scenario', pair('--set'))
     .option('--family <name>', 'only mutants of this protocol')
     .option('--only <name>', 'only this mutant; may be given several times', collect)

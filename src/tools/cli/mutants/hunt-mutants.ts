@@ -68,7 +68,7 @@ export function printHunts(hunted: readonly Hunted[], asked: number, runs: numbe
     const others = Object.entries(othersFirst(outcomes))
     if (outcomes.every(({ seed }) => seed !== undefined) || others.length === 0) continue
     print(
-      `\n  ${mutant.name} was caught otherwise: ${others.map(([check, times]) => `${check} (${times} runs)`).join(', ')}`,
+      `\n  ${mutant.name} was caught by other checks: ${others.map(([check, times]) => `${check} (${times} runs)`).join(', ')}`,
     )
   }
   const good = hunted.filter(wasCaught)
@@ -78,7 +78,7 @@ export function printHunts(hunted: readonly Hunted[], asked: number, runs: numbe
     `\n${colour.bold(`${good.length} of ${hunted.length} mutants`)} caught by the expected check within ${count(runs)} runs${how}`,
   )
   print(`${good.length - byRules} by guarantees, ${byRules} by conformance rules`)
-  if (hunted.length < asked) print(`interrupted: ${asked - hunted.length} more were not judged`)
+  if (hunted.length < asked) print(`interrupted: ${asked - hunted.length} more were not tested`)
 }
 
 /** The stored failure of the first run that caught a mutant. */

@@ -1,3 +1,4 @@
+import { counted, grouped } from '../../../runs/run/further/tally.js'
 import { widthOf } from '../../report/text/width.js'
 import { colour } from './print.js'
 
@@ -17,20 +18,12 @@ export function table(head: readonly string[], rows: readonly (readonly (string 
 
 /** Returns the lines of a row, each with a text for every cell. */
 function linesOf(row: readonly (string | number | undefined)[]): string[][] {
-  const cells = row.map((cell = '') => (typeof cell === 'number' ? count(cell) : cell).split('\n'))
+  const cells = row.map((cell = '') => (typeof cell === 'number' ? grouped(cell) : cell).split('\n'))
   const length = Math.max(...cells.map((cell) => cell.length))
   return Array.from({ length }, (_, line) => cells.map((cell) => cell[line] ?? ''))
 }
 
-/** Returns a number with thousands separators. */
-export function count(value: number): string {
-  return String(value).replace(/\B(?=(\d{3})+$)/g, ',')
-}
-
-/** Returns a number with a noun, such as `1 run` or `2 runs`. */
-export function amount(value: number, noun: string): string {
-  return `${count(value)} ${noun}${value === 1 ? '' : 's'}`
-}
+export { counted as amount, grouped as count }
 
 /** Wraps words into lines of a maximum length. */
 export function wrapped(words: readonly string[], width: number): string[] {

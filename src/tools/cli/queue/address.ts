@@ -1,4 +1,4 @@
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, invalidValue } from '../../../engine/input/index.js'
 
 /** The environment variable with the address of a queue. Unlike an argument, it is not visible in the list of processes. */
 export const QUEUE_VARIABLE = 'SEEDBED_QUEUE'
@@ -14,10 +14,12 @@ export function queueAddress(given: string | true | undefined, env = process.env
   if (!text) throw new InputError('--queue', `give the address of a Redis server, or set ${QUEUE_VARIABLE}`)
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url !== undefined && isRedis(url)) return url.href
-  const hint = text.includes('@') ? '; write / ? # % in a password as %2F %3F %23 %25' : ''
-  throw new InputError(
+  const hint = text.includes('@') ? 'Write / ? # % in a password as %2F %3F %23 %25.' : undefined
+  throw invalidValue(
     field,
-    `${shown(withoutSecrets(text))} is not an address such as redis://localhost:6379 or rediss://user:password@host:6380/1${hint}`,
+    'a URL such as redis://localhost:6379 or rediss://user:password@host:6380/1',
+    withoutSecrets(text),
+    hint,
   )
 }
 

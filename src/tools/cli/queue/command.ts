@@ -12,7 +12,7 @@ Examples:
   seedbed worker --queue redis://localhost:6379 --workers 4 --idle 5m
 
 Start it in the folder of the project. It needs the same code and the same version of Node as
-\`seedbed run --queue\`, and says why if it refuses a campaign.`
+\`seedbed run --queue\`, and says why if it rejects a campaign.`
 
 export function workerCommand(done: (exit: Exit) => void): Command {
   return new Command('worker')
@@ -20,7 +20,7 @@ export function workerCommand(done: (exit: Exit) => void): Command {
     .option('--queue <url>', `the address of a Redis server (default: ${QUEUE_VARIABLE})`)
     .option(
       '--workers <n>',
-      'number of threads (default: the cores)',
+      'number of threads (default: one per core)',
       wholeNumber('--workers', 1, MOST_WORKERS),
     )
     .option('--idle <time>', 'end after this time without work, such as 30s or 5m', budget('--idle'))

@@ -56,7 +56,7 @@ export class QueueStore {
     }
     let isDown = false
     redis.on('reconnecting', () => {
-      if (!isDown) printNote(`${server} does not answer; waiting for it`)
+      if (!isDown) printNote(`${server} does not respond; waiting for it`)
       isDown = true
     })
     redis.on('ready', () => {

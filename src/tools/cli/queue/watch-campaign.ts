@@ -53,7 +53,7 @@ async function showProgress(store: QueueStore, order: Order, signal: AbortSignal
     const [{ done }, workers] = await Promise.all([store.progressOf(order), store.workers()])
     if (signal.aborted) return
     for (const { name, refuses } of workers) {
-      const note = `worker ${name} refuses the campaign: ${refuses[order.id]}`
+      const note = `worker ${name} rejects the campaign: ${refuses[order.id]}`
       if (order.id in refuses && !reported.has(note)) printNote(note)
       reported.add(note)
     }

@@ -22,16 +22,16 @@ export function realCommand(done: (exit: Exit) => void): Command {
     .description('run a scenario as real processes (experimental)')
     .argument('<scenario>', 'the name or the file of a scenario, or with --lab a solution')
     .option('--set <key=value>', 'set a parameter; may be given several times', pair('--set'))
-    .option('--mutant <name>', 'run the servers with a known mistake')
+    .option('--mutant <name>', 'run the servers with a known bug')
     .option('--lab <lab>', 'the file is a solution of this lab')
     .option('--only <property>', 'with --lab: the property whose workload runs')
     .option(
       '--seed <n>',
-      'the seed of the requests and of the victims',
+      'the seed that selects the requests and the servers to kill',
       wholeNumber('--seed', 0, Number.MAX_SAFE_INTEGER),
       0,
     )
-    .option('--kills <n>', 'kill servers so many times', wholeNumber('--kills', 0, 10_000), 0)
+    .option('--kills <n>', 'number of times to kill a server', wholeNumber('--kills', 0, 10_000), 0)
     .option('--history <file>', 'the file for the history', 'history.jsonl')
     .addHelpText('after', help)
     .action(async (scenario: string, options: RealArguments) => {

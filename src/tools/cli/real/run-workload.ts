@@ -59,7 +59,7 @@ export async function runWorkload(name: string, options: RealArguments): Promise
   // The command knows no models of users.
   const model = parts.checks.find(({ modelName }) => modelNames.includes(modelName!))?.modelName ?? 'MODEL'
   if (history.length > 0)
-    print(`Judge the history: npx seedbed check ${quotedPath(options.history)} --model ${quoted(model)}`)
+    print(`Check the history: npx seedbed check ${quotedPath(options.history)} --model ${quoted(model)}`)
   return exit === Exit.passed && count('ok') === 0 ? Exit.undecided : exit
 }
 

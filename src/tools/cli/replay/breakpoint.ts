@@ -1,6 +1,6 @@
 import inspector from 'node:inspector'
 import type { TraceEvent } from 'seedbed/trace'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, invalidValue, shown } from '../../../engine/input/index.js'
 import type { OnStep } from '../../../runs/run/simulation-options.js'
 
 /** Programs get other versions of these. */
@@ -22,10 +22,7 @@ export class Breakpoint {
   constructor(private readonly text: string) {
     const [, node, ms] = /^(?:(.+)@)?(\d+(?:\.\d+)?) ?(?:ms)?$/.exec(text) ?? []
     if (ms === undefined)
-      throw new InputError(
-        '--break',
-        `${shown(text)} is not the time of a step in ms, such as 205.5 or n3@205.5`,
-      )
+      throw invalidValue('--break', 'the time of a step in milliseconds, such as 205.5 or n3@205.5', text)
     this.node = node
     this.at = Number(ms)
   }

@@ -16,7 +16,7 @@ Examples:
   seedbed replay failure.json --report failure.html
   seedbed replay failure.json --export failure.mmd
   seedbed replay failure.json --trace 200         its last 200 events, as text
-  seedbed replay failure.json --nearby            tests a fix with further faults
+  seedbed replay failure.json --nearby            tests a fix with additional faults
   seedbed replay pay.test.ts.seedbed.json         all failures that these tests have stored
   seedbed replay failure.json --without-mutant    checks that the correct protocol passes
 
@@ -36,7 +36,7 @@ export function replayCommand(done: (exit: Exit) => void): Command {
     .option('--without-mutant', 'run the correct protocol instead of the mutant')
     .option(
       '--nearby',
-      'if the run passes now, try further faults and similar plans: changed code may only hide the bug',
+      'if the run passes now, try additional faults and similar plans: changed code may only hide the bug',
     )
     .option('--break <step>', 'stop in a debugger just before a step, given by its time: 205.5 or n3@205.5')
     .option('--report <file>', 'write a report as one HTML file')

@@ -45,7 +45,7 @@ function versionLines({ writtenBy }: Failure): string[] {
   const writer = writtenBy === undefined ? 'an earlier seedbed' : `seedbed ${writtenBy}`
   return [
     `${label('version')}${writer} wrote this file, and this is ${version()}.`,
-    `${label('')}The run has left its stored path, so its pass proves no fix`,
+    `${label('')}The run differs from the stored run, so its pass proves no fix`,
   ]
 }
 

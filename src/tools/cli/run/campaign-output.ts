@@ -5,7 +5,6 @@ import type { Reason } from '../../../runs/search/verdict.js'
 import type { Judgement } from '../../campaign/judge.js'
 import type { Kept } from '../../campaign/kept.js'
 import { SHARED_STATE } from '../../../runs/search/verify/sharing.js'
-import { smokeWarnings } from '../../campaign/smoke-test.js'
 import type { Cause } from '../causes/find-causes.js'
 import { EXIT_OF, Exit } from '../exit-code.js'
 import { FIRST_SAMPLED } from '../../../runs/run/sample.js'
@@ -27,7 +26,7 @@ import { depthLines } from './depth-output.js'
 import { causeLines, causesJson, kindLines, kindsJson } from './kinds-output.js'
 import type { Job } from './prepare.js'
 import { reasonLines, smokeFailureLines, smokeJson } from './smoke-test.js'
-import { checkWarnings } from '../../../runs/search/check-warnings.js'
+import { collectCampaignWarnings } from '../../../runs/search/campaign-warnings.js'
 import { withRelativePaths } from '../../files/relative-paths.js'
 import { trafficLines, warningLines } from './warning-lines.js'
 import { extension } from '../extension.js'
@@ -218,18 +217,14 @@ function violationsOf(job: Job, shown: Shown): string[] {
 /** Returns the warnings, and what the campaign has left untested. */
 function noticeLines(job: Job, shown: Shown): string[] {
   const { result } = shown
-  // Its own checks replace the smoke test.
   const isMaelstrom = job.subject.reference.program !== undefined
   return [
-    ...warningLines(
-      result.traffic,
-      isMaelstrom ? [] : [...smokeWarnings(result.smokeTest), ...checkWarnings(result)],
-    ),
+    ...warningLines(collectCampaignWarnings(result, isMaelstrom)),
     ...(result.failed > 0 ? [] : timerLines(result.longTimers)),
     ...(result.offer === undefined ? [] : [`${label('new')}${result.offer}`]),
     ...(result.replacesRecovers
       ? [
-          `${label('skipped')}recovers, because ${result.replacesRecovers} has a fair phase. To keep it, list it in the checks`,
+          `${label('skipped')}recovers, because ${result.replacesRecovers} has a recovery phase. To keep it, list it in the checks`,
         ]
       : []),
     ...(result.skippedRules ? [`${label('skipped')}${describeSkipped(result.skippedRules)}`] : []),

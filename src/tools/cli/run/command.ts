@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import type { Shard } from 'seedbed/search'
-import { InputError } from '../../../engine/input/index.js'
+import { InputError, invalidValue } from '../../../engine/input/index.js'
 import { hasOutages } from '../../campaign/job.js'
 import { optimiseLater, saveBackgroundWork } from '../../campaign/threads/engine-settings.js'
 import { type Reference, FAILURES } from '../../files/reference.js'
@@ -33,7 +33,7 @@ Examples:
   seedbed run ./store.ts --seeds 500 --report report.html --junit junit.xml
   seedbed run ./several.ts#crashes           one of several scenarios of a file
   seedbed run raft-kv --set servers=3 --set seconds=10
-  seedbed run raft-kv --mutant votes-twice   a protocol with a known mistake
+  seedbed run raft-kv --mutant votes-twice   a protocol with a known bug
   seedbed run raft-kv --seeds 10000 --shard 2/5
   seedbed run raft-kv --budget 5m --resume nightly.journal
   seedbed run shop.scenario.mjs --accept     later campaigns fail only for new causes
@@ -57,7 +57,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .addOption(statsOption())
     .option(
       '--lines',
-      'after a pass, repeat the runs and list the lines of your processes that none has reached',
+      'after a pass, repeat the runs and list the lines of your processes that no run reached',
     )
     .option(
       '--trace [n]',
@@ -101,7 +101,7 @@ export function runCommand(done: (exit: Exit) => void): Command {
     .optionsGroup('Programs:')
     .addOption(campaignOption('outages'))
     .addOption(campaignOption('accepted'))
-    .option('--accept', 'add the causes of this campaign to that file')
+    .option('--accept', 'record the failures of this campaign as known, in the file of --accepted')
     .optionsGroup('Failures:')
     .option('--causes', 'repeat the runs to group the failures by the code that probably causes them')
     .option('--verify', 'run each seed twice and report differences')
@@ -179,9 +179,11 @@ function refuseConflicts(options: RunArguments): void {
   exclude(seeds === 'auto', '--seeds auto', { queue, verify })
   exclude(queue, '--queue', { seed, workers, shard, budget, resume, bail, verify })
   if (queue !== undefined && typeof seeds === 'number' && seeds > MOST_QUEUED)
-    throw new InputError(
+    throw invalidValue(
       '--seeds',
-      `${seeds} is too many for --queue; give at most ${MOST_QUEUED}, and divide the rest with --from`,
+      `at most ${MOST_QUEUED} with --queue`,
+      seeds,
+      'Split the campaign with --from.',
     )
   // One seed runs in one thread.
   const ofCampaigns = {

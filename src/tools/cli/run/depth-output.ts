@@ -18,7 +18,7 @@ export function depthLines(job: Job, result: CampaignResult): string[] {
   const more = `--from ${from + runs} --seeds ${10 * Math.max(runs, ONE_ROUND)}`
   const advice =
     isOpen || job.subject.reference.program !== undefined
-      ? `${more}; deep flaws take thousands of seeds`
+      ? `${more}; rare bugs take thousands of seeds`
       : `${more}, or a plain nemesis() for more faults`
   return [`${label('depth')}${depthText(result)}`, `${label('deeper')}${advice}`]
 }

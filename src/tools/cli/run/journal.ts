@@ -157,7 +157,7 @@ function refuseOther(has: Readonly<Record<string, unknown>>, wanted: object, fil
     if (key === 'code')
       throw new InputError(
         '--resume',
-        `${file} has runs of other code: the scenario's file, or one that it imports, has changed since; delete the journal or use another file`,
+        `${file} was written for different code: the scenario's file, or one that it imports, has changed since; delete the journal or use another file`,
       )
     throw new InputError(
       '--resume',

@@ -1,6 +1,7 @@
 import { run, type RunResult } from 'seedbed'
 import { summarize } from 'seedbed/search'
 import { describeSkipped } from '../../../runs/scenario/index.js'
+import { collectRunWarnings, trafficWarnings } from '../../../runs/search/campaign-warnings.js'
 import { reasonsOfRuns } from '../../../runs/search/verdict.js'
 import { judgeRun, type JudgedRun } from '../../campaign/judge-run.js'
 import type { Kept } from '../../campaign/kept.js'
@@ -220,9 +221,10 @@ function runText(job: Job, result: RunResult, kept: Kept | undefined): string {
   if (result.skippedRules) print(`${label('skipped')}${describeSkipped(result.skippedRules)}`)
   const hasStatistics = verdict !== 'fail' || job.stats
   if (hasStatistics) print(`\n${faultsTable(faults)}`)
-  for (const line of (hasStatistics ? trafficLines : warningLines)(result.traffic)) print(line)
-  for (const line of warningLines(undefined, [...(result.doubts ?? []), ...(result.idleChecks ?? [])]))
-    print(line)
+  lines.push(
+    ...(hasStatistics ? trafficLines(result.traffic) : warningLines(trafficWarnings(result.traffic))),
+    ...warningLines(collectRunWarnings(result)),
+  )
   if (hasStatistics && thrown.length > 0) print(`\n${thrownTable(thrown)}`)
   if (hasStatistics && states.length > 0) print(`\n  states reached: ${reached.length} of ${states.length}`)
   for (const name of hasStatistics ? states : [])

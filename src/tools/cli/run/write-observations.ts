@@ -68,8 +68,8 @@ function lawsTable(laws: readonly ServiceLaws[]): string {
   ])
   const head = ['service', 'X /s', 'S ms', 'R ms', 'M/M/c', 'at work', 'X·S', 'present', 'X·R']
   const legend = [
-    'X answers a second · S work on each · R from its arrival to its answer',
-    'M/M/c R if requests came by chance · X·S and X·R the laws for the number before them',
+    'X throughput · S service time · R response time',
+    'M/M/c R for Poisson arrivals · X·S and X·R predict the column to their left',
   ]
   return [table(head, rows), ...legend.map((line) => `  ${colour.dim(line)}`)].join('\n')
 }

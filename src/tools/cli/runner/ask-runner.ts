@@ -68,7 +68,7 @@ export class Answers {
       .split('\n')
       .filter((line) => line.trim() !== '')
       .slice(-LOG.lines)
-    const what = `${this.runner.name} has ended without an answer from the tests of ${relative('', testFile)}`
+    const what = `${this.runner.name} has ended without a result from the tests of ${relative('', testFile)}`
     return new InputError(
       '',
       this.error ?? [lines.length > 0 ? `${what}\nlast output:` : what, ...lines].join('\n  '),

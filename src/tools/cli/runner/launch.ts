@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, invalidValue } from '../../../engine/input/index.js'
 import type { TestRunner } from '../../../runs/search/found-by.js'
 import { isInProject, packageOf, textOf } from '../../files/project.js'
 import { writeReference } from '../../files/reference.js'
@@ -61,9 +61,10 @@ export function launchOf(runner: Runner, testFile: string, title: string | undef
   const pathOf = (field: string, given: string): string => {
     const path = resolve(packageOf(testFile), given)
     if (existsSync(path) && isInProject(path, testFile)) return path
-    throw new InputError(
+    throw invalidValue(
       `runner.${field}`,
-      `found ${shown(given)}; expected the path of a file or folder inside the project of the test`,
+      'the path of a file or folder inside the project of the test',
+      given,
     )
   }
   const moduleOf = (field: string, given: string): string => {

@@ -35,7 +35,7 @@ export async function throughRunner(stored: StoredFailure, work: Work): Promise<
   const { number, run } = chosen(tried.wanted, stored, test)
   if (test.runner?.partial && run?.verdict === 'pass') {
     printNote(
-      `the plan passes, but ${test.runner.name} may have had options or variables that the file cannot store, and so other code. Run the test as usual, with SEEDBED_REPLAY=${quotedPath(file)} or SEEDBED_NEARBY=1`,
+      `the plan passes, but ${test.runner.name} may have had options or variables that the file cannot store, so this replay may have loaded different code. Run the test as usual, with SEEDBED_REPLAY=${quotedPath(file)} or SEEDBED_NEARBY=1`,
     )
     return Exit.undecided
   }

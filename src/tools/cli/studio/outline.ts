@@ -41,7 +41,7 @@ export function frontField({ frontMatter, path }: MarkdownFile, field: 'id' | 't
   if (field === 'title') return undefined
   throw new InputError(
     path,
-    `its front matter has "${line}", but the id must be a text such as "systems-101"`,
+    `its front matter has "${line}", but the id must be a string such as "systems-101"`,
   )
 }
 

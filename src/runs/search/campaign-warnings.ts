@@ -1,0 +1,99 @@
+/** Assembles the warnings that the CLI, the test adapters and the fast-check properties print. Each warning ends with its code. */
+import { withCode } from '../../engine/input/index.js'
+import type { RunResult, SmokeResult } from '../run/run-result.js'
+import type { Traffic } from '../run/traffic.js'
+import { DEFAULT_STATES } from '../scenario/default-checks.js'
+import { describeSkipped } from '../scenario/index.js'
+import { type CampaignResult, ENOUGH_RUNS, neverReached } from './campaign-result.js'
+import { checkWarnings, ONE_ROUND } from './check-warnings.js'
+import { gapsOf, type Reason } from './verdict.js'
+
+/**
+ * Returns the warnings that both `seedbed run` and tests print for a campaign.
+ *
+ * @param isMaelstrom - whether it is a Maelstrom workload, whose built-in checks replace the smoke test
+ */
+export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = false): string[] {
+  return [
+    ...trafficWarnings(result.traffic),
+    ...(isMaelstrom ? [] : [...smokeWarnings(result.smokeTest), ...checkWarnings(result)]),
+  ]
+}
+
+/**
+ * Returns the warnings of a test or of `judgeCampaign`. They include skipped rules and unreached states, which the CLI lists separately.
+ *
+ * @param name - the name of the test or scenario, with which each warning begins
+ * @param ofSource - warnings from loading the scenario. Each continues the sentence that begins with `name`
+ */
+export function warningsOf(name: string, result: CampaignResult, ofSource: Iterable<string>): string[] {
+  const { skippedRules } = result
+  const skipped = skippedRules ? [withCode('skipped-rules', `skips ${describeSkipped(skippedRules)}`)] : []
+  return [
+    ...[...skipped, ...ofSource].map((text) => `"${name}" ${text}`),
+    ...[...collectCampaignWarnings(result), ...collectStateWarnings(result)].map(
+      (text) => `"${name}": ${text}`,
+    ),
+  ]
+}
+
+/** Returns the warnings about the checks of a single run. */
+export const collectRunWarnings = ({ doubts = [], idleChecks = [] }: RunResult): string[] => [
+  ...doubts,
+  ...idleChecks,
+]
+
+/**
+ * Returns the warnings that are due after a fast-check trial. They may repeat those of earlier trials.
+ *
+ * @param result - the statistics of all trials so far, including `run`
+ * @param examined - the result of `examineChecks`, for the first trial
+ */
+export function collectTrialWarnings(
+  result: CampaignResult,
+  run: RunResult,
+  examined?: Readonly<Record<'unknownFields' | 'doubts', readonly string[]>>,
+): string[] {
+  return [
+    ...(run.doubts ?? []),
+    ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
+    ...(result.runs === ONE_ROUND ? checkWarnings(result) : []),
+    ...(result.runs === ENOUGH_RUNS ? gapsOf(result).map(formatGapWarning) : []),
+  ]
+}
+
+/** Turns a coverage gap, which would decide a campaign's verdict, into a warning for a fast-check property. */
+function formatGapWarning({ kind, message }: Reason): string {
+  if (kind === 'unreached-database') return withCode('unreached-server', message)
+  return kind === 'idle-story'
+    ? withCode('ineffective-script', message)
+    : withCode('unreached-state', message)
+}
+
+/** Returns warnings about servers that received no request, and about runs that ended with server errors. */
+export function trafficWarnings(traffic: Traffic | undefined): string[] {
+  const { unreached = [], endedInErrors = 0 } = traffic ?? {}
+  const runs = `${endedInErrors} ${endedInErrors === 1 ? 'run' : 'runs'}`
+  const inErrors = `${runs} ended with a 5xx status for every client. To require a recovery, set \`mustSucceed: true\` on the visitors`
+  return [
+    ...(unreached.length > 0
+      ? [withCode('unreached-server', `no request reached ${unreached.join(', ')}`)]
+      : []),
+    ...(endedInErrors > 0 ? [withCode('ended-with-server-errors', inErrors)] : []),
+  ]
+}
+
+/** Returns the smoke test's warnings, or a warning that the smoke test was skipped. */
+export function smokeWarnings(smokeTest: SmokeResult | undefined): string[] {
+  if (smokeTest?.verdict === 'skipped')
+    return [withCode('smoke-test-skipped', 'the smoke test is skipped, so programs that do nothing may pass')]
+  return (smokeTest?.warnings ?? []).map((text) => withCode('smoke-test', `without faults, ${text}`))
+}
+
+/** Returns warnings about the built-in `sometimes` states that a short campaign did not reach. A campaign of 100 runs would fail instead. */
+const collectStateWarnings = (result: CampaignResult): string[] =>
+  result.failures.length > 0 || result.runs >= ENOUGH_RUNS
+    ? []
+    : neverReached(result)
+        .filter((state) => [...DEFAULT_STATES, ...(result.statesOfFaults ?? [])].includes(state))
+        .map((state) => withCode('unreached-state', `no run has reached the state "${state}"`))
