@@ -24,5 +24,5 @@ it.each<[string, Reference, Reference]>([
 ])('refuses the journal of another scenario with the same name: %s', (name, first, second) => {
   open(name, first)
   expect(open(name, first).isCurrent).toBe(true)
-  expect(() => open(name, second)).toThrow(/other code|another campaign/)
+  expect(() => open(name, second)).toThrow(/different code|another campaign/)
 })
