@@ -54,7 +54,7 @@ it.each([
   [{ places: { n1: [0, 200] } }, 'expected two numbers from 0 to 100'],
   [{ checks: { agreement: 'one value' } }, 'lesson.checks'],
   [{ deadEnds: ['too late'] }, 'lesson.deadEnds'],
-  [{ deadEnds: { 'too late': true } }, 'expected a function'],
+  [{ deadEnds: { 'too late': true } }, 'must be a function'],
 ])('a lesson refuses %j', (look, error) => {
   const pair = scenario({ name: 'pair', servers: { count: 2, process: class {} }, duration: 100, checks: [] })
   expect(() =>

@@ -137,7 +137,7 @@ describe.skipIf(installed === undefined)('the studio in a browser', () => {
     await give(`\uFEFF${JSON.stringify(failureOf(result, scenario.name), null, 2)}`)
     expect(await page.locator('#original .digest').innerText()).toBe(result.digest)
     expect(await page.locator('#original').innerText()).toContain(result.violations[0].message)
-    expect(await give('{"seedbed": "campaign"}')).toMatch(/^this is no failure file/)
+    expect(await give('{"seedbed": "campaign"}')).toMatch(/^this is not a failure file/)
 
     const folder = mkdtempSync(join(tmpdir(), 'seedbed-report-'))
     writeFileSync(join(folder, 'report.html'), runReport(result, { studio }))

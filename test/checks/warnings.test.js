@@ -101,7 +101,7 @@ it('a story warns of a stored list that is empty', async () => {
     { seed: 1 },
   )
   expect(doubts).toEqual([
-    expect.stringMatching(/^an empty list counts as true.* at warnings\.test\.js:\d+ \[[a-z-]+\]$/),
+    expect.stringMatching(/^an empty array counts as true.* at warnings\.test\.js:\d+ \[[a-z-]+\]$/),
   ])
 })
 
@@ -113,7 +113,7 @@ it('a campaign calls a check idle only if it is in all runs', async () => {
     return (await judgeCampaign(given, { seeds: 10 })).warnings
   }
   expect(await warningsOf(0)).toEqual([
-    expect.stringContaining('the check sold-at-most-once has judged nothing'),
+    expect.stringContaining('the check sold-at-most-once had nothing to check'),
   ])
   expect(await warningsOf(0.5)).toEqual([])
 })

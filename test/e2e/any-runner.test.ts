@@ -115,7 +115,7 @@ test('none', () => assertPasses(counting, { seeds: 0 }))
     )
     const { text } = await project.shell('node --test options.test.js')
     expect(text).toMatch(/assertPasses: "seed" .*did you mean "seeds"/)
-    expect(text).toContain('seeds: 0 is not a whole number from 1 to 1000000000')
+    expect(text).toContain('seeds must be an integer from 1 to 1000000000, or "auto", but got 0')
   })
 })
 

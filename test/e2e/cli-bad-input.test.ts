@@ -98,14 +98,14 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'a shard beyond the last',
     ['run', 'raft-kv', '--shard', '6/5'],
-    /--shard: "6\/5" is no shard, such as 2\/5/,
+    /--shard must be INDEX\/COUNT, such as 2\/5 .*but got "6\/5"/,
   ],
   [
     'a budget without a unit',
     ['run', 'raft-kv', '--budget', '30'],
-    /--budget: "30" is not a duration such as 30s, 5m or 2h/,
+    /--budget must be a duration such as 30s, 5m or 2h, .*but got "30"/,
   ],
-  ['a budget of no time', ['run', 'raft-kv', '--budget', '0s'], /--budget: "0s" is not a duration such as/],
+  ['a budget of no time', ['run', 'raft-kv', '--budget', '0s'], /--budget must be a duration .*got "0s"/],
   [
     'one seed of a shard',
     ['run', 'raft-kv', '--seed', '1', '--shard', '1/2'],
@@ -132,19 +132,19 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'a seed that is no number',
     ['run', 'raft-kv', '--seed', 'seven'],
-    /--seed: "seven" is not a whole number/,
+    /--seed must be an integer.*, but got "seven"/,
   ],
-  ['a seed below 0', ['run', 'raft-kv', '--seed=-1'], /--seed: "-1" is not a whole number from 0/],
-  ['a seed with a fraction', ['run', 'raft-kv', '--seed', '1.5'], /--seed: "1.5" is not a whole number/],
+  ['a seed below 0', ['run', 'raft-kv', '--seed=-1'], /--seed must be an integer from 0.*, but got "-1"/],
+  ['a seed with a fraction', ['run', 'raft-kv', '--seed', '1.5'], /--seed must be an integer.*, but got "1.5"/],
   [
     'a seed too large to be exact',
     ['run', 'raft-kv', '--seed', '9007199254740993'],
-    /--seed: .* to 9007199254740991/,
+    /--seed must be .* to 9007199254740991/,
   ],
-  ['no seeds at all', ['run', 'raft-kv', '--seeds', '0'], /--seeds: "0" is not a whole number from 1/],
-  ['too many seeds', ['run', 'raft-kv', '--seeds', '1e12'], /--seeds: "1e12" is not a whole number/],
-  ['a first seed that is no number', ['run', 'raft-kv', '--from', 'x'], /--from: "x" is not a whole number/],
-  ['no workers', ['run', 'raft-kv', '--workers', '0'], /--workers: "0" is not a whole number from 1 to 256/],
+  ['no seeds at all', ['run', 'raft-kv', '--seeds', '0'], /--seeds must be an integer from 1.*, but got "0"/],
+  ['too many seeds', ['run', 'raft-kv', '--seeds', '1e12'], /--seeds must be an integer.*, but got "1e12"/],
+  ['a first seed that is no number', ['run', 'raft-kv', '--from', 'x'], /--from must be an integer.*, but got "x"/],
+  ['no workers', ['run', 'raft-kv', '--workers', '0'], /--workers must be an integer from 1 to 256.*, but got "0"/],
   [
     '--seed and --seeds',
     ['run', 'raft-kv', '--seed', '1', '--seeds', '2'],
@@ -155,24 +155,24 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['run', 'raft-kv', '--seed', '1', '--from', '2'],
     /--from: cannot be used with --seed/,
   ],
-  ['no runs for mutants', ['mutants', '--runs', '0'], /--runs: "0" is not a whole number/],
-  ['no campaigns', ['mutants', '--campaigns', '0'], /--campaigns: "0" is not a whole number/],
+  ['no runs for mutants', ['mutants', '--runs', '0'], /--runs must be an integer.*, but got "0"/],
+  ['no campaigns', ['mutants', '--campaigns', '0'], /--campaigns must be an integer.*, but got "0"/],
 
   [
     'a setting without =',
     ['run', 'raft-kv', '--set', 'servers'],
-    /--set: "servers" does not have the form key=value/,
+    /--set must be of the form key=value, but got "servers"/,
   ],
   [
     'a setting without a key',
     ['run', 'raft-kv', '--set', '=5'],
-    /--set: "=5" does not have the form key=value/,
+    /--set must be of the form key=value, but got "=5"/,
   ],
   ['an unknown setting', ['run', 'raft-kv', '--set', 'server=3'], /--set: .*did you mean "servers"\?/],
   [
     'a setting of another type',
     ['run', 'raft-kv', '--set', 'servers=many'],
-    /--set: servers: "many" is not a number/,
+    /--set: servers must be a number, but got "many"/,
   ],
   [
     'a setting given twice',
@@ -182,9 +182,9 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'a setting that makes no sense',
     ['run', 'raft-kv', '--set', 'servers=0'],
-    /servers\.count: 0 is not a whole number/,
+    /servers\.count must be an integer from 1 to 1000, but got 0/,
   ],
-  ['a truth value that is none', ['run', 'pings.ts', '--set', 'moon=1'], /--set: moon: "1" is not a boolean/],
+  ['a truth value that is none', ['run', 'pings.ts', '--set', 'moon=1'], /--set: moon must be a boolean, but got "1"/],
 
   ['no model to explore', ['explore'], /missing required argument 'model'/],
   [
@@ -195,7 +195,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'a size out of bounds',
     ['explore', 'two-phase-spec', '--set', 'n=10'],
-    /--set: n: "10" is not a whole number from 2 to 9/,
+    /--set: n must be an integer from 2 to 9, but got "10"/,
   ],
   [
     'an unknown size',
@@ -216,13 +216,13 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'a depth of nothing',
     ['explore', 'paxos-spec', '--depth', '0'],
-    /--depth: "0" is not a whole number from 1/,
+    /--depth must be an integer from 1.*, but got "0"/,
   ],
-  ['no states', ['explore', 'paxos-spec', '--states', '-1'], /--states: "-1" is not a whole number from 1/],
+  ['no states', ['explore', 'paxos-spec', '--states', '-1'], /--states must be an integer from 1.*, but got "-1"/],
   [
     '--reduction and --depth',
     ['explore', 'paxos-spec', '--reduction', '--depth', '5'],
-    /--reduction: with a bound on depth/,
+    /--reduction: cannot be combined with a depth limit/,
   ],
   [
     'a file that exports no model',
@@ -237,7 +237,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'a model of no symmetry',
     ['explore', 'bad-model.ts', '--symmetry'],
-    /--symmetry: the model "bad" says of no states/,
+    /--symmetry: the model "bad" declares no symmetry/,
   ],
 
   ['a file that is not there', ['run', './gone.ts'], /there is no file .*gone\.ts/],
@@ -270,7 +270,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['run', 'several.ts#on'],
     /"on" is not a scenario that .*did you mean "one"\?/,
   ],
-  ['a scenario with a bad name', ['run', 'no-name.ts'], /"No name!" is not a name for a scenario/],
+  ['a scenario with a bad name', ['run', 'no-name.ts'], /name must be a string of lowercase letters.*, but got "No name!"/],
   [
     'a scenario with a bad plan',
     ['run', 'bad-fault.ts'],
@@ -318,13 +318,13 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   ['a failure file that is not there', ['replay', 'gone.json'], /there is no file gone\.json/],
   ['a folder', ['replay', 'a-folder'], /a-folder is not a file/],
   ['a truncated file', ['replay', 'truncated.json'], /truncated\.json: .*not whole JSON/],
-  ['an empty file', ['replay', 'empty.json'], /empty\.json: .*not whole JSON/],
-  ['a file that is not JSON', ['replay', 'throws.ts'], /throws\.ts: .*not whole JSON/],
-  ['other JSON', ['replay', 'other.json'], /other\.json: this is no failure file/],
+  ['an empty file', ['replay', 'empty.json'], /empty\.json: .*not valid JSON/],
+  ['a file that is not JSON', ['replay', 'throws.ts'], /throws\.ts: .*not valid JSON/],
+  ['other JSON', ['replay', 'other.json'], /other\.json: this is not a failure file/],
   [
     'another version',
     ['replay', failure('v2.json', { version: 2 })],
-    /version: found 2; this release reads version 1/,
+    /version must be 1, but got 2/,
   ],
   [
     'an unknown field',
@@ -334,12 +334,12 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'a bad seed',
     ['replay', failure('seed.json', { seed: -1 })],
-    /seed\.json: seed: found -1; expected a whole number/,
+    /seed\.json: seed must be a non-negative integer, but got -1/,
   ],
   [
     'a bad digest',
     ['replay', failure('digest.json', { digest: 'xyz' })],
-    /digest: found "xyz"; expected 16 hex/,
+    /digest must be 16 hexadecimal digits, but got "xyz"/,
   ],
   [
     'an unknown scenario in it',
@@ -369,7 +369,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'a fault without a node',
     ['replay', withFault('w.json', { node: undefined })],
-    /faults\[0\]\.node: it is missing/,
+    /faults\[0\]\.node is required/,
   ],
   [
     'a time in the past',
@@ -379,7 +379,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'a time below 0',
     ['replay', withFault('t.json', { at: -5 })],
-    /faults\[0\]\.at: found -5; expected a number of ms/,
+    /faults\[0\]\.at must be a non-negative number of milliseconds, but got -5/,
   ],
   [
     'a time after the end',
@@ -406,7 +406,7 @@ afterAll(() => rmSync(cwd, { recursive: true, force: true }))
 describe('bad input', () => {
   it.concurrent.each(cases)('%s', async (_what, args, sentence) => {
     const { code, stdout, stderr } = await seedbed(args, cwd)
-    expect(stderr).toMatch(/^seedbed: [^\n]+[^.\n]\n$/)
+    expect(stderr).toMatch(/^seedbed: [^\n]+\n$/)
     expect(stderr).toMatch(sentence)
     expect(stderr).not.toMatch(/\bat .*:\d+:\d+|node_modules|dist\//)
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' })

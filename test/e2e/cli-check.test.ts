@@ -247,7 +247,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   [
     'an answer of another kind',
     [file('set.json', ...read(7)), '--model', 'set'],
-    /set\.json:2: .* answered 7/,
+    /set\.json:2: .* returned 7/,
   ],
   ['a key that is missing', [fine, '--model', 'kv'], /fine\.json:1: expected a field key for the model kv/],
   [

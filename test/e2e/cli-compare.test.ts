@@ -47,7 +47,7 @@ it.each([
     '--by: "server" is not a parameter of "raft-kv"; did you mean "servers"?',
   ],
   [['raft-kv', '--by', 'servers=3'], '--by: give two different values or more, such as --by servers=5,6'],
-  [['raft-kv', '--by', 'servers=3,x'], '--by: servers: "x" is not a number'],
+  [['raft-kv', '--by', 'servers=3,x'], '--by: servers must be a number, but got "x"'],
   [
     ['replicated-kv', '--by', 'store=raft,rft'],
     '--by: store: "rft" is not one of its values; did you mean "raft"?',

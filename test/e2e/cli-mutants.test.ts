@@ -53,7 +53,7 @@ describe('the mutants of a file', () => {
   })
 
   it.concurrent.each([
-    ['raft', /file: "raft" is not the path of a file \(for the mutants of a protocol: --family\)/],
+    ['raft', /file must be a file path, but got "raft"\. For the mutants .* use --family/],
     ['gone.ts', /file: there is no file .*gone\.ts/],
     ['pings.ts', /file: .*pings\.ts exports no mutant: a mutant is an object with name, caughtBy/],
     [

@@ -63,7 +63,7 @@ trace for Perfetto: failure.json`)
     ],
     [
       ['--export', 'a.txt'],
-      /^seedbed: --export: "a\.txt" does not end in \.mmd \(Mermaid\), \.log \(ShiViz\) or \.json \(Perfetto\)$/m,
+      /^seedbed: --export must be a file name that ends in \.mmd \(Mermaid\), \.log \(ShiViz\) or \.json \(Perfetto\), but got "a\.txt"$/m,
     ],
     [
       ['--traces', 'a.json', '--export', 'a.json'],

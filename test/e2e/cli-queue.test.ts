@@ -24,7 +24,7 @@ it('--queue names a wrong address without its password, wrong options and missin
   }
   expect(await said('http://me:secret@127.0.0.1')).toEqual([
     2,
-    expect.stringContaining('"http://…@127.0.0.1" is not an address such as redis://'),
+    expect.stringMatching(/must be a URL such as redis:\/\/.*but got "http:\/\/…@127\.0\.0\.1"/),
   ])
   expect(await said('redis://127.0.0.1', '--shard', '1/2')).toEqual([
     2,
@@ -91,7 +91,7 @@ describe.skipIf(!hasRedis)('a queue', () => {
     const asked = ['--set', 'limit=70', '--seeds', '25', '--from', '3', '--shrink-for', '5m', '--json']
     const first = startCommand([...composed('campaign'), ...asked], here)
     const other = startCommand(composed('worker'), changed)
-    await until(() => first.stderr.includes('refuses the campaign: pings.ts differs'))
+    await until(() => first.stderr.includes('rejects the campaign: pings.ts differs'))
     expect(other.stderr).toContain('refused, because pings.ts differs')
     first.child.kill('SIGINT')
     expect(await first.code).toBe(130)

@@ -73,7 +73,7 @@ describe('shrink', () => {
   it.concurrent.each([
     [['shrink', 'nowhere.json'], 'there is no file nowhere.json'],
     [['shrink', 'pings.ts'], 'not a failure file'],
-    [['shrink', 'pings.ts', '--runs', '0'], '--runs: "0" is not a whole number from 1'],
+    [['shrink', 'pings.ts', '--runs', '0'], '--runs must be an integer from 1 to 1000000000, but got "0"'],
     [['shrink'], "missing required argument 'failure'"],
   ])('%j is refused in a sentence', async (args, sentence) => {
     const { code, stdout, stderr } = await warm(args, cwd)

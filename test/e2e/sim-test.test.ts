@@ -106,7 +106,7 @@ describe.skipIf(lacksUnix('a POSIX shell'))('a project of a user: a bug,', () =>
     // The file of a release has no steps that show whether its situation still occurs, so similar plans decide.
     expect(await project.shell('node_modules/.bin/seedbed replay released.test.ts.seedbed.json')).toEqual({
       code: 0,
-      text: expect.stringMatching(/has left its stored path.*\n +nearby +passes "linearizable"/),
+      text: expect.stringMatching(/differs from the stored run.*\n +nearby +passes "linearizable"/),
     })
   })
 })

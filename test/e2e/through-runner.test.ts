@@ -62,7 +62,7 @@ it('replays, shrinks and debugs with the configuration, mocks and hooks of vites
   expect([await once(child, 'close'), stops]).toEqual([[1, null], ['beforeStep']])
   project.write('setup.js', "throw new Error('no database')")
   expect(await sh(`seedbed replay ${STORED}`)).toEqual(
-    ends(2, /vitest has ended without an answer.*no database/s),
+    ends(2, /vitest has ended without a result.*no database/s),
   )
 })
 

@@ -27,7 +27,7 @@ describe('a story with a server of your own', () => {
     expect(verdict).toBe('undecided')
     expect(undecided).toEqual([
       expect.stringMatching(
-        /^faults of this scenario strike messages of type "requestVote", and none was sent/,
+        /^faults of this scenario target messages of type "requestVote", and none was sent/,
       ),
     ])
   })

@@ -86,7 +86,7 @@ it.each<[(options: any) => unknown, unknown, string]>([
     'did you mean "view"?',
   ]),
   [kv, { inital: '' }, 'did you mean "initial"?'],
-  [checks.register, 0, 'is not an object of options'],
+  [checks.register, 0, 'options must be an object, but got 0'],
   [(options) => checks.modelByName('counter', options), { initial: '5' }, 'must be a finite number'],
   [(options) => checks.checkCausalConsistency([], kv(), options), { convergence: true }, '"convergent"?'],
   [(options) => checks.checkSessionGuarantees([], kv(), options), { only: [] }, 'at least one of'],

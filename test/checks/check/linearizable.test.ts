@@ -20,7 +20,7 @@ it('fails a run whose clients ask what the model does not know', async () => {
 it('refuses a scenario without clients, in which it would check nothing', () => {
   const { clients: _clients, ...silent } = judged
   expect(() => scenario(silent)).toThrow(
-    'judged.checks: linearizable judges what clients did, and the scenario has no clients',
+    'scenario "judged": checks: linearizable checks the operations of clients, but the scenario has no clients',
   )
 })
 

@@ -57,9 +57,9 @@ describe('callers', () => {
 
   it.each<[object, string]>([
     [{ requets: 3 }, 'did you mean "requests"?'],
-    [{ requests: -1 }, 'callers.requests: -1 is not a whole number from 0 on'],
-    [{ timeout: 0 }, 'callers.timeout: 0 is not a number of ms above 0'],
-    [{ request: 'o-1' }, 'callers.request: "o-1" is not a function that makes a request'],
+    [{ requests: -1 }, 'callers.requests must be a non-negative integer, but got -1'],
+    [{ timeout: 0 }, 'callers.timeout must be a positive number of milliseconds, but got 0'],
+    [{ request: 'o-1' }, 'callers.request must be a function that returns a request, but got "o-1"'],
   ])('refuse %j', (options, sentence) => {
     expect(() => shopFor(options)).toThrow(sentence)
   })

@@ -142,7 +142,7 @@ it('a check without a mark is a guarantee, and judges every server', async () =>
 it.each([
   [['steps-of-on'], 'did you mean "steps-of-one"?'],
   [['never-negative'], 'variant.conformance: "never-negative" is a guarantee'],
-  ['yes', 'variant.conformance: "yes" is not true, false or a list'],
+  ['yes', 'variant.conformance must be true, false or an array of conformance rule names, but got "yes"'],
 ])('the option conformance rejects %j', (given, message) => {
   expect(() => variant(ours, { conformance: given as never }).options({})).toThrow(message)
 })

@@ -87,7 +87,7 @@ describe('a story with one further fault', () => {
 
   it('refuses an invalid option, and further faults without a story', async () => {
     expect(() => story(paying('disk'), pay, { furtherFaults: true as never })).toThrow(
-      'found true; expected 0, 1 or 2',
+      'must be 0, 1 or 2, but got true',
     )
     const plan = {
       faults: [],

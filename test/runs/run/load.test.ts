@@ -240,7 +240,7 @@ describe('settles', () => {
   })
 
   it('needs a time limit', () => {
-    expect(() => settles('a-leader', hasLeader, {} as never)).toThrow('a-leader.within: found undefined')
+    expect(() => settles('a-leader', hasLeader, {} as never)).toThrow('a-leader.within is required')
   })
 
   it('is what eventually recommends if it was met only before the faults ended', async () => {

@@ -270,7 +270,7 @@ describe('what a check returns', () => {
   it('is an error for a state to be reached as well', async () => {
     const state = sometimes('mine', () => ({ noted: said(Promise.resolve()) }))
     await expect(run(ticking([], [state]), { seed: 1 })).rejects.toThrow(
-      'the check mine returned a promise, and checks must answer at once; expected true or false (at 10 ms, on n1)',
+      'the check mine returned a promise, but checks must be synchronous; expected true or false (at 10 ms, on n1)',
     )
   })
 

@@ -22,7 +22,7 @@ const durable = (value) => new Durable(envWithDisk(), 'state', value)
 
 it.each([
   [() => callers('a', { request, retry: 1 }), 'retry'],
-  [() => callers(['a', 2], { request }), 'nor a list of names'],
+  [() => callers(['a', 2], { request }), 'an array of server names'],
   ...[0, -1, Infinity].map((timeout) => [() => callers('a', { request, timeout }), 'callers.timeout']),
   ...[-1, Infinity].map((pauseAfterError) => [
     () => callers('a', { request, pauseAfterError }),

@@ -113,7 +113,7 @@ describe('callers with several servers', () => {
     const workload = kvWorkload()
     expect(callers(['n1'], { workload }).workload).toBe(workload)
     expect(() => callers(['n1'], { workload, requests: 3 } as any)).toThrow('cannot be used with workload')
-    expect(() => callers([], { workload })).toThrow('nor a list of names')
+    expect(() => callers([], { workload })).toThrow('an array of server names')
   })
 })
 

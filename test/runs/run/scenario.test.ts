@@ -13,20 +13,20 @@ const parametric = scenario({
 
 describe('a scenario', () => {
   it.each<[object, string]>([
-    [{ name: 'Bad Name' }, 'name: "Bad Name" is not a name for a scenario (small letters, digits, hyphens)'],
-    [{ name: undefined }, 'name: nothing is not a name'],
-    [{ servers: undefined }, 'idle.servers: a scenario needs servers'],
-    [{ servers: null }, 'idle.servers: a scenario needs servers'],
-    [{ servers: { count: 0, process: Idle } }, 'idle.servers.count: 0 is not a whole number from 1 to 1000'],
-    [{ servers: { count: 1.5, process: Idle } }, 'idle.servers.count: 1.5 is not'],
+    [{ name: 'Bad Name' }, 'name must be a string of lowercase letters, digits and hyphens, such as "my-scenario", but got "Bad Name"'],
+    [{ name: undefined }, 'name is required'],
+    [{ servers: undefined }, 'scenario "idle": servers is required'],
+    [{ servers: null }, 'scenario "idle": servers must be an object'],
+    [{ servers: { count: 0, process: Idle } }, 'scenario "idle": servers.count must be an integer from 1 to 1000, but got 0'],
+    [{ servers: { count: 1.5, process: Idle } }, 'servers.count must be an integer from 1 to 1000, but got 1.5'],
     [
       { servers: { count: 3, process: new Idle() } },
-      'idle.servers.process: {} is not a process: a class or a function that makes one',
+      'servers.process must be a class, or a function that creates a process, but got {}',
     ],
-    [{ clients: { count: 'two', process: Idle } }, 'idle.clients.count: "two" is not'],
-    [{ duration: 0 }, 'idle.duration: 0 is not a number of ms above 0'],
-    [{ duration: Infinity }, 'idle.duration'],
-    [{ checks: undefined }, 'idle.checks: nothing is not a list of checks'],
+    [{ clients: { count: 'two', process: Idle } }, 'clients.count must be an integer from 1 to 1000, but got "two"'],
+    [{ duration: 0 }, 'scenario "idle": duration must be a positive number of milliseconds, but got 0'],
+    [{ duration: Infinity }, 'scenario "idle": duration'],
+    [{ checks: undefined }, 'scenario "idle": checks is required'],
   ])('without what it needs is refused: %j', (change, message) => {
     const define = () => scenario({ name: 'idle', ...idle, ...change })
     expect(define).toThrow(InputError)
@@ -35,7 +35,7 @@ describe('a scenario', () => {
 
   it('is refused when its parameters make it so', async () => {
     await expect(run(parametric, { seed: 1, parameters: { servers: 0 } })).rejects.toThrow(
-      'parametric.servers.count: 0',
+      'scenario "parametric": servers.count must be an integer from 1 to 1000, but got 0',
     )
   })
 })
@@ -56,11 +56,11 @@ describe('parameters', () => {
       '"server" is not a parameter of "parametric"; did you mean "servers"? (allowed: servers, fast, label)',
     ],
     [{ toString: 1 }, '"toString" is not a parameter of "parametric"'],
-    [{ servers: 'many' }, 'servers: "many" is not a number (default: 3)'],
-    [{ servers: '' }, 'servers: "" is not a number'],
-    [{ servers: NaN }, 'servers: NaN is not a number'],
-    [{ fast: 'yes' }, 'fast: "yes" is not a boolean (default: false)'],
-    [{ label: 7 }, 'label: 7 is not a string (default: x)'],
+    [{ servers: 'many' }, 'servers must be a number, but got "many". Its default is 3.'],
+    [{ servers: '' }, 'servers must be a number, but got ""'],
+    [{ servers: NaN }, 'servers must be a number, but got NaN'],
+    [{ fast: 'yes' }, 'fast must be a boolean, but got "yes". Its default is false.'],
+    [{ label: 7 }, 'label must be a string, but got 7. Its default is "x".'],
   ])('refused: %j', (given, message) => {
     expect(() => configure(parametric, given)).toThrow(message)
   })

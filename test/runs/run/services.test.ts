@@ -75,19 +75,19 @@ describe('services', () => {
 
   it('are refused when one is no process', () => {
     expect(() => services({ shop: Shop, payment: undefined as never })).toThrow(
-      'services.payment: nothing is not a process',
+      'services.payment is required, and must be a class',
     )
   })
 })
 
 describe('the names of servers', () => {
   it.each<[unknown, string]>([
-    [['a'], 'names: ["a"] is not a list of 2 names, one for each server'],
-    [['a', 'a>b'], 'names[1]: "a>b" is not a name'],
+    [['a'], 'names must be an array of 2 names, one for each server, but got ["a"]'],
+    [['a', 'a>b'], 'names[1] must be a letter followed by'],
     [['a', 'c1'], 'names[1]: "c1" is the name of a client'],
-    [['a', 'a'], 'names[1]: "a" is there twice'],
+    [['a', 'a'], 'names[1]: "a" is listed twice'],
   ])('%j are refused', (names, sentence) => {
     const servers = { count: 2, process: Payment, names } as Servers
-    expect(() => scenario({ name: 'named', servers, ...parts })).toThrow(`named.servers.${sentence}`)
+    expect(() => scenario({ name: 'named', servers, ...parts })).toThrow(`scenario "named": servers.${sentence}`)
   })
 })

@@ -70,9 +70,9 @@ describe('the option shrinks of a scenario', () => {
 
   it('is refused for an unknown parameter or a value above the default', () => {
     expect(() => sized({ servers: 4 })).toThrow(
-      'sized.shrinks.servers: 4 is not a whole number from 1 to its default, 3',
+      `scenario "sized": shrinks.servers must be an integer from 1 to the parameter's default, 3, but got 4`,
     )
-    expect(() => sized({ server: 1 })).toThrow('sized.shrinks: "server" is not a number among the parameters')
-    expect(() => sized({ mode: 1 })).toThrow('"mode" is not a number among the parameters')
+    expect(() => sized({ server: 1 })).toThrow('scenario "sized": shrinks: "server" is not a numeric parameter')
+    expect(() => sized({ mode: 1 })).toThrow('"mode" is not a numeric parameter')
   })
 })

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { defineFault, nemesis, onlyFaults } from '../../../src/engine/faults/index.js'
 import { scenario, type ScenarioOptions } from '../../../src/runs/scenario/index.js'
 import { campaign } from '../../../src/runs/search/index.js'
-import { warningsOf } from '../../../src/tools/campaign/warnings.js'
+import { warningsOf } from '../../../src/runs/search/campaign-warnings.js'
 
 class Idle {}
 
@@ -38,12 +38,12 @@ it.each<[string, Partial<ScenarioOptions>]>([
     { faults: nemesis({ only: ['crash'], mostDown: 0 }) },
   ],
   [
-    'only: "evict" is never drawn, because it can strike none',
+    'only: "evict" is never drawn, because it applies to none',
     { faults: nemesis({ only: [evict], spare: ['n1'] }), customFaults: [evict] },
   ],
   ['nemesis.restartAfter has no effect', { faults: nemesis({ only: ['pause'], restartAfter: 0 }) }],
   [
-    'nemesis.nodes: no fault strikes "n1"',
+    'nemesis.nodes: no fault targets "n1"',
     { faults: nemesis({ nodes: ['n1', 'n2'], spare: ['db'] }), ...servers(3, { groups: { db: 'n1' } }) },
   ],
   ['servers.quorum: 4 exceeds the number of servers, so it counts as 3', servers(3, { quorum: 4 })],
@@ -70,11 +70,11 @@ it.each<[string, Partial<ScenarioOptions>]>([
 it('a small campaign warns of a custom fault without effect, and not of a state with such a name', async () => {
   const name = 'a fault "mine" that had an effect'
   const warnings = await warningsFor({ customFaults: [evict], sometimes: [{ name, monitor: () => ({}) }] })
-  expect(warnings).toEqual(['"idle": no run has reached the state "a fault "evict" that had an effect"'])
+  expect(warnings).toEqual(['"idle": no run has reached the state "a fault "evict" that had an effect" [unreached-state]'])
 })
 
 it('a nemesis refuses to draw infinitely many faults', async () => {
   await expect(warningsFor({ faults: nemesis({ most: Infinity }) })).rejects.toThrow(
-    'nemesis.most: found Infinity; expected a finite number',
+    'nemesis.most must be a finite number of faults, but got Infinity',
   )
 })

@@ -122,7 +122,7 @@ describe('crowds and quiet times', { timeout: 120_000 }, () => {
     expect(() => inProductionWith({ crowd: true } as never)).toThrow('crowds')
     expect(() => inProductionWith({ crowds: 9 } as never)).toThrow('must be true or false, but got 9')
     const plan = { faults: [], operations: [], crowd: 1e6 }
-    await expect(run(service(), { seed: 0, plan })).rejects.toThrow('plan.crowd: found 1000000')
+    await expect(run(service(), { seed: 0, plan })).rejects.toThrow('plan.crowd must be an integer from 0 to 220, but got 1000000')
   })
 })
 

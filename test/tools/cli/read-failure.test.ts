@@ -64,7 +64,7 @@ it.each([
     'line 14: plan.schedule: "depth" is not a field of a schedule of this kind (allowed: kind, window)',
   ],
   ['"calm": true', '"losses": [{"link":"n1>n3","n":0}]', 'line 14: plan.losses[0].link: "n3" is not a node'],
-  [crash, '"fault":"crash"', 'line 11: plan.faults[0].node: it is missing; expected the name of a node'],
+  [crash, '"fault":"crash"', 'line 11: plan.faults[0].node is required, and must be the name of a node'],
   [
     crash,
     '"fault":"rule","rule":{"action":"drop","typ":"a"}',
@@ -74,7 +74,7 @@ it.each([
   ['"calm"', '// ticket 12\n"calm"', 'line 14: JSON allows no comments'],
   ['"n1"}', '"n1"},', 'line 11: JSON allows no comma before ]'],
   ['[],', '[]', 'line 14: this is not JSON: found "calm":; expected a comma or }'],
-  ['"idle"', '"C:\\work"', 'line 4: a backslash in a text must be written twice'],
+  ['"idle"', '"C:\\work"', 'line 4: a backslash in a string must be written twice'],
   ['"seed": 0', '"seed":\u00a00', 'line 6: this is not JSON: found the character U+00A0'],
 ])('names the line if %s becomes %s', (right, wrong, message) => {
   for (const end of ['\n', '\r\n'])

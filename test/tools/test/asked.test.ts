@@ -21,14 +21,14 @@ describe('the environment variables of a test', () => {
   })
 
   it.each([
-    [{ SEEDBED_SEEDS: 'many' }, 'SEEDBED_SEEDS: "many" is not a whole number from 1 to 1000000000'],
-    [{ SEEDBED_SEED: '-1' }, 'SEEDBED_SEED: "-1" is not a whole number from 0'],
-    [{ SEEDBED_FROM: 'today' }, 'SEEDBED_FROM: "today" is not a whole number from 0'],
-    [{ SEEDBED_SEED: '1.5' }, 'SEEDBED_SEED: "1.5" is not a whole number from 0'],
-    [{ SEEDBED_SEED: '1e3' }, 'SEEDBED_SEED: "1e3" is not a whole number from 0'],
-    [{ SEEDBED_SEEDS: '0' }, 'SEEDBED_SEEDS: "0" is not a whole number from 1'],
-    [{ SEEDBED_SHARD: '0/3' }, 'SEEDBED_SHARD: "0/3" is no shard'],
-    [{ SEEDBED_SHARD: '3/2' }, 'SEEDBED_SHARD: "3/2" is no shard, such as 2/5'],
+    [{ SEEDBED_SEEDS: 'many' }, 'SEEDBED_SEEDS must be an integer from 1 to 1000000000, or "auto", but got "many"'],
+    [{ SEEDBED_SEED: '-1' }, 'SEEDBED_SEED must be an integer from 0 to 9007199254740991, but got "-1"'],
+    [{ SEEDBED_FROM: 'today' }, 'SEEDBED_FROM must be an integer from 0 to 9007199254740991, but got "today"'],
+    [{ SEEDBED_SEED: '1.5' }, 'SEEDBED_SEED must be an integer from 0 to 9007199254740991, but got "1.5"'],
+    [{ SEEDBED_SEED: '1e3' }, 'SEEDBED_SEED must be an integer from 0 to 9007199254740991, but got "1e3"'],
+    [{ SEEDBED_SEEDS: '0' }, 'SEEDBED_SEEDS must be an integer from 1 to 1000000000, or "auto", but got "0"'],
+    [{ SEEDBED_SHARD: '0/3' }, 'SEEDBED_SHARD must be INDEX/COUNT, such as 2/5 for the second of five shards, but got "0/3"'],
+    [{ SEEDBED_SHARD: '3/2' }, 'SEEDBED_SHARD must be INDEX/COUNT, such as 2/5 for the second of five shards, but got "3/2"'],
     [
       { SEEDBED_SEED: '1', SEEDBED_SHARD: '1/3' },
       'SEEDBED_SEED: it selects one seed and cannot be used with SEEDBED_SEEDS, SEEDBED_FROM or SEEDBED_SHARD',

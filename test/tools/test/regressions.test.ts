@@ -78,7 +78,7 @@ describe('the stored failures of a test', () => {
     }
     expect(read('},\n', '}\n')).toHaveLength(2)
     expect(() => read('},\n', '}\n<<<<<<< HEAD\n')).toThrow('keep the lines of both sides')
-    expect(() => read('"seed":2', '"seed":"two"')).toThrow(/line 5: .*seed: found "two"/)
+    expect(() => read('"seed":2', '"seed":"two"')).toThrow(/line 5: .*seed must be .*, but got "two"/)
   })
 
   it('keep the marks of both branches if a merge leaves two lines of one failure', () => {

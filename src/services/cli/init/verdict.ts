@@ -1,7 +1,8 @@
 /** Says whether a service works in its scenario, and else shows the first cause and the line to change. */
 import { resolve } from 'node:path'
 import { findFlow } from 'seedbed/races'
-import { type KeptSmokeTest, keepSmokeTest, smokeWarnings } from '../../../tools/campaign/smoke-test.js'
+import { smokeWarnings } from '../../../runs/search/campaign-warnings.js'
+import { type KeptSmokeTest, keepSmokeTest } from '../../../tools/campaign/smoke-test.js'
 import { isInputError } from '../../../tools/files/bad-input.js'
 import { quotedPath } from '../../../tools/files/quoted.js'
 import { FAILURES } from '../../../tools/files/reference.js'

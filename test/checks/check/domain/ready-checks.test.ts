@@ -254,7 +254,7 @@ describe('a ready check', () => {
       duration: 10,
       checks: [uniqueIds()],
     }
-    expect(() => scenario(parts)).toThrow('idle.checks: unique-ids judges what clients did')
+    expect(() => scenario(parts)).toThrow('scenario "idle": checks: unique-ids checks the operations of clients')
   })
 })
 

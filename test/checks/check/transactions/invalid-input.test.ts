@@ -16,7 +16,7 @@ describe.each(checkers)('$model', ({ f, check }) => {
       /level: "serialisable" is not a level of isolation; did you mean "serializable"/,
     ],
     [{ level: null }, /null is not a level of isolation/],
-    ['serializable', /"serializable" is not an object of options/],
+    ['serializable', /options must be an object, but got "serializable"/],
   ])('refuses the options %j', (options, message) => {
     expect(() => check([], options as never)).toThrow(message)
     expect(() => inRun(options as never)).toThrow(message)

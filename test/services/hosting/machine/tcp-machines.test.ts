@@ -139,10 +139,10 @@ describe('the option forward', () => {
 
   it('rejects unknown servers and invalid ports', () => {
     expect(() => programs({ shop, web }, { forward: { 9092: 'kafka' } })).toThrow(
-      'programs.forward.9092: found "kafka"; expected one of shop, web',
+      'programs.forward.9092 must be one of shop, web, but got "kafka"',
     )
     expect(() => programs({ shop: { ...shop, forward: { 0: 'web' } }, web })).toThrow(
-      'programs.shop.forward: "0" is not a port from 1 to 65535',
+      'programs.shop.forward must be keyed by ports from 1 to 65535, but got "0"',
     )
   })
 })

@@ -71,11 +71,11 @@ describe('the defaults of Node', () => {
   it.each([
     [
       { highWaterMark: '16k' },
-      /nodeDefaults\.highWaterMark: found "16k"; expected a whole number of bytes from 1/,
+      /nodeDefaults\.highWaterMark must be an integer number of bytes from 1 .*but got "16k"/,
     ],
-    [{ bufferPoolSize: 0 }, /nodeDefaults\.bufferPoolSize: found 0; expected a whole number of bytes from 1/],
+    [{ bufferPoolSize: 0 }, /nodeDefaults\.bufferPoolSize must be an integer number of bytes from 1 .*but got 0/],
     [{ highWatermark: 1 }, /highWatermark.*highWaterMark/],
-    [16_384, /nodeDefaults: found 16384/],
+    [16_384, /nodeDefaults must be .*, but got 16384/],
   ])('are refused if they are %j', async (nodeDefaults, message) => {
     const failure = await failureWith()
     const plan = { ...failure.plan, nodeDefaults: nodeDefaults as object }

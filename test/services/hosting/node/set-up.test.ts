@@ -42,11 +42,11 @@ describe('set-up steps', () => {
   })
 
   it.each([
-    [{ setUp: './a.js' }, 'programs.app.setUp: found "./a.js"; expected a list'],
+    [{ setUp: './a.js' }, `programs.app.setUp must be an array such as ['./migrate.js'], but got "./a.js"`],
     [{ setUp: ['./nowhere.js'] }, 'programs.app.setUp[0]: there is no file'],
-    [{ setUp: [{ file: './set-up.lab.ts', within: 0 }] }, 'within: found 0; expected ms above 0'],
-    [{ cwd: './set-up.lab.ts' }, 'expected the path of a folder that exists'],
-    [{ preload: './a.js' }, 'expected a list of files'],
+    [{ setUp: [{ file: './set-up.lab.ts', within: 0 }] }, 'within must be a positive number of milliseconds'],
+    [{ cwd: './set-up.lab.ts' }, 'must be the path of a folder that exists'],
+    [{ preload: './a.js' }, 'must be an array of files'],
   ])('refuse %j', (options, text) => {
     expect(() => programs({ app: { file: './set-up.lab.ts', ...(options as object) } })).toThrow(text)
   })

@@ -276,7 +276,7 @@ describe('options', () => {
     [{ data, delay: NaN }, 'store.delay: NaN is not a number of ms from 0'],
     [{ data, durable: null }, 'store.durable: null is not true or false'],
     [{ data, prot: 7 }, '"prot" is not an option of store; did you mean "port"?'],
-    [null, 'store: null is not an object of options'],
+    [null, 'store: options must be an object, but got null'],
   ])('are refused: %j', (options, message) => {
     expect(() => store(options as object)).toThrow(InputError)
     expect(() => store(options as object)).toThrow(message)
