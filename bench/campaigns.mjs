@@ -64,7 +64,7 @@ console.log(end.failed ? end.numRuns + ' (' + end.errorInstance.message.split(':
 const own = projectWith(root)
 const other = values.with && projectWith(values.with)
 /** @type {typeof import('../src/runs/search/work.js')} */
-const { defaultSeeds } = await createJiti(import.meta.url).import('../src/runs/search/work.ts')
+const { estimateDefaultSeeds } = await createJiti(import.meta.url).import('../src/runs/search/work.ts')
 const flaws = await flawsIn(own)
 
 /** @typedef {{ wall: number, cpu: number, seed?: number | string | undefined }} Measured */
@@ -79,7 +79,7 @@ for (const { name, file } of flaws.filter(({ name }) => values.only?.includes(na
   const before = other ? command(other, file, name) : undefined
   const now = command(own, file, name)
   const test = values.skip?.includes('simTest') ? undefined : simTest(own, file, name)
-  const most = defaultSeeds(now)
+  const most = estimateDefaultSeeds(now)
   const drawn = values.skip?.includes('fast-check') ? '' : `${fastCheck(own, file, name, most)}, of ${most}`
   console.log(`| ${name} | ${cell(before)} | ${cell(now)} | ${cell(test)} | ${drawn} |`)
   if (now.seed !== undefined) rows.push({ before, now, test })

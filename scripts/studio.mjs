@@ -66,10 +66,10 @@ const modules = {
 const lateFurtherFaults = {
   name: 'late-further-faults',
   setup(bundler) {
-    bundler.onResolve({ filter: /\/around-story\.js$/ }, ({ path }) => ({ path, namespace: 'late' }))
+    bundler.onResolve({ filter: /\/story-reruns\.js$/ }, ({ path }) => ({ path, namespace: 'late' }))
     bundler.onLoad({ filter: /./, namespace: 'late' }, () => ({
       contents:
-        "export const withFurtherFaults = async (...all) => (await import('./around-story.ts')).withFurtherFaults(...all)",
+        "export const rerunWithExtraFaults = async (...all) => (await import('./story-reruns.ts')).rerunWithExtraFaults(...all)",
       resolveDir: `${root}src/runs/run/further`,
     }))
   },

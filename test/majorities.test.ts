@@ -5,7 +5,7 @@ import { multiPaxos } from 'seedbed/protocols/multi-paxos'
 import { paxos } from 'seedbed/protocols/paxos'
 import { kv, raft } from 'seedbed/protocols/raft'
 import { logClient } from 'seedbed/protocols/replicated-log'
-import { Reaches } from '../src/runs/search/compare/measure-run.js'
+import { ServerReachability } from '../src/runs/search/compare/measure-run.js'
 
 const [ELECTED, END] = [1000, 4000]
 const HALVES = ['n1 n2', 'n3 n4']
@@ -60,5 +60,7 @@ it('Paxos chooses a value with three of four servers, and not with two', async (
 
 it('a comparison counts two of four servers as a minority', () => {
   const halves = at(0).partition(['n1', 'n2'], ['n3', 'n4']).until(END)
-  expect(new Reaches([halves], ['n1', 'n2', 'n3', 'n4'], END).during('c1', 10, 20)).toBe('minority')
+  expect(new ServerReachability([halves], ['n1', 'n2', 'n3', 'n4'], END).during('c1', 10, 20)).toBe(
+    'minority',
+  )
 })

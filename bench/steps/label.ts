@@ -1,5 +1,5 @@
 import type { RunResult } from 'seedbed'
-import { actingTurn } from '../../src/engine/kernel/acting.js'
+import { actingTurn } from '../../src/engine/kernel/active-turn.js'
 import { NONE } from '../../src/engine/kernel/observer.js'
 import { stepsOf } from '../../src/tools/report/causes/explanation.js'
 import { type Failure, type Label, replay } from './failures.js'

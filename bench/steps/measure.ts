@@ -1,5 +1,5 @@
-import { storyIn } from '../../src/tools/campaign/story.js'
-import { withAssignments } from '../../src/tools/campaign/with-assignments.js'
+import { buildExplanation } from '../../src/tools/campaign/failure-record.js'
+import { traceAssignments } from '../../src/tools/campaign/trace-assignments.js'
 import { explain } from '../../src/tools/report/causes/explanation.js'
 import { rowsOf } from '../../src/tools/report/causes/rows.js'
 import { type Entry, loadFailure, replay } from './failures.js'
@@ -26,11 +26,11 @@ export interface Measurement {
 /** @throws Error if the run does not fail */
 export async function measure(entry: Entry): Promise<Measurement> {
   const failure = loadFailure(entry)
-  const result = await withAssignments(failure, await replay(failure, true))
+  const result = await traceAssignments(failure, await replay(failure, true))
   const explanation = explain(result)
   if (explanation === undefined) throw new Error(`the stored run of ${entry.name} does not fail`)
   const rows = rowsOf(explanation, result.virtualMs).length
-  const lines = storyIn(result, COLUMNS).happened
+  const lines = buildExplanation(result, COLUMNS).happened
   if (entry.digest !== undefined && entry.digest !== result.digest)
     return { entry, rows, lines, listed: 'stale', guilty: [] }
   const shown = new Set([...explanation.shown, ...(explanation.cycle?.steps ?? [])])

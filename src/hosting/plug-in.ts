@@ -1,7 +1,7 @@
-/** Plugs services into the core. Each process of a program carries this object, and the core finds it with `hostingOf`. */
-import { unwrapped } from '../engine/kernel/guard/wrappers.js'
+/** Plugs services into the core. Each process of a program carries this object, and the core finds it with `getHosting`. */
+import { unwrapFunction } from '../engine/kernel/guard/wrappers.js'
 import { hosting as mark, type ProcessFactory } from '../engine/kernel/index.js'
-import { type Hosting, WITHOUT_PROGRAMS } from '../runs/run/hosting.js'
+import { type HostingPlugIn, DEFAULT_HOSTING_TRAITS } from '../runs/run/hosting.js'
 import type { CampaignHooks } from '../tools/campaign/hooks.js'
 import type { TraceReader } from '../tools/report/trace-reader.js'
 import { sampled, sampledIfSlow } from './campaign/costly-package.js'
@@ -23,17 +23,26 @@ import { looksEmpty, runSmokeTest, worksAsScripted } from './runs/smoke/smoke-ru
 const reader: TraceReader = { wireOf: (trace) => new Wire(trace), raceOf }
 
 const forTools: CampaignHooks = {
-  ...{ countsOutages, keepOutages, isAccepted, findingsOf, judged, sampled, sampledIfSlow, unwrapped },
+  ...{
+    countsOutages,
+    keepOutages,
+    isAccepted,
+    findingsOf,
+    judged,
+    sampled,
+    sampledIfSlow,
+    unwrapped: unwrapFunction,
+  },
   imports: async () => (await import('./node/graph/resolve.js')).ownImports(),
   // Campaigns without a failure do not load the code that finds causes.
   causesIn: async (...given) => (await import('./campaign/findings/causes-in.js')).causesIn(...given),
   showsOthers: async (...given) => (await import('./campaign/findings/causes-in.js')).showsOthers(...given),
 }
 
-const inspect: Hosting['inspect'] = (trace, { servers }) =>
+const inspect: HostingPlugIn['inspect'] = (trace, { servers }) =>
   void Object.assign(trace, { formats: formatsOf(servers), reader })
 
-const plugIn: Hosting = {
+const plugIn: HostingPlugIn = {
   isCostly: true,
   isIsolated: true,
   hasLongIncidents: true,
@@ -63,7 +72,7 @@ const plugIn: Hosting = {
 export const hosting = (factory: ProcessFactory): ProcessFactory => mark(factory, plugIn)
 
 /** Functions of the test start as fast as processes, so they get the same search. Only reports need more, to read their sockets. */
-const forFunctions: Partial<Hosting> = { ...WITHOUT_PROGRAMS, inspect }
+const forFunctions: Partial<HostingPlugIn> = { ...DEFAULT_HOSTING_TRAITS, inspect }
 
 /** Marks a factory whose processes run functions of the test. */
 export const hostingFunctions = (factory: ProcessFactory): ProcessFactory => mark(factory, forFunctions)

@@ -12,7 +12,7 @@ export interface Offer {
 
 /** The delay that is offered for a message, ms. */
 const LATER = 100
-const MOST_MESSAGES = 4
+const MAX_MESSAGES = 4
 
 /** Returns what can be changed about a message. Messages after the end of the faults cannot be changed. */
 export function offersForMessage({ story, faultsEnd }: Ran, message: MessageLine): readonly Offer[] {
@@ -29,7 +29,7 @@ export function offersForMessage({ story, faultsEnd }: Ran, message: MessageLine
 /** Returns what can be changed at a clicked place: first headings and offers for the messages there, then for the node. */
 export function offersAt(ran: Ran, { at, node, messages }: Picked): readonly (string | Offer)[] {
   const { nodes, types } = ran.story
-  const forMessages = messages.slice(0, MOST_MESSAGES).flatMap((message) => {
+  const forMessages = messages.slice(0, MAX_MESSAGES).flatMap((message) => {
     const offers = offersForMessage(ran, message)
     const heading = `${types[message[4]]} ${nodes[message[1]]} → ${nodes[message[2]]}`
     return offers.length === 0 ? [] : [heading, ...offers]

@@ -4,7 +4,7 @@ import type { Browser, Page } from 'playwright-core'
 import { type Env, run, scenario, services } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { withStates } from '../../src/tools/campaign/with-states.js'
+import { rerunWithStates } from '../../src/tools/campaign/rerun-with-states.js'
 import { installed, startBrowser } from './browser.js'
 
 type Message = { type: 'discount' | 'quote'; amount: number }
@@ -54,7 +54,10 @@ describe.skipIf(installed === undefined)('the page of a failure', () => {
   const lines = (kind: string) => page.locator(`.source .line.${kind} .code`).allInnerTexts()
 
   beforeAll(async () => {
-    const result = await withStates({ scenario: discounts }, await run(discounts, { seed: 0, quiet: true }))
+    const result = await rerunWithStates(
+      { scenario: discounts },
+      await run(discounts, { seed: 0, quiet: true }),
+    )
     browser = await startBrowser()
     page = await browser.newPage({ viewport: { width: 1440, height: 800 } })
     page.on('pageerror', ({ message }) => problems.push(message))

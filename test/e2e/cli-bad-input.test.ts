@@ -135,7 +135,11 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     /--seed must be an integer.*, but got "seven"/,
   ],
   ['a seed below 0', ['run', 'raft-kv', '--seed=-1'], /--seed must be an integer from 0.*, but got "-1"/],
-  ['a seed with a fraction', ['run', 'raft-kv', '--seed', '1.5'], /--seed must be an integer.*, but got "1.5"/],
+  [
+    'a seed with a fraction',
+    ['run', 'raft-kv', '--seed', '1.5'],
+    /--seed must be an integer.*, but got "1.5"/,
+  ],
   [
     'a seed too large to be exact',
     ['run', 'raft-kv', '--seed', '9007199254740993'],
@@ -143,8 +147,16 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   ],
   ['no seeds at all', ['run', 'raft-kv', '--seeds', '0'], /--seeds must be an integer from 1.*, but got "0"/],
   ['too many seeds', ['run', 'raft-kv', '--seeds', '1e12'], /--seeds must be an integer.*, but got "1e12"/],
-  ['a first seed that is no number', ['run', 'raft-kv', '--from', 'x'], /--from must be an integer.*, but got "x"/],
-  ['no workers', ['run', 'raft-kv', '--workers', '0'], /--workers must be an integer from 1 to 256.*, but got "0"/],
+  [
+    'a first seed that is no number',
+    ['run', 'raft-kv', '--from', 'x'],
+    /--from must be an integer.*, but got "x"/,
+  ],
+  [
+    'no workers',
+    ['run', 'raft-kv', '--workers', '0'],
+    /--workers must be an integer from 1 to 256.*, but got "0"/,
+  ],
   [
     '--seed and --seeds',
     ['run', 'raft-kv', '--seed', '1', '--seeds', '2'],
@@ -184,7 +196,11 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['run', 'raft-kv', '--set', 'servers=0'],
     /servers\.count must be an integer from 1 to 1000, but got 0/,
   ],
-  ['a truth value that is none', ['run', 'pings.ts', '--set', 'moon=1'], /--set: moon must be a boolean, but got "1"/],
+  [
+    'a truth value that is none',
+    ['run', 'pings.ts', '--set', 'moon=1'],
+    /--set: moon must be a boolean, but got "1"/,
+  ],
 
   ['no model to explore', ['explore'], /missing required argument 'model'/],
   [
@@ -218,7 +234,11 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['explore', 'paxos-spec', '--depth', '0'],
     /--depth must be an integer from 1.*, but got "0"/,
   ],
-  ['no states', ['explore', 'paxos-spec', '--states', '-1'], /--states must be an integer from 1.*, but got "-1"/],
+  [
+    'no states',
+    ['explore', 'paxos-spec', '--states', '-1'],
+    /--states must be an integer from 1.*, but got "-1"/,
+  ],
   [
     '--reduction and --depth',
     ['explore', 'paxos-spec', '--reduction', '--depth', '5'],
@@ -270,7 +290,11 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
     ['run', 'several.ts#on'],
     /"on" is not a scenario that .*did you mean "one"\?/,
   ],
-  ['a scenario with a bad name', ['run', 'no-name.ts'], /name must be a string of lowercase letters.*, but got "No name!"/],
+  [
+    'a scenario with a bad name',
+    ['run', 'no-name.ts'],
+    /name must be a string of lowercase letters.*, but got "No name!"/,
+  ],
   [
     'a scenario with a bad plan',
     ['run', 'bad-fault.ts'],
@@ -321,11 +345,7 @@ const cases: [what: string, args: string[], sentence: RegExp][] = [
   ['an empty file', ['replay', 'empty.json'], /empty\.json: .*not valid JSON/],
   ['a file that is not JSON', ['replay', 'throws.ts'], /throws\.ts: .*not valid JSON/],
   ['other JSON', ['replay', 'other.json'], /other\.json: this is not a failure file/],
-  [
-    'another version',
-    ['replay', failure('v2.json', { version: 2 })],
-    /version must be 1, but got 2/,
-  ],
+  ['another version', ['replay', failure('v2.json', { version: 2 })], /version must be 1, but got 2/],
   [
     'an unknown field',
     ['replay', failure('field.json', { sed: 1 })],

@@ -21,7 +21,7 @@ import {
 import { judgeCampaign, type JudgeOptions, type Reason } from 'seedbed/campaign'
 import { campaign, type CampaignResult, failureOf, Repetition, summarize } from 'seedbed/search'
 import { assertPasses, type SimulationFailure } from 'seedbed/test'
-import { reasonsOf, verdictOf } from '../../src/runs/search/verdict.js'
+import { getVerdictReasons, deriveVerdict } from '../../src/runs/search/verdict.js'
 import { main } from '../../src/tools/cli/program.js'
 
 /** A case, its verdict with the kinds of its reasons, and the call that judges it. */
@@ -239,9 +239,9 @@ async function stored(of: Scenario, fields: object = {}, beside = 'stored.test.j
 }
 
 async function withFacts(facts: Partial<CampaignResult>, outages?: string[]): Promise<string> {
-  const reasons = reasonsOf(
+  const reasons = getVerdictReasons(
     { ...(await campaign(subject(), { seeds: 1 })), ...facts },
     outages && { outages },
   )
-  return shown(verdictOf(reasons), reasons)
+  return shown(deriveVerdict(reasons), reasons)
 }

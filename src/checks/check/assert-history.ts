@@ -11,7 +11,7 @@ import type { Operation } from '../history/operation.js'
 export function assertHistory(history: readonly Operation[], { timed = true } = {}): void {
   if (!Array.isArray(history as unknown)) throw invalidValue('history', 'an array of operations', history)
   for (const operation of history) {
-    if (typeof operation !== 'object' || operation === null || !hasFields(operation))
+    if (typeof operation !== 'object' || operation === null || !hasOperationFields(operation))
       throw invalidValue(
         'history',
         'made of operations with input and outcome',
@@ -23,7 +23,7 @@ export function assertHistory(history: readonly Operation[], { timed = true } = 
   }
 }
 
-const hasFields = (operation: object): boolean => 'input' in operation || 'outcome' in operation
+const hasOperationFields = (operation: object): boolean => 'input' in operation || 'outcome' in operation
 
 function assertOutcome({ id, outcome, completed, output }: Operation): void {
   if (outcome === 'ok' || outcome === 'fail' || outcome === 'info') return

@@ -1,7 +1,7 @@
 import type { ErrorOrigin } from '../../engine/input/index.js'
 import type { Operation } from '../history/index.js'
-import { Origin } from './origin.js'
-import type { OpenCall } from './open-call.js'
+import { DefinitionSite } from './definition-site.js'
+import type { PendingProgramCall } from './open-call.js'
 import type { LinearizabilityResult } from './linearizability/result.js'
 
 /** A node, as checks see it. Checks may read its process, but must not change it. @public */
@@ -216,7 +216,7 @@ export interface Sometimes {
   /** The process implementations for which the state was written; see `Check.writtenFor`. @internal */
   readonly writtenFor?: Check['writtenFor']
   /** The source line that defines the state. @internal */
-  readonly origin?: Origin
+  readonly origin?: DefinitionSite
   /** Set by `sometimes`, to distinguish a coverage goal from a check. @internal */
   readonly isState?: true
   /** Whether seedbed added the state to the scenario by default. @internal */
@@ -243,7 +243,7 @@ export interface SometimesMonitor {
 /** A property of runs. Each run has its own monitor. @public */
 export interface Check {
   /** The line that defines the check. @internal */
-  readonly origin?: Origin
+  readonly origin?: DefinitionSite
   /** The name of the model against which the history is checked. @internal */
   readonly modelName?: string
   /** The name of the property in kebab case, such as `election-safety`. */
@@ -311,7 +311,7 @@ export interface Violation {
   /** The requests and statements that still await a response, as printable lines. Only a traced run has them. */
   readonly waiting?: readonly string[]
   /** The calls in `waiting` that received no response at all. @internal */
-  readonly openCalls?: readonly OpenCall[]
+  readonly openCalls?: readonly PendingProgramCall[]
   /** Structured details of the uncaught error that `message` and `stack` describe. @internal */
   readonly origin?: ErrorOrigin
 }
@@ -343,7 +343,7 @@ export function sometimes(
       : SometimesMonitor[K]
   },
 ): Sometimes {
-  return { name, origin: new Origin(), isState: true, monitor: monitor as Sometimes['monitor'] }
+  return { name, origin: new DefinitionSite(), isState: true, monitor: monitor as Sometimes['monitor'] }
 }
 
 /**

@@ -1,14 +1,16 @@
 import { isNativePromise } from '../../engine/input/any-realm.js'
-import { shown, unknownWord } from '../../engine/input/index.js'
-import { assertOptions, FUNCTION } from './assert-options.js'
+import { formatValue, unknownWord } from '../../engine/input/index.js'
+import { assertOptions, FUNCTION_OPTION } from './assert-options.js'
 import { type Check, type NodeView, PASS } from './check.js'
-import { conditionOf, dataOf, UnusableCheck } from './answers.js'
-import { NO_REASON } from './no-reason.js'
-import { Origin } from './origin.js'
+import { interpretCondition, requireData, UnusableCheck } from './return-values.js'
+import { DEFAULT_MESSAGES } from './default-message.js'
+import { DefinitionSite } from './definition-site.js'
 import { isHosted } from '../../engine/kernel/member-state.js'
 
 /** Thrown to abort a condition when it reads a server that is not running. */
-const NOT_RUNNING = new Error('this server is not running; the check is called again after the next event')
+const NOT_RUNNING_ERROR = new Error(
+  'this server is not running; the check is called again after the next event',
+)
 
 /**
  * Checks a safety invariant on the servers after every event. The condition gets their processes by name, and returns true if it holds.
@@ -45,20 +47,20 @@ export function ensure<S extends object = Readonly<Record<string, any>>, M = any
   condition: (servers: S, memory: M) => boolean | string,
   options: { readonly memory?: () => M } = {},
 ): Check {
-  assertOptions('ensure', options, { memory: FUNCTION })
+  assertOptions('ensure', options, { memory: FUNCTION_OPTION })
   return {
     name,
-    origin: new Origin(condition, options.memory),
+    origin: new DefinitionSite(condition, options.memory),
     readsNodes: true,
     monitor(run) {
-      const asked = new Condition('ensure', condition, options.memory, run.nodes)
+      const asked = new ServerCondition('ensure', condition, options.memory, run.nodes)
       let hasJudged = false
       return {
         changed({ id, up }) {
           const found = asked.ask()
           hasJudged ||= found !== undefined
           if (found === undefined || found === true) return undefined
-          return found || `${NO_REASON.isFalse} ${up ? `an event of ${id}` : `${id} went down`}`
+          return found || `${DEFAULT_MESSAGES.isFalse} ${up ? `an event of ${id}` : `${id} went down`}`
         },
         end: () =>
           hasJudged
@@ -74,7 +76,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>, M = any
 }
 
 /** Evaluates the condition of `ensure` or `settles` during one run. */
-export class Condition<S, M> {
+export class ServerCondition<S, M> {
   private isSkipped = false
   private readonly call: () => unknown
 
@@ -93,8 +95,8 @@ export class Condition<S, M> {
       throw new TypeError(
         `${caller} takes a name and a function, as in ${caller}('in-stock', ({ shop }) => shop.stock >= 0)`,
       )
-    const servers = processesOf(nodes, counts, () => (this.isSkipped = true)) as S
-    const memory = create && memoryOf(create())
+    const servers = createServersProxy(nodes, counts, () => (this.isSkipped = true)) as S
+    const memory = create && validateMemory(create())
     // Without the `memory` option, no second argument is passed, so the condition's default parameter applies.
     this.call = memory
       ? () => condition(servers, memory)
@@ -111,15 +113,15 @@ export class Condition<S, M> {
       if (!this.isSkipped) throw error
     }
     // An async condition rejects its promise when it reads a server that is not running.
-    return this.isSkipped && !isNativePromise(answer) ? undefined : conditionOf(answer)
+    return this.isSkipped && !isNativePromise(answer) ? undefined : interpretCondition(answer)
   }
 }
 
 /** @throws UnusableCheck unless the `memory` option returned an object, because the condition cannot mutate a primitive */
-function memoryOf<M>(memory: M): M {
+function validateMemory<M>(memory: M): M {
   const expected = 'an object, such as new Map() or { highest: 0 }'
-  if (typeof dataOf(memory, expected) === 'object' && memory !== null) return memory
-  throw new UnusableCheck(`has ${shown(memory)} as its memory; expected ${expected}`)
+  if (typeof requireData(memory, expected) === 'object' && memory !== null) return memory
+  throw new UnusableCheck(`has ${formatValue(memory)} as its memory; expected ${expected}`)
 }
 
 /** Returns whether a node is running. A hosted program counts only after it has loaded and has exports. */
@@ -133,7 +135,7 @@ function isRunning(node: NodeView): boolean {
  *
  * @param skip - called when a server that is not running is read
  */
-function processesOf(
+function createServersProxy(
   nodes: readonly NodeView[],
   counts: (node: NodeView) => boolean,
   skip: () => void,
@@ -147,7 +149,7 @@ function processesOf(
     if (runs(id)) return servers.get(id as string)!.process
     if (servers.has(id as string)) {
       skip()
-      throw NOT_RUNNING
+      throw NOT_RUNNING_ERROR
     }
     if (typeof id === 'symbol' || id === 'toJSON' || id in empty) return Reflect.get(empty, id)
     const { message } = unknownWord('', id, [...servers.keys()], 'a server')

@@ -1,49 +1,60 @@
 /** Validates the monitor object of a check or a `sometimes` state. A hook with a misspelt name would never be called. */
 import { isObjectPrototype } from '../../engine/input/any-realm.js'
-import { isObject, nearest, shown, unknownWord, withCode } from '../../engine/input/index.js'
-import { dataOf, UnusableCheck, WrongAnswer } from './answers.js'
+import { isObject, findSimilarWord, formatValue, unknownWord, withCode } from '../../engine/input/index.js'
+import { requireData, UnusableCheck, InvalidReturnValue } from './return-values.js'
 
 /** The monitor hooks that can report a violation or a reached state. */
-export const JUDGING_HOOKS = ['changed', 'wrote', 'noted', 'sent', 'received', 'end'] as const
+export const REPORTING_HOOKS = ['changed', 'wrote', 'noted', 'sent', 'received', 'end'] as const
 
-const HOOKS: readonly string[] = [...JUDGING_HOOKS, 'waits']
-const KNOWN = new Set([...HOOKS, 'kinds', 'operates', 'detailsOfFinding', 'doubts', 'idle', 'constructor'])
+const MONITOR_HOOKS: readonly string[] = [...REPORTING_HOOKS, 'waits']
+const KNOWN_MONITOR_FIELDS = new Set([
+  ...MONITOR_HOOKS,
+  'kinds',
+  'operates',
+  'detailsOfFinding',
+  'doubts',
+  'idle',
+  'constructor',
+])
 
-const MONITOR = `a monitor: an object with some of ${HOOKS.join(', ')}`
+const EXPECTED_MONITOR = `a monitor: an object with some of ${MONITOR_HOOKS.join(', ')}`
 
 /**
  * Validates a monitor and returns it. It may have helper methods besides its hooks.
  *
  * @throws UnusableCheck unless it is an object with hooks
  */
-export function checkedMonitor<M>(monitor: M): M {
-  if (!isObject(dataOf(monitor, MONITOR))) throw new WrongAnswer(monitor, MONITOR)
+export function validateMonitor<M>(monitor: M): M {
+  if (!isObject(requireData(monitor, EXPECTED_MONITOR)))
+    throw new InvalidReturnValue(monitor, EXPECTED_MONITOR)
   const parts = monitor as Readonly<Record<string, unknown>>
-  for (const hook of HOOKS)
+  for (const hook of MONITOR_HOOKS)
     if (parts[hook] && typeof parts[hook] !== 'function')
-      throw new UnusableCheck(`has ${shown(parts[hook])} as its ${hook}; expected a function`)
-  if (HOOKS.some((hook) => hook in parts)) return monitor
-  const misspelt = [...Object.keys(parts), ...methodsOf(parts).keys()].find((name) => name !== 'constructor')
+      throw new UnusableCheck(`has ${formatValue(parts[hook])} as its ${hook}; expected a function`)
+  if (MONITOR_HOOKS.some((hook) => hook in parts)) return monitor
+  const misspelt = [...Object.keys(parts), ...collectMethods(parts).keys()].find(
+    (name) => name !== 'constructor',
+  )
   if (misspelt === undefined) return monitor
-  const { message } = unknownWord('', misspelt, HOOKS, 'a function of a monitor')
+  const { message } = unknownWord('', misspelt, MONITOR_HOOKS, 'a function of a monitor')
   throw new UnusableCheck(`has a monitor without any known hook: ${message}`)
 }
 
 /** Returns a warning for each monitor method that is not a hook, and that no other method mentions. */
-export function uncalledMethods(monitor: object): string[] {
+export function describeUncalledMethods(monitor: object): string[] {
   // Fast path: this runs for every monitor in every run, and most monitors have only hooks.
   if (
     isObjectPrototype(Object.getPrototypeOf(monitor)) &&
-    Object.keys(monitor).every((name) => KNOWN.has(name))
+    Object.keys(monitor).every((name) => KNOWN_MONITOR_FIELDS.has(name))
   )
     return []
-  const methods = methodsOf(monitor)
-  const others = [...methods.keys()].filter((name) => !KNOWN.has(name))
+  const methods = collectMethods(monitor)
+  const others = [...methods.keys()].filter((name) => !KNOWN_MONITOR_FIELDS.has(name))
   const sources = [...methods.values()].map(String)
   return others
     .filter((name) => !sources.some((source) => source.includes(`.${name}`)))
     .map((name) => {
-      const near = nearest(name.replace(/^on(?=[A-Z])/, ''), HOOKS)
+      const near = findSimilarWord(name.replace(/^on(?=[A-Z])/, ''), MONITOR_HOOKS)
       return withCode(
         'unknown-monitor-hook',
         `has the function ${name}, which nothing calls${near ? `; it may mean ${near}` : ''}`,
@@ -51,7 +62,7 @@ export function uncalledMethods(monitor: object): string[] {
     })
 }
 
-function methodsOf(monitor: object): Map<string, unknown> {
+function collectMethods(monitor: object): Map<string, unknown> {
   const methods = new Map<string, unknown>()
   // Walks the prototype chain, and stops before `Object.prototype`.
   for (let one = monitor; one === monitor || Reflect.getPrototypeOf(one) !== null;) {

@@ -1,9 +1,9 @@
-import { findingOf } from './answers.js'
+import { interpretFinding } from './return-values.js'
 import type { Check, Finding, NodeView, RunView } from './check.js'
-import { Origin } from './origin.js'
+import { DefinitionSite } from './definition-site.js'
 
 /** Called once for each run. Returns a function that checks a node and returns a violation message, if any. */
-type Watch<P> = (run: RunView) => (node: NodeView<P>) => Finding
+type NodeCheckFactory<P> = (run: RunView) => (node: NodeView<P>) => Finding
 
 /**
  * Defines a property that must hold after every event. `watch` is called once for each run, and returns a function that is called after
@@ -29,8 +29,8 @@ type Watch<P> = (run: RunView) => (node: NodeView<P>) => Finding
  * ```
  * @public
  */
-export function invariant<P>(name: string, watch: Watch<P>): Check {
-  return watching(name, 'changed', watch)
+export function invariant<P>(name: string, watch: NodeCheckFactory<P>): Check {
+  return createInvariant(name, 'changed', watch)
 }
 
 /**
@@ -51,8 +51,8 @@ export function invariant<P>(name: string, watch: Watch<P>): Check {
  * ```
  * @public
  */
-export function recordInvariant<P>(name: string, watch: Watch<P>): Check {
-  return watching(name, 'wrote', watch)
+export function recordInvariant<P>(name: string, watch: NodeCheckFactory<P>): Check {
+  return createInvariant(name, 'wrote', watch)
 }
 
 /** Marks the clients that `callers` creates. They have no state to check, and an invariant could mistake them for servers. @internal */
@@ -61,10 +61,10 @@ export const WITHOUT_STATE = Symbol.for('seedbed.without-state')
 const isCaller = ({ role, process }: NodeView): boolean =>
   role === 'client' && process !== null && WITHOUT_STATE in process
 
-function watching<P>(name: string, hook: 'changed' | 'wrote', watch: Watch<P>): Check {
+function createInvariant<P>(name: string, hook: 'changed' | 'wrote', watch: NodeCheckFactory<P>): Check {
   return {
     name,
-    origin: new Origin(watch),
+    origin: new DefinitionSite(watch),
     readsNodes: true,
     monitor(run) {
       const judge = watch(run)
@@ -72,7 +72,7 @@ function watching<P>(name: string, hook: 'changed' | 'wrote', watch: Watch<P>): 
         throw new TypeError(
           'its function is called once for each run, and must return a function that checks a node after each event: () => (node) => …',
         )
-      return { [hook]: (node: NodeView<P>) => (isCaller(node) ? undefined : findingOf(judge(node))) }
+      return { [hook]: (node: NodeView<P>) => (isCaller(node) ? undefined : interpretFinding(judge(node))) }
     },
   }
 }

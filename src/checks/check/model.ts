@@ -1,5 +1,5 @@
-import { InputError, sharedByCopies } from '../../engine/input/index.js'
-import { showValue, structureKey } from './values.js'
+import { InputError, shareAcrossCopies } from '../../engine/input/index.js'
+import { formatRecorded, structureKey } from './values.js'
 import type { Operation } from '../history/operation.js'
 
 /**
@@ -178,31 +178,31 @@ export function nondeterministic<S, I, O>(
       return [...next].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)).map(([, state]) => state)
     },
   }
-  sources.set(made, model as Model)
+  originalModels.set(made, model as Model)
   return made
 }
 
-const sources = sharedByCopies('model-sources', new WeakMap<Model, Model>())
+const originalModels = shareAcrossCopies('model-sources', new WeakMap<Model, Model>())
 
 /** Returns the original model that `nondeterministic` wrapped. Returns other models unchanged. */
-export const sourceOf = (model: Model): Model => sources.get(model) ?? model
+export const getOriginalModel = (model: Model): Model => originalModels.get(model) ?? model
 
 /** Returns whether an error says that a model cannot be used. */
 export const isModelError = (error: unknown): error is InputError =>
   error instanceof InputError && error.field === 'model'
 
-const NAME = 'UnknownOperationError'
+const UNKNOWN_OPERATION_ERROR = 'UnknownOperationError'
 
 /** Returns the error for an input that a built-in model does not know. */
-export function unknownOperation(model: string, f: unknown, known: readonly string[]): Error {
-  const error = new Error(`the model ${model} knows ${known.join(', ')}; found ${showValue(f)}`)
-  error.name = NAME
+export function createUnknownOperationError(model: string, f: unknown, known: readonly string[]): Error {
+  const error = new Error(`the model ${model} knows ${known.join(', ')}; found ${formatRecorded(f)}`)
+  error.name = UNKNOWN_OPERATION_ERROR
   return error
 }
 
 /** Returns whether an error means that a model does not know an operation. */
 export function isUnknownOperation(error: unknown): error is Error {
-  return error instanceof Error && error.name === NAME
+  return error instanceof Error && error.name === UNKNOWN_OPERATION_ERROR
 }
 
 /**
@@ -229,16 +229,17 @@ export function assertKnownOperations(operations: readonly Operation<unknown>[],
 
 /** Describes an operation of the usual form `{ f, key?, value? }`: `push 3`, `pop → 3`. */
 export function describeCall(input: unknown, output: unknown): string {
-  if (typeof input !== 'object' || input === null || !('f' in input)) return showValue(input) + answer(output)
+  if (typeof input !== 'object' || input === null || !('f' in input))
+    return formatRecorded(input) + formatOutput(output)
   const { f, ...rest } = input as Record<string, unknown>
   const words = Object.entries(rest).map(([name, value]) =>
-    name === 'value' || name === 'key' ? showValue(value) : `${name} ${showValue(value)}`,
+    name === 'value' || name === 'key' ? formatRecorded(value) : `${name} ${formatRecorded(value)}`,
   )
-  return [String(f), ...words].join(' ') + answer(output)
+  return [String(f), ...words].join(' ') + formatOutput(output)
 }
 
-function answer(output: unknown): string {
-  return output === undefined ? '' : ` → ${showValue(output)}`
+function formatOutput(output: unknown): string {
+  return output === undefined ? '' : ` → ${formatRecorded(output)}`
 }
 
 /**
@@ -246,7 +247,7 @@ function answer(output: unknown): string {
  *
  * @throws Error naming the operation if the model throws
  */
-export function askStep(model: Model, state: unknown, input: unknown, output: unknown): unknown {
+export function callModelStep(model: Model, state: unknown, input: unknown, output: unknown): unknown {
   try {
     return model.step(state, input, output)
   } catch (cause) {
@@ -260,7 +261,7 @@ export function askStep(model: Model, state: unknown, input: unknown, output: un
 }
 
 /** Returns all states that a model allows after an operation; none if its response is impossible. */
-export function nextStates<S, I, O>(
+export function listNextStates<S, I, O>(
   model: Model<S, I, O>,
   state: S,
   input: I,

@@ -32,7 +32,7 @@ const NO_NOTES: readonly Note[] = []
  * Builds the `Moment` that predicates get after each event. Notes are buffered until the event ends, because during a handler a process may
  * have a temporary state that no other event can see.
  */
-export class Moments<P> {
+export class MomentBuilder<P> {
   private live: LiveNode<P>[] = []
   private readonly running = new Set<NodeView>()
   private notes: Note[] = []

@@ -1,9 +1,9 @@
-import { invalidValue, isObject, refuseUnknownFields, withCode } from '../../engine/input/index.js'
-import { WrongAnswer } from './answers.js'
+import { invalidValue, isObject, rejectUnknownFields, withCode } from '../../engine/input/index.js'
+import { InvalidReturnValue } from './return-values.js'
 import type { Check, RunView } from './check.js'
-import { type Moment, Moments, type Note } from './moment.js'
-import { type LivenessOptions, limitOf, Obligation } from './obligation.js'
-import { Origin } from './origin.js'
+import { type Moment, MomentBuilder, type Note } from './moment.js'
+import { type LivenessOptions, parseLivenessLimit, LivenessObligation } from './obligation.js'
+import { DefinitionSite } from './definition-site.js'
 
 /**
  * Creates a check from a small state machine that observes a run, with hot and cold states as in the specifications of P# (Deligiannis et
@@ -41,17 +41,17 @@ export function monitor<S extends string>(
   machine: Machine<S> | (() => Machine<S>),
   options: LivenessOptions = {},
 ): Check {
-  const within = limitOf(name, options)
+  const within = parseLivenessLimit(name, options)
   return {
     name,
-    origin: new Origin(...functionsOf(machine)),
+    origin: new DefinitionSite(...listMachineCallbacks(machine)),
     ...(within !== undefined && { fairPhase: within }),
     mayNeedLoad: options.load !== false,
     monitor: (run: RunView) => {
       const given = typeof machine === 'function' ? machine() : machine
-      const running = new MachineRun(given)
-      const moments = new Moments(run, running.canBeHot)
-      const obligation = new Obligation(name, run, options, (since) => {
+      const running = new RunningStateMachine(given)
+      const moments = new MomentBuilder(run, running.canBeHot)
+      const obligation = new LivenessObligation(name, run, options, (since) => {
         return `it had been hot since ${since} ms, and still was in the state "${running.state}"`
       })
       const heat = (): void => (running.hot ? obligation.arise() : obligation.discharge())
@@ -99,10 +99,10 @@ export interface Machine<S extends string> {
   readonly states: Readonly<Record<S, MachineState<NoInfer<S>>>>
 }
 
-const TRANSITION = "the name of a state or { wrong: 'error message' }"
+const EXPECTED_TRANSITION = "the name of a state or { wrong: 'error message' }"
 
 /** Returns the callbacks of a state machine, or its factory function. */
-function functionsOf(machine: Machine<string> | (() => Machine<string>)): unknown[] {
+function listMachineCallbacks(machine: Machine<string> | (() => Machine<string>)): unknown[] {
   if (typeof machine === 'function') return [machine]
   return Object.values(machine?.states ?? {}).flatMap((state) => [
     state?.after,
@@ -119,7 +119,7 @@ function validateMachine(machine: Machine<string>): void {
   const { states } = machine
   if (!isObject(states)) throw invalidValue('states', 'an object that maps names to states', states)
   for (const [name, state] of Object.entries(states)) {
-    refuseUnknownFields(`states.${name}`, state, { hot: true, on: true, after: true })
+    rejectUnknownFields(`states.${name}`, state, { hot: true, on: true, after: true })
     const { hot = false, on = {}, after } = state
     const refuse = (field: string, found: unknown, expected: string): never => {
       throw invalidValue(`states.${name}.${field}`, expected, found)
@@ -129,12 +129,12 @@ function validateMachine(machine: Machine<string>): void {
     if (!isObject(on)) refuse('on', on, 'an object that maps note kinds to transitions')
     for (const [kind, to] of Object.entries(on))
       if (typeof to !== 'function' && to !== undefined && !isTransition(to))
-        refuse(`on.${kind}`, to, `a function, ${TRANSITION}`)
+        refuse(`on.${kind}`, to, `a function, ${EXPECTED_TRANSITION}`)
   }
 }
 
 /** A monitor's state machine during one run. */
-class MachineRun<S extends string> {
+class RunningStateMachine<S extends string> {
   private name: S
   private hasLooked = false
 
@@ -186,7 +186,7 @@ class MachineRun<S extends string> {
 
   private go(to: Transition<S> | false | undefined | void): string | undefined {
     if (to === undefined || to === false || to === null) return undefined
-    if (!isTransition(to)) throw new WrongAnswer(to, `${TRANSITION}, or nothing`)
+    if (!isTransition(to)) throw new InvalidReturnValue(to, `${EXPECTED_TRANSITION}, or nothing`)
     this.hasLooked = true
     if (typeof to === 'object') return to.wrong
     this.name = this.known(to)

@@ -1,4 +1,4 @@
-import { invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
+import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import { type CheckResult, PASS, type RunView } from './check.js'
 
 /** Options of liveness properties. @public */
@@ -17,8 +17,8 @@ export interface LivenessOptions {
 }
 
 /** Returns the time limit in the options of a check. @throws InputError for an unknown option or an invalid limit */
-export function limitOf(name: string, options: LivenessOptions): number | undefined {
-  refuseUnknownFields(name, options, { within: true, load: true })
+export function parseLivenessLimit(name: string, options: LivenessOptions): number | undefined {
+  rejectUnknownFields(name, options, { within: true, load: true })
   const { within, load = true } = options
   if (typeof load !== 'boolean') throw invalidValue(`${name}.load`, 'true or false', load)
   if (within === undefined || (typeof within === 'number' && within >= 0 && within < Infinity)) return within
@@ -29,7 +29,7 @@ export function limitOf(name: string, options: LivenessOptions): number | undefi
  * An event that a liveness check still awaits. There is no deadline while faults are injected, because no finite unfair run disproves
  * liveness. The recovery phase has a deadline, like the temperature of hot states in P#.
  */
-export class Obligation {
+export class LivenessObligation {
   private since: number | undefined
 
   /** @param describeMissing - the missing event, as a clause: `it had not come true` */
@@ -62,7 +62,7 @@ export class Obligation {
   late(): string | undefined {
     if (this.since === undefined || this.run.fairPhase === undefined) return
     const due = this.due()
-    return due !== undefined && this.run.now() > due ? this.sentence(this.since) : undefined
+    return due !== undefined && this.run.now() > due ? this.reportOverdue(this.since) : undefined
   }
 
   /** Returns the verdict if the run ends now. */
@@ -71,20 +71,22 @@ export class Obligation {
     if (since === undefined) return PASS
     const describeMissing = this.describeMissing(since)
     if (run.fairPhase === undefined)
-      return undecided(
+      return createUndecidedResult(
         `${name}: ${describeMissing}, and the run had no fair phase. The option within adds one`,
       )
     const due = this.due()
     if (due === undefined)
-      return undecided(`${name}: ${describeMissing}, and no quorum of servers was left to bring it about`)
+      return createUndecidedResult(
+        `${name}: ${describeMissing}, and no quorum of servers was left to bring it about`,
+      )
     const { from, core } = run.fairPhase
     if (run.now() >= due)
       return {
         verdict: 'fail',
-        message: this.sentence(since),
+        message: this.reportOverdue(since),
         details: { since, from: Math.max(since, from), core, due },
       }
-    return undecided(
+    return createUndecidedResult(
       `${name}: ${describeMissing} by ${run.now()} ms, when the fair phase ended, and had until ${due} ms`,
     )
   }
@@ -97,7 +99,7 @@ export class Obligation {
     return Math.max(since, fairPhase.from) + (options.within ?? fairPhase.length)
   }
 
-  private sentence(since: number): string {
+  private reportOverdue(since: number): string {
     const { run } = this
     run.overdue?.(this.name, this.options.load)
     const { from, faultsEnded = from, core } = run.fairPhase!
@@ -106,6 +108,6 @@ export class Obligation {
   }
 }
 
-function undecided(reason: string): CheckResult {
+function createUndecidedResult(reason: string): CheckResult {
   return { verdict: 'undecided', reason }
 }

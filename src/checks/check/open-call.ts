@@ -1,5 +1,5 @@
 /** An outgoing request of a hosted program that has no response yet. */
-export interface OpenCall {
+export interface PendingProgramCall {
   readonly node: string
   readonly server: string
   /** The time since which the program has waited, ms. */

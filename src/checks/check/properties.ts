@@ -1,13 +1,13 @@
-import { shown, withCode } from '../../engine/input/index.js'
-import { assertFunction, truthOf } from './answers.js'
-import { type Moment, Moments, type Predicate } from './moment.js'
+import { formatValue, withCode } from '../../engine/input/index.js'
+import { assertFunction, interpretAsBoolean } from './return-values.js'
+import { type Moment, MomentBuilder, type Predicate } from './moment.js'
 import { type Check, type NodeView, type RunView, type SometimesMonitor } from './check.js'
-import { type LivenessOptions, limitOf, Obligation } from './obligation.js'
-import { orFalse } from './judged.js'
-import { AskedPredicate } from './predicate.js'
-import { showValue } from './values.js'
-import { NO_REASON } from './no-reason.js'
-import { Origin } from './origin.js'
+import { type LivenessOptions, parseLivenessLimit, LivenessObligation } from './obligation.js'
+import { tryOrFalse } from './check-coverage.js'
+import { PredicateEvaluator } from './predicate.js'
+import { formatRecorded } from './values.js'
+import { DEFAULT_MESSAGES } from './default-message.js'
+import { DefinitionSite } from './definition-site.js'
 
 /**
  * Checks a safety property: a predicate is true after every event, □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
@@ -33,28 +33,30 @@ import { Origin } from './origin.js'
  * @public
  */
 export function always<P = any>(name: string, predicate: Predicate<P>): Check {
-  return afterEvents<P>(name, predicate, (asked, moment, node) => {
+  return createSafetyCheck<P>(name, predicate, (asked, moment, node) => {
     const found = asked.requires(moment)
-    return found === true ? undefined : found || `${NO_REASON.isNoLongerTrue} ${eventOf(node, moment)}`
+    return found === true
+      ? undefined
+      : found || `${DEFAULT_MESSAGES.isNoLongerTrue} ${describeEvent(node, moment)}`
   })
 }
 
-const EXAMPLE = '({ nodes }) => nodes.length > 1'
+const EXAMPLE_PREDICATE = '({ nodes }) => nodes.length > 1'
 
 /** Creates a safety check, which runs after each event, even while faults are injected. */
-function afterEvents<P>(
+function createSafetyCheck<P>(
   name: string,
   predicate: Predicate<P>,
-  look: (asked: AskedPredicate<Moment<P>>, moment: Moment<P>, node: NodeView) => string | undefined,
+  look: (asked: PredicateEvaluator<Moment<P>>, moment: Moment<P>, node: NodeView) => string | undefined,
 ): Check {
-  assertFunction(`the predicate of ${shown(name)}`, predicate, EXAMPLE)
+  assertFunction(`the predicate of ${formatValue(name)}`, predicate, EXAMPLE_PREDICATE)
   return {
     name,
-    origin: new Origin(predicate),
+    origin: new DefinitionSite(predicate),
     readsNodes: true,
     monitor: (run: RunView) => {
-      const moments = new Moments<P>(run, false)
-      const asked = new AskedPredicate(predicate, run.nodes)
+      const moments = new MomentBuilder<P>(run, false)
+      const asked = new PredicateEvaluator(predicate, run.nodes)
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),
         changed: (node) => look(asked, moments.after(node), node),
@@ -64,10 +66,12 @@ function afterEvents<P>(
   }
 }
 
-function eventOf({ id, up }: NodeView, { notes }: Moment): string {
+function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
   const event = up ? `an event of ${id}` : `${id} went down`
   if (notes.length === 0) return event
-  const noteTexts = notes.map(({ kind, data }) => (data === undefined ? kind : `${kind} ${showValue(data)}`))
+  const noteTexts = notes.map(({ kind, data }) =>
+    data === undefined ? kind : `${kind} ${formatRecorded(data)}`,
+  )
   return `${event} that noted ${noteTexts.join(', ')}`
 }
 
@@ -89,8 +93,8 @@ function eventOf({ id, up }: NodeView, { notes }: Moment): string {
  * @public
  */
 export function never<P = any>(name: string, predicate: Predicate<P>): Check {
-  return afterEvents<P>(name, predicate, (asked, moment, node) =>
-    asked.holds(moment) ? `${NO_REASON.isTrue} ${eventOf(node, moment)}` : undefined,
+  return createSafetyCheck<P>(name, predicate, (asked, moment, node) =>
+    asked.holds(moment) ? `${DEFAULT_MESSAGES.isTrue} ${describeEvent(node, moment)}` : undefined,
   )
 }
 
@@ -118,16 +122,16 @@ export function eventually<P = any>(
   predicate: Predicate<P>,
   options: LivenessOptions = {},
 ): Check {
-  return liveness<P>(
+  return createLivenessCheck<P>(
     name,
     [predicate],
     options,
-    () => NO_REASON.neverTrue,
+    () => DEFAULT_MESSAGES.neverTrue,
     (obligation, [asked], run) => {
       /** Whether node state made the predicate true before the faults ended. A note lasts only one event, so it does not count. */
       let wasEarly = false
       let isTrueAfterFaults = false
-      const isTrue = (moment: Moment<P>): boolean => orFalse(() => truthOf(predicate(moment)))
+      const isTrue = (moment: Moment<P>): boolean => tryOrFalse(() => interpretAsBoolean(predicate(moment)))
       obligation.arise()
       return {
         look(moment) {
@@ -137,13 +141,14 @@ export function eventually<P = any>(
           wasEarly =
             run.fairPhase === undefined && (moment.notes.length === 0 || isTrue({ ...moment, notes: [] }))
         },
-        doubt: () => (wasEarly && run.fairPhase?.core.length && !isTrueAfterFaults ? [ONLY_BEFORE] : []),
+        doubt: () =>
+          wasEarly && run.fairPhase?.core.length && !isTrueAfterFaults ? [TRUE_ONLY_EARLY_WARNING] : [],
       }
     },
   )
 }
 
-const ONLY_BEFORE = withCode(
+const TRUE_ONLY_EARLY_WARNING = withCode(
   'true-only-before-recovery',
   'was true only before the faults had ended, which is enough for eventually. To require it after the faults, use settles',
 )
@@ -178,11 +183,11 @@ export function leadsTo<P = any>(
   then: Predicate<P>,
   options: LivenessOptions = {},
 ): Check {
-  const check = liveness<P>(
+  const check = createLivenessCheck<P>(
     name,
     [when, then],
     options,
-    (since) => `${NO_REASON.notFollowed} ${since} ms, but the expected result had not followed`,
+    (since) => `${DEFAULT_MESSAGES.notFollowed} ${since} ms, but the expected result had not followed`,
     (obligation, [cause, effect]) => ({
       look(moment) {
         if (!obligation.open && cause.holds(moment)) obligation.arise()
@@ -191,16 +196,16 @@ export function leadsTo<P = any>(
     }),
   )
   const monitor = (run: RunView): SometimesMonitor => {
-    const moments = new Moments<P>(run, true)
+    const moments = new MomentBuilder<P>(run, true)
     return {
       noted: (node, kind, data) => Boolean(moments.noted(node, kind, data)),
-      changed: (node) => orFalse(() => truthOf(when(moments.after(node)))),
+      changed: (node) => tryOrFalse(() => interpretAsBoolean(when(moments.after(node)))),
     }
   }
   return { ...check, reaches: [{ name: `the condition of ${name}`, monitor }] }
 }
 
-interface Watch<P> {
+interface LivenessObserver<P> {
   /** Called after each event. Records when the liveness check starts waiting, and when it is satisfied. */
   readonly look: (moment: Moment<P>) => void
   readonly doubt?: () => string[]
@@ -211,25 +216,30 @@ interface Watch<P> {
  *
  * @param describeMissing - the missing event, as a clause that precedes “by 4000 ms”
  */
-function liveness<P>(
+function createLivenessCheck<P>(
   name: string,
   predicates: readonly Predicate<P>[],
   options: LivenessOptions,
   describeMissing: (since: number) => string,
-  watch: (obligation: Obligation, asked: readonly AskedPredicate<Moment<P>>[], run: RunView) => Watch<P>,
+  watch: (
+    obligation: LivenessObligation,
+    asked: readonly PredicateEvaluator<Moment<P>>[],
+    run: RunView,
+  ) => LivenessObserver<P>,
 ): Check {
-  for (const predicate of predicates) assertFunction(`the predicate of ${shown(name)}`, predicate, EXAMPLE)
-  const within = limitOf(name, options)
+  for (const predicate of predicates)
+    assertFunction(`the predicate of ${formatValue(name)}`, predicate, EXAMPLE_PREDICATE)
+  const within = parseLivenessLimit(name, options)
   return {
     name,
-    origin: new Origin(...predicates),
+    origin: new DefinitionSite(...predicates),
     readsNodes: true,
     ...(within !== undefined && { fairPhase: within }),
     mayNeedLoad: options.load !== false,
     monitor: (run: RunView) => {
-      const moments = new Moments<P>(run, true)
-      const obligation = new Obligation(name, run, options, describeMissing)
-      const asked = predicates.map((predicate) => new AskedPredicate(predicate, run.nodes))
+      const moments = new MomentBuilder<P>(run, true)
+      const obligation = new LivenessObligation(name, run, options, describeMissing)
+      const asked = predicates.map((predicate) => new PredicateEvaluator(predicate, run.nodes))
       const { look: looks, doubt } = watch(obligation, asked, run)
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),

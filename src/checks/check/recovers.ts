@@ -9,7 +9,7 @@ import {
   type NodeView,
 } from './check.js'
 import { describeCall } from './model.js'
-import { showValue } from './values.js'
+import { formatRecorded } from './values.js'
 
 /** Options of `recovers`. @public */
 export interface RecoversOptions {
@@ -40,7 +40,7 @@ export function recovers({ within, load = true }: RecoversOptions): Check {
       'For example: recovers({ within: seconds(5) }).',
     )
   if (typeof load !== 'boolean') throw invalidValue('recovers.load', 'true or false', load)
-  return { ...recoversWithin(within, ''), ...(!load && { forbidsLoad: true }) }
+  return { ...createRecoveryCheck(within, ''), ...(!load && { forbidsLoad: true }) }
 }
 
 /**
@@ -48,7 +48,7 @@ export function recovers({ within, load = true }: RecoversOptions): Check {
  *
  * @param remark - a suffix for the violation message
  */
-export function recoversWithin(within: number, remark: string): Check {
+export function createRecoveryCheck(within: number, remark: string): Check {
   return {
     name: 'recovers',
     fairPhase: within,
@@ -64,17 +64,17 @@ export function recoversWithin(within: number, remark: string): Check {
         if (core.length === 0)
           return {
             verdict: 'undecided',
-            reason: `recovery: no quorum of servers was left to recover${lostAmong(nodes)}`,
+            reason: `recovery: no quorum of servers was left to recover${describeLostServers(nodes)}`,
           }
         if (requests.length === 0)
           return { verdict: 'undecided', reason: 'recovery: there is no client to ask for anything' }
         const waiting = requests.filter(({ answered }) => answered === undefined || answered > from + within)
         if (waiting.length === 0) return PASS
-        const silent = nodes.flatMap((node) => silentPeersOf(node).map((to) => `from ${node.id} to ${to}`))
+        const silent = nodes.flatMap((node) => listSilentPeers(node).map((to) => `from ${node.id} to ${to}`))
         return {
           verdict: 'fail',
           get message() {
-            return describe(recovery, waiting, within, silent) + remark
+            return describeFailedRecovery(recovery, waiting, within, silent) + remark
           },
           details: recovery,
         }
@@ -84,16 +84,16 @@ export function recoversWithin(within: number, remark: string): Check {
 }
 
 /** Describes the servers that are down, as the end of a message. */
-function lostAmong(nodes: readonly NodeView[]): string {
+function describeLostServers(nodes: readonly NodeView[]): string {
   const down = nodes.filter(({ role, up }) => role === 'server' && !up).map(({ id }) => id)
-  return down.length === 0 ? '' : `: ${list(down)} ${down.length === 1 ? 'is' : 'are'} down for good`
+  return down.length === 0 ? '' : `: ${joinNames(down)} ${down.length === 1 ? 'is' : 'are'} down for good`
 }
 
 /** The maximum number of clients that are described one by one. */
-const DESCRIBED = 3
+const MAX_DESCRIBED_CLIENTS = 3
 
 /** Describes a failed recovery: stopped servers, leaders, and pending client operations. `silent` names the endpoints of each unresponsive connection. */
-function describe(
+function describeFailedRecovery(
   recovery: Recovery,
   waiting: readonly RecoveryRequest[],
   within: number,
@@ -109,32 +109,32 @@ function describe(
       : silent.length > 0
         ? 'could open new connections'
         : 'could talk to each other'
-  const clients = list(waiting.map(({ client }) => client))
+  const clients = joinNames(waiting.map(({ client }) => client))
   const refused = waiting.every(
     ({ operation }) => operation?.output !== undefined && operation.outcome !== undefined,
   )
   const removed = servers.filter(({ isRemoved }) => isRemoved).map(({ id }) => id)
   const when =
     removed.length > 0
-      ? `as long as ${list(removed)} was away, for ${within} ms after`
+      ? `as long as ${joinNames(removed)} was away, for ${within} ms after`
       : `within ${within} ms after the faults had ended at`
   return [
     `${clients} ${refused ? 'got nothing but errors' : 'got nothing done'} ${when} ${from} ms` +
-      (running.length === 0 ? '' : `, though ${list(running)} ${able}`),
+      (running.length === 0 ? '' : `, though ${joinNames(running)} ${able}`),
     ...(silent.length === 0
       ? []
       : [
-          `${silent.length === 1 ? 'A connection' : `${silent.length} connections`} ${list([...new Set(silent)])} had gone silent for good, and ${silent.length === 1 ? 'was' : 'were'} still open`,
+          `${silent.length === 1 ? 'A connection' : `${silent.length} connections`} ${joinNames([...new Set(silent)])} had gone silent for good, and ${silent.length === 1 ? 'was' : 'were'} still open`,
         ]),
     ...stopped.map(({ id, stopped, since }) => `${id} had stopped at ${since} ms: ${stopped}`),
-    ...(leaders.length === 0 ? [] : [`${list(leaders)} led`]),
-    ...waiting.slice(0, DESCRIBED).map(describeRequest),
-    ...ignoredResult(waiting),
-    ...disconnected(recovery),
+    ...(leaders.length === 0 ? [] : [`${joinNames(leaders)} led`]),
+    ...waiting.slice(0, MAX_DESCRIBED_CLIENTS).map(describeRequest),
+    ...describeIgnoredResult(waiting),
+    ...describeDisconnectedServers(recovery),
   ].join('. ')
 }
 
-function ignoredResult(waiting: readonly RecoveryRequest[]): string[] {
+function describeIgnoredResult(waiting: readonly RecoveryRequest[]): string[] {
   const { client, returned } = waiting.find((request) => request.returned !== undefined) ?? {}
   if (returned === undefined) return []
   return [
@@ -143,12 +143,12 @@ function ignoredResult(waiting: readonly RecoveryRequest[]): string[] {
 }
 
 /** Explains why running servers were not connected: a scenario that needs all of its servers must say so. */
-function disconnected({ core, servers = [] }: Recovery): string[] {
+function describeDisconnectedServers({ core, servers = [] }: Recovery): string[] {
   const outside = servers.filter(({ up, inCore }) => up && !inCore).map(({ id }) => id)
   if (outside.length === 0) return []
   const them = outside.length === 1 ? 'it' : 'them'
   return [
-    `${list(outside)} stayed disconnected on purpose: ${core.length} of ${servers.length} servers must make progress without ${them}. If all are needed, set \`servers.quorum: ${servers.length}\``,
+    `${joinNames(outside)} stayed disconnected on purpose: ${core.length} of ${servers.length} servers must make progress without ${them}. If all are needed, set \`servers.quorum: ${servers.length}\``,
   ]
 }
 
@@ -156,28 +156,27 @@ function describeRequest({ client, answered, operation, attempts = 1, contacted 
   if (answered !== undefined) return `${client} was answered at ${answered} ms, too late`
   if (operation === undefined) return `${client} asked for nothing`
   const { input, invoked, outcome, output } = operation as Operation<unknown, unknown>
-  const what =
-    input === null || input === undefined ? '' : ` for ${shortened(describeCall(input, undefined))}`
+  const what = input === null || input === undefined ? '' : ` for ${truncate(describeCall(input, undefined))}`
   const asked = `${client} asked${attempts === 1 ? '' : ` ${attempts} times, the last time`}${what} at ${invoked} ms`
   const contact = contacted === undefined ? '' : `, and last sent a message to ${contacted}`
-  const reason = output === undefined ? '' : ` with ${shortened(showValue(output))}`
+  const reason = output === undefined ? '' : ` with ${truncate(formatRecorded(output))}`
   return asked + contact + (outcome === undefined ? '' : `; that ended as "${outcome}"${reason}`)
 }
 
-function shortened(text: string): string {
+function truncate(text: string): string {
   return text.length > 80 ? `${text.slice(0, 79)}…` : text
 }
 
 /** Joins names: `a`, `a and b`, `a, b and c`. */
-function list(names: readonly string[]): string {
+function joinNames(names: readonly string[]): string {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 }
 
 /** The part of a hosted program that knows its open connections. */
-interface Connected {
+interface ProgramWithConnections {
   readonly census?: { silentPeers(): readonly string[] }
 }
 
 /** Returns the peers to which a server has an open connection that will never respond again. */
-const silentPeersOf = ({ role, process }: NodeView): readonly string[] =>
-  (role === 'server' && (process as Connected | null)?.census?.silentPeers()) || []
+const listSilentPeers = ({ role, process }: NodeView): readonly string[] =>
+  (role === 'server' && (process as ProgramWithConnections | null)?.census?.silentPeers()) || []

@@ -1,10 +1,10 @@
 import { invalidValue } from '../../engine/input/index.js'
 import { type Check, PASS, type RunView, sometimes } from './check.js'
-import { Condition } from './ensure.js'
-import { orFalse } from './judged.js'
-import { NO_REASON } from './no-reason.js'
-import { type LivenessOptions, limitOf } from './obligation.js'
-import { Origin } from './origin.js'
+import { ServerCondition } from './ensure.js'
+import { tryOrFalse } from './check-coverage.js'
+import { DEFAULT_MESSAGES } from './default-message.js'
+import { type LivenessOptions, parseLivenessLimit } from './obligation.js'
+import { DefinitionSite } from './definition-site.js'
 
 /**
  * Checks a liveness property: after the faults, a condition becomes true and stays true, ◇□p. It takes the same function as `ensure`. In the
@@ -34,7 +34,7 @@ export function settles<S extends object = Readonly<Record<string, any>>, M = an
   options: LivenessOptions & { readonly within: number; readonly memory?: () => M },
 ): Check {
   const { memory, ...ofLiveness } = options ?? {}
-  const within = limitOf(name, ofLiveness)
+  const within = parseLivenessLimit(name, ofLiveness)
   if (!within)
     throw invalidValue(
       `${name}.within`,
@@ -42,8 +42,8 @@ export function settles<S extends object = Readonly<Record<string, any>>, M = an
       within,
       'For example: settles(name, condition, { within: seconds(5) }).',
     )
-  const conditionIn = (run: RunView): Condition<S, M> =>
-    new Condition(
+  const conditionIn = (run: RunView): ServerCondition<S, M> =>
+    new ServerCondition(
       'settles',
       condition,
       memory,
@@ -51,18 +51,20 @@ export function settles<S extends object = Readonly<Record<string, any>>, M = an
       ({ id }) => run.fairPhase?.core.includes(id) ?? true,
     )
   const judged = sometimes(`the servers that ${name} reads, running after the faults`, (run) => ({
-    end: () => orFalse(() => conditionIn(run).ask() !== undefined),
+    end: () => tryOrFalse(() => conditionIn(run).ask() !== undefined),
   }))
   return {
     name,
-    origin: new Origin(condition, memory),
+    origin: new DefinitionSite(condition, memory),
     readsNodes: true,
     fairPhase: within,
     keepsRecovers: true,
     mayNeedLoad: options.load !== false,
     reaches: [judged],
     monitor(run) {
-      const settling = new Settling(run, conditionIn(run), within, () => run.overdue?.(name, options.load))
+      const settling = new SettlesMonitor(run, conditionIn(run), within, () =>
+        run.overdue?.(name, options.load),
+      )
       return {
         changed: () => settling.look(),
         operates: () => void (settling.lastOperation = run.now()),
@@ -78,7 +80,7 @@ export function settles<S extends object = Readonly<Record<string, any>>, M = an
   }
 }
 
-class Settling {
+class SettlesMonitor {
   lastOperation = -Infinity
   /** The condition's last return value in the recovery phase. `trueSince` is the time since which it has been true. */
   private answer: boolean | string | undefined
@@ -121,7 +123,7 @@ class Settling {
     const start = this.wasTrue && !hasLoad ? Math.max(from, this.lastOperation) : from
     if (run.now() < start + within) return undefined
     this.onOverdue()
-    const what = answer || (this.wasTrue ? NO_REASON.isFalseAgain : NO_REASON.neverTrue)
+    const what = answer || (this.wasTrue ? DEFAULT_MESSAGES.isFalseAgain : DEFAULT_MESSAGES.neverTrue)
     return `${what}, ${Math.round(run.now() - faultsEnded)} ms after the faults had ended at ${faultsEnded} ms`
   }
 }

@@ -1,6 +1,6 @@
 export type { Operation, Outcome } from './operation.js'
 export { HistoryRecorder } from './recorder.js'
-export { HistoryFormatError } from './import/form-cutter.js'
+export { HistoryFormatError } from './import/element-splitter.js'
 export type { HistoryFormat } from './import/history-format.js'
 export { HistoryReader, readHistory, type HistoryReaderOptions } from './import/history-reader.js'
 export { historyLines, type ExportFormat } from './export/history-lines.js'

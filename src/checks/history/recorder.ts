@@ -4,7 +4,7 @@ import type { Operation, Outcome } from './operation.js'
  * The difference between two times that would otherwise be equal, ms: a nanosecond, or the smallest difference that a larger number can
  * represent.
  */
-const apart = (at: number): number => Math.max(1e-6, Math.abs(at) * 2 ** -50)
+const getTimeEpsilon = (at: number): number => Math.max(1e-6, Math.abs(at) * 2 ** -50)
 
 /**
  * Records client operations as they happen. Operations that are never completed stay open.
@@ -43,7 +43,7 @@ export class HistoryRecorder {
       )
     }
     const id = this.recorded.length
-    if (this.returned.get(process) === this.momentOf(at)) this.moment += apart(at)
+    if (this.returned.get(process) === this.momentOf(at)) this.moment += getTimeEpsilon(at)
     this.recorded.push({ id, process, input, invoked: this.moment })
     this.open.set(process, id)
     return id
@@ -73,7 +73,7 @@ export class HistoryRecorder {
 
   /** Orders the next invocation after the operations of all processes that have completed. @internal */
   separate(at: number): void {
-    if ([...this.returned.values()].includes(this.momentOf(at))) this.moment += apart(at)
+    if ([...this.returned.values()].includes(this.momentOf(at))) this.moment += getTimeEpsilon(at)
   }
 
   /** Returns all operations recorded so far, in order of invocation. The array is a snapshot that later events do not change. */

@@ -6,15 +6,15 @@ export function sameValue(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && [...a.keys()].every((i) => sameValue(a[i], b[i]))
-  if (isPlain(a) && isPlain(b)) return sameProperties(a, b)
+  if (isPlainObject(a) && isPlainObject(b)) return hasSameProperties(a, b)
   return structureKey(a) === structureKey(b)
 }
 
-const isPlain = (value: object): value is Record<string, unknown> =>
+const isPlainObject = (value: object): value is Record<string, unknown> =>
   isObjectPrototype(Object.getPrototypeOf(value))
 
 /** Compares properties. A missing property equals one with the value undefined, as in `structureKey`. */
-function sameProperties(a: Record<string, unknown>, b: Record<string, unknown>): boolean {
+function hasSameProperties(a: Record<string, unknown>, b: Record<string, unknown>): boolean {
   for (const name of Object.keys(a))
     if (!sameValue(a[name], Object.hasOwn(b, name) ? b[name] : undefined)) return false
   return Object.keys(b).every((name) => b[name] === undefined || Object.hasOwn(a, name))
@@ -39,7 +39,7 @@ export function structureKey(value: unknown): string {
     case 'bigint':
       return `i${value};`
     case 'object':
-      return value === null ? 'z' : objectKey(value)
+      return value === null ? 'z' : computeObjectKey(value)
     default:
       throw new TypeError(
         `a ${typeof value} has no structure to compare; use strings, numbers, booleans, null, arrays, objects, sets or maps`,
@@ -47,7 +47,7 @@ export function structureKey(value: unknown): string {
   }
 }
 
-function objectKey(value: object): string {
+function computeObjectKey(value: object): string {
   if (Array.isArray(value)) {
     let key = '['
     for (const item of value) key += structureKey(item)
@@ -64,7 +64,7 @@ function objectKey(value: object): string {
   if (typeof record.getTime === 'function') return `D${Number(value)};`
   if (typeof record.then === 'function')
     throw new TypeError('a promise has no structure to compare; await it first')
-  let key = `{${textOf(value)}`
+  let key = `{${computeContentKey(value)}`
   for (const name of Object.keys(record).sort()) {
     // For all models, a missing property equals one with the value undefined.
     if (record[name] !== undefined) key += structureKey(name) + structureKey(record[name])
@@ -73,8 +73,8 @@ function objectKey(value: object): string {
 }
 
 /** Returns a key for contents that are not in enumerable fields, as in a regular expression, a URL or an error. */
-function textOf(value: object): string {
-  if (isPlain(value) || ArrayBuffer.isView(value)) return ''
+function computeContentKey(value: object): string {
+  if (isPlainObject(value) || ArrayBuffer.isView(value)) return ''
   if (isArrayBuffer(value)) return structureKey(new Uint8Array(value))
   const text: unknown =
     Object.keys(value).length === 0 ? (value as { toString?(): unknown }).toString?.() : undefined

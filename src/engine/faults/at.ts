@@ -1,10 +1,18 @@
 import type { Latency, PacketRule } from '../network/index.js'
-import { dataOf, type FaultDefinition, type FaultValues, isDefinition } from './custom/definition.js'
+import {
+  createCustomFault,
+  type FaultDefinition,
+  type FaultValues,
+  isFaultDefinition,
+} from './custom/definition.js'
 import type { FaultField } from './custom/fields.js'
 import type { Fault, FaultKind } from './fault.js'
 
-type Timed = Pick<Fault, 'at' | 'until'>
-export type Unspanned<K extends FaultKind> = Omit<Extract<Fault, { fault: K }>, 'at' | 'until' | 'fault'>
+type FaultTimes = Pick<Fault, 'at' | 'until'>
+export type FaultParameters<K extends FaultKind> = Omit<
+  Extract<Fault, { fault: K }>,
+  'at' | 'until' | 'fault'
+>
 
 /** A fault in a hand-written plan: plain data, with methods that set its end. By default, it lasts until fault injection ends. @public */
 export type Written = Omit<Fault, 'until'> & {
@@ -15,7 +23,7 @@ export type Written = Omit<Fault, 'until'> & {
 }
 
 /** Limits a link fault to messages from some nodes or to some nodes. Default: all links. */
-export interface Direction {
+export interface LinkDirection {
   readonly from?: readonly string[]
   readonly to?: readonly string[]
 }
@@ -54,19 +62,19 @@ export class FaultsAt {
     return this.write('slow', { node, by })
   }
 
-  loss(rate: number, direction: Direction = {}): Written {
+  loss(rate: number, direction: LinkDirection = {}): Written {
     return this.write('loss', { rate, ...direction })
   }
 
-  duplicate(rate: number, direction: Direction = {}): Written {
+  duplicate(rate: number, direction: LinkDirection = {}): Written {
     return this.write('duplicate', { rate, ...direction })
   }
 
-  latency(extra: Latency, direction: Direction = {}): Written {
+  latency(extra: Latency, direction: LinkDirection = {}): Written {
     return this.write('latency', { extra, ...direction })
   }
 
-  clog(direction: Direction = {}): Written {
+  clog(direction: LinkDirection = {}): Written {
     return this.write('clog', direction)
   }
 
@@ -91,21 +99,21 @@ export class FaultsAt {
   }
 
   /** Adds a fault of any built-in kind. */
-  fault<K extends FaultKind>(kind: K, parameters: Unspanned<K>): Written
+  fault<K extends FaultKind>(kind: K, parameters: FaultParameters<K>): Written
   /** Adds a fault of a kind from `defineFault`. The scenario must list that kind in `customFaults`. */
   fault<F extends Readonly<Record<string, FaultField>>>(
     kind: FaultDefinition<F>,
     values: FaultValues<F>,
   ): Written
   fault(kind: FaultKind | FaultDefinition, parameters: object): Written {
-    if (!isDefinition(kind)) return this.write(kind, parameters)
+    if (!isFaultDefinition(kind)) return this.write(kind, parameters)
     const { node, ...fields } = { ...parameters } as FaultValues
-    return this.write('custom', dataOf(kind, node, fields))
+    return this.write('custom', createCustomFault(kind, node, fields))
   }
 
-  private write<K extends FaultKind>(fault: K, parameters: Unspanned<K>): Written {
+  private write<K extends FaultKind>(fault: K, parameters: FaultParameters<K>): Written {
     const data = { at: this.ms, fault, ...parameters } as unknown as Fault
-    const ending = (until: number): Fault => ({ ...data, until }) satisfies Timed
+    const ending = (until: number): Fault => ({ ...data, until }) satisfies FaultTimes
     const methods = {
       until: { value: ending },
       lasting: { value: (ms: number) => ending(this.ms + ms) },

@@ -1,7 +1,7 @@
 import { NodeClock, toMicros, type Micros } from '../kernel/index.js'
 import { describeEffect } from './describe-fault.js'
 import type { Fault } from './fault.js'
-import { clockFaults, disturb, type ClockFault } from './kinds/clocks.js'
+import { clockFaults, applyClockFault, type ClockFault } from './kinds/clocks.js'
 
 interface Strobe {
   readonly from: Micros
@@ -11,7 +11,7 @@ interface Strobe {
 }
 
 /** The clock of one node, and the faults that change it. */
-interface Disturbed {
+interface FaultyClock {
   readonly clock: NodeClock
   readonly strobes: Set<Strobe>
   /** The functions that end each active fault. */
@@ -20,26 +20,27 @@ interface Disturbed {
 
 /** Reconstructs the nodes' wall clocks from the clock faults of a finished run. Call all methods in chronological order. @internal */
 export class ClockReplay {
-  private readonly nodes = new Map<string, Disturbed>()
+  private readonly nodes = new Map<string, FaultyClock>()
 
   /** Starts a clock fault at a time, ms. Ignores all other faults. */
   begin(fault: Fault, at: number): void {
-    if (!isOfClock(fault)) return
+    if (!isClockFault(fault)) return
     const now = toMicros(at)
     let node = this.nodes.get(fault.node)
     if (node === undefined)
       this.nodes.set(fault.node, (node = { clock: new NodeClock(), strobes: new Set(), ends: new Map() }))
-    settle(node, now)
-    const end = fault.fault === 'clock-strobe' ? flicker(node, fault, now) : disturb(node.clock, fault, now)
+    applyStrobeJumps(node, now)
+    const end =
+      fault.fault === 'clock-strobe' ? startStrobe(node, fault, now) : applyClockFault(node.clock, fault, now)
     if (end !== undefined) node.ends.set(describeEffect(fault), end)
   }
 
   /** Ends a fault at a time, ms. */
   end(fault: Fault, at: number): void {
-    const node = isOfClock(fault) ? this.nodes.get(fault.node) : undefined
+    const node = isClockFault(fault) ? this.nodes.get(fault.node) : undefined
     if (node === undefined) return
     const now = toMicros(at)
-    settle(node, now)
+    applyStrobeJumps(node, now)
     const name = describeEffect(fault)
     node.ends.get(name)?.(now)
     node.ends.delete(name)
@@ -50,14 +51,18 @@ export class ClockReplay {
     const node = this.nodes.get(id)
     if (node === undefined) return at
     const now = toMicros(at)
-    settle(node, now)
+    applyStrobeJumps(node, now)
     return node.clock.read(now)
   }
 }
 
-const isOfClock = (fault: Fault): fault is ClockFault => Object.hasOwn(clockFaults, fault.fault)
+const isClockFault = (fault: Fault): fault is ClockFault => Object.hasOwn(clockFaults, fault.fault)
 
-function flicker({ clock, strobes }: Disturbed, fault: ClockFault & { fault: 'clock-strobe' }, now: Micros) {
+function startStrobe(
+  { clock, strobes }: FaultyClock,
+  fault: ClockFault & { fault: 'clock-strobe' },
+  now: Micros,
+) {
   const strobe = { from: now, every: Math.max(1, toMicros(fault.every)), by: fault.by, shifted: fault.by }
   clock.shift(fault.by)
   strobes.add(strobe)
@@ -68,7 +73,7 @@ function flicker({ clock, strobes }: Disturbed, fault: ClockFault & { fault: 'cl
 }
 
 /** Applies the jumps of `clock-strobe` faults up to now. Two consecutive jumps cancel each other out. */
-function settle({ clock, strobes }: Disturbed, now: Micros): void {
+function applyStrobeJumps({ clock, strobes }: FaultyClock, now: Micros): void {
   for (const strobe of strobes) {
     const shifted = Math.floor((now - strobe.from) / strobe.every) % 2 === 0 ? strobe.by : 0
     clock.shift(shifted - strobe.shifted)

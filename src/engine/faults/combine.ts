@@ -1,12 +1,12 @@
-import { invalidValue, sharedByCopies } from '../input/index.js'
+import { invalidValue, shareAcrossCopies } from '../input/index.js'
 import type { Written } from './at.js'
 import type { FaultDefinition } from './custom/definition.js'
 import type { Fault } from './fault.js'
 import type { SettingFault } from './kinds/settings.js'
-import { withoutTooManyDown, withSurvivors } from './most-down.js'
-import { namesOfNodes, withIds, type NamedNodes } from './named-nodes.js'
+import { limitServersDown, limitPermanentLosses } from './most-down.js'
+import { listNodeNames, resolveFaultNodes, type NamedNodes } from './named-nodes.js'
 import type { Nemesis } from './nemesis.js'
-import { refuseTooMany } from './plan-limits.js'
+import { assertPlanSize } from './plan-limits.js'
 import { validateFault } from './validate.js'
 
 /** An entry in a scenario's `faults`: a nemesis (random fault generator) or a hand-written fault. @public */
@@ -26,31 +26,33 @@ export function readFaults(
   duration: number,
 ): readonly Fault[] {
   if (!Array.isArray(faults)) throw invalidValue('faults', 'an array of faults', faults)
-  refuseTooMany(faults, 'faults')
+  assertPlanSize(faults, 'faults')
   // A fault may still name a group here. Its nodes are validated against the definition's `nodes` when the run begins.
   const customFaults = (nodes.customFaults ?? []).map(({ nodes: _, ...definition }) => definition)
-  const bounds = { nodes: namesOfNodes(nodes), duration, customFaults }
+  const bounds = { nodes: listNodeNames(nodes), duration, customFaults }
   const read = faults.flatMap((fault: unknown, i) =>
     typeof fault === 'function' ? [] : validateFault(fault, bounds, `faults[${i}]`),
   )
-  return withIds(read, nodes)
+  return resolveFaultNodes(read, nodes)
 }
 
 /** Strips the methods that `at` adds to faults. A user-defined nemesis may return such faults. */
-export function asData(faults: readonly Fault[]): readonly Fault[] {
+export function toPlainFaults(faults: readonly Fault[]): readonly Fault[] {
   return faults.map((fault) => (typeof fault.until === 'function' ? { ...fault } : fault))
 }
 
-const combined = sharedByCopies('combined-faults', new WeakMap<object, readonly FaultSource[]>())
+const sourcesByNemesis = shareAcrossCopies('combined-faults', new WeakMap<object, readonly FaultSource[]>())
 
 /** Returns the nemeses and hand-written faults that a scenario lists, also after they were combined. */
-export function sourcesOf(faults: FaultSource | readonly FaultSource[] = []): FaultSource[] {
-  return [faults].flat().flatMap((one) => combined.get(one)?.flatMap((part) => sourcesOf(part)) ?? one)
+export function listFaultSources(faults: FaultSource | readonly FaultSource[] = []): FaultSource[] {
+  return [faults]
+    .flat()
+    .flatMap((one) => sourcesByNemesis.get(one)?.flatMap((part) => listFaultSources(part)) ?? one)
 }
 
 /** Returns the `setting` entries in a scenario's `faults`. */
-export const settingsIn = (faults?: FaultSource | readonly FaultSource[]): SettingFault[] =>
-  sourcesOf(faults).filter((one): one is SettingFault => 'fault' in one && one.fault === 'setting')
+export const listSettingFaults = (faults?: FaultSource | readonly FaultSource[]): SettingFault[] =>
+  listFaultSources(faults).filter((one): one is SettingFault => 'fault' in one && one.fault === 'setting')
 
 /**
  * Combines several nemeses and hand-written faults into one nemesis. Each nemesis draws its own faults. A drawn fault is omitted if it
@@ -64,17 +66,17 @@ export function combine(sources: readonly FaultSource[]): Nemesis {
   const draw: Nemesis = (site) => {
     const { servers, duration, model } = site
     const written = readFaults(sources, site, duration)
-    const drawn = nemeses.flatMap((one) => asData(one(site)))
+    const drawn = nemeses.flatMap((one) => toPlainFaults(one(site)))
     const survivors = keepsQuorum ? site : { ...site, quorum: undefined }
-    const kept = withoutTooManyDown(
-      withSurvivors(drawn, survivors, written),
+    const kept = limitServersDown(
+      limitPermanentLosses(drawn, survivors, written),
       model.mostDown,
       servers,
       written,
     )
     return [...written, ...kept].sort((a, b) => a.at - b.at)
   }
-  combined.set(draw, sources)
+  sourcesByNemesis.set(draw, sources)
   return Object.assign(draw, {
     mixes: nemeses.length === sources.length && nemeses.every(({ mixes }) => mixes === true),
     keepsQuorum,

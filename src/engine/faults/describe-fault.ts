@@ -1,5 +1,5 @@
 import type { Written } from './at.js'
-import { recordOf, type Fault } from './fault.js'
+import { getFaultSpec, type Fault } from './fault.js'
 
 /**
  * Describes a fault on one line.
@@ -24,5 +24,5 @@ export function describeFault(fault: Fault | Written): string {
 
 /** Describes the effect and the targets of a fault, without its times. @public */
 export function describeEffect(fault: Fault): string {
-  return recordOf(fault.fault).describe(fault)
+  return getFaultSpec(fault.fault).describe(fault)
 }

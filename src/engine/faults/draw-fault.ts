@@ -1,12 +1,12 @@
 import type { NodeId, RandomStream } from '../kernel/index.js'
-import { type Fault, type FaultKind, recordOf } from './fault.js'
-import type { Profile } from './profile.js'
+import { type Fault, type FaultKind, getFaultSpec } from './fault.js'
+import type { FaultProfile } from './profile.js'
 import { InputError, unknownWord } from '../input/index.js'
-import { type NamedNodes, namesOfNodes, nodesNamed, nodesExcept } from './named-nodes.js'
+import { type NamedNodes, listNodeNames, resolveNodeName, excludeNodes } from './named-nodes.js'
 import { drawPartition } from './kinds/partitions.js'
 
 /** The nodes that a run's faults may target. */
-export interface Targets {
+export interface FaultTargets {
   readonly servers: readonly string[]
   readonly clients: readonly string[]
 }
@@ -15,16 +15,16 @@ export interface Targets {
 export function drawFault(
   random: RandomStream,
   kind: FaultKind,
-  targets: Targets,
+  targets: FaultTargets,
   span: { readonly at: number; readonly until: number },
-  profile: Pick<Profile, 'shapes'>,
+  profile: Pick<FaultProfile, 'shapes'>,
 ): readonly Fault[] {
   const { servers, clients } = targets
   const node = random.pick(servers)
   const direction = drawDirection(random, servers)
   const amount = random.next()
   const drawn = { span, node, direction, amount, servers, clients, shapes: profile.shapes }
-  return recordOf(kind).draw(random, drawn as never) as readonly Fault[]
+  return getFaultSpec(kind).draw(random, drawn as never) as readonly Fault[]
 }
 
 /** Draws the direction of a link fault. Half of these faults affect all links; the others affect links from or to some servers. */
@@ -35,13 +35,13 @@ function drawDirection(random: RandomStream, servers: readonly string[]): { from
 }
 
 /** The options of a nemesis that select its target nodes. */
-interface ChosenNames {
+interface TargetOptions {
   readonly nodes?: readonly string[] | undefined
   readonly spare?: readonly string[] | undefined
 }
 
 /** The nodes that a nemesis targets, and the nodes at the other ends of their links. */
-interface Choice {
+interface TargetSelection {
   readonly servers: readonly NodeId[]
   readonly clients: readonly NodeId[]
   /** All nodes that the option `spare` does not exclude. */
@@ -57,13 +57,13 @@ interface Choice {
  *
  * @throws InputError for an unknown name, and if no node is left
  */
-export function choose({ nodes, spare = [] }: ChosenNames, site: NamedNodes): Choice {
+export function selectTargets({ nodes, spare = [] }: TargetOptions, site: NamedNodes): TargetSelection {
   const named = (option: string, words: readonly string[]): Set<NodeId> =>
     new Set(
       words.flatMap((word, i) => {
-        const found = nodesNamed(word, site)
+        const found = resolveNodeName(word, site)
         if (found !== undefined) return found
-        throw unknownWord(`nemesis.${option}[${i}]`, word, namesOfNodes(site), 'a node or group of this run')
+        throw unknownWord(`nemesis.${option}[${i}]`, word, listNodeNames(site), 'a node or group of this run')
       }),
     )
   const spared = named('spare', spare)
@@ -87,32 +87,32 @@ export function choose({ nodes, spare = [] }: ChosenNames, site: NamedNodes): Ch
 export function drawFaultOn(
   random: RandomStream,
   kind: FaultKind,
-  choice: Choice,
+  choice: TargetSelection,
   span: { readonly at: number; readonly until: number },
-  profile: Profile,
+  profile: FaultProfile,
 ): readonly Fault[] {
-  if (kind === 'partition') return drawCut(random, choice, span, profile)
+  if (kind === 'partition') return drawTargetPartition(random, choice, span, profile)
   const servers = [...choice.servers, ...choice.clients]
   return drawFault(random, kind, { servers, clients: [] }, span, profile).flatMap((fault) =>
-    onLinksOf(random, servers, choice, fault),
+    restrictToTargetLinks(random, servers, choice, fault),
   )
 }
 
 /** Draws a partition between target nodes and the others. If all servers are targets, it may also partition the servers, in any shape. */
-function drawCut(
+function drawTargetPartition(
   random: RandomStream,
-  { servers, clients, reach, everyServer }: Choice,
+  { servers, clients, reach, everyServer }: TargetSelection,
   span: { readonly at: number; readonly until: number },
-  { shapes }: Profile,
+  { shapes }: FaultProfile,
 ): Fault[] {
   const shape = random.pick(shapes)
   const chosen = [...servers, ...clients]
   if (everyServer && servers.length > 1 && (clients.length === 0 || random.chance(0.5))) {
-    const allClients = nodesExcept(reach, servers)
+    const allClients = excludeNodes(reach, servers)
     return drawPartition(random, shape, servers, allClients, span)
   }
   const cutOff = random.shuffle(chosen).slice(0, random.int(1, chosen.length))
-  const rest = nodesExcept(reach, cutOff)
+  const rest = excludeNodes(reach, cutOff)
   if (rest.length === 0) return []
   const oneWay = shape === 'one-way' && { oneWay: true }
   return [
@@ -121,10 +121,10 @@ function drawCut(
 }
 
 /** Limits a link fault to links that begin or end at a target node and do not touch a spared node. */
-function onLinksOf(
+function restrictToTargetLinks(
   random: RandomStream,
   chosen: readonly string[],
-  { reach, spares }: Choice,
+  { reach, spares }: TargetSelection,
   fault: Fault,
 ): Fault[] {
   if ('node' in fault || fault.fault === 'partition' || fault.fault === 'setting') return [fault]

@@ -1,9 +1,16 @@
-import { InputError, invalidValue, nearest, unknownWord } from '../input/index.js'
-import { isDefinition } from './custom/definition.js'
-import { faultFamilies, faultKinds, recordOf, type Fault, type FaultFamily, type FaultKind } from './fault.js'
-import { driftsTooMuch } from './kinds/clocks.js'
+import { InputError, invalidValue, findSimilarWord, unknownWord } from '../input/index.js'
+import { isFaultDefinition } from './custom/definition.js'
+import {
+  faultFamilies,
+  faultKinds,
+  getFaultSpec,
+  type Fault,
+  type FaultFamily,
+  type FaultKind,
+} from './fault.js'
+import { isDriftTooLarge } from './kinds/clocks.js'
 import { machineFaults } from './kinds/machines.js'
-import { tooManyDown } from './most-down.js'
+import { findTooManyDown } from './most-down.js'
 
 /** The faults that a protocol claims to survive. Its safety is checked only under these faults. @public */
 export interface FaultModel {
@@ -42,8 +49,8 @@ export type IncidentName = 'crowds' | 'quietTimes' | 'reconnects'
  * @public
  */
 export function everyFaultBut(...excluded: readonly (FaultKind | FaultFamily)[]): FaultModel {
-  const out = kindsNamed('everyFaultBut', excluded)
-  return { survives: faultKinds.filter((kind) => !out.has(kind) && !recordOf(kind).isNew) }
+  const out = resolveFaultKinds('everyFaultBut', excluded)
+  return { survives: faultKinds.filter((kind) => !out.has(kind) && !getFaultSpec(kind).isNew) }
 }
 
 /**
@@ -53,7 +60,7 @@ export function everyFaultBut(...excluded: readonly (FaultKind | FaultFamily)[])
  * @public
  */
 export function onlyFaults(...included: readonly (FaultKind | FaultFamily)[]): FaultModel {
-  const kinds = kindsNamed('onlyFaults', included)
+  const kinds = resolveFaultKinds('onlyFaults', included)
   return { survives: faultKinds.filter((kind) => kinds.has(kind)) }
 }
 
@@ -63,17 +70,17 @@ export function onlyFaults(...included: readonly (FaultKind | FaultFamily)[]): F
  * @param field - the field that contains the names
  * @throws InputError for an unknown name
  */
-export function kindsNamed(field: string, names: readonly string[]): ReadonlySet<FaultKind> {
+export function resolveFaultKinds(field: string, names: readonly string[]): ReadonlySet<FaultKind> {
   if (!Array.isArray(names)) throw invalidValue(field, 'an array of fault names, such as ["crash"]', names)
   return new Set(
     (names as readonly string[]).flatMap((name, i): readonly FaultKind[] => {
-      if (isDefinition(name))
+      if (isFaultDefinition(name))
         throw new InputError(
           `${field}[${i}]`,
           `a fault model names only built-in faults; list "${name.kind}" in the customFaults of the scenario`,
         )
       if (Object.hasOwn(faultFamilies, name))
-        return faultFamilies[name as FaultFamily].filter((kind) => !recordOf(kind).isNew)
+        return faultFamilies[name as FaultFamily].filter((kind) => !getFaultSpec(kind).isNew)
       const kind = faultKinds.find((known) => known === name)
       if (kind !== undefined) return [kind]
       const known = [...new Set([...faultKinds, ...Object.keys(faultFamilies)])]
@@ -82,7 +89,7 @@ export function kindsNamed(field: string, names: readonly string[]): ReadonlySet
   )
 }
 
-const LIMITS = ['mostDown', 'mostDrift']
+const MODEL_LIMIT_KEYS = ['mostDown', 'mostDrift']
 
 /** @throws InputError if `model` is not a fault model, or claims to survive an unknown fault @public */
 export function validateFaultModel(field: string, model: unknown): void {
@@ -101,8 +108,8 @@ export function validateFaultModel(field: string, model: unknown): void {
       'For exact clocks, leave "clock-drift" out of the model.',
     )
   for (const name of Object.keys(model as object))
-    if (!LIMITS.includes(name) && nearest(name, LIMITS) !== undefined)
-      throw unknownWord(field, name, LIMITS, 'a limit of a fault model')
+    if (!MODEL_LIMIT_KEYS.includes(name) && findSimilarWord(name, MODEL_LIMIT_KEYS) !== undefined)
+      throw unknownWord(field, name, MODEL_LIMIT_KEYS, 'a limit of a fault model')
   if (isRecovering !== undefined && typeof isRecovering !== 'function')
     throw invalidValue(
       `${field}.isRecovering`,
@@ -131,23 +138,23 @@ export function outsideModel(
 ): FaultKind[] {
   const { survives, mostDown } = model
   const kinds = [...new Set(faults.map((fault) => fault.fault))]
-  const tooMany = mostDown === undefined ? undefined : tooManyDown(faults, mostDown, servers)
-  const tooFast = faults.find((fault) => driftsTooMuch(fault, model.mostDrift))
+  const tooMany = mostDown === undefined ? undefined : findTooManyDown(faults, mostDown, servers)
+  const tooFast = faults.find((fault) => isDriftTooLarge(fault, model.mostDrift))
   return kinds.filter(
-    (kind) => !isWithin(kind, survives) || kind === tooMany?.fault.fault || kind === tooFast?.fault,
+    (kind) => !isKindAllowed(kind, survives) || kind === tooMany?.fault.fault || kind === tooFast?.fault,
   )
 }
 
 /** Returns whether a fault model allows a kind. Operator commands, settings and the scenario's custom faults are always allowed. */
-const isWithin = (kind: FaultKind, survives: readonly FaultKind[]): boolean =>
+const isKindAllowed = (kind: FaultKind, survives: readonly FaultKind[]): boolean =>
   kind === 'operate' || kind === 'setting' || kind === 'custom' || survives.includes(kind)
 
 /**
  * Returns whether a plan may contain a kind that the model does not name. Such kinds are missing from a model only so that a nemesis does not
  * draw them: the machine faults, and all new kinds if the scenario has no model of its own.
  */
-const isAllowedByHand = (kind: FaultKind, model: FaultModel): boolean =>
-  Object.hasOwn(machineFaults, kind) || (model === defaultFaultModel && recordOf(kind).isNew === true)
+const isAllowedInWrittenPlan = (kind: FaultKind, model: FaultModel): boolean =>
+  Object.hasOwn(machineFaults, kind) || (model === defaultFaultModel && getFaultSpec(kind).isNew === true)
 
 /**
  * Rejects a plan with faults outside the model, because the protocol does not claim to survive them. Machine faults are always allowed.
@@ -162,13 +169,15 @@ export function refuseOutsideModel(
   servers: readonly string[] = [],
 ): void {
   const { survives, mostDown } = model
-  const index = faults.findIndex(({ fault }) => !isWithin(fault, survives) && !isAllowedByHand(fault, model))
+  const index = faults.findIndex(
+    ({ fault }) => !isKindAllowed(fault, survives) && !isAllowedInWrittenPlan(fault, model),
+  )
   if (index >= 0)
     throw new InputError(
       `faults[${index}].fault`,
       `"${faults[index].fault}" is outside the fault model of this scenario, which claims to survive ${survives.join(', ')}; name it in the scenario's faultModel to allow it`,
     )
-  const fast = faults.findIndex((fault) => driftsTooMuch(fault, model.mostDrift))
+  const fast = faults.findIndex((fault) => isDriftTooLarge(fault, model.mostDrift))
   if (fast >= 0)
     throw invalidValue(
       `faults[${fast}].rate`,
@@ -176,7 +185,7 @@ export function refuseOutsideModel(
       (faults[fast] as { rate?: number }).rate,
       "Change the rate, or raise mostDrift in the scenario's faultModel.",
     )
-  const tooMany = mostDown === undefined ? undefined : tooManyDown(faults, mostDown, servers)
+  const tooMany = mostDown === undefined ? undefined : findTooManyDown(faults, mostDown, servers)
   if (tooMany === undefined) return
   const { fault, down } = tooMany
   throw new InputError(

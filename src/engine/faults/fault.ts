@@ -1,13 +1,13 @@
-import type { FaultRecord, Harm } from './kinds/kind.js'
+import type { FaultSpec, MessageImpact } from './kinds/kind.js'
 import { clockFaults, type ClockFault } from './kinds/clocks.js'
-import { custom, type CustomFault } from './kinds/custom.js'
+import { customFaultSpec, type CustomFault } from './kinds/custom.js'
 import { diskFaults, type DiskFault } from './kinds/disks.js'
 import { byzantineFaults, linkFaults, type ByzantineFault, type LinkFault } from './kinds/links.js'
 import { machineFaults, type MachineFault } from './kinds/machines.js'
-import { nodeFaults, operate, type NodeFault, type OperatorFault } from './kinds/nodes.js'
-import { partition, type PartitionFault } from './kinds/partitions.js'
-import { GOROUTINE_DELAYS, setting, type SettingFault } from './kinds/settings.js'
-import { twins, type TwinsFault } from './kinds/twins.js'
+import { nodeFaults, operatorCommandSpec, type NodeFault, type OperatorFault } from './kinds/nodes.js'
+import { partitionSpec, type PartitionFault } from './kinds/partitions.js'
+import { GOROUTINE_DELAYS, settingSpec, type SettingFault } from './kinds/settings.js'
+import { twinsSpec, type TwinsFault } from './kinds/twins.js'
 
 /** One fault as plain data: its kind, its targets, and its times. Times are in ms; rates are probabilities. @public */
 export type Fault =
@@ -27,49 +27,50 @@ export type Fault =
 export type FaultKind = Fault['fault']
 
 /** Returns a fault family's kinds in declaration order. Existing seeds depend on this order. */
-const kindsOf = <K extends string>(records: Readonly<Record<K, unknown>>): readonly K[] =>
+const listKinds = <K extends string>(records: Readonly<Record<K, unknown>>): readonly K[] =>
   Object.keys(records) as K[]
 
 /** All fault kinds, by family. Operator commands, settings and custom faults are not included. @public */
 export const faultFamilies = {
-  links: kindsOf(linkFaults),
+  links: listKinds(linkFaults),
   partitions: ['partition'],
-  nodes: [...kindsOf(nodeFaults), ...kindsOf(machineFaults)],
-  clocks: kindsOf(clockFaults),
-  disks: kindsOf(diskFaults),
-  byzantine: [...kindsOf(byzantineFaults), 'twins'],
+  nodes: [...listKinds(nodeFaults), ...listKinds(machineFaults)],
+  clocks: listKinds(clockFaults),
+  disks: listKinds(diskFaults),
+  byzantine: [...listKinds(byzantineFaults), 'twins'],
 } as const satisfies Record<string, readonly Exclude<FaultKind, 'operate' | 'setting' | 'custom'>[]>
 
-const records = {
+const FAULT_SPECS = {
   ...linkFaults,
-  partition,
+  partition: partitionSpec,
   ...nodeFaults,
   ...clockFaults,
   ...diskFaults,
   ...byzantineFaults,
-  twins,
+  twins: twinsSpec,
   ...machineFaults,
-  operate,
-  setting,
-  custom,
-} satisfies { readonly [K in FaultKind]: FaultRecord<Extract<Fault, { readonly fault: K }>, Fault> }
+  operate: operatorCommandSpec,
+  setting: settingSpec,
+  custom: customFaultSpec,
+} satisfies { readonly [K in FaultKind]: FaultSpec<Extract<Fault, { readonly fault: K }>, Fault> }
 
 /** Returns the implementation of a fault kind: its schema, description, random generator and injection. */
-export const recordOf = (kind: FaultKind): FaultRecord<Fault> => records[kind] as FaultRecord<Fault>
+export const getFaultSpec = (kind: FaultKind): FaultSpec<Fault> => FAULT_SPECS[kind] as FaultSpec<Fault>
 
 type WithField<F, Field> = F extends unknown ? (Field extends keyof F ? F : never) : never
 
 /** Returns whether faults of a kind may have this field. */
-export const hasField = (kind: FaultKind, field: string): boolean => field in records[kind].fields
+export const hasField = (kind: FaultKind, field: string): boolean => field in FAULT_SPECS[kind].fields
 
 /** Returns whether a fault of this kind may end its node's process. */
-export function endsProcess(kind: FaultKind): boolean {
-  const { stopsNode, strike } = recordOf(kind)
+export function canEndProcess(kind: FaultKind): boolean {
+  const { stopsNode, strike } = getFaultSpec(kind)
   return stopsNode !== undefined && strike?.role !== 'suspends node'
 }
 
 /** Returns what a fault does to messages; undefined if it neither loses nor delays them. */
-export const harmOf = (fault: Fault): Harm | undefined => recordOf(fault.fault).harm?.(fault)
+export const getMessageImpact = (fault: Fault): MessageImpact | undefined =>
+  getFaultSpec(fault.fault).harm?.(fault)
 
 /** Returns whether a fault can be injected right after an effect of its node, such as a send or a write. */
 export const canFollowEffects = (fault: Fault): fault is WithField<Fault, 'afterEffects'> =>
@@ -82,10 +83,10 @@ export type FaultFamily = keyof typeof faultFamilies
 export const faultKinds: readonly FaultKind[] = Object.values(faultFamilies).flat()
 
 /** All kinds that `plan.faults` may contain. */
-export const plannedKinds: readonly FaultKind[] = [...faultKinds, 'operate', 'setting', 'custom']
+export const PLAN_FAULT_KINDS: readonly FaultKind[] = [...faultKinds, 'operate', 'setting', 'custom']
 
 /** Returns the kind of a fault. For a custom fault, that is the kind of its definition. */
-export const kindOf = (fault: Fault): string => (fault.fault === 'custom' ? fault.kind : fault.fault)
+export const getFaultKind = (fault: Fault): string => (fault.fault === 'custom' ? fault.kind : fault.fault)
 
 /** Returns the name under which a fault is counted: its kind, with the shape of a partition and the type of a crash. @public */
 export function countedAs(fault: Fault): string {
@@ -93,11 +94,13 @@ export function countedAs(fault: Fault): string {
   if (fault.fault === 'operate') return `operate:${fault.command}`
   if (fault.fault === 'setting')
     return `setting:${fault.name.startsWith(`${GOROUTINE_DELAYS.path} before `) ? GOROUTINE_DELAYS.path : fault.name}`
-  return fault.fault === 'crash' && fault.afterEffects !== undefined ? 'crash:between-effects' : kindOf(fault)
+  return fault.fault === 'crash' && fault.afterEffects !== undefined
+    ? 'crash:between-effects'
+    : getFaultKind(fault)
 }
 
 /** Returns a fault's end time, ms; undefined if it lasts until fault injection ends. */
-export function endOf(fault: Fault): number | undefined {
+export function getFaultEnd(fault: Fault): number | undefined {
   // A crash with `afterEffects` happens some time after `at`, so the time of the restart is unknown.
   if (fault.fault !== 'crash' || fault.restartAfter === undefined || fault.afterEffects !== undefined)
     return fault.until

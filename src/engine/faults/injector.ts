@@ -1,16 +1,16 @@
 import { EventKind, NONE, seal, type SimNode, toMicros } from '../kernel/index.js'
-import { Queued } from '../kernel/scheduler.js'
+import { QueuedKind } from '../kernel/scheduler.js'
 import type { Turn } from '../kernel/turn.js'
 import type { Condition } from '../network/index.js'
-import { causedBy } from './custom/causes.js'
-import { definitionOf, type FaultDefinition, lasts } from './custom/definition.js'
+import { expandCausedFaults } from './custom/causes.js'
+import { getFaultDefinition, type FaultDefinition, hasDuration } from './custom/definition.js'
 import { injectCustom } from './custom/inject.js'
-import { countedAs, endOf, recordOf, type Fault } from './fault.js'
+import { countedAs, getFaultEnd, getFaultSpec, type Fault } from './fault.js'
 import type { FaultModel } from './fault-model.js'
 import type { CustomFault } from './kinds/custom.js'
-import { type NamedNodes, nodesExcept } from './named-nodes.js'
-import { absenceOf } from './most-down.js'
-import { isFree, restartIfFree, type Site, type Touch } from './kinds/site.js'
+import { type NamedNodes, excludeNodes } from './named-nodes.js'
+import { getDowntime } from './most-down.js'
+import { canNodeRun, restartIfAllowed, type Site, type EffectCounter } from './kinds/site.js'
 
 /** The number of injections of a fault, and how many of them had an effect. @public */
 export interface FaultCount {
@@ -25,7 +25,7 @@ export type FaultCounts = Readonly<Record<string, FaultCount>>
 
 interface ActiveFault {
   readonly fault: Fault
-  readonly touch: Touch
+  readonly touch: EffectCounter
   /** Whether a custom fault caused this fault. If so, the effects are attributed to the custom fault. */
   readonly isCaused?: boolean
   /** The hash of the fault, set when it is injected. */
@@ -34,21 +34,21 @@ interface ActiveFault {
 }
 
 /** A scenario's custom fault definitions and nodes. */
-interface CustomKinds extends NamedNodes {
+interface CustomFaultContext extends NamedNodes {
   readonly customFaults: readonly FaultDefinition[]
 }
 
 /** An upper bound on the number of faults that are added to a run in progress. */
-const MOST_ADDED = 2 ** 20
+const MAX_ADDED_FAULTS = 2 ** 20
 
 /** Injects the faults of a plan into a world, and counts their effects. @public */
 export class Injector {
   private readonly begun: ActiveFault[] = []
   /** The effect counter of each planned fault, in plan order. */
-  private readonly $planned: Touch[] = []
+  private readonly $planned: EffectCounter[] = []
   private over = false
   /** The status of each fault that a story (scripted test) injects, keyed by its effect counter. */
-  private readonly byHand = new Map<Touch, 'lasts' | 'ended'>()
+  private readonly byHand = new Map<EffectCounter, 'lasts' | 'ended'>()
   /** The scheduler sequence number of the next added fault. It orders simultaneous events. */
   private sequence = 0
   /** For each server, the latest end time of any fault that has stopped it, ms. */
@@ -62,7 +62,7 @@ export class Injector {
     private readonly site: Site,
     private readonly model: Pick<FaultModel, 'mostDown' | 'mostDrift' | 'isRecovering'> = {},
   ) {
-    const mayStart = (node: SimNode): boolean => isFree(site, node)
+    const mayStart = (node: SimNode): boolean => canNodeRun(site, node)
     site.world.lifecycle.mayStart = mayStart
     for (const { clock } of site.world.nodes) clock.mostDrift = model.mostDrift ?? Infinity
   }
@@ -72,7 +72,10 @@ export class Injector {
    *
    * @throws InputError if a custom fault causes an invalid fault
    */
-  plan(faults: readonly Fault[], kinds: CustomKinds = { servers: [], clients: [], customFaults: [] }): void {
+  plan(
+    faults: readonly Fault[],
+    kinds: CustomFaultContext = { servers: [], clients: [], customFaults: [] },
+  ): void {
     const { world } = this.site
     for (const fault of faults) {
       const touch = { touched: 0 }
@@ -81,7 +84,7 @@ export class Injector {
         world.schedule(toMicros(fault.at), this.prepareCustom(fault, kinds, touch))
       else if (fault.fault !== 'setting') world.schedule(toMicros(fault.at), () => this.begin(fault, touch))
     }
-    this.sequence = world.scheduler.reserve(MOST_ADDED)
+    this.sequence = world.scheduler.reserve(MAX_ADDED_FAULTS)
   }
 
   /** Adds a fault for a later time of the run. The run continues exactly as if the fault were the last of its plan. @internal */
@@ -90,7 +93,7 @@ export class Injector {
     this.site.world.scheduler.push(
       toMicros(fault.at),
       this.sequence++,
-      Queued.action,
+      QueuedKind.action,
       NONE,
       NONE,
       0,
@@ -100,7 +103,7 @@ export class Injector {
   }
 
   /** Returns functions that begin and end a fault of a story (scripted test). The fault model does not restrict such faults. @internal */
-  prepare(fault: Fault, kinds: CustomKinds): Record<'begin' | 'end', () => void> {
+  prepare(fault: Fault, kinds: CustomFaultContext): Record<'begin' | 'end', () => void> {
     const touch = { touched: 0 }
     this.byHand.set(touch, 'lasts')
     return {
@@ -128,7 +131,7 @@ export class Injector {
     const { site } = this
     this.over = true
     const { world, network } = site
-    const outside = nodesExcept(world.nodeIds, core)
+    const outside = excludeNodes(world.nodeIds, core)
     for (const id of outside) site.killed.add(id)
     if (outside.length > 0 && core.length > 0) {
       const cut: Condition = { trouble: { kind: 'cut' }, touched: 0 }
@@ -136,7 +139,7 @@ export class Injector {
       network.imposeBetween(core, outside, cut)
     }
     for (const active of this.begun) this.finish(active)
-    for (const id of core) restartIfFree(site, world.nodeNamed(id))
+    for (const id of core) restartIfAllowed(site, world.nodeNamed(id))
   }
 
   /** The nodes that do not recover when the faults end. */
@@ -169,25 +172,25 @@ export class Injector {
 
   private prepareCustom(
     planned: CustomFault,
-    { customFaults, ...nodes }: CustomKinds,
-    touch: Touch,
+    { customFaults, ...nodes }: CustomFaultContext,
+    touch: EffectCounter,
   ): () => void {
     const { world } = this.site
-    const definition = definitionOf('faults', planned.kind, customFaults)
+    const definition = getFaultDefinition('faults', planned.kind, customFaults)
     // Reports see only the event, and must know whether the fault has a duration.
-    const fault = { ...planned, ...(lasts(definition) && { lasts: true }) }
-    const caused = causedBy(fault, definition, nodes, this.model.mostDown !== undefined)
+    const fault = { ...planned, ...(hasDuration(definition) && { lasts: true }) }
+    const caused = expandCausedFaults(fault, definition, nodes, this.model.mostDown !== undefined)
     const inject = (): (() => void) | undefined => {
       // Call the definition's `inject` first, because a fault from `causes` may pause or crash the process.
       const end = injectCustom(world, fault, definition, touch, () => this.over)
       for (const one of caused) world.schedule(toMicros(one.at), () => this.begin(one, touch, true))
-      return lasts(definition) ? end : undefined
+      return hasDuration(definition) ? end : undefined
     }
     return () => this.activate({ fault, touch, end: null }, inject)
   }
 
-  private begin(fault: Fault, touch: Touch = { touched: 0 }, isCaused = false): void {
-    const inject = (): (() => void) | void => recordOf(fault.fault).inject(this.site, fault, touch)
+  private begin(fault: Fault, touch: EffectCounter = { touched: 0 }, isCaused = false): void {
+    const inject = (): (() => void) | void => getFaultSpec(fault.fault).inject(this.site, fault, touch)
     this.activate({ fault, touch, isCaused, hash: 0, end: null }, inject)
   }
 
@@ -198,10 +201,10 @@ export class Injector {
     this.begun.push(active)
     if (state === undefined && (this.$skips?.(fault) || !this.mayStrike(fault))) return
     const { world } = this.site
-    active.hash = hashOf(fault, world.turn)
+    active.hash = hashFault(fault, world.turn)
     world.record(EventKind.fault, NONE, NONE, active.hash, fault)
     active.end = inject() ?? null
-    const until = endOf(fault)
+    const until = getFaultEnd(fault)
     if (until !== undefined) world.schedule(toMicros(until), () => this.finish(active))
   }
 
@@ -211,7 +214,7 @@ export class Injector {
     if (isRecovering === undefined) return true
     const { world } = this.site
     const servers = world.nodesOf('server')
-    const absence = absenceOf(fault, servers)
+    const absence = getDowntime(fault, servers)
     if (absence === undefined) return true
     const isDown = ({ id, process }: SimNode): boolean =>
       process === null || (this.downUntil.get(id) ?? -1) >= fault.at || isRecovering(process)
@@ -231,7 +234,7 @@ export class Injector {
 }
 
 /** Freezes a fault and returns its hash. A custom fault's description is not hashed, so that rewording it does not change the run's digest. */
-function hashOf(fault: Fault, turn: Turn): number {
+function hashFault(fault: Fault, turn: Turn): number {
   const hash = turn.seal(fault)
   return fault.fault === 'custom' ? turn.seal({ ...fault, text: '' }) : hash
 }

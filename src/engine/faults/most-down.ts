@@ -1,4 +1,4 @@
-import { endOf, type Fault, recordOf } from './fault.js'
+import { getFaultEnd, type Fault, getFaultSpec } from './fault.js'
 import type { NamedNodes } from './named-nodes.js'
 
 /** The first fault in a plan that exceeds `mostDown`, and the servers that may be down at that time. */
@@ -14,13 +14,13 @@ interface TooManyDown {
  *
  * @param servers - the nodes that are counted
  */
-export function tooManyDown(
+export function findTooManyDown(
   faults: readonly Fault[],
   mostDown: number,
   servers: readonly string[],
 ): TooManyDown | undefined {
   const absences = faults
-    .flatMap((fault) => absenceOf(fault, servers) ?? [])
+    .flatMap((fault) => getDowntime(fault, servers) ?? [])
     .sort((a, b) => a.fault.at - b.fault.at)
   /** For each server, the latest end of its downtimes so far. */
   const ends = new Map<string, number>()
@@ -33,7 +33,7 @@ export function tooManyDown(
 }
 
 /** The time for which a fault may keep a server down. */
-export interface Absence {
+export interface Downtime {
   readonly fault: Fault
   readonly node: string
   /** The latest possible end of the downtime, ms. */
@@ -41,8 +41,8 @@ export interface Absence {
 }
 
 /** Returns the downtime that a fault causes; undefined if it stops none of these servers. */
-export function absenceOf(fault: Fault, servers: readonly string[]): Absence | undefined {
-  const until = downUntil(fault)
+export function getDowntime(fault: Fault, servers: readonly string[]): Downtime | undefined {
+  const until = getDowntimeEnd(fault)
   if (until === undefined || !('node' in fault) || !servers.includes(fault.node)) return undefined
   return { fault, node: fault.node, until }
 }
@@ -52,7 +52,7 @@ export function absenceOf(fault: Fault, servers: readonly string[]): Absence | u
  *
  * @param kept - faults that are never omitted, and are not part of the result
  */
-export function withoutTooManyDown(
+export function limitServersDown(
   faults: readonly Fault[],
   mostDown: number | undefined,
   servers: readonly string[],
@@ -61,14 +61,14 @@ export function withoutTooManyDown(
   if (mostDown === undefined) return faults
   const fitting: Fault[] = []
   for (const fault of faults)
-    if (tooManyDown([...kept, ...fitting, fault], mostDown, servers) === undefined) fitting.push(fault)
+    if (findTooManyDown([...kept, ...fitting, fault], mostDown, servers) === undefined) fitting.push(fault)
   return fitting
 }
 
 /** Returns the latest end of the downtime that a fault causes, ms; undefined if the node stays up. */
-function downUntil(fault: Fault): number | undefined {
-  const { stopsNode } = recordOf(fault.fault)
-  return stopsNode && (stopsNode === 'for good' ? Infinity : (endOf(fault) ?? Infinity))
+function getDowntimeEnd(fault: Fault): number | undefined {
+  const { stopsNode } = getFaultSpec(fault.fault)
+  return stopsNode && (stopsNode === 'for good' ? Infinity : (getFaultEnd(fault) ?? Infinity))
 }
 
 /**
@@ -76,15 +76,15 @@ function downUntil(fault: Fault): number | undefined {
  *
  * @param kept - faults that are never omitted, and are not part of the result
  */
-export function withSurvivors(
+export function limitPermanentLosses(
   faults: readonly Fault[],
   { servers, clients, quorum = 0 }: NamedNodes & { readonly quorum?: number | undefined },
   kept: readonly Fault[] = [],
 ): readonly Fault[] {
-  const gone = new Set(kept.flatMap((fault) => nodeLostTo(fault) ?? []))
+  const gone = new Set(kept.flatMap((fault) => getLostNode(fault) ?? []))
   const mostServers = Math.min(Math.floor((servers.length - 1) / 2), servers.length - quorum)
   return faults.filter((fault) => {
-    const node = nodeLostTo(fault)
+    const node = getLostNode(fault)
     if (node === undefined || gone.has(node)) return true
     const isServer = servers.includes(node)
     const most = isServer ? mostServers : clients.length - 1
@@ -94,6 +94,6 @@ export function withSurvivors(
   })
 }
 
-function nodeLostTo(fault: Fault): string | undefined {
-  return 'node' in fault && recordOf(fault.fault).losesNode ? fault.node : undefined
+function getLostNode(fault: Fault): string | undefined {
+  return 'node' in fault && getFaultSpec(fault.fault).losesNode ? fault.node : undefined
 }

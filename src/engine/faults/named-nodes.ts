@@ -10,12 +10,12 @@ export interface NamedNodes {
 }
 
 /** Returns all names of nodes: ids, the roles `server` and `client`, and the names of groups. */
-export function namesOfNodes({ servers, clients, groups = {} }: NamedNodes): string[] {
+export function listNodeNames({ servers, clients, groups = {} }: NamedNodes): string[] {
   return [...Object.keys(groups), 'server', 'client', ...servers, ...clients]
 }
 
 /** Resolves a node id, role or group name to node ids; undefined for an unknown name. */
-export function nodesNamed(
+export function resolveNodeName(
   name: string,
   { servers, clients, groups = {} }: NamedNodes,
 ): readonly NodeId[] | undefined {
@@ -29,12 +29,12 @@ export function nodesNamed(
  * Resolves the group and role names in faults to node ids. A single-node fault becomes one fault for each node of a group. A fault that
  * contains only ids is returned unchanged.
  */
-export function withIds(faults: readonly Fault[], nodes: NamedNodes): readonly Fault[] {
+export function resolveFaultNodes(faults: readonly Fault[], nodes: NamedNodes): readonly Fault[] {
   const ids = (names: readonly string[]): readonly string[] =>
-    names.flatMap((name) => nodesNamed(name, nodes) ?? name)
+    names.flatMap((name) => resolveNodeName(name, nodes) ?? name)
   const isId = (name: string): boolean => nodes.servers.includes(name) || nodes.clients.includes(name)
   return faults.flatMap((fault): Fault | Fault[] => {
-    if (wordsOf(fault).every(isId)) return fault
+    if (listNamesInFault(fault).every(isId)) return fault
     if (fault.fault === 'twins') {
       const [first, second] = fault.groups
       return ids([fault.node]).map((node) => ({ ...fault, node, groups: [ids(first), ids(second)] }))
@@ -58,7 +58,7 @@ export function withIds(faults: readonly Fault[], nodes: NamedNodes): readonly F
 }
 
 /** Returns the names of nodes in a fault. */
-function wordsOf(fault: Fault): readonly string[] {
+function listNamesInFault(fault: Fault): readonly string[] {
   if (fault.fault === 'twins') return [fault.node, ...fault.groups.flat()]
   if ('node' in fault) return [fault.node]
   if (fault.fault === 'partition') return fault.groups.flat()
@@ -67,7 +67,7 @@ function wordsOf(fault: Fault): readonly string[] {
 }
 
 /** Returns the nodes in `all` that are not in `others`, in linear time. */
-export function nodesExcept(all: readonly string[], others: readonly string[]): string[] {
+export function excludeNodes(all: readonly string[], others: readonly string[]): string[] {
   const left = new Set(others)
   return all.filter((id) => !left.has(id))
 }

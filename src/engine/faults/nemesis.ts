@@ -1,24 +1,30 @@
-import { InputError, invalidValue, refuseUnknownFields, sharedByCopies, shown } from '../input/index.js'
+import {
+  InputError,
+  invalidValue,
+  rejectUnknownFields,
+  shareAcrossCopies,
+  formatValue,
+} from '../input/index.js'
 import type { RandomStream } from '../kernel/index.js'
-import { drawCustomFaults, withNodeIds } from './custom/custom-fault.js'
-import { definitionOf, type FaultDefinition, isDefinition } from './custom/definition.js'
-import { choose, drawFault, drawFaultOn, type Targets } from './draw-fault.js'
+import { drawCustomFaults, resolveDefinitionNodes } from './custom/custom-fault.js'
+import { getFaultDefinition, type FaultDefinition, isFaultDefinition } from './custom/definition.js'
+import { selectTargets, drawFault, drawFaultOn, type FaultTargets } from './draw-fault.js'
 import {
   familyOf,
   faultKinds,
   hasField,
-  recordOf,
+  getFaultSpec,
   type Fault,
   type FaultFamily,
   type FaultKind,
 } from './fault.js'
-import { kindsNamed, validateMostDown, type FaultModel } from './fault-model.js'
-import { tooManyDown, withSurvivors } from './most-down.js'
+import { resolveFaultKinds, validateMostDown, type FaultModel } from './fault-model.js'
+import { findTooManyDown, limitPermanentLosses } from './most-down.js'
 import type { NamedNodes } from './named-nodes.js'
-import { withinDrift } from './kinds/clocks.js'
-import { logUniform } from './kinds/kind.js'
-import { drawProfile, evenProfile } from './profile.js'
-import { cutsUsedLink, drawUsedCut, type Usage } from './usage.js'
+import { scaleDrift } from './kinds/clocks.js'
+import { drawLogUniform } from './kinds/kind.js'
+import { drawProfile, drawEvenProfile } from './profile.js'
+import { isCuttingUsedLink, drawUsedCut, type LinkUsage } from './link-usage.js'
 import type { ClusterRole } from '../kernel/member-state.js'
 
 /** Generates the faults of a run from its seed. @public */
@@ -38,13 +44,13 @@ export interface Nemesis {
   /** Whether this is a single `nemesis()` without options. Only then may production incidents replace its faults. @internal */
   readonly isPlain?: boolean
   /** The component nemeses whose faults a search strategy may draw during the run instead of in advance. @internal */
-  readonly open?: readonly OpenNemesis[]
+  readonly open?: readonly DeferrableNemesis[]
   /** The options of each `nemesis()` call that this nemesis consists of. @internal */
   readonly builtIn?: readonly NemesisOptions[]
 }
 
 /** A `nemesis()` without a low `most` limit. Its faults may be drawn during the run, within its options. @internal */
-export interface OpenNemesis {
+export interface DeferrableNemesis {
   readonly options: NemesisOptions
 }
 
@@ -65,9 +71,9 @@ export interface NemesisSite extends NamedNodes {
   /** Whether all fault families are equally likely. Otherwise each run draws its own weights. Default: false. */
   readonly evenly?: boolean
   /** The nemesis to skip, because its faults are drawn during the run. @internal */
-  readonly leftOut?: OpenNemesis
+  readonly leftOut?: DeferrableNemesis
   /** The traffic measured in a trial run, so that partitions can cut links that are in use. @internal */
-  readonly usage?: Usage | undefined
+  readonly usage?: LinkUsage | undefined
 }
 
 /** @public */
@@ -105,7 +111,7 @@ export interface NemesisOptions {
   readonly restartAfter?: number
 }
 
-const known: Record<keyof NemesisOptions, true> = {
+const NEMESIS_OPTION_KEYS: Record<keyof NemesisOptions, true> = {
   only: true,
   except: true,
   after: true,
@@ -117,15 +123,15 @@ const known: Record<keyof NemesisOptions, true> = {
 }
 
 /** The default of `most` for faults that are drawn before a run. */
-const DEFAULT_MOST = 24
+const DEFAULT_MAX_FAULTS = 24
 
-const builtIn = sharedByCopies('built-in-nemeses', new WeakSet<object>())
+const builtInNemeses = shareAcrossCopies('built-in-nemeses', new WeakSet<object>())
 
 /** Returns whether a scenario's `faults` is a built-in `nemesis()`. A user-defined nemesis may draw invalid faults. */
-export const isBuiltInNemesis = (faults: unknown): boolean => builtIn.has(faults as object)
+export const isBuiltInNemesis = (faults: unknown): boolean => builtInNemeses.has(faults as object)
 
 /** The names that stand for any node of a role. */
-const roles: readonly string[] = ['server', 'client']
+const ROLE_NAMES: readonly string[] = ['server', 'client']
 
 /**
  * Creates a nemesis: a random fault generator. It first draws the weights of the fault kinds from the seed, and then the faults. A majority
@@ -143,98 +149,98 @@ const roles: readonly string[] = ['server', 'client']
  */
 export function nemesis(options: NemesisOptions = {}): Nemesis {
   validateOptions(options)
-  const { most = DEFAULT_MOST, nodes, spare, mostDown, restartAfter } = options
-  const only = builtInKindsOf(options)
+  const { most = DEFAULT_MAX_FAULTS, nodes, spare, mostDown, restartAfter } = options
+  const only = getAllowedKinds(options)
   const chosen = nodes === undefined && spare === undefined ? undefined : { nodes, spare }
-  const choosesNodes = [...(nodes ?? []), ...(spare ?? [])].some((name) => !roles.includes(name))
-  const open: OpenNemesis = { options }
+  const choosesNodes = [...(nodes ?? []), ...(spare ?? [])].some((name) => !ROLE_NAMES.includes(name))
+  const open: DeferrableNemesis = { options }
   // If `only` names `kill`, the nemesis kills servers even if the quorum needs all of them.
   const keepsQuorum = ![...(only ?? [])].some(
-    (kind) => recordOf(kind).losesNode && options.only?.includes(kind),
+    (kind) => getFaultSpec(kind).losesNode && options.only?.includes(kind),
   )
   const drawBuiltIn = (site: NemesisSite): Fault[] => {
     const { random, duration, model, servers, clients, evenly = false } = site
-    const choice = chosen && choose(chosen, site)
+    const choice = chosen && selectTargets(chosen, site)
     const all = model.survives.filter((kind) => only === undefined || only.has(kind))
     if (all.length === 0 || site.leftOut === open) return []
-    const kinds = all.filter((kind) => !recordOf(kind).isNew)
-    const profile = (evenly ? evenProfile : drawProfile)(random, kinds, duration, most)
+    const kinds = all.filter((kind) => !getFaultSpec(kind).isNew)
+    const profile = (evenly ? drawEvenProfile : drawProfile)(random, kinds, duration, most)
     const whole = { servers, clients: choice === undefined ? [] : clients }
-    const expendable = drawExpendable(random, choice ?? whole, whole)
+    const expendable = drawExpendableNodes(random, choice ?? whole, whole)
     const limit = Math.min(mostDown ?? Infinity, model.mostDown ?? Infinity)
     const faults: Fault[] = []
     const add = (random: RandomStream, kind: FaultKind): void => {
       const begin = Math.round(duration * random.between(0.01, 0.95))
-      const length = Math.max(1, Math.round(profile.length * logUniform(random, 0.3, 3)))
+      const length = Math.max(1, Math.round(profile.length * drawLogUniform(random, 0.3, 3)))
       const span = { at: begin, until: Math.min(begin + length, Math.round(duration * 0.98)) }
       if (span.until <= span.at) return
-      const lasts = recordOf(kind).losesNode === true
+      const lasts = getFaultSpec(kind).losesNode === true
       if (lasts && expendable.servers.length + expendable.clients.length === 0) return
       const drawn =
         choice === undefined
           ? drawFault(random, kind, lasts ? expendable : { servers, clients }, span, profile)
           : drawFaultOn(random, kind, lasts ? { ...choice, ...expendable } : choice, span, profile)
-      const within = (kind === 'partition' ? aimed(drawn, span, options, site) : drawn)
+      const within = (kind === 'partition' ? aimAtUsedLinks(drawn, span, options, site) : drawn)
         .filter(({ fault }) => model.survives.includes(fault))
-        .map((fault) => withinDrift(fault, model.mostDrift))
-        .map((fault) => (restartAfter === undefined ? fault : restarted(fault, restartAfter)))
-      if (limit < Infinity && tooManyDown([...faults, ...within], limit, servers) !== undefined) return
+        .map((fault) => scaleDrift(fault, model.mostDrift))
+        .map((fault) => (restartAfter === undefined ? fault : applyRestartAfter(fault, restartAfter)))
+      if (limit < Infinity && findTooManyDown([...faults, ...within], limit, servers) !== undefined) return
       faults.push(...within)
     }
     if (kinds.length > 0)
-      for (let i = 0; i < profile.count; i++) add(random, weighted(random, profile.weights))
+      for (let i = 0; i < profile.count; i++) add(random, drawWeightedKind(random, profile.weights))
     for (const kind of all.filter((one) => !kinds.includes(one))) {
       const own = site.streamOf?.(kind) ?? random
       for (let left = own.int(0, Math.min(3, most)); left > 0; left--) add(own, kind)
     }
-    return keepsQuorum ? [...withSurvivors(faults, site)] : faults
+    return keepsQuorum ? [...limitPermanentLosses(faults, site)] : faults
   }
   const draw: Nemesis = (site) =>
     [...drawBuiltIn(site), ...drawCustom(options, site), ...drawSteadyDrifts(options, site)].sort(
       (a, b) => a.at - b.at,
     )
-  builtIn.add(draw)
+  builtInNemeses.add(draw)
   return Object.assign(draw, {
     mixes: true,
     isPlain: Object.keys(options).length === 0,
     keepsQuorum,
     builtIn: [options],
-    ...((options.most ?? Infinity) > DEFAULT_MOST && { open: [open] }),
+    ...((options.most ?? Infinity) > DEFAULT_MAX_FAULTS && { open: [open] }),
     ...(choosesNodes && { choosesNodes }),
     ...(mostDown !== undefined && { mostDown }),
   })
 }
 
 /** The fraction of partitions that may stay on unused links, because a fault may bring a link into use. */
-const UNAIMED = 0.05
+const IDLE_PARTITION_SHARE = 0.05
 
 /** Replaces a partition that would cut no link in use. */
-function aimed(
+function aimAtUsedLinks(
   drawn: readonly Fault[],
   span: { readonly at: number; readonly until: number },
   options: NemesisOptions,
   site: NemesisSite,
 ): readonly Fault[] {
   const { usage, random } = site
-  if (usage === undefined || drawn.some((one) => one.fault === 'partition' && cutsUsedLink(usage, one)))
+  if (usage === undefined || drawn.some((one) => one.fault === 'partition' && isCuttingUsedLink(usage, one)))
     return drawn
-  if (random.chance(UNAIMED)) return drawn
-  const { servers, clients, reach } = choose(options, site)
+  if (random.chance(IDLE_PARTITION_SHARE)) return drawn
+  const { servers, clients, reach } = selectTargets(options, site)
   return drawUsedCut(random, usage, { targets: [...servers, ...clients], reach }, span)
 }
 
 /** The kinds that a nemesis draws together with a crash. */
-export const WITH_CRASH: readonly FaultKind[] = ['torn-write', 'partial-write']
+export const KINDS_DRAWN_WITH_CRASH: readonly FaultKind[] = ['torn-write', 'partial-write']
 
 /** Returns the built-in kinds that `only` and `except` allow; undefined without these options. @throws InputError for an unknown name */
-export function builtInKindsOf(options: NemesisOptions): ReadonlySet<FaultKind> | undefined {
+export function getAllowedKinds(options: NemesisOptions): ReadonlySet<FaultKind> | undefined {
   const [only, except] = (['only', 'except'] as const).map((option) => {
     const given = options[option]
-    const names = Array.isArray(given) ? given.filter((name) => !isDefinition(name)) : given
-    return names && kindsNamed(`nemesis.${option}`, names as readonly string[])
+    const names = Array.isArray(given) ? given.filter((name) => !isFaultDefinition(name)) : given
+    return names && resolveFaultKinds(`nemesis.${option}`, names as readonly string[])
   })
   if (except === undefined) return only
-  const causesCrash = (kind: FaultKind): boolean => kind === 'flap' || WITH_CRASH.includes(kind)
+  const causesCrash = (kind: FaultKind): boolean => kind === 'flap' || KINDS_DRAWN_WITH_CRASH.includes(kind)
   const isExcluded = (kind: FaultKind): boolean =>
     except.has(kind) || options.except!.includes(familyOf(kind)) || (except.has('crash') && causesCrash(kind))
   return new Set([...(only ?? faultKinds)].filter((kind) => !isExcluded(kind)))
@@ -244,9 +250,9 @@ export function builtInKindsOf(options: NemesisOptions): ReadonlySet<FaultKind> 
 function drawSteadyDrifts(options: NemesisOptions, site: NemesisSite): Fault[] {
   const { mostDrift, survives } = site.model
   if (mostDrift === undefined || !survives.includes('clock-drift')) return []
-  if (options.most !== undefined || builtInKindsOf(options)?.has('clock-drift') === false) return []
+  if (options.most !== undefined || getAllowedKinds(options)?.has('clock-drift') === false) return []
   const random = site.streamOf?.('clock-drift') ?? site.random
-  const { servers, clients } = choose(options, site)
+  const { servers, clients } = selectTargets(options, site)
   return (random.chance(0.5) ? [...servers, ...clients] : []).map((node) => {
     const rate = 1 + random.pick([-mostDrift, mostDrift])
     return { at: 0, until: site.duration, fault: 'clock-drift', node, rate }
@@ -257,15 +263,15 @@ function drawSteadyDrifts(options: NemesisOptions, site: NemesisSite): Fault[] {
 function drawCustom(options: NemesisOptions, site: NemesisSite): Fault[] {
   const { customFaults = [], duration } = site
   const only = options.only
-    ?.filter(isDefinition)
-    .map(({ kind }) => definitionOf('nemesis.only', kind, customFaults).kind)
+    ?.filter(isFaultDefinition)
+    .map(({ kind }) => getFaultDefinition('nemesis.only', kind, customFaults).kind)
   if (customFaults.length === 0) return []
-  const { servers, clients, reach } = choose(options, site)
+  const { servers, clients, reach } = selectTargets(options, site)
   const chosen = [...servers, ...clients]
-  return withNodeIds(customFaults, site).flatMap((definition) => {
+  return resolveDefinitionNodes(customFaults, site).flatMap((definition) => {
     const { kind, nodes } = definition
     if (only?.includes(kind) === false) return []
-    if (options.except?.some((one) => isDefinition(one) && one.kind === kind)) return []
+    if (options.except?.some((one) => isFaultDefinition(one) && one.kind === kind)) return []
     const allowed = nodes === undefined || options.nodes !== undefined ? chosen : reach
     const targets = allowed.filter((id) => nodes?.includes(id) ?? true)
     const random = site.streamOf?.(`custom/${kind}` as FaultKind) ?? site.random
@@ -274,8 +280,8 @@ function drawCustom(options: NemesisOptions, site: NemesisSite): Fault[] {
 }
 
 function validateOptions(options: NemesisOptions): void {
-  refuseUnknownFields('nemesis', options, known)
-  const { most = DEFAULT_MOST, nodes = [], spare = [], mostDown, restartAfter } = options
+  rejectUnknownFields('nemesis', options, NEMESIS_OPTION_KEYS)
+  const { most = DEFAULT_MAX_FAULTS, nodes = [], spare = [], mostDown, restartAfter } = options
   const { after = 0 } = options
   if (typeof after !== 'function' && !(Number.isFinite(after) && after >= 0))
     throw invalidValue(
@@ -299,12 +305,12 @@ function validateOptions(options: NemesisOptions): void {
     if (nodes.includes(name))
       throw new InputError(
         `nemesis.spare[${i}]`,
-        `${shown(name)} is in nemesis.nodes too; a node is either chosen or spared`,
+        `${formatValue(name)} is in nemesis.nodes too; a node is either chosen or spared`,
       )
 }
 
 /** Draws the nodes that faults may take out permanently. A majority of all servers and one client always remain. */
-function drawExpendable(random: RandomStream, among: Targets, all: Targets): Targets {
+function drawExpendableNodes(random: RandomStream, among: FaultTargets, all: FaultTargets): FaultTargets {
   return {
     servers: random.shuffle(among.servers).slice(0, Math.floor((all.servers.length - 1) / 2)),
     clients: random.shuffle(among.clients).slice(0, Math.max(0, all.clients.length - 1)),
@@ -312,14 +318,14 @@ function drawExpendable(random: RandomStream, among: Targets, all: Targets): Tar
 }
 
 /** Replaces a fault's `until` by `restartAfter`, if its kind supports that. A crash with `afterEffects` keeps its `until`. */
-export function restarted(fault: Fault, restartAfter: number): Fault {
+export function applyRestartAfter(fault: Fault, restartAfter: number): Fault {
   if (!hasField(fault.fault, 'restartAfter')) return fault
   if ('afterEffects' in fault && fault.afterEffects !== undefined) return { ...fault, restartAfter }
   const { until: _, ...rest } = fault
   return { ...rest, restartAfter } as Fault
 }
 
-function weighted(random: RandomStream, weights: ReadonlyMap<FaultKind, number>): FaultKind {
+function drawWeightedKind(random: RandomStream, weights: ReadonlyMap<FaultKind, number>): FaultKind {
   let total = 0
   for (const weight of weights.values()) total += weight
   let left = total * random.next()

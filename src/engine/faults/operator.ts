@@ -1,6 +1,6 @@
-import { invalidValue, refuseUnknownFields } from '../input/index.js'
+import { invalidValue, rejectUnknownFields } from '../input/index.js'
 import type { Fault } from './fault.js'
-import { withIds } from './named-nodes.js'
+import { resolveFaultNodes } from './named-nodes.js'
 import type { Nemesis, NemesisSite } from './nemesis.js'
 
 /** A command that an operator gives. @public */
@@ -20,7 +20,7 @@ export interface OperatorOptions {
   readonly gives: (site: NemesisSite) => Command
 }
 
-const known: Record<keyof OperatorOptions, true> = { every: true, gives: true }
+const OPERATOR_OPTION_KEYS: Record<keyof OperatorOptions, true> = { every: true, gives: true }
 
 /**
  * Creates an operator that gives commands to servers at random times. The plan lists them together with the faults: they can be written by
@@ -39,7 +39,7 @@ const known: Record<keyof OperatorOptions, true> = { every: true, gives: true }
  * @public
  */
 export function operator(options: OperatorOptions): Nemesis {
-  refuseUnknownFields('operator', options, known)
+  rejectUnknownFields('operator', options, OPERATOR_OPTION_KEYS)
   const { every, gives } = options
   const [least, most] = Array.isArray(every) ? (every as readonly number[]) : []
   if (!(least > 0 && most >= least))
@@ -49,7 +49,7 @@ export function operator(options: OperatorOptions): Nemesis {
     const commands: Fault[] = []
     for (let at = random.between(least, most); at < duration; at += random.between(least, most))
       commands.push({ at: Math.round(at), fault: 'operate', ...gives(site) })
-    return withIds(commands, site)
+    return resolveFaultNodes(commands, site)
   }
   return Object.assign(draw, { mixes: true, choosesNodes: true })
 }

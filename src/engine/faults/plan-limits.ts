@@ -1,26 +1,31 @@
 import { formatCount, InputError } from '../input/index.js'
 
 /** The largest number of faults in a plan. */
-const MOST_FAULTS = 500_000
+const MAX_FAULTS = 500_000
 /** The largest number of faults that last at the same time. Each of them adds to the cost of every message. */
-const MOST_AT_ONCE = 10_000
+const MAX_CONCURRENT_FAULTS = 10_000
 
 /** The instantaneous fault kinds, which have no duration. */
-const MOMENTARY: ReadonlySet<unknown> = new Set(['operate', 'setting', 'reset-connections', 'clock-jump'])
+const INSTANT_FAULT_KINDS: ReadonlySet<unknown> = new Set([
+  'operate',
+  'setting',
+  'reset-connections',
+  'clock-jump',
+])
 
 /**
  * Rejects a plan with too many faults. It reads unvalidated data, so that a huge plan is rejected quickly.
  *
  * @throws InputError that names the limit
  */
-export function refuseTooMany(faults: readonly unknown[], field: string): void {
-  if (faults.length <= MOST_AT_ONCE) return
-  if (faults.length > MOST_FAULTS)
+export function assertPlanSize(faults: readonly unknown[], field: string): void {
+  if (faults.length <= MAX_CONCURRENT_FAULTS) return
+  if (faults.length > MAX_FAULTS)
     throw new InputError(
       field,
-      `found ${formatCount(faults.length)} faults; a plan may have at most ${formatCount(MOST_FAULTS)}`,
+      `found ${formatCount(faults.length)} faults; a plan may have at most ${formatCount(MAX_FAULTS)}`,
     )
-  const spans = faults.map(spanOf)
+  const spans = faults.map(readFaultSpan)
   const begins = Float64Array.from(spans, ([from]) => from).sort()
   const ends = Float64Array.from(spans, ([, to]) => to).sort()
   let most = 0
@@ -30,17 +35,17 @@ export function refuseTooMany(faults: readonly unknown[], field: string): void {
     while (ends[ended] < begin) ended++
     if (i + 1 - ended > most) [most, at] = [i + 1 - ended, begin]
   })
-  if (most > MOST_AT_ONCE)
+  if (most > MAX_CONCURRENT_FAULTS)
     throw new InputError(
       field,
-      `${formatCount(most)} faults overlap at ${at} ms; at most ${formatCount(MOST_AT_ONCE)} may last at the same time`,
+      `${formatCount(most)} faults overlap at ${at} ms; at most ${formatCount(MAX_CONCURRENT_FAULTS)} may last at the same time`,
     )
 }
 
-function spanOf(data: unknown): readonly [from: number, to: number] {
+function readFaultSpan(data: unknown): readonly [from: number, to: number] {
   const { fault, at, until, restartAfter } = (data ?? {}) as Readonly<Record<string, unknown>>
   const from = typeof at === 'number' ? at : 0
-  if (MOMENTARY.has(fault)) return [from, from]
+  if (INSTANT_FAULT_KINDS.has(fault)) return [from, from]
   if (typeof until === 'number') return [from, until]
   if (fault === 'custom') return [from, from]
   return [from, typeof restartAfter === 'number' ? from + restartAfter : Infinity]

@@ -1,14 +1,14 @@
 import { invalidValue } from '../input/index.js'
 import type { RandomStream } from '../kernel/index.js'
-import { faultFamilies, recordOf, type FaultFamily, type FaultKind } from './fault.js'
-import { logUniform } from './kinds/kind.js'
+import { faultFamilies, getFaultSpec, type FaultFamily, type FaultKind } from './fault.js'
+import { drawLogUniform } from './kinds/kind.js'
 import { partitionShapes, type PartitionShape } from './kinds/partitions.js'
 
 /**
  * The properties of the faults in one run. They are drawn first, so that runs differ in the kinds of their faults and not only in details
  * (swarm testing).
  */
-export interface Profile {
+export interface FaultProfile {
   /** The approximate number of faults. */
   readonly count: number
   /** The typical duration of a fault, ms. */
@@ -18,7 +18,7 @@ export interface Profile {
   readonly shapes: readonly PartitionShape[]
 }
 
-const drawnShapes = partitionShapes.filter((shape) => shape !== 'custom')
+const RANDOM_PARTITION_SHAPES = partitionShapes.filter((shape) => shape !== 'custom')
 
 /**
  * Draws a profile: it disables some families, and gives the kinds of the others very different weights (Groce et al., Swarm Testing, ISSTA
@@ -31,7 +31,7 @@ export function drawProfile(
   kinds: readonly FaultKind[],
   duration: number,
   most: number,
-): Profile {
+): FaultProfile {
   const weights = new Map<FaultKind, number>()
   while (weights.size === 0) {
     for (const family of Object.keys(faultFamilies) as FaultFamily[]) {
@@ -42,27 +42,27 @@ export function drawProfile(
         const kindOn = random.chance(0.7)
         const share = 2 ** random.int(0, 3)
         if (on && kindOn)
-          weights.set(kind, (weight * share * (recordOf(kind).weight ?? 1)) / familyKinds.length)
+          weights.set(kind, (weight * share * (getFaultSpec(kind).weight ?? 1)) / familyKinds.length)
       }
     }
     if (kinds.length === 0) break
   }
-  const shapes = drawnShapes.filter(() => random.chance(0.5))
+  const shapes = RANDOM_PARTITION_SHAPES.filter(() => random.chance(0.5))
   return {
     count: drawCount(random, kinds, most),
-    length: logUniform(random, duration / 600, duration / 6),
+    length: drawLogUniform(random, duration / 600, duration / 6),
     weights,
-    shapes: shapes.length > 0 ? shapes : drawnShapes,
+    shapes: shapes.length > 0 ? shapes : RANDOM_PARTITION_SHAPES,
   }
 }
 
 /** Returns a fault profile in which all families are enabled, with equal weights. */
-export function evenProfile(
+export function drawEvenProfile(
   random: RandomStream,
   kinds: readonly FaultKind[],
   duration: number,
   most: number,
-): Profile {
+): FaultProfile {
   const weights = new Map<FaultKind, number>()
   for (const family of Object.values(faultFamilies)) {
     const familyKinds = family.filter((kind) => kinds.includes(kind))
@@ -70,9 +70,9 @@ export function evenProfile(
   }
   return {
     count: drawCount(random, kinds, most),
-    length: logUniform(random, duration / 600, duration / 6),
+    length: drawLogUniform(random, duration / 600, duration / 6),
     weights,
-    shapes: drawnShapes,
+    shapes: RANDOM_PARTITION_SHAPES,
   }
 }
 
@@ -80,5 +80,5 @@ export function evenProfile(
 function drawCount(random: RandomStream, kinds: readonly FaultKind[], most: number): number {
   if (most === Infinity && kinds.length > 0)
     throw invalidValue('nemesis.most', 'a finite number of faults', most)
-  return Math.round(logUniform(random, 1, most))
+  return Math.round(drawLogUniform(random, 1, most))
 }

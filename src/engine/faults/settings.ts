@@ -1,16 +1,16 @@
 import type { RandomStreams } from '../kernel/index.js'
-import type { SettingsOfRun, SettingValue } from '../kernel/settings.js'
+import type { SettingsSource, SettingValue } from '../kernel/settings.js'
 import type { Fault } from './fault.js'
 import type { SettingFault } from './kinds/settings.js'
 
 /** The possible probabilities of an enabled `rarely` path. */
-const RATES = [0.02, 0.1, 0.25, 0.6]
+const RARE_PATH_RATES = [0.02, 0.1, 0.25, 0.6]
 
 /** A possible value of a `setting`, or a possible probability of a `rarely` path. */
-export type Choice = Pick<SettingFault, 'value' | 'probability'>
+export type SettingChoice = Pick<SettingFault, 'value' | 'probability'>
 
-/** The dependencies of `Settings` on the current run. */
-interface Site {
+/** The dependencies of `SeededSettings` on the current run. */
+interface SettingsContext {
   /** The random streams for settings that the plan does not fix. Without them, such settings keep their default values. */
   readonly streams: RandomStreams | undefined
   /** Returns whether fault injection is active now, so that this `rarely` path may be taken. */
@@ -20,16 +20,16 @@ interface Site {
 }
 
 /** Gives processes the settings of the plan, and draws the others when they are first read, as FoundationDB's BUGGIFY does. */
-export class Settings implements SettingsOfRun {
+export class SeededSettings implements SettingsSource {
   /** For each setting and rare path that was read, the choices that this run has not made. */
-  readonly untried = new Map<string, readonly Choice[]>()
+  readonly untried = new Map<string, readonly SettingChoice[]>()
   private readonly planned: readonly SettingFault[]
   private readonly values = new Map<string, SettingValue | undefined>()
   private readonly rates = new Map<string, number>()
 
   constructor(
     faults: readonly Fault[],
-    private readonly site: Site,
+    private readonly site: SettingsContext,
   ) {
     this.planned = faults.filter((fault) => fault.fault === 'setting')
   }
@@ -55,7 +55,7 @@ export class Settings implements SettingsOfRun {
     if (!this.site.faultsLast(name)) return 0
     if (!this.rates.has(name)) {
       const planned = this.planned.find((one) => one.name === name && one.probability !== undefined)
-      const others = RATES.map((probability) => ({ probability }))
+      const others = RARE_PATH_RATES.map((probability) => ({ probability }))
       const rate = this.decide(name, planned, others)?.probability ?? 0
       this.rates.set(name, rate)
       this.untried.set(
@@ -69,14 +69,14 @@ export class Settings implements SettingsOfRun {
   private decide(
     name: string,
     planned: SettingFault | undefined,
-    others: readonly Choice[],
+    others: readonly SettingChoice[],
   ): SettingFault | undefined {
     const fault = planned ?? this.draw(name, others)
     if (fault !== undefined) this.site.used(fault, planned === undefined)
     return fault
   }
 
-  private draw(name: string, others: readonly Choice[]): SettingFault | undefined {
+  private draw(name: string, others: readonly SettingChoice[]): SettingFault | undefined {
     const random = this.site.streams?.get(`plan/settings/${name}`)
     if (random === undefined || others.length === 0 || random.chance(0.5)) return undefined
     return { fault: 'setting', at: 0, name, ...random.pick(others) }

@@ -1,4 +1,4 @@
-import { invalidValue, refuseUnknownFields } from '../input/index.js'
+import { invalidValue, rejectUnknownFields } from '../input/index.js'
 import { drawTwins } from './kinds/twins.js'
 import type { Nemesis } from './nemesis.js'
 
@@ -10,7 +10,7 @@ export interface TwinsOptions {
   readonly most?: number
 }
 
-const known: Record<keyof TwinsOptions, true> = { every: true, most: true }
+const TWINS_OPTION_KEYS: Record<keyof TwinsOptions, true> = { every: true, most: true }
 
 /**
  * Creates a nemesis that gives some servers a twin for the whole run: a second instance with the same name. The other servers communicate
@@ -26,7 +26,7 @@ const known: Record<keyof TwinsOptions, true> = { every: true, most: true }
  * @public
  */
 export function twins(options: TwinsOptions): Nemesis {
-  refuseUnknownFields('twins', options, known)
+  rejectUnknownFields('twins', options, TWINS_OPTION_KEYS)
   const { every, most = 1 } = options
   const [least, longest] = Array.isArray(every) ? (every as readonly number[]) : []
   if (!(Number.isInteger(least) && least > 0 && Number.isInteger(longest) && longest >= least))

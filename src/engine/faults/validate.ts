@@ -1,18 +1,28 @@
 import * as v from 'valibot'
-import { InputError, invalidValue, isObject, schemaError, shown, unknownWord } from '../input/index.js'
+import {
+  InputError,
+  invalidValue,
+  isObject,
+  toSchemaError,
+  formatValue,
+  unknownWord,
+} from '../input/index.js'
 import { validateCustomFault } from './custom/custom-fault.js'
 import type { FaultDefinition } from './custom/definition.js'
-import { plannedKinds, recordOf, type Fault, type FaultKind } from './fault.js'
-import { refuseTooMany } from './plan-limits.js'
+import { PLAN_FAULT_KINDS, getFaultSpec, type Fault, type FaultKind } from './fault.js'
+import { assertPlanSize } from './plan-limits.js'
 
 /** The schema of one fault, by its kind. Unknown fields are rejected. */
-const schemas = Object.fromEntries(
-  plannedKinds.map((kind) => [kind, v.strictObject({ fault: v.literal(kind), ...recordOf(kind).fields })]),
+const FAULT_SCHEMAS = Object.fromEntries(
+  PLAN_FAULT_KINDS.map((kind) => [
+    kind,
+    v.strictObject({ fault: v.literal(kind), ...getFaultSpec(kind).fields }),
+  ]),
 ) as unknown as Record<FaultKind, v.GenericSchema<unknown, Fault>>
 
 /** Returns the names of the fields that a fault of a kind may have. */
-export function fieldsOf(kind: FaultKind): string[] {
-  return ['fault', ...Object.keys(recordOf(kind).fields)]
+export function listFieldNames(kind: FaultKind): string[] {
+  return ['fault', ...Object.keys(getFaultSpec(kind).fields)]
 }
 
 /** The limits of a valid plan. @public */
@@ -33,7 +43,7 @@ export interface PlanBounds {
  */
 export function validateFaults(data: unknown, bounds: PlanBounds, field = 'faults'): readonly Fault[] {
   if (!Array.isArray(data)) throw invalidValue(field, 'an array of faults', data)
-  refuseTooMany(data, field)
+  assertPlanSize(data, field)
   return data.map((item, index) => validateFault(item, bounds, `${field}[${index}]`))
 }
 
@@ -41,13 +51,13 @@ export function validateFaults(data: unknown, bounds: PlanBounds, field = 'fault
  * Returns a function that does the same as `validateFaults`, and checks the fields of each object only once. Use it for many plans that share
  * faults that never change.
  */
-export function rememberingValidation(): (faults: readonly Fault[], bounds: PlanBounds) => readonly Fault[] {
+export function createCachedValidator(): (faults: readonly Fault[], bounds: PlanBounds) => readonly Fault[] {
   const known = new WeakMap<Fault, Fault>()
   return (faults, bounds) => {
-    refuseTooMany(faults, 'faults')
+    assertPlanSize(faults, 'faults')
     return faults.map((given, index) => {
       let fault = known.get(given)
-      if (fault !== undefined && fits(fault, bounds)) return fault
+      if (fault !== undefined && isWithinBounds(fault, bounds)) return fault
       fault = validateFault(given, bounds, `faults[${index}]`)
       if (fault.fault !== 'custom') known.set(given, fault)
       return fault
@@ -58,9 +68,9 @@ export function rememberingValidation(): (faults: readonly Fault[], bounds: Plan
 /** Like `validateFaults`, but faster for faults from a built-in nemesis. Among these, only custom faults have values from the user's code. */
 export const validateDrawnFaults = (faults: readonly Fault[], bounds: PlanBounds): readonly Fault[] =>
   faults.map((fault, index) =>
-    fault.fault === 'custom' || fault.fault === 'setting' || !fits(fault, bounds)
+    fault.fault === 'custom' || fault.fault === 'setting' || !isWithinBounds(fault, bounds)
       ? validateFault(fault, bounds, `faults[${index}]`)
-      : normalized(fault, bounds),
+      : normalizeFault(fault, bounds),
   )
 
 /** Validates one fault. @throws InputError as `validateFaults` does */
@@ -71,13 +81,13 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
   if (bounds.customFaults?.some((definition) => definition.kind === kind))
     throw new InputError(
       `${field}.fault`,
-      `${shown(kind)} is a custom fault: write at(ms).fault(definition, values), or "fault": "custom", "kind": ${shown(kind)} in a file`,
+      `${formatValue(kind)} is a custom fault: write at(ms).fault(definition, values), or "fault": "custom", "kind": ${formatValue(kind)} in a file`,
     )
-  if (!plannedKinds.includes(kind as FaultKind))
-    throw unknownWord(`${field}.fault`, kind, plannedKinds, 'a fault')
-  const result = v.safeParse(schemas[kind as FaultKind], data)
+  if (!PLAN_FAULT_KINDS.includes(kind as FaultKind))
+    throw unknownWord(`${field}.fault`, kind, PLAN_FAULT_KINDS, 'a fault')
+  const result = v.safeParse(FAULT_SCHEMAS[kind as FaultKind], data)
   if (!result.success)
-    throw schemaError(schemas[kind as FaultKind], result.issues[0], {
+    throw toSchemaError(FAULT_SCHEMAS[kind as FaultKind], result.issues[0], {
       field,
       whole: `the fault "${kind as string}"`,
       parts: { rule: 'a rule' },
@@ -95,7 +105,7 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
       `${fault.until} ms is not after the fault's beginning, at ${fault.at} ms`,
     )
   }
-  const unknown = unknownNodeIn(fault, bounds)
+  const unknown = findUnknownNode(fault, bounds)
   if (unknown !== undefined)
     throw unknownWord(`${field}.${unknown[0]}`, unknown[1], bounds.nodes, 'a node of this run')
   if (fault.fault === 'custom') return validateCustomFault(fault, bounds.customFaults, field)
@@ -107,11 +117,11 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
 }
 
 /** Returns the same as `validateFault` for a fault that is known to be valid. A run may draw hundreds of these. */
-export function normalized(fault: Fault, bounds: PlanBounds): Fault {
+export function normalizeFault(fault: Fault, bounds: PlanBounds): Fault {
   const copy: Record<string, unknown> = { fault: fault.fault }
-  for (const field in recordOf(fault.fault).fields) {
+  for (const field in getFaultSpec(fault.fault).fields) {
     const value: unknown = Reflect.get(fault, field)
-    if (Array.isArray(value)) copy[field] = copyOfList(value)
+    if (Array.isArray(value)) copy[field] = copyNestedArray(value)
     // Only the schema knows the order of nested fields.
     else if (isObject(value)) return validateFault(fault, bounds, 'faults')
     else if (value !== undefined) copy[field] = value
@@ -119,27 +129,27 @@ export function normalized(fault: Fault, bounds: PlanBounds): Fault {
   return copy as unknown as Fault
 }
 
-const copyOfList = (list: readonly unknown[]): unknown[] =>
-  list.map((item) => (Array.isArray(item) ? copyOfList(item) : item))
+const copyNestedArray = (list: readonly unknown[]): unknown[] =>
+  list.map((item) => (Array.isArray(item) ? copyNestedArray(item) : item))
 
 /** Returns whether the times and the nodes of a fault are within the bounds. */
-const fits = (fault: Fault, bounds: PlanBounds): boolean =>
+const isWithinBounds = (fault: Fault, bounds: PlanBounds): boolean =>
   fault.at <= bounds.duration &&
   (fault.until === undefined || fault.until > fault.at) &&
-  unknownNodeIn(fault, bounds) === undefined
+  findUnknownNode(fault, bounds) === undefined
 
 /** Caches `bounds.nodes` as a set, because the plan of a large cluster may contain a million node names. */
 const nodeSets = new WeakMap<PlanBounds, ReadonlySet<string>>()
 
-type Found = [path: string, id: string] | undefined
+type UnknownNode = [path: string, id: string] | undefined
 
 /** Returns the first node of a fault that the run does not have, and its field. */
-function unknownNodeIn(fault: Fault, bounds: PlanBounds): Found {
+function findUnknownNode(fault: Fault, bounds: PlanBounds): UnknownNode {
   let nodes = nodeSets.get(bounds)
   if (nodes?.size !== bounds.nodes.length) nodeSets.set(bounds, (nodes = new Set(bounds.nodes)))
-  const at = (path: string, id: string | undefined): Found =>
+  const at = (path: string, id: string | undefined): UnknownNode =>
     id === undefined || nodes.has(id) ? undefined : [path, id]
-  const among = (path: string, ids: readonly string[] = []): Found => {
+  const among = (path: string, ids: readonly string[] = []): UnknownNode => {
     const i = ids.findIndex((id) => !nodes.has(id))
     return i === -1 ? undefined : [`${path}[${i}]`, ids[i]]
   }

@@ -4,23 +4,25 @@
  */
 const hasTag = (value: unknown, tag: string): boolean => Object.prototype.toString.call(value) === tag
 
-const isForeign = (value: unknown, tag: string): boolean =>
+const isFromOtherRealm = (value: unknown, tag: string): boolean =>
   typeof value === 'object' && !(value instanceof Object) && hasTag(value, tag)
 
 export const isMap = (value: unknown): value is Map<unknown, unknown> =>
-  value instanceof Map || isForeign(value, '[object Map]')
+  value instanceof Map || isFromOtherRealm(value, '[object Map]')
 
 export const isSet = (value: unknown): value is Set<unknown> =>
-  value instanceof Set || isForeign(value, '[object Set]')
+  value instanceof Set || isFromOtherRealm(value, '[object Set]')
 
 export const isRegExp = (value: unknown): value is RegExp =>
-  value instanceof RegExp || isForeign(value, '[object RegExp]')
+  value instanceof RegExp || isFromOtherRealm(value, '[object RegExp]')
 
 export const isNativePromise = (value: unknown): value is Promise<unknown> =>
-  value instanceof Promise || isForeign(value, '[object Promise]')
+  value instanceof Promise || isFromOtherRealm(value, '[object Promise]')
 
 export const isError = (value: unknown): value is Error =>
-  value instanceof Error || isForeign(value, '[object Error]') || isForeign(value, '[object DOMException]')
+  value instanceof Error ||
+  isFromOtherRealm(value, '[object Error]') ||
+  isFromOtherRealm(value, '[object DOMException]')
 
 // Test runners may take `Uint8Array` and `ArrayBuffer` from another realm than `Object`.
 export const isUint8Array = (value: unknown): value is Uint8Array =>

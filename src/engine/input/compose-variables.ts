@@ -1,6 +1,6 @@
 /** Reads variables as Docker Compose does. */
 
-type LookUp = (name: string) => string | undefined
+type VariableLookup = (name: string) => string | undefined
 
 /**
  * Replaces `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+other}`, `${NAME:?error}` and `$$`. A required variable without a value is empty.
@@ -8,9 +8,9 @@ type LookUp = (name: string) => string | undefined
  *
  * @param missing - receives each name that has neither a value nor a default
  */
-export function interpolated(
+export function interpolateVariables(
   text: string,
-  lookUp: LookUp,
+  lookUp: VariableLookup,
   missing?: (name: string) => void,
 ): string | undefined {
   let at = 0
@@ -18,7 +18,7 @@ export function interpolated(
   const valueOf = (name: string, operator: string, other: string, depth: number): string => {
     const value = lookUp(name)
     if (value === undefined && depth === 0 && !/[-+]/.test(operator)) missing?.(name)
-    return substituted(operator, value, other)
+    return substituteVariable(operator, value, other)
   }
   const read = (depth: number): string => {
     let result = ''
@@ -43,14 +43,14 @@ export function interpolated(
 }
 
 /** Returns the text for a reference such as `${NAME:-other}`, given the value of its variable. */
-export function substituted(operator: string, value: string | undefined, other: string): string {
+export function substituteVariable(operator: string, value: string | undefined, other: string): string {
   const isSet = operator.startsWith(':') ? Boolean(value) : value !== undefined
   if (operator.endsWith('+')) return isSet ? other : ''
   return !isSet && operator.endsWith('-') ? other : (value ?? '')
 }
 
 /** Matches one variable. A value in quotes may have several lines. */
-const ENTRY =
+const ENV_ENTRY_PATTERN =
   /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:][ \t]*(?:"((?:\\[^]|[^"\\])*)"|'((?:\\[^]|[^'\\])*)'|(.*))/gm
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', $: '$$', '"': '"', '\\': '\\' }
 
@@ -60,18 +60,18 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', $
  * @param outer - variables that take precedence in references
  * @param earlier - the variables of earlier files, which references fall back to
  */
-export function composeVariablesIn(
+export function parseComposeEnv(
   text: string,
-  outer: LookUp = () => undefined,
+  outer: VariableLookup = () => undefined,
   earlier: ReadonlyMap<string, string> = new Map(),
 ): Map<string, string> {
   const variables = new Map<string, string>()
-  for (const [, name, double, single, bare] of text.matchAll(ENTRY)) {
+  for (const [, name, double, single, bare] of text.matchAll(ENV_ENTRY_PATTERN)) {
     const value =
       double?.replace(/\\([^])/g, (whole, one: string) => ESCAPES[one] ?? whole) ??
       bare?.replace(/ #.*/, '').trimEnd()
-    const lookUp: LookUp = (other) => outer(other) ?? variables.get(other) ?? earlier.get(other)
-    variables.set(name, single?.replaceAll("\\'", "'") ?? interpolated(value, lookUp) ?? value)
+    const lookUp: VariableLookup = (other) => outer(other) ?? variables.get(other) ?? earlier.get(other)
+    variables.set(name, single?.replaceAll("\\'", "'") ?? interpolateVariables(value, lookUp) ?? value)
   }
   return variables
 }

@@ -1,14 +1,14 @@
 /** A process may load this package twice, such as by `import` and by `require`. A scenario of one copy then runs in the other. */
 
 /** Returns a value that all loaded copies of this package share. The first copy to register the name provides the value. */
-export function sharedByCopies<T extends object>(name: string, value: T): T {
+export function shareAcrossCopies<T extends object>(name: string, value: T): T {
   const key = Symbol.for(`seedbed.${name}`)
   if (!(key in globalThis)) Object.defineProperty(globalThis, key, { value })
   return Reflect.get(globalThis, key) as T
 }
 
 /** Makes `instanceof` accept instances of this class from all loaded copies of the package. Subclasses keep the default behaviour. */
-export function sameInCopies(name: string, type: { readonly prototype: object }): void {
+export function shareClassIdentity(name: string, type: { readonly prototype: object }): void {
   const mark = Symbol.for(`seedbed.class.${name}`)
   Object.defineProperty(type.prototype, mark, { value: true })
   Object.defineProperty(type, Symbol.hasInstance, {

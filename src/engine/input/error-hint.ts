@@ -1,8 +1,8 @@
 /** The messages of V8, SpiderMonkey and JavaScriptCore for a change of a frozen object or array. */
-const FROZEN =
+const FROZEN_ERROR_PATTERN =
   /not extensible|read only property .* of object|Cannot (?:delete|redefine) property|(?:sealed|frozen) array elements|is read-only|non-writable length|non-configurable|readonly property|Unable to delete property/
 
-const COPY =
+const FROZEN_VALUE_HINT =
   'env.send, env.call and env.disk freeze messages and records, with all arrays and objects in them. Pass them a copy, and copy what you receive or read before you change it: structuredClone(value). Change a Durable with its methods set and update'
 
 /**
@@ -10,11 +10,11 @@ const COPY =
  *
  * @param isHosted - whether a hosted program threw the error. Its messages are bytes, which are not frozen
  */
-function errorHint(error: unknown, isHosted: boolean): string | undefined {
+function findErrorHint(error: unknown, isHosted: boolean): string | undefined {
   try {
     const { name, message } = error as Error
-    if (!isHosted && name === 'TypeError' && FROZEN.test(message)) return COPY
-    const emitter = emitterOf(error)
+    if (!isHosted && name === 'TypeError' && FROZEN_ERROR_PATTERN.test(message)) return FROZEN_VALUE_HINT
+    const emitter = findEmitterClass(error)
     return emitter && `an instance of ${emitter} emitted it as an 'error' event, for which it has no listener`
   } catch {
     // Anything can be thrown: `null`, or an object whose getters throw.
@@ -23,7 +23,7 @@ function errorHint(error: unknown, isHosted: boolean): string | undefined {
 }
 
 /** Returns the class of the emitter that threw an error for lack of a listener. Node adds a method to such errors, with which it prints them. */
-export function emitterOf(error: unknown): string | undefined {
+export function findEmitterClass(error: unknown): string | undefined {
   try {
     const key = Object.getOwnPropertySymbols(error).find(({ description }) =>
       description?.startsWith('kEnhanceStack'),
@@ -37,7 +37,7 @@ export function emitterOf(error: unknown): string | undefined {
 }
 
 /** Adds the hint for an uncaught error to a message, on a line of its own. */
-export function withHint(sentence: string, error: unknown, isHosted: boolean): string {
-  const hint = errorHint(error, isHosted)
+export function appendErrorHint(sentence: string, error: unknown, isHosted: boolean): string {
+  const hint = findErrorHint(error, isHosted)
   return hint === undefined ? sentence : `${sentence}\n${hint}`
 }

@@ -1,23 +1,23 @@
-export { InputError, invalidArgument, invalidValue, shown, unknownWord } from './input-error.js'
-export { refuseUnknownFields } from './input-error.js'
-export { nearest } from './input-error.js'
+export { InputError, invalidArgument, invalidValue, formatValue, unknownWord } from './input-error.js'
+export { rejectUnknownFields } from './input-error.js'
+export { findSimilarWord } from './input-error.js'
 export { formatCount } from './format-count.js'
 export {
-  keepLaterFrames,
-  runningPackage,
-  keepRemarks,
-  remarksOn,
-  throwingPackage,
-  thrownAt,
-  withPlace,
+  attachTruncatedFrames,
+  findRunningPackage,
+  attachErrorDetails,
+  getErrorDetails,
+  findThrowingPackage,
+  findThrowLocation,
+  appendLocation,
   type ErrorOrigin,
-  type ThrownAt,
+  type ThrowLocation,
 } from './thrown-at.js'
-export { frameOf, placeOf } from './stack-frame.js'
-export { emitterOf, withHint } from './error-hint.js'
-export { parseJson, withLine } from './json-text.js'
-export { schemaError } from './schema-error.js'
+export { parseStackFrame, formatFrameLocation } from './stack-frame.js'
+export { findEmitterClass, appendErrorHint } from './error-hint.js'
+export { parseJson, addLineNumber } from './json-text.js'
+export { toSchemaError } from './schema-error.js'
 export { isObject } from './is-object.js'
-export { composeVariablesIn, interpolated, substituted } from './compose-variables.js'
-export { sameInCopies, sharedByCopies } from './copies.js'
+export { parseComposeEnv, interpolateVariables, substituteVariable } from './compose-variables.js'
+export { shareClassIdentity, shareAcrossCopies } from './copies.js'
 export { warn, withCode } from './warn.js'

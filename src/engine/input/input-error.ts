@@ -1,5 +1,5 @@
 import { distance } from 'fastest-levenshtein'
-import { sameInCopies } from './copies.js'
+import { shareClassIdentity } from './copies.js'
 import { isNativePromise, isUint8Array } from './any-realm.js'
 import { findSynonym } from './synonyms.js'
 
@@ -8,7 +8,7 @@ import { findSynonym } from './synonyms.js'
  * letters may differ (two swapped letters count twice), or one word must begin with the other. It ignores synonyms, because callers also
  * use it to decide whether a name is a typo.
  */
-export function nearest(word: string, allowed: readonly string[]): string | undefined {
+export function findSimilarWord(word: string, allowed: readonly string[]): string | undefined {
   let best: string | undefined
   let least = Infinity
   for (const candidate of allowed) {
@@ -38,7 +38,7 @@ export class InputError extends Error {
     super(place === '' ? problem : `${place}: ${problem}`)
   }
 }
-sameInCopies('InputError', InputError)
+shareClassIdentity('InputError', InputError)
 
 /**
  * Returns the error for an invalid or missing argument, such as `duration must be a positive number, but got "5s". Use seconds(5).`
@@ -65,13 +65,13 @@ export function invalidArgument(
 /** Formats an invalid value. Functions, classes and promises are described by their kind, because their source or JSON would not help. */
 function describeValue(value: unknown): string {
   if (isNativePromise(value)) return 'a promise'
-  if (typeof value !== 'function') return shown(value)
-  return /^class[\s{]/.test(asText(value)) ? 'a class' : 'a function'
+  if (typeof value !== 'function') return formatValue(value)
+  return /^class[\s{]/.test(stringifyValue(value)) ? 'a class' : 'a function'
 }
 
 /** Returns the allowed word that the user probably meant. A synonym takes precedence, except over a typo of one letter. */
 function suggestWord(word: string, allowed: readonly string[]): string | undefined {
-  const similar = nearest(word, allowed)
+  const similar = findSimilarWord(word, allowed)
   const isTypo = similar !== undefined && distance(word.toLowerCase(), similar.toLowerCase()) <= 1
   return isTypo ? similar : (findSynonym(word, allowed) ?? similar)
 }
@@ -85,32 +85,32 @@ export function unknownWord(
 ): InputError {
   const near = typeof found === 'string' ? suggestWord(found, allowed) : undefined
   const hint = near === undefined ? '' : `; did you mean "${near}"?`
-  const problem = `${shown(found)} is not ${what}${hint} (allowed: ${listed(allowed, near === undefined ? 50 : 16)})`
-  return new InputError(field, problem, withoutLast(field, found))
+  const problem = `${formatValue(found)} is not ${what}${hint} (allowed: ${formatWordList(allowed, near === undefined ? 50 : 16)})`
+  return new InputError(field, problem, stripLastSegment(field, found))
 }
 
 /** Returns the field without its last part if that is the unknown word, so that the message does not repeat it. */
-function withoutLast(field: string, word: unknown): string {
+function stripLastSegment(field: string, word: unknown): string {
   if (field === word) return ''
   return typeof word === 'string' && field.endsWith(`.${word}`) ? field.slice(0, -word.length - 1) : field
 }
 
 /** Returns a list as text for a message. Long lists are cut. */
-function listed(words: readonly string[], most: number): string {
+function formatWordList(words: readonly string[], most: number): string {
   return words.length <= most
     ? words.join(', ')
     : `${words.slice(0, most).join(', ')} and ${words.length - most} more`
 }
 
 /** Returns a value as short text on one line, for a message. */
-export function shown(value: unknown): string {
+export function formatValue(value: unknown): string {
   if (value === undefined) return 'nothing'
-  const text = asText(value)
+  const text = stringifyValue(value)
   return text.length > 60 ? `${text.slice(0, 57)}...` : text
 }
 
 /** Returns a value as JSON. Large integers and functions, which JSON does not support, are shown as in code. */
-export function asText(value: unknown): string {
+export function stringifyValue(value: unknown): string {
   if (typeof value === 'bigint' || typeof value === 'symbol') return value.toString()
   if (typeof value === 'number') return String(value)
   if (typeof value === 'function') return Function.prototype.toString.call(value)
@@ -130,7 +130,7 @@ export function asText(value: unknown): string {
  * @param known - the valid fields
  * @throws InputError that names the field and the most similar valid one
  */
-export function refuseUnknownFields(
+export function rejectUnknownFields(
   place: string,
   options: unknown,
   known: Readonly<Record<string, true>>,

@@ -1,26 +1,26 @@
-import { InputError, shown } from './input-error.js'
+import { InputError, formatValue } from './input-error.js'
 
 /** The path to a JSON value: property names and array indexes. */
-type Path = readonly (string | number)[]
+type JsonPath = readonly (string | number)[]
 
 /** Called at the beginning of each value and field, with its position in the text. Returns true to stop the scan. */
-type Visit = (path: Path, at: number) => boolean
+type JsonVisitor = (path: JsonPath, at: number) => boolean
 
 const SPACE = /[ \t\r\n]*/y
-const LEAF = /(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?![\w.])/y
+const LITERAL_PATTERN = /(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)(?![\w.])/y
 // eslint-disable-next-line no-control-regex -- JSON does not allow control characters in a string
-const IN_STRING = /[^"\\\x00-\x1f]*/y
+const STRING_CHARS_PATTERN = /[^"\\\x00-\x1f]*/y
 const ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y
-const DEEPEST = 200
+const MAX_JSON_DEPTH = 200
 
 /** Scans JSON for the positions of values and syntax errors. `JSON.parse` reports neither line numbers nor duplicate keys. */
-class Scanner {
+class JsonScanner {
   private at = 0
   private readonly path: (string | number)[] = []
 
   constructor(
     private readonly text: string,
-    private readonly visit: Visit,
+    private readonly visit: JsonVisitor,
   ) {}
 
   /** @throws InputError with the line of the first syntax error */
@@ -35,12 +35,13 @@ class Scanner {
     if (this.visit(this.path, this.at)) return true
     if (first === '{' || first === '[') return this.parts(first === '{' ? '}' : ']')
     if (first === '"') this.string()
-    else if (!this.skip(LEAF)) this.fail('a value')
+    else if (!this.skip(LITERAL_PATTERN)) this.fail('a value')
     return false
   }
 
   private parts(end: '}' | ']'): boolean {
-    if (this.path.length === DEEPEST) throw this.error(`values are nested more than ${DEEPEST} deep`)
+    if (this.path.length === MAX_JSON_DEPTH)
+      throw this.error(`values are nested more than ${MAX_JSON_DEPTH} deep`)
     const names = end === '}' ? new Set<string>() : undefined
     this.at++
     for (let index = 0; this.next() !== end; index++) {
@@ -66,7 +67,7 @@ class Scanner {
     const written = this.text.slice(from, this.at)
     const name = written.includes('\\') ? (JSON.parse(written) as string) : written.slice(1, -1)
     if (known.has(name))
-      throw this.error(`the field ${shown(name)} occurs twice in one object; keep one`, from)
+      throw this.error(`the field ${formatValue(name)} occurs twice in one object; keep one`, from)
     known.add(name)
     if (this.next() !== ':') this.fail('a colon')
     this.at++
@@ -75,7 +76,7 @@ class Scanner {
 
   private string(): void {
     this.at++
-    do this.skip(IN_STRING)
+    do this.skip(STRING_CHARS_PATTERN)
     while (this.skip(ESCAPE))
     if (this.text[this.at] === '\\') throw this.error('a backslash in a string must be written twice')
     if (this.text[this.at] !== '"') this.fail('the closing double quote of a string')
@@ -108,12 +109,12 @@ class Scanner {
   }
 
   private error(problem: string, at = this.at): InputError {
-    return new InputError('', problem, `line ${lineAt(this.text, at)}`)
+    return new InputError('', problem, `line ${getLineNumber(this.text, at)}`)
   }
 }
 
 /** Returns the line of a position in a text, from 1. */
-export function lineAt(text: string, at: number): number {
+export function getLineNumber(text: string, at: number): number {
   const breaks = /\r\n?|\n/g
   let line = 1
   while (breaks.test(text) && breaks.lastIndex <= at) line++
@@ -126,27 +127,27 @@ export function lineAt(text: string, at: number): number {
  * @throws InputError with the line of the first error. A duplicate key is an error, because one of its values would be lost
  */
 export function parseJson(text: string): unknown {
-  const json = withoutMark(text)
-  new Scanner(json, () => false).scan()
+  const json = stripBom(text)
+  new JsonScanner(json, () => false).scan()
   return JSON.parse(json)
 }
 
-const withoutMark = (text: string): string => (text.startsWith('\uFEFF') ? text.slice(1) : text)
+const stripBom = (text: string): string => (text.startsWith('\uFEFF') ? text.slice(1) : text)
 
 /**
  * Prefixes an error with the line on which its field, such as `plan.faults[2].node`, occurs in a JSON text. For a missing field, it uses the
  * line of the parent object. The error is unchanged if the text has only one line, or contains no part of the path.
  */
-export function withLine(error: InputError, text: string): InputError {
-  const json = withoutMark(text)
+export function addLineNumber(error: InputError, text: string): InputError {
+  const json = stripBom(text)
   const wanted = error.field.split(/[.[\]]+/).filter((part) => part !== '')
   let depth = 0
   let position = 0
-  new Scanner(json, (path, at) => {
+  new JsonScanner(json, (path, at) => {
     if (path.length > depth && path.every((part, i) => String(part) === wanted[i]))
       [depth, position] = [path.length, at]
     return depth === wanted.length
   }).scan()
   if (depth === 0 || !/[\r\n]/.test(json.trim())) return error
-  return new InputError(error.field, error.message, `line ${lineAt(json, position)}`)
+  return new InputError(error.field, error.message, `line ${getLineNumber(json, position)}`)
 }

@@ -2,19 +2,19 @@ import type { BaseIssue } from 'valibot'
 import { type InputError, invalidArgument, invalidValue, unknownWord } from './input-error.js'
 
 /** The properties of a valibot schema that describe its structure. */
-interface Shape {
+interface SchemaShape {
   readonly message?: unknown
-  readonly entries?: Readonly<Record<string, Shape>>
-  readonly item?: Shape
-  readonly wrapped?: Shape
+  readonly entries?: Readonly<Record<string, SchemaShape>>
+  readonly item?: SchemaShape
+  readonly wrapped?: SchemaShape
   /** The field that selects one of the options of a variant. */
   readonly key?: unknown
-  readonly options?: readonly Shape[]
+  readonly options?: readonly SchemaShape[]
   readonly literal?: unknown
 }
 
 /** How errors name the parts of a value. */
-export interface Naming {
+export interface SchemaLabels {
   /** The path of the whole value, such as `plan.faults[2]`. */
   readonly field: string
   /** The name of the whole value, such as `a plan`. */
@@ -24,7 +24,7 @@ export interface Naming {
 }
 
 /** Converts a valibot issue to an InputError. Each message in the schema must fit after "must be". */
-export function schemaError(schema: object, issue: BaseIssue<unknown>, naming: Naming): InputError {
+export function toSchemaError(schema: object, issue: BaseIssue<unknown>, naming: SchemaLabels): InputError {
   const { path = [] } = issue
   const keys = path.map(({ key }) => key as string | number)
   const placeOf = (parts: readonly (string | number)[]): string =>
@@ -38,8 +38,8 @@ export function schemaError(schema: object, issue: BaseIssue<unknown>, naming: N
     const isObject = issue.type === 'strict_object' || issue.type === 'object'
     return invalid(keys, isObject ? 'an object' : issue.message, issue.input)
   }
-  const parent = path.reduce<Shape | undefined>((shape, { input, key }, i) => {
-    const chosen = shape && optionFor(shape, input)
+  const parent = path.reduce<SchemaShape | undefined>((shape, { input, key }, i) => {
+    const chosen = shape && resolveSchema(shape, input)
     return i === path.length - 1 ? chosen : (chosen?.item ?? chosen?.entries?.[String(key)])
   }, schema)
   const entries = parent?.entries ?? {}
@@ -58,9 +58,9 @@ export function schemaError(schema: object, issue: BaseIssue<unknown>, naming: N
 }
 
 /** Returns the schema that applies to a value, without optional and alternative parts. */
-function optionFor(shape: Shape, value: unknown): Shape | undefined {
+function resolveSchema(shape: SchemaShape, value: unknown): SchemaShape | undefined {
   const { wrapped, key, options } = shape
-  if (wrapped !== undefined) return optionFor(wrapped, value)
+  if (wrapped !== undefined) return resolveSchema(wrapped, value)
   if (typeof key !== 'string' || options === undefined) return shape
   return options.find(({ entries }) => entries?.[key].literal === (value as Record<string, unknown>)[key])
 }

@@ -1,5 +1,5 @@
 /** One line of a stack trace. */
-export interface Frame {
+export interface StackFrame {
   readonly call: string | undefined
   /** The file path, with forward slashes, or a module name such as `node:fs`. */
   readonly path: string
@@ -7,20 +7,20 @@ export interface Frame {
 }
 
 /** Reads one line of a stack trace in V8's format. A path may contain spaces and brackets. Returns undefined if the line names no file. */
-export function frameOf(text: string): Frame | undefined {
+export function parseStackFrame(text: string): StackFrame | undefined {
   const found = /^\s+at (?:(.+?) \((.+):(\d+):\d+\)|(?:async )?(.+):(\d+):\d+)$/.exec(text)
   if (found === null) return undefined
   const [, call, path = found[4], line = found[5]] = found
-  return { call, path: plainPath(path), line }
+  return { call, path: normalizeModulePath(path), line }
 }
 
 /** Returns `file:line` without folders, which differ between machines. */
-export function placeOf({ path, line }: Frame): string {
+export function formatFrameLocation({ path, line }: StackFrame): string {
   return `${path.slice(path.lastIndexOf('/') + 1)}:${line}`
 }
 
 /** Returns the path of a module. It may be a URL or a path, depending on how the module was loaded. Vite adds a query. */
-function plainPath(name: string): string {
+function normalizeModulePath(name: string): string {
   if (!name.startsWith('file://'))
     return name
       .replace(/^\/(?=[A-Z]:)/, '')
@@ -44,7 +44,7 @@ interface CallSite {
  * Returns the file and offset at which an error was created, without formatting its stack. Returns undefined if the stack has been read
  * before, or the engine is not V8.
  */
-export function positionOf(error: unknown): string | undefined {
+export function getErrorPosition(error: unknown): string | undefined {
   const before: unknown = Reflect.get(Error, 'prepareStackTrace')
   let position: string | undefined
   Reflect.set(Error, 'prepareStackTrace', (_error: Error, sites: readonly CallSite[]): never => {

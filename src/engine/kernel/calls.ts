@@ -2,32 +2,32 @@ import { CRASH_SIGNAL } from './host-env.js'
 import { DiskError } from './disk.js'
 import type { CallOptions, NodeId } from './env.js'
 import type { WorldGuard } from './guard/index.js'
-import { isBug, reasonOf } from './reason-of.js'
-import { codeIn, type Failed, refusalIn, remoteError } from './refusal.js'
-import { idOfCall, REQUEST_ID } from './request-id.js'
+import { isBug, getErrorMessage } from './error-message.js'
+import { extractErrorCode, type ErrorReplyFields, refusalIn, createRemoteError } from './refusal.js'
+import { formatCallId, REQUEST_ID } from './request-id.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 import type { Turn } from './turn.js'
 
 /** Only V8 has this property. In other engines the stack trace cannot be avoided. */
-const errors = Error as unknown as { stackTraceLimit?: number }
+const errorConstructor = Error as unknown as { stackTraceLimit?: number }
 
 /**
  * Creates an error without a stack trace, which costs more than the rest of the error. Use it for errors of the simulation, whose stack
  * would show only the loop of the kernel. Errors of processes keep their stacks.
  */
-export function withoutStack<E extends Error>(make: () => E): E {
-  const before = limitStacks(0)
+export function createWithoutStack<E extends Error>(make: () => E): E {
+  const before = setStackTraceLimit(0)
   try {
     return make()
   } finally {
-    limitStacks(before)
+    setStackTraceLimit(before)
   }
 }
 
 /** Sets the number of frames in the stack traces of new errors, and returns the number before. */
-export function limitStacks(frames: number | undefined): number | undefined {
-  const before = errors.stackTraceLimit
-  if (before !== undefined && before !== frames) errors.stackTraceLimit = frames
+export function setStackTraceLimit(frames: number | undefined): number | undefined {
+  const before = errorConstructor.stackTraceLimit
+  if (before !== undefined && before !== frames) errorConstructor.stackTraceLimit = frames
   return before
 }
 
@@ -39,7 +39,7 @@ interface CallRequest {
   readonly [REQUEST_ID]?: string
 }
 
-interface CallReply extends Failed {
+interface CallReply extends ErrorReplyFields {
   readonly type: 'seedbed/reply'
   readonly id: number
   readonly body?: unknown
@@ -54,17 +54,17 @@ export function isCallMessage(message: unknown): message is CallMessage {
 }
 
 /** Creates the request message of an `env.call`. */
-export const requestOf = (id: number, body: unknown, options: CallOptions): CallRequest =>
+export const createCallRequest = (id: number, body: unknown, options: CallOptions): CallRequest =>
   options.id === undefined
     ? { type: 'seedbed/request', id, body }
     : { type: 'seedbed/request', id, body, [REQUEST_ID]: options.id }
 
 /** Returns the id that `serve` gets with a request. */
-export const requestIdOf = (request: CallRequest, from: NodeId): string =>
-  request[REQUEST_ID] ?? idOfCall(from, request.id)
+export const getRequestId = (request: CallRequest, from: NodeId): string =>
+  request[REQUEST_ID] ?? formatCallId(from, request.id)
 
 /** Handles both ends of `env.call`: nodes that serve requests, and callers that wait for replies. */
-export class Calls {
+export class CallHandler {
   /** Whether any node has made a call. Until then, messages are not checked for being part of a call. */
   hasCalls = false
   private kept: Promise<void> | undefined
@@ -91,7 +91,7 @@ export class Calls {
     calls.delete(id)
     this.turn.unsettled = true
     if (error === undefined) open.resolve(body)
-    else open.fail(withoutStack(() => remoteError(from, reply, open.isCopied)))
+    else open.fail(createWithoutStack(() => createRemoteError(from, reply, open.isCopied)))
   }
 
   /**
@@ -124,9 +124,9 @@ export class Calls {
         env.send(from, {
           type: 'seedbed/reply',
           id,
-          error: reasonOf(error),
+          error: getErrorMessage(error),
           ...refusal,
-          ...(env.host && codeIn(error)),
+          ...(env.host && extractErrorCode(error)),
         })
       } catch (crash) {
         ended(crash)
@@ -145,7 +145,7 @@ export class Calls {
     this.turn.unsettled = true
     let answer: unknown
     try {
-      answer = process.serve(body, from, requestIdOf(request, from))
+      answer = process.serve(body, from, getRequestId(request, from))
     } catch (error) {
       return failed(error)
     }

@@ -1,5 +1,5 @@
-import { shown } from '../input/input-error.js'
-import { sameInCopies } from '../input/copies.js'
+import { formatValue } from '../input/input-error.js'
+import { shareClassIdentity } from '../input/copies.js'
 
 /**
  * A node's disk as its process sees it: named files of records. A record is plain data, written and checked as one (each carries a
@@ -49,20 +49,22 @@ export interface Disk {
  * An optional property of the array passed to `replace`: substitute records that the digest hashes instead. Built-in classes such as
  * `Durable` can then store more than an earlier version did, and stored failures keep their digests.
  */
-export const HASHED_AS = Symbol.for('seedbed.hashed-as')
+export const DIGEST_RECORDS_KEY = Symbol.for('seedbed.hashed-as')
 
 /** @throws TypeError for a length that would silently remove the wrong records, such as the -1 of `indexOf` */
-export function checkLength(length: number): void {
+export function checkTruncateLength(length: number): void {
   if (!(length === Infinity || (Number.isInteger(length) && length >= 0)))
     throw new TypeError(
-      `disk.truncate: found ${shown(length)}; expected the number of records to keep, 0 or more`,
+      `disk.truncate: found ${formatValue(length)}; expected the number of records to keep, 0 or more`,
     )
 }
 
 /** @throws TypeError for a single record, which would silently empty the file */
 export function checkRecords(records: unknown): void {
   if (!Array.isArray(records))
-    throw new TypeError(`disk.replace: found ${shown(records)}; expected a list of records, such as [state]`)
+    throw new TypeError(
+      `disk.replace: found ${formatValue(records)}; expected a list of records, such as [state]`,
+    )
 }
 
 /** The disk of a process that hosts programs, with the functions of an operating system. @public */
@@ -88,7 +90,7 @@ export abstract class DiskError extends Error {
     super(message)
   }
 }
-sameInCopies('DiskError', DiskError)
+shareClassIdentity('DiskError', DiskError)
 
 /** No space left on the disk. @public */
 export class DiskFullError extends DiskError {
@@ -98,7 +100,7 @@ export class DiskFullError extends DiskError {
     super(`no space left on the disk to write to "${file}"`, file)
   }
 }
-sameInCopies('DiskFullError', DiskFullError)
+shareClassIdentity('DiskFullError', DiskFullError)
 
 /** A record's checksum does not match its content. @public */
 export class CorruptRecordError extends DiskError {
@@ -114,7 +116,7 @@ export class CorruptRecordError extends DiskError {
     super(`record ${index} of "${file}" ${torn ? 'is torn' : 'does not match its checksum'}`, file)
   }
 }
-sameInCopies('CorruptRecordError', CorruptRecordError)
+shareClassIdentity('CorruptRecordError', CorruptRecordError)
 
 /** An unflushed write that was lost in a crash. @internal */
 export interface LostWrite {

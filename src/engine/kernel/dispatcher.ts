@@ -1,31 +1,31 @@
-import type { Handling } from './handling.js'
+import type { EventRunner } from './event-runner.js'
 import { NONE } from './observer.js'
 import type { Lifecycle } from './lifecycle.js'
-import type { Roster } from './roster.js'
-import { Queued, type Scheduler } from './scheduler.js'
+import type { NodeRegistry } from './node-registry.js'
+import { QueuedKind, type Scheduler } from './scheduler.js'
 import { seal } from './seal.js'
 import type {
   Invocation,
   OperatorCommand,
   ParkedEvent,
   SimNode,
-  Timer,
-  Wake,
+  NodeTimer,
+  WakeCallback,
   WorldListener,
 } from './sim-node.js'
-import type { Timers } from './timers.js'
-import type { Departure, Traffic } from './traffic.js'
+import type { TimerScheduler } from './timers.js'
+import type { DelayedSend, MessageRouter } from './message-router.js'
 import type { Turn } from './turn.js'
 
 /** The components of a world that the dispatcher passes events to. */
 export interface DispatcherParts {
   readonly turn: Turn
   readonly scheduler: Scheduler
-  readonly roster: Roster
-  readonly traffic: Traffic
-  readonly timers: Timers
+  readonly roster: NodeRegistry
+  readonly traffic: MessageRouter
+  readonly timers: TimerScheduler
   readonly lifecycle: Lifecycle
-  readonly handling: Handling
+  readonly handling: EventRunner
   readonly listener: WorldListener
   /** Checks the number of waiting events, including those at this node, against its limit. */
   parked(node: SimNode): void
@@ -38,23 +38,23 @@ export class Dispatcher {
   dispatch(payload: unknown): void {
     const { scheduler } = this.parts
     switch (scheduler.kind) {
-      case Queued.delivery:
+      case QueuedKind.delivery:
         return this.delivery(payload)
-      case Queued.goOn:
+      case QueuedKind.goOn:
         return this.resumeWaiting()
-      case Queued.timer:
-        return this.timer(payload as Timer)
-      case Queued.action:
+      case QueuedKind.timer:
+        return this.timer(payload as NodeTimer)
+      case QueuedKind.action:
         return this.action(payload as () => void)
-      case Queued.departure:
-        return this.departure(payload as Departure)
-      case Queued.wake:
-        return this.wake(payload as Wake)
-      case Queued.invocation:
+      case QueuedKind.departure:
+        return this.departure(payload as DelayedSend)
+      case QueuedKind.wake:
+        return this.wake(payload as WakeCallback)
+      case QueuedKind.invocation:
         return this.invocation(payload as Invocation)
-      case Queued.handled:
+      case QueuedKind.handled:
         return this.handled()
-      case Queued.command:
+      case QueuedKind.command:
         return this.command(payload as OperatorCommand)
     }
   }
@@ -66,7 +66,7 @@ export class Dispatcher {
     const { node: to, peer: from, cause } = scheduler
     const node = roster.nodes[to]
     if (!node.up || !traffic.transport.admits(from, to)) this.undeliverable(node, from, cause, payload)
-    else if (!this.mustWait(node, payload)) handling.handOver(node, from, cause, payload)
+    else if (!this.mustWait(node, payload)) handling.deliverMessage(node, from, cause, payload)
   }
 
   private undeliverable(node: SimNode, from: number, cause: number, payload: unknown): void {
@@ -87,7 +87,7 @@ export class Dispatcher {
     turn.cause = NONE
   }
 
-  private timer(timer: Timer): void {
+  private timer(timer: NodeTimer): void {
     const { scheduler, roster, timers, handling } = this.parts
     const node = roster.nodes[scheduler.node]
     const { now } = scheduler
@@ -105,7 +105,7 @@ export class Dispatcher {
     turn.cause = NONE
   }
 
-  private departure({ message, hash }: Departure): void {
+  private departure({ message, hash }: DelayedSend): void {
     const { scheduler, roster, turn, traffic } = this.parts
     const { node: from, peer: to, incarnation, cause } = scheduler
     const node = roster.nodes[from]
@@ -117,7 +117,7 @@ export class Dispatcher {
     turn.cause = NONE
   }
 
-  private wake(action: Wake): void {
+  private wake(action: WakeCallback): void {
     const { scheduler, roster, handling } = this.parts
     const node = roster.nodes[scheduler.node]
     if (node.incarnation !== scheduler.incarnation || !node.up || this.mustWait(node, action)) return
@@ -158,7 +158,7 @@ export class Dispatcher {
   private park(node: SimNode, payload: unknown): true {
     const { parts } = this
     const { kind, peer, cause } = parts.scheduler
-    const sequence = kind === Queued.timer ? (payload as Timer).sequence : NONE
+    const sequence = kind === QueuedKind.timer ? (payload as NodeTimer).sequence : NONE
     node.parked.push({ kind, peer, cause, payload, sequence })
     parts.parked(node)
     for (const waits of node.pauses) waits()
@@ -182,20 +182,20 @@ export class Dispatcher {
   private handleParked(node: SimNode, { kind, peer, cause, payload, sequence }: ParkedEvent): boolean {
     const { scheduler, handling } = this.parts
     switch (kind) {
-      case Queued.delivery:
-        handling.handOver(node, peer, cause, payload)
+      case QueuedKind.delivery:
+        handling.deliverMessage(node, peer, cause, payload)
         return true
-      case Queued.wake:
-        handling.awaken(node, cause, payload as Wake)
+      case QueuedKind.wake:
+        handling.awaken(node, cause, payload as WakeCallback)
         return true
-      case Queued.invocation:
+      case QueuedKind.invocation:
         handling.invoke(node, cause, payload as Invocation)
         return true
-      case Queued.command:
+      case QueuedKind.command:
         handling.operate(node, cause, payload as OperatorCommand)
         return true
       default: {
-        const timer = payload as Timer
+        const timer = payload as NodeTimer
         if (!timer.armed || timer.sequence !== sequence || timer.deadline > scheduler.now) return false
         handling.fire(node, timer)
         return true

@@ -9,10 +9,10 @@ import { seal } from './seal.js'
 export const LARGEST_MESSAGE = 16 * 2 ** 20
 
 /** The maximum nesting depth, the same as in `seal`. */
-const DEEPEST = 64
+const MAX_NESTING_DEPTH = 64
 
 /** The globals for encoding bytes: `Buffer` in Node, and the others in browsers. */
-const host = globalThis as unknown as {
+const encodingGlobals = globalThis as unknown as {
   readonly Buffer?: {
     from(source: unknown, encoding?: string): Uint8Array & { toString(encoding: string): string }
     byteLength(text: string): number
@@ -23,15 +23,15 @@ const host = globalThis as unknown as {
 }
 
 const toBase64 = (bytes: Uint8Array): string =>
-  host.Buffer?.from(bytes).toString('base64') ??
-  host.btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
+  encodingGlobals.Buffer?.from(bytes).toString('base64') ??
+  encodingGlobals.btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
 
 const fromBase64 = (text: string): Uint8Array =>
-  host.Buffer
-    ? new Uint8Array(host.Buffer.from(text, 'base64'))
-    : Uint8Array.from(host.atob(text), (letter) => letter.charCodeAt(0))
+  encodingGlobals.Buffer
+    ? new Uint8Array(encodingGlobals.Buffer.from(text, 'base64'))
+    : Uint8Array.from(encodingGlobals.atob(text), (letter) => letter.charCodeAt(0))
 
-function tagOf(value: unknown): string | undefined {
+function toTaggedString(value: unknown): string | undefined {
   if (typeof value === 'string') return value.startsWith('~') ? `~s${value}` : undefined
   if (typeof value === 'number')
     return Object.is(value, -0) ? '~n-0' : Number.isFinite(value) ? undefined : `~n${value}`
@@ -49,7 +49,7 @@ function needsTags(given: unknown, withTexts: boolean): boolean {
   // JSON writes only the result of `toJSON`. The fields of such an object may have cycles.
   const value = hasToJson(given) ? given.toJSON() : given
   if (typeof value === 'string' && !withTexts) return false
-  if (typeof value !== 'object' || value === null) return tagOf(value) !== undefined
+  if (typeof value !== 'object' || value === null) return toTaggedString(value) !== undefined
   if (isUint8Array(value)) return true
   if (Array.isArray(value)) {
     for (const item of value) if (needsTags(item, withTexts)) return true
@@ -57,27 +57,27 @@ function needsTags(given: unknown, withTexts: boolean): boolean {
   return false
 }
 
-function tagging(this: Record<string, unknown>, key: string, value: unknown): unknown {
+function replaceWithTag(this: Record<string, unknown>, key: string, value: unknown): unknown {
   // A Buffer has already been converted by its `toJSON`.
-  return tagOf(this[key]) ?? tagOf(value) ?? value
+  return toTaggedString(this[key]) ?? toTaggedString(value) ?? value
 }
 
-const textOf = (value: unknown): string =>
-  needsTags(value, true) ? JSON.stringify(value, tagging) : JSON.stringify(value)
+const stringifyWithTags = (value: unknown): string =>
+  needsTags(value, true) ? JSON.stringify(value, replaceWithTag) : JSON.stringify(value)
 
 /** Freezes a value, and encodes it as a string. @throws TypeError if it is not plain data */
 export function encode(value: unknown): string {
   if (freezeIfJson(value, 0)) return JSON.stringify(value)
   seal(value)
-  return textOf(value)
+  return stringifyWithTags(value)
 }
 
 /** A fast path for `seal` and `needsTags`: freezes a value in one walk, without hashing. Returns false at the first part that is not plain JSON. */
 function freezeIfJson(value: unknown, depth: number): boolean {
   if (typeof value !== 'object')
-    return typeof value !== 'function' && typeof value !== 'symbol' && tagOf(value) === undefined
+    return typeof value !== 'function' && typeof value !== 'symbol' && toTaggedString(value) === undefined
   if (value === null) return true
-  if (depth > DEEPEST) return false
+  if (depth > MAX_NESTING_DEPTH) return false
   if (Array.isArray(value)) {
     for (const item of value) if (!freezeIfJson(item, depth + 1)) return false
   } else {
@@ -88,71 +88,71 @@ function freezeIfJson(value: unknown, depth: number): boolean {
   return true
 }
 
-const UNTAG: Readonly<Record<string, (text: string) => unknown>> = {
+const TAG_DECODERS: Readonly<Record<string, (text: string) => unknown>> = {
   s: String,
   n: Number,
   i: BigInt,
   b: fromBase64,
   // A small Buffer of Node's pool would share its memory with others.
-  B: (text) => host.Buffer?.from(fromBase64(text).buffer) ?? fromBase64(text),
+  B: (text) => encodingGlobals.Buffer?.from(fromBase64(text).buffer) ?? fromBase64(text),
   u: () => undefined,
 }
 
-function restored(value: unknown): unknown {
-  if (typeof value === 'string') return value.startsWith('~') ? UNTAG[value[1]](value.slice(2)) : value
+function decodeTags(value: unknown): unknown {
+  if (typeof value === 'string') return value.startsWith('~') ? TAG_DECODERS[value[1]](value.slice(2)) : value
   if (typeof value !== 'object' || value === null) return value
   const fields = value as Record<string, unknown>
   for (const key of Array.isArray(value) ? value.keys() : Object.keys(value))
-    fields[key] = restored(fields[key])
+    fields[key] = decodeTags(fields[key])
   return value
 }
 
-function frozen(value: unknown, depth: number): unknown {
+function deepFreeze(value: unknown, depth: number): unknown {
   if (typeof value !== 'object' || value === null || isUint8Array(value)) return value
-  if (depth > DEEPEST) throw new RangeError('the value is nested too deeply')
-  if (Array.isArray(value)) for (const item of value) frozen(item, depth + 1)
-  else for (const key in value) frozen(value[key as never], depth + 1)
+  if (depth > MAX_NESTING_DEPTH) throw new RangeError('the value is nested too deeply')
+  if (Array.isArray(value)) for (const item of value) deepFreeze(item, depth + 1)
+  else for (const key in value) deepFreeze(value[key as never], depth + 1)
   return Object.freeze(value)
 }
 
 /** Decodes a string to a frozen value. @throws Error if the string is not from `encode` */
 export function decode(text: string): unknown {
   const value: unknown = JSON.parse(text)
-  return frozen(text.includes('"~') ? restored(value) : value, 0)
+  return deepFreeze(text.includes('"~') ? decodeTags(value) : value, 0)
 }
 
 /** The prefix of a snapshot that contains tagged values. Any other snapshot is ordinary JSON, as in version 1.0. */
-const WITH_TAGS = '["~",'
+const TAGGED_SNAPSHOT_PREFIX = '["~",'
 
 /** Encodes a snapshot of plain data without loss. It freezes nothing, because the state may keep changing. @internal */
 export function encodeSnapshot(content: unknown): string {
   const plain = needsTags(content, false) ? undefined : JSON.stringify(content)
-  return plain === undefined || plain.startsWith(WITH_TAGS)
-    ? `${WITH_TAGS}${JSON.stringify(content, tagging)}]`
+  return plain === undefined || plain.startsWith(TAGGED_SNAPSHOT_PREFIX)
+    ? `${TAGGED_SNAPSHOT_PREFIX}${JSON.stringify(content, replaceWithTag)}]`
     : plain
 }
 
 /** Decodes a string from `encodeSnapshot`. @internal */
 export const decodeSnapshot = (text: string): unknown =>
-  text.startsWith(WITH_TAGS) ? restored((JSON.parse(text) as unknown[])[1]) : JSON.parse(text)
+  text.startsWith(TAGGED_SNAPSHOT_PREFIX) ? decodeTags((JSON.parse(text) as unknown[])[1]) : JSON.parse(text)
 
 /** Returns the bytes that a value takes on a real network. @internal */
 export function encodedSize(value: unknown): number {
-  const text = textOf(value)
-  return host.Buffer?.byteLength(text) ?? new host.TextEncoder().encode(text).length
+  const text = stringifyWithTags(value)
+  return encodingGlobals.Buffer?.byteLength(text) ?? new encodingGlobals.TextEncoder().encode(text).length
 }
 
 /** Returns whether a value takes at most so many bytes on a real network. For a much smaller value, this is faster than `encodedSize`. @internal */
 export const fitsIn = (value: unknown, bytes: number): boolean =>
-  sizeAtMost(value) <= bytes || encodedSize(value) <= bytes
+  estimateMaxSize(value) <= bytes || encodedSize(value) <= bytes
 
 /** Returns an upper bound of the encoded size. JSON writes a character with up to 6 bytes, and a number with up to 25. */
-function sizeAtMost(value: unknown): number {
+function estimateMaxSize(value: unknown): number {
   if (typeof value === 'string') return 6 * value.length + 6
   if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? Infinity : 26
   if (isUint8Array(value)) return 2 * value.length + 10
   let size = 3
-  if (Array.isArray(value)) for (const item of value) size += sizeAtMost(item)
-  else for (const key in value) size += 6 * key.length + 3 + sizeAtMost(value[key as never])
+  if (Array.isArray(value)) for (const item of value) size += estimateMaxSize(item)
+  else for (const key in value) size += 6 * key.length + 3 + estimateMaxSize(value[key as never])
   return size
 }

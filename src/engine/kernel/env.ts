@@ -1,6 +1,6 @@
 import type { Disk } from './disk.js'
 import type { RandomStream } from './random.js'
-import { sameInCopies } from '../input/copies.js'
+import { shareClassIdentity } from '../input/copies.js'
 
 /** The name of a node, such as `n1`. @public */
 export type NodeId = string
@@ -74,7 +74,7 @@ export class CallTimeoutError extends Error {
     super(`no reply from ${to} within ${timeout} ms`)
   }
 }
-sameInCopies('CallTimeoutError', CallTimeoutError)
+shareClassIdentity('CallTimeoutError', CallTimeoutError)
 
 /** The error of a call whose `serve` threw an error that is not a bug, such as `new Error('out of stock')`. @public */
 export class RemoteError extends Error {
@@ -89,7 +89,7 @@ export class RemoteError extends Error {
     super(message)
   }
 }
-sameInCopies('RemoteError', RemoteError)
+shareClassIdentity('RemoteError', RemoteError)
 
 /** The environment of a client's process. It also reports how the current operation ended. @public */
 export interface ClientEnv<M = any> extends Env<M> {

@@ -1,13 +1,14 @@
 import Heap from 'mnemonist/heap.js'
 import type { Micros } from './time.js'
 
-interface Place {
+interface QueueEntry {
   time: Micros
   readonly sequence: number
   readonly slot: number
 }
 
-const inOrder = (one: Place, other: Place): number => one.time - other.time || one.sequence - other.sequence
+const compareEntries = (one: QueueEntry, other: QueueEntry): number =>
+  one.time - other.time || one.sequence - other.sequence
 
 /**
  * A priority queue of numbers, ordered by time and sequence number.
@@ -16,7 +17,7 @@ const inOrder = (one: Place, other: Place): number => one.time - other.time || o
  * @internal
  */
 export class EventQueue {
-  private places = new Heap<Place>(inOrder)
+  private places = new Heap<QueueEntry>(compareEntries)
 
   /** @param _capacity - has no effect */
   constructor(_capacity?: number) {}
@@ -43,6 +44,6 @@ export class EventQueue {
   reschedule(timeOf: (slot: number, time: Micros) => Micros): void {
     const places = this.places.toArray()
     for (const place of places) place.time = timeOf(place.slot, place.time)
-    this.places = Heap.from(places, inOrder)
+    this.places = Heap.from(places, compareEntries)
   }
 }

@@ -15,10 +15,10 @@ export function hashString(text: string): number {
 }
 
 /** A float64, and a view of its bits as two 32-bit words. */
-const bits = new Float64Array([1])
-const words = new Int32Array(bits.buffer)
+const floatBuffer = new Float64Array([1])
+const floatWords = new Int32Array(floatBuffer.buffer)
 /** The index of the word with the sign and the exponent. It depends on the machine's byte order. */
-const HIGH = words[1] === 0 ? 0 : 1
+const HIGH_WORD_INDEX = floatWords[1] === 0 ? 0 : 1
 
 /**
  * Hashes a number: 32-bit integers by their value, all others by their bits.
@@ -31,6 +31,6 @@ export function hashNumber(hash: number, value: number, add = mix): number {
   if (low === value) return add(hash, low)
   // Engines may use different bit patterns for NaN.
   if (Number.isNaN(value)) return add(hash, 0x4e614e)
-  bits[0] = value
-  return add(add(hash, words[HIGH]), words[1 - HIGH])
+  floatBuffer[0] = value
+  return add(add(hash, floatWords[HIGH_WORD_INDEX]), floatWords[1 - HIGH_WORD_INDEX])
 }

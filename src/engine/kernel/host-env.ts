@@ -1,7 +1,7 @@
-import type { Splits } from './splits.js'
+import type { WriteSplitter } from './splits.js'
 import type { HostDisk } from './disk.js'
 import type { Env, NodeId } from './env.js'
-import { sharedByCopies } from '../input/index.js'
+import { shareAcrossCopies } from '../input/index.js'
 
 /** Options of `env.exit`: how a process ends, and what its machine does afterwards. @public */
 export interface ExitOptions<M = any> {
@@ -26,7 +26,7 @@ export interface ProgramStatus {
 }
 
 /** A resource that belongs to a node's machine and outlives its processes. */
-export interface Belonging {
+export interface MachineResource {
   release(): void
   /** Whether the resource keeps data in real files, which simulated disk faults cannot damage. @internal */
   readonly hasRealFiles?: boolean
@@ -175,7 +175,7 @@ export interface HostEnv<M = any> extends Env<M> {
   /** The date at which programs see the run begin, in ISO 8601. */
   readonly startDate: string
   /** @internal */
-  readonly splits?: Splits
+  readonly splits?: WriteSplitter
   /** The defaults of Node that the plan has recorded. @internal */
   readonly nodeDefaults: NodeDefaults | undefined
   /** Returns the time until all faults end, ms. @internal */
@@ -190,7 +190,7 @@ export interface HostEnv<M = any> extends Env<M> {
    * Returns the resources of the host that belong to a node's machine and outlive its processes, by name, such as the files of a real server. `release` is
    * called at the end of the run.
    */
-  belongingsOf(node: NodeId): Map<string, Belonging>
+  belongingsOf(node: NodeId): Map<string, MachineResource>
   /** The version of its program that a deployment has installed on this machine; undefined before the first deployment. */
   readonly version: string | undefined
   /** Stops the program of another machine, as a deployment does: SIGTERM, and SIGKILL after `grace` ms. It stays down until `launch` is called. */
@@ -209,14 +209,14 @@ export interface HostEnv<M = any> extends Env<M> {
   exit(reason: string, options?: ExitOptions<M>): never
 }
 
-const IS_CRASH = Symbol.for('seedbed.is-crash')
+const CRASH_SIGNAL_MARK = Symbol.for('seedbed.is-crash')
 
 /**
  * The error that unwinds a handler whose node has crashed during the handler. A handler that catches it cannot act after its
  * crash: see `Remains`. All crashes share one object, because a stack trace would cost
  * more than the crash. @internal
  */
-export const CRASH_SIGNAL: Error = sharedByCopies(
+export const CRASH_SIGNAL: Error = shareAcrossCopies(
   'crash-signal',
   Object.freeze(
     Object.assign(
@@ -224,10 +224,11 @@ export const CRASH_SIGNAL: Error = sharedByCopies(
         'this node has crashed: nothing it does has an effect any more ' +
           '(if this turns up as an unhandled rejection, a handler has started a promise that it does not return)',
       ),
-      { name: 'CrashSignal', [IS_CRASH]: true },
+      { name: 'CrashSignal', [CRASH_SIGNAL_MARK]: true },
     ),
   ),
 )
 
 /** Returns whether an error is the `CRASH_SIGNAL` of any realm. In jest, the hosts of programs run outside the sandbox of the test. */
-export const isCrashSignal = (error: unknown): boolean => error === CRASH_SIGNAL || IS_CRASH in Object(error)
+export const isCrashSignal = (error: unknown): boolean =>
+  error === CRASH_SIGNAL || CRASH_SIGNAL_MARK in Object(error)

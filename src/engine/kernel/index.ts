@@ -7,7 +7,7 @@ export {
   type Env,
   type NodeId,
 } from './env.js'
-export { actingHost, actingTurn, COUNTER, counter } from './acting.js'
+export { actingHost, actingTurn, COUNTER, counter } from './active-turn.js'
 export { EndlessError } from './steps.js'
 export { isCallMessage } from './calls.js'
 export { Refusal, refusalIn, rejectionOf, type Rejection } from './refusal.js'

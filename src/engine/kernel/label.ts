@@ -1,23 +1,25 @@
 /** The maximum length of a string that counts as the name of a message type or state. */
-export const LONGEST_WORD = 32
+export const MAX_LABEL_LENGTH = 32
 
 /** The fields that commonly name the kind of a message. */
-export const NAMING_FIELDS = ['type', 'kind', 'method', 'op', 'tag', 't'] as const
+export const MESSAGE_TYPE_FIELDS = ['type', 'kind', 'method', 'op', 'tag', 't'] as const
 
 /** Returns the kind of a message. A call has the kind of its request. */
-export function labelOf(message: unknown): string {
+export function getMessageLabel(message: unknown): string {
   if (typeof message !== 'object' || message === null) return ''
   const fields = message as Readonly<Record<string, unknown>>
-  if (fields.type === 'seedbed/request') return `call ${labelOf(fields.body)}`
-  for (const field of NAMING_FIELDS) {
+  if (fields.type === 'seedbed/request') return `call ${getMessageLabel(fields.body)}`
+  for (const field of MESSAGE_TYPE_FIELDS) {
     const value = fields[field]
     if (typeof value === 'number') return String(value)
-    if (typeof value === 'string' && value.length <= LONGEST_WORD) return value
+    if (typeof value === 'string' && value.length <= MAX_LABEL_LENGTH) return value
   }
-  return Array.isArray(message) ? labelOf({ type: fields[0] }) : Object.keys(fields).slice(0, 4).join()
+  return Array.isArray(message)
+    ? getMessageLabel({ type: fields[0] })
+    : Object.keys(fields).slice(0, 4).join()
 }
 
 /** Returns the fields of a process without its getters, which may have effects. */
-export function dataFieldsOf(process: object): string[] {
+export function listDataFields(process: object): string[] {
   return Object.keys(process).filter((field) => 'value' in Object.getOwnPropertyDescriptor(process, field)!)
 }

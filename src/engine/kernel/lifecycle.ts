@@ -1,15 +1,15 @@
 import { outsideHandlers } from './guard/index.js'
 import { hashString } from './hash.js'
 import { EventKind, NONE } from './observer.js'
-import { Queued, type Scheduler } from './scheduler.js'
-import type { Fuse, OwnEnv, SimNode, WorldListener } from './sim-node.js'
+import { QueuedKind, type Scheduler } from './scheduler.js'
+import type { CrashCountdown, IncarnationEnv, SimNode, WorldListener } from './sim-node.js'
 import type { Micros } from './time.js'
-import type { Timers } from './timers.js'
-import type { Traffic } from './traffic.js'
+import type { TimerScheduler } from './timers.js'
+import type { MessageRouter } from './message-router.js'
 import type { Turn } from './turn.js'
 
 /** The longest time for which an event on a slow node may continue after the node has ceased to be slow. */
-const LONGEST_OVERRUN: Micros = 1_000_000
+const MAX_SLOW_EVENT_OVERRUN: Micros = 1_000_000
 
 /** Starts, crashes, restarts, pauses and resumes nodes. */
 export class Lifecycle {
@@ -19,8 +19,8 @@ export class Lifecycle {
   constructor(
     private readonly turn: Turn,
     private readonly scheduler: Scheduler,
-    private readonly traffic: Traffic,
-    private readonly timers: Timers,
+    private readonly traffic: MessageRouter,
+    private readonly timers: TimerScheduler,
     private readonly listener: WorldListener,
     /** Creates and starts the process of a node that has come up. */
     private readonly startProcess: (node: SimNode) => void,
@@ -90,7 +90,7 @@ export class Lifecycle {
    * @returns a function that cancels the crash
    */
   crashAfterEffects(node: SimNode, effects: number, burnt: () => void): () => void {
-    const fuse: Fuse = { left: effects, burnt }
+    const fuse: CrashCountdown = { left: effects, burnt }
     node.fuses.push(fuse)
     return () => void (node.fuses = node.fuses.filter((other) => other !== fuse))
   }
@@ -142,7 +142,7 @@ export class Lifecycle {
     if (node.goingOn || node.parked.length === 0 || node.pauses.length > 0) return
     node.goingOn = true
     const at = Math.max(this.scheduler.now, node.busyUntil)
-    this.scheduler.add(at, Queued.goOn, node.index, NONE, node.incarnation, NONE, null)
+    this.scheduler.add(at, QueuedKind.goOn, node.index, NONE, node.incarnation, NONE, null)
   }
 
   /**
@@ -154,15 +154,18 @@ export class Lifecycle {
   hasten(node: SimNode): boolean {
     const { now } = this.scheduler
     const by = node.busyUntil - now
-    if (by <= LONGEST_OVERRUN) return false
+    if (by <= MAX_SLOW_EVENT_OVERRUN) return false
     const { busyWith, index, incarnation } = node
     // A timer or a sleep expires after the event has ended, not at the same time.
     const afterwards = (time: Micros): Micros => Math.max(now + 1, time - by)
     this.scheduler.reschedule((event) => {
       const { kind, time } = event
-      if (kind === Queued.delivery || event.node !== index || event.incarnation !== incarnation) return time
-      if (kind === Queued.wake) return event.cause === busyWith ? afterwards(time) : time
-      return kind === Queued.departure || kind === Queued.handled || kind === Queued.goOn ? now : time
+      if (kind === QueuedKind.delivery || event.node !== index || event.incarnation !== incarnation)
+        return time
+      if (kind === QueuedKind.wake) return event.cause === busyWith ? afterwards(time) : time
+      return kind === QueuedKind.departure || kind === QueuedKind.handled || kind === QueuedKind.goOn
+        ? now
+        : time
     })
     for (const timer of node.timers.values()) {
       if (!timer.armed || timer.cause !== busyWith) continue
@@ -194,7 +197,7 @@ export class Lifecycle {
     node.waiting = 0
     node.elapsed = 0
     for (const { kind, peer, cause } of node.parked.splice(0)) {
-      if (kind === Queued.delivery) this.traffic.drop(peer, node.index, cause, 'the receiver crashed')
+      if (kind === QueuedKind.delivery) this.traffic.drop(peer, node.index, cause, 'the receiver crashed')
     }
     if (env !== null) this.over(env)
     outsideHandlers(() => this.listener.wentDown?.(node))
@@ -210,7 +213,7 @@ export class Lifecycle {
   }
 
   /** Lets the host release its resources. The process can no longer act, and errors are ignored. */
-  private over({ host }: OwnEnv): void {
+  private over({ host }: IncarnationEnv): void {
     try {
       outsideHandlers(() => host?.atEnd?.())
     } catch {

@@ -1,4 +1,4 @@
-import { sameInCopies } from '../input/index.js'
+import { shareClassIdentity } from '../input/index.js'
 
 /** Limits of one run. A run that reaches a limit ends undecided, with a message that names the limit. @public */
 export interface Limits {
@@ -22,7 +22,7 @@ export interface Limits {
 /** @internal */
 export const defaultLimits: Limits = { events: 20_000_000, pending: 1_000_000, virtualMs: 86_400_000 }
 
-const meaning: Record<LimitError['limit'], string> = {
+const LIMIT_DESCRIPTIONS: Record<LimitError['limit'], string> = {
   events: 'events handled',
   pending: 'messages and timers waiting at one moment',
   virtualMs: 'ms of virtual time',
@@ -45,7 +45,7 @@ export class LimitError extends Error {
       readonly since?: number
     } = { with: '' },
   ) {
-    const reached = `the limit of ${allowed} ${meaning[limit]} was reached at ${at} ms`
+    const reached = `the limit of ${allowed} ${LIMIT_DESCRIPTIONS[limit]} was reached at ${at} ms`
     const loop = limit === 'virtualMs' ? '' : ', or look for an endless loop'
     const most = limit === 'pending' ? 'Most frequent among them' : 'Most frequent at the end'
     const sentence =
@@ -57,4 +57,4 @@ export class LimitError extends Error {
     super(sentence + (busy.with === '' ? '' : `. ${most}: ${busy.with}`))
   }
 }
-sameInCopies('LimitError', LimitError)
+shareClassIdentity('LimitError', LimitError)

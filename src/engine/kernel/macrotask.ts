@@ -1,4 +1,4 @@
-import { realSetImmediate } from './guard/fake-timers.js'
+import { findRealSetImmediate } from './guard/fake-timers.js'
 
 interface Port {
   onmessage: (() => void) | null
@@ -6,63 +6,65 @@ interface Port {
   postMessage(message: null): void
 }
 
-const host = globalThis as unknown as { MessageChannel: new () => { port1: Port; port2: Port } }
+const channelGlobals = globalThis as unknown as { MessageChannel: new () => { port1: Port; port2: Port } }
 
 /**
  * Calls back when all promises that can settle have settled: a macrotask runs only when the microtask queue is empty. The kernel uses the
  * host's event loop only here. Virtual time does not pass.
  */
-export const afterMicrotasks: (callback: () => void) => void = realSetImmediate() ?? byMessageChannel
+export const afterMicrotasks: (callback: () => void) => void = findRealSetImmediate() ?? deferByMessageChannel
 
 /** Like `afterMicrotasks`, but returns a promise. */
-export function macrotask(): Promise<void> {
-  return new Promise((resolve) => forOwners(owners, () => afterMicrotasks(resolve)))
+export function waitForMacrotask(): Promise<void> {
+  return new Promise((resolve) => scheduleForOwners(batchOwners, () => afterMicrotasks(resolve)))
 }
 
-/** The owners of the `inOwnTurns` calls whose work is running in the current macrotask, the outermost first. */
-let owners: readonly Batch[] = []
-const working = new WeakSet<Batch>()
+/** The owners of the `runInOwnMacrotasks` calls whose work is running in the current macrotask, the outermost first. */
+let batchOwners: readonly BatchHooks[] = []
+const activeOwners = new WeakSet<BatchHooks>()
 
 /**
  * Runs `work`, and calls `owner.begins` and `owner.ends` whenever the work gets and yields the thread. No unrelated code runs between these
- * two calls. They stop once the work has awaited anything other than `macrotask` and `inTurns`.
+ * two calls. They stop once the work has awaited anything other than `macrotask` and `repeatInMacrotasks`.
  */
-export async function inOwnTurns<T>(work: () => Promise<T>, owner: Batch): Promise<T> {
-  working.add(owner)
-  await new Promise<void>((resolve) => forOwners([...owners, owner], () => afterMicrotasks(resolve)))
+export async function runInOwnMacrotasks<T>(work: () => Promise<T>, owner: BatchHooks): Promise<T> {
+  activeOwners.add(owner)
+  await new Promise<void>((resolve) =>
+    scheduleForOwners([...batchOwners, owner], () => afterMicrotasks(resolve)),
+  )
   try {
     return await work()
   } finally {
-    working.delete(owner)
-    if (owners.includes(owner)) owner.ends()
-    owners = owners.filter((one) => one !== owner)
+    activeOwners.delete(owner)
+    if (batchOwners.includes(owner)) owner.ends()
+    batchOwners = batchOwners.filter((one) => one !== owner)
   }
 }
 
 /** Surrounds the macrotasks that `request` schedules with two that call the owners' `begins` and `ends`. The runtime runs them consecutively. */
-function forOwners(these: readonly Batch[], request: () => void): void {
+function scheduleForOwners(these: readonly BatchHooks[], request: () => void): void {
   if (these.length === 0) return request()
   afterMicrotasks(() => {
-    owners = these.filter((one) => working.has(one))
-    for (const one of owners) one.begins()
+    batchOwners = these.filter((one) => activeOwners.has(one))
+    for (const one of batchOwners) one.begins()
   })
   request()
   afterMicrotasks(() => {
-    for (const one of [...owners].reverse()) one.ends()
-    owners = []
+    for (const one of [...batchOwners].reverse()) one.ends()
+    batchOwners = []
   })
 }
 
 /** The maximum number of macrotasks that are scheduled in one batch. */
-const AHEAD = 32
-/** The maximum batch size within `inOwnTurns`, where each batch is expensive. */
-const AHEAD_IF_OWNED = 1_024
+const MAX_BATCH_SIZE = 32
+/** The maximum batch size within `runInOwnMacrotasks`, where each batch is expensive. */
+const MAX_OWNED_BATCH_SIZE = 1_024
 
 /**
  * Callbacks around a batch of macrotasks (turns) that are scheduled at once. The runtime runs them consecutively, and lets promises settle
  * after each. It runs nothing else during the batch.
  */
-export interface Batch {
+export interface BatchHooks {
   begins(): void
   ends(): void
 }
@@ -74,7 +76,7 @@ export interface Batch {
  *
  * @throws (rejects) the error that `work` throws
  */
-export function inTurns(work: () => boolean, batch: Batch): Promise<void> {
+export function repeatInMacrotasks(work: () => boolean, batch: BatchHooks): Promise<void> {
   return new Promise((resolve, reject) => {
     let length = 1
     let begun = false
@@ -93,39 +95,39 @@ export function inTurns(work: () => boolean, batch: Batch): Promise<void> {
       batch.ends()
       begun = false
       if (finish !== null) finish()
-      else forOwners(owners, ask)
+      else scheduleForOwners(batchOwners, ask)
     }
     // The batch size doubles each time, so work that rarely awaits leaves few macrotasks unused.
     const ask = (): void => {
       for (let n = 0; n < length; n++) afterMicrotasks(turn)
       afterMicrotasks(end)
-      length = Math.min(2 * length, owners.length === 0 ? AHEAD : AHEAD_IF_OWNED)
+      length = Math.min(2 * length, batchOwners.length === 0 ? MAX_BATCH_SIZE : MAX_OWNED_BATCH_SIZE)
     }
-    forOwners(owners, ask)
+    scheduleForOwners(batchOwners, ask)
   })
 }
 
 /** The MessageChannel port that all callbacks share, because creating a channel costs more than using it. */
 let port: Port | undefined
-const due: (() => void)[] = []
-let afterTurn: (() => void) | undefined
+const pendingCallbacks: (() => void)[] = []
+let afterTurnListener: (() => void) | undefined
 
 /**
  * Sets a listener that is called when a macrotask's promises have settled, before the browser runs other code. A browser settles promises
  * between two listeners of one message. Returns false if macrotasks do not use a MessageChannel.
  */
-export function afterEachTurn(listener: () => void): boolean {
-  afterTurn = listener
-  return afterMicrotasks === byMessageChannel
+export function setAfterTurnListener(listener: () => void): boolean {
+  afterTurnListener = listener
+  return afterMicrotasks === deferByMessageChannel
 }
 
-function byMessageChannel(callback: () => void): void {
+function deferByMessageChannel(callback: () => void): void {
   if (port === undefined) {
-    const { port1, port2 } = new host.MessageChannel()
-    port1.onmessage = () => due.shift()!()
-    port1.addEventListener('message', () => afterTurn?.())
+    const { port1, port2 } = new channelGlobals.MessageChannel()
+    port1.onmessage = () => pendingCallbacks.shift()!()
+    port1.addEventListener('message', () => afterTurnListener?.())
     port = port2
   }
-  due.push(callback)
+  pendingCallbacks.push(callback)
   port.postMessage(null)
 }

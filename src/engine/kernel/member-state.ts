@@ -1,13 +1,13 @@
 /** The interfaces through which the core reads hosted programs and the members of a cluster. */
 
 /** The fields of a node from which its state is read. */
-interface WithState {
+interface StatefulNode {
   readonly process: object | null
   readonly env?: { readonly host?: unknown } | null
 }
 
 /** Returns a node's observable state: the view of a cluster member, or else the process object. */
-export const stateOf = ({ process, env }: WithState): object | null =>
+export const getNodeState = ({ process, env }: StatefulNode): object | null =>
   process && ((env?.host as { readonly shownState?: object } | null | undefined)?.shownState ?? process)
 
 /** Returns whether a process or a view says that it is the leader. */
@@ -17,11 +17,11 @@ export function isLeader(state: unknown): boolean {
 }
 
 /** Marks a `HostedProcess`. It is registered, so that all copies of seedbed share it. */
-export const HOSTED = Symbol.for('seedbed.hosted')
+export const HOSTED_MARK = Symbol.for('seedbed.hosted')
 
 /** The process of a hosted program or of a cluster's member, as the core sees it. */
 export interface HostedProcess {
-  readonly [HOSTED]: true
+  readonly [HOSTED_MARK]: true
   /** The program's exports. Undefined until the program has loaded. */
   readonly exports: unknown
   /** The observable state of a cluster member. Other hosted programs lack this field. */
@@ -38,7 +38,7 @@ export interface HostedProcess {
   ): Promise<void>
 }
 
-export const isHosted = (process: object): process is HostedProcess => HOSTED in process
+export const isHosted = (process: object): process is HostedProcess => HOSTED_MARK in process
 
 export interface MembershipChange {
   readonly type: 'join' | 'leave'
@@ -64,11 +64,11 @@ export interface MemberStatus {
 /** The key of `MemberStatus` in `SimNode.belongings`. */
 export const MEMBER_STATUS = 'member-status'
 
-export const memberStatusIn = (belongings: ReadonlyMap<string, object>): MemberStatus | undefined =>
+export const findMemberStatus = (belongings: ReadonlyMap<string, object>): MemberStatus | undefined =>
   belongings.get(MEMBER_STATUS) as MemberStatus | undefined
 
 /** The metadata that `cluster` attaches to its process factory. */
-export interface ClusterMark {
+export interface ClusterMetadata {
   readonly members: readonly string[]
   /** One role for each nested call of `cluster`, the outermost last. */
   readonly roles: readonly ClusterRole[]
@@ -94,8 +94,8 @@ export interface MemberImport {
   readonly isMockedInNode: () => boolean
 }
 
-export const clusterOf = (factory: object): ClusterMark | undefined =>
-  (factory as { readonly cluster?: ClusterMark }).cluster
+export const getClusterMetadata = (factory: object): ClusterMetadata | undefined =>
+  (factory as { readonly cluster?: ClusterMetadata }).cluster
 
 /**
  * Lets a run skip the isolation of globals and built-in objects in `loadModule`, which doubles the run's cost. If the globals have changed

@@ -1,36 +1,36 @@
 import type { Process } from './process.js'
 import type { SimNode } from './sim-node.js'
-import { sameInCopies } from '../input/index.js'
+import { shareClassIdentity } from '../input/index.js'
 
 /** The methods of a client that sends requests and ignores the replies. */
-const OF_SENDER = ['start', 'invoke', 'timeout']
+const SEND_ONLY_METHODS = ['start', 'invoke', 'timeout']
 
 /**
  * Returns whether a process without `receive` means to ignore messages. A process without any method stands for a node that does nothing. A
  * client may ignore replies, unless it has another method, which may be a handler with a wrong name.
  */
-export function ignoresMessages(process: Process, role: string): boolean {
-  return methodsOf(process).every((name) => role === 'client' && OF_SENDER.includes(name))
+export function canIgnoreMessages(process: Process, role: string): boolean {
+  return listMethods(process).every((name) => role === 'client' && SEND_ONLY_METHODS.includes(name))
 }
 
 /** Returns whether a process only serves calls, while other servers have `receive`. It may then ignore broadcasts to all servers. */
-export function isBystander(service: Process, nodes: readonly SimNode[]): boolean {
+export function isServeOnlyNode(service: Process, nodes: readonly SimNode[]): boolean {
   const mayReceive = ({ role, process }: SimNode): boolean =>
     role === 'server' && (process === null || process.receive !== undefined)
   return service.serve !== undefined && nodes.some(mayReceive)
 }
 
-function methodsOf(object: object): string[] {
+function listMethods(object: object): string[] {
   const inherited = Object.getPrototypeOf(object) as object | null
   if (inherited === null) return []
   const own = Object.entries(Object.getOwnPropertyDescriptors(object))
     .filter(([name, { value }]) => name !== 'constructor' && typeof value === 'function')
     .map(([name]) => name)
-  return [...own, ...methodsOf(inherited)]
+  return [...own, ...listMethods(inherited)]
 }
 
 /** Describes a message that a process has no method for. */
-export function withoutReceive(id: string, from: string, process: Process): string {
+export function describeMissingReceive(id: string, from: string, process: Process): string {
   const remedy =
     process.serve === undefined
       ? 'An empty method ignores all messages'
@@ -39,7 +39,7 @@ export function withoutReceive(id: string, from: string, process: Process): stri
 }
 
 /** Describes a timer that a process has no method for. */
-export function withoutTimeout(id: string, name: string): string {
+export function describeMissingTimeout(id: string, name: string): string {
   return `the timer "${name}" of ${id} expired, but its process has no method timeout(name)`
 }
 
@@ -56,12 +56,16 @@ export class MissingHandlerError extends Error {
   }
 
   static ofMessage(node: SimNode, from: string): MissingHandlerError {
-    const message = withoutReceive(node.id, from, node.process!)
+    const message = describeMissingReceive(node.id, from, node.process!)
     return new MissingHandlerError(message, 'The message was sent', node.callers.receive)
   }
 
   static ofTimer(node: SimNode, name: string): MissingHandlerError {
-    return new MissingHandlerError(withoutTimeout(node.id, name), 'The timer was set', node.callers.timeout)
+    return new MissingHandlerError(
+      describeMissingTimeout(node.id, name),
+      'The timer was set',
+      node.callers.timeout,
+    )
   }
 
   static ofOperation(node: SimNode): MissingHandlerError {
@@ -69,4 +73,4 @@ export class MissingHandlerError extends Error {
     return new MissingHandlerError(message, '', undefined)
   }
 }
-sameInCopies('MissingHandlerError', MissingHandlerError)
+shareClassIdentity('MissingHandlerError', MissingHandlerError)

@@ -107,7 +107,7 @@ export function createProcess(factory: ProcessFactory, env: Env): Process {
 }
 
 /** @throws TypeError if a function has not returned a process */
-export function refuseUnlessProcess(made: unknown): void {
+export function assertProcess(made: unknown): void {
   const isPromise = Object.prototype.toString.call(made) === '[object Promise]'
   if (made !== undefined && made !== null && !isPromise) return
   throw new TypeError(
@@ -126,7 +126,7 @@ function isClass(factory: ProcessFactory): factory is new (env: Env) => Process 
 }
 
 /** Marks factories that host programs. It is a property instead of a WeakSet, because a process may load this module twice. */
-const mark = Symbol.for('seedbed.hosting')
+const HOSTING_MARK = Symbol.for('seedbed.hosting')
 
 /**
  * Marks a factory whose processes host ordinary programs.
@@ -135,25 +135,25 @@ const mark = Symbol.for('seedbed.hosting')
  * @internal
  */
 export function hosting(factory: ProcessFactory, plugIn?: object): ProcessFactory {
-  return Object.assign(factory, { [mark]: plugIn })
+  return Object.assign(factory, { [HOSTING_MARK]: plugIn })
 }
 
 /** @internal */
 export const isHosting = (factory: ProcessFactory | undefined): boolean =>
-  factory !== undefined && mark in factory
+  factory !== undefined && HOSTING_MARK in factory
 
 type PlugIn = { readonly isIsolated?: boolean }
 
 /** Returns the hosting plug-in of these factories. The plug-in for program files takes precedence, because it also supports functions from a test. */
-export function plugInOf(factories: readonly (ProcessFactory | undefined)[]): object | undefined {
-  const all = factories.map((factory) => (factory as { [mark]?: PlugIn } | undefined)?.[mark])
+export function findHostingPlugIn(factories: readonly (ProcessFactory | undefined)[]): object | undefined {
+  const all = factories.map((factory) => (factory as { [HOSTING_MARK]?: PlugIn } | undefined)?.[HOSTING_MARK])
   return all.find((one) => one?.isIsolated) ?? all.find(Boolean)
 }
 
 /** The key of a method with which a client changes the input of an operation, before the history records it. */
-export const PREPARES = Symbol.for('seedbed.prepares')
+export const PREPARE_INPUT = Symbol.for('seedbed.prepares')
 
-export function preparedBy(process: unknown, input: unknown): unknown {
-  const client = process as { [PREPARES]?(input: unknown): unknown } | null
-  return client?.[PREPARES] === undefined ? input : client[PREPARES](input)
+export function prepareInput(process: unknown, input: unknown): unknown {
+  const client = process as { [PREPARE_INPUT]?(input: unknown): unknown } | null
+  return client?.[PREPARE_INPUT] === undefined ? input : client[PREPARE_INPUT](input)
 }

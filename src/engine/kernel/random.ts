@@ -114,7 +114,7 @@ export class RandomStreams {
 
   /** Returns a stream from its beginning, and does not keep it. Use it for one of very many streams that are read only once. */
   once(name: string): RandomStream {
-    return this.derive(name, () => generatorOf(this.seed, name))
+    return this.derive(name, () => createGenerator(this.seed, name))
   }
 
   /** Returns a stream that always yields 0.5, except where a number is overridden. */
@@ -134,14 +134,14 @@ export class RandomStreams {
 
   private derive(name: string, open: () => () => number): RandomStream {
     const overrides = this.overrides.get(name)
-    const planned = overrides === undefined ? open : () => overridden(open(), overrides)
+    const planned = overrides === undefined ? open : () => applyOverrides(open(), overrides)
     const { steer } = this
     return new RandomStream(name, steer === undefined ? planned : () => steer(name, planned()))
   }
 }
 
 /** Wraps a source and replaces the numbers at the given positions. Removes each override that it has used. */
-function overridden(source: () => number, overrides: Map<number, number>): () => number {
+function applyOverrides(source: () => number, overrides: Map<number, number>): () => number {
   let n = 0
   return () => {
     const drawn = source()
@@ -152,15 +152,15 @@ function overridden(source: () => number, overrides: Map<number, number>): () =>
 }
 
 /** Caches the initial generator states of the latest seed. Shrinking runs one seed thousands of times, and hashing stream names takes 4 % of that. */
-let latest = { seed: -1, states: new Map<string, State>() }
+let generatorCache = { seed: -1, states: new Map<string, State>() }
 /** The maximum number of cached generator states. A large cluster has a stream for nearly every message. */
-const MOST_STATES = 1_000
+const MAX_CACHED_STATES = 1_000
 
-function generatorOf(seed: number, name: string): () => number {
-  if (latest.seed !== seed) latest = { seed, states: new Map() }
-  const state = latest.states.get(name)
+function createGenerator(seed: number, name: string): () => number {
+  if (generatorCache.seed !== seed) generatorCache = { seed, states: new Map() }
+  const state = generatorCache.states.get(name)
   if (state !== undefined) return alea('', { state })
   const generator = alea(`${seed}/${name}`, { state: true })
-  if (latest.states.size < MOST_STATES) latest.states.set(name, generator.state())
+  if (generatorCache.states.size < MAX_CACHED_STATES) generatorCache.states.set(name, generator.state())
   return generator
 }

@@ -1,10 +1,10 @@
-import { refuseUnknownFields, shown } from '../input/input-error.js'
+import { rejectUnknownFields, formatValue } from '../input/input-error.js'
 import { type Env, type NodeId, RemoteError } from './env.js'
-import { reasonOf } from './reason-of.js'
-import { sameInCopies } from '../input/copies.js'
+import { getErrorMessage } from './error-message.js'
+import { shareClassIdentity } from '../input/copies.js'
 
 /** Marks a `Refusal` across all loaded copies of seedbed: ESM, CommonJS and the CLI. */
-const REFUSAL = Symbol.for('seedbed.refusal')
+const REFUSAL_MARK = Symbol.for('seedbed.refusal')
 
 /**
  * The error with which `serve` rejects a request that it has not executed, and never will. `callers` then try another server, the `leader`
@@ -22,7 +22,7 @@ export class Refusal extends Error {
   override readonly name = 'Refusal'
   readonly leader: NodeId | undefined
   /** @internal */
-  readonly [REFUSAL] = true
+  readonly [REFUSAL_MARK] = true
 
   /** @param options - `leader` is the server to ask instead. It may be null or undefined if none is known */
   constructor(reason = 'refused', options: { readonly leader?: NodeId | null | undefined } = {}) {
@@ -30,10 +30,10 @@ export class Refusal extends Error {
     const leader = typeof options === 'object' ? (options?.leader ?? undefined) : options
     if (typeof reason !== 'string' || typeof options !== 'object' || typeof (leader ?? '') !== 'string')
       throw new TypeError(
-        `found new Refusal(${shown(reason)}, ${shown(options)}); expected a reason and the name of a server, as in new Refusal('not the leader', { leader: 'n2' })`,
+        `found new Refusal(${formatValue(reason)}, ${formatValue(options)}); expected a reason and the name of a server, as in new Refusal('not the leader', { leader: 'n2' })`,
       )
     try {
-      refuseUnknownFields('Refusal', options, { leader: true })
+      rejectUnknownFields('Refusal', options, { leader: true })
     } catch (error) {
       // Throw a TypeError, because other errors in `serve` would become an error response instead of failing the run.
       throw new TypeError((error as Error).message, { cause: error })
@@ -41,27 +41,27 @@ export class Refusal extends Error {
     this.leader = leader
   }
 }
-sameInCopies('Refusal', Refusal)
+shareClassIdentity('Refusal', Refusal)
 
 /** The key of an error's `code` in a reply. It is a symbol, so that the digest ignores it. */
 const ERROR_CODE = Symbol.for('seedbed.error-code')
 
 /** Returns the field that carries the `code` of an error in a reply. */
-export function codeIn(error: unknown): Failed {
+export function extractErrorCode(error: unknown): ErrorReplyFields {
   const { code } = Object(error) as { readonly code?: unknown }
   return typeof code === 'string' || typeof code === 'number' ? { [ERROR_CODE]: code } : {}
 }
 
 /** The fields of a reply that carries an error. */
-export interface Failed {
+export interface ErrorReplyFields {
   readonly [ERROR_CODE]?: string | number
   readonly error?: string
   readonly refusal?: { readonly leader?: NodeId }
 }
 
 /** Returns the field that marks a reply as a refusal; undefined for other errors. @internal */
-export function refusalIn(error: unknown): Pick<Failed, 'refusal'> | undefined {
-  if (!(REFUSAL in Object(error))) return undefined
+export function refusalIn(error: unknown): Pick<ErrorReplyFields, 'refusal'> | undefined {
+  if (!(REFUSAL_MARK in Object(error))) return undefined
   const { leader } = error as Refusal
   return { refusal: leader === undefined ? {} : { leader } }
 }
@@ -74,7 +74,7 @@ export interface Rejection {
 }
 
 /** An environment whose process keeps running after its state machine has thrown an unexpected error. */
-export interface SurvivingEnv extends Env {
+export interface ErrorTolerantEnv extends Env {
   survives(bug: unknown): void
 }
 
@@ -87,15 +87,15 @@ export function rejectionOf(env: Env, error: unknown): Rejection {
   const isCertain = refusalIn(error) !== undefined
   if (!isCertain) {
     if (!('survives' in env)) throw error
-    ;(env as SurvivingEnv).survives(error)
+    ;(env as ErrorTolerantEnv).survives(error)
   }
-  return { reason: reasonOf(error), isCertain }
+  return { reason: getErrorMessage(error), isCertain }
 }
 
 /** Creates the `RemoteError` for an error reply. @param mayBeCopied - whether the server may get the request again */
-export function remoteError(
+export function createRemoteError(
   from: NodeId,
-  { error, refusal, [ERROR_CODE]: code }: Failed,
+  { error, refusal, [ERROR_CODE]: code }: ErrorReplyFields,
   mayBeCopied: boolean,
 ): RemoteError {
   const remote = new RemoteError(from, error!)

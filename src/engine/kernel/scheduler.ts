@@ -2,7 +2,7 @@ import Heap from 'mnemonist/heap.js'
 import type { Micros } from './time.js'
 
 /** The kinds of events in the queue. */
-export const Queued = {
+export const QueuedKind = {
   delivery: 0,
   timer: 1,
   departure: 2,
@@ -30,7 +30,7 @@ export interface QueuedEvent extends WaitingEvent {
   readonly payload: unknown
 }
 
-const NOTHING: QueuedEvent = {
+const NO_EVENT: QueuedEvent = {
   time: 0,
   sequence: -1,
   kind: -1,
@@ -42,17 +42,17 @@ const NOTHING: QueuedEvent = {
 }
 
 /** Events with the same time happen in the order of their insertion. */
-const inOrder = (one: QueuedEvent, other: QueuedEvent): number =>
+const compareEvents = (one: QueuedEvent, other: QueuedEvent): number =>
   one.time - other.time || one.sequence - other.sequence
 
 /** The virtual clock and the queue of events. @internal */
 export class Scheduler {
   now: Micros = 0
-  private queue = new Heap<QueuedEvent>(inOrder)
+  private queue = new Heap<QueuedEvent>(compareEvents)
   private sequence = 0
   private urgent = -(2 ** 30)
   /** The event that was popped last. */
-  popped = NOTHING
+  popped = NO_EVENT
 
   /**
    * @param most - the largest number of waiting events
@@ -154,7 +154,7 @@ export class Scheduler {
 
   /** Like `add`, for a message. */
   pushDelivery(time: Micros, to: number, from: number, cause: number, message: unknown): void {
-    this.push(time, this.sequence++, Queued.delivery, to, from, 0, cause, message)
+    this.push(time, this.sequence++, QueuedKind.delivery, to, from, 0, cause, message)
   }
 
   /**
@@ -182,6 +182,6 @@ export class Scheduler {
       hasChanged ||= time !== event.time
       event.time = time
     }
-    if (hasChanged) this.queue = Heap.from(items, inOrder)
+    if (hasChanged) this.queue = Heap.from(items, compareEvents)
   }
 }

@@ -1,51 +1,51 @@
 import { isObjectPrototype, isUint8Array } from '../input/any-realm.js'
 import { hashNumber, hashString, mix } from './hash.js'
 
-const DEPTH_LIMIT = 64
+const MAX_NESTING_DEPTH = 64
 
 /** The sealed values that contain a Uint8Array. Typed arrays cannot be frozen, so each receiver gets its own copy of such a value. */
-const holdBytes = new WeakSet<object>()
-let anyBytes = false
+const valuesWithBytes = new WeakSet<object>()
+let hasSealedBytes = false
 let foundBytes = false
 
 /** The array length from which item hashes are cached. Many programs write or send their whole log repeatedly. */
-const LONG = 8
+const MIN_CACHED_ARRAY_LENGTH = 8
 /** Caches the 32-bit words that each item of a long array adds to a hash. Mixing them again is much faster than a walk, and gives the same hash. */
-const knownItems = new WeakMap<object, { readonly words: readonly number[]; readonly depth: number }>()
+const itemHashCache = new WeakMap<object, { readonly words: readonly number[]; readonly depth: number }>()
 /** Collects the hash words of the array item that is being sealed; null if they are not cached. */
-let recording: number[] | null = null
+let recordedHashWords: number[] | null = null
 
 /** The object that was sealed last. A broadcast sends one message several times. */
-const last: { value: unknown; hash: number } = { value: {}, hash: 0 }
+const lastSealed: { value: unknown; hash: number } = { value: {}, hash: 0 }
 
 /**
  * Deep-freezes a message or a record and returns a hash of its content, in one walk. Nodes share no data: writing to a sealed value throws
- * an error at that line. Bytes cannot be frozen: see `handedOver`.
+ * an error at that line. Bytes cannot be frozen: see `copyIfHasBytes`.
  *
  * @throws TypeError when the value holds something that is not plain data (a function, a class instance, a Map, a
  * cycle), naming the path to it.
  * @internal
  */
 export function seal(value: unknown): number {
-  if (value === last.value) return last.hash
+  if (value === lastSealed.value) return lastSealed.hash
   foundBytes = false
-  recording = null
+  recordedHashWords = null
   try {
     const hash = sealValue(value, 0x5eedbed, 0)
-    if (foundBytes) holdBytes.add(value as object)
+    if (foundBytes) valuesWithBytes.add(value as object)
     else if (typeof value === 'object') {
-      last.value = value
-      last.hash = hash
+      lastSealed.value = value
+      lastSealed.hash = hash
     }
     return hash
   } catch (error) {
-    if (error === NOT_PLAIN || error instanceof RangeError) throw notPlainData(value)
+    if (error === NOT_PLAIN_ERROR || error instanceof RangeError) throw createNotPlainError(value)
     throw error
   }
 }
 
-/** A sentinel that the traversal throws, since it tracks no path. `notPlainData` finds the path only when it is needed. */
-const NOT_PLAIN = new TypeError('not plain data')
+/** A sentinel that the traversal throws, since it tracks no path. `createNotPlainError` finds the path only when it is needed. */
+const NOT_PLAIN_ERROR = new TypeError('not plain data')
 
 function sealValue(value: unknown, hash: number, depth: number): number {
   if (typeof value === 'object' && value !== null) {
@@ -55,19 +55,19 @@ function sealValue(value: unknown, hash: number, depth: number): number {
 }
 
 function hashLeaf(value: unknown, hash: number): number {
-  if (typeof value === 'number') return hashNumber(hash, value, add)
-  if (typeof value === 'string') return add(hash, hashString(value))
-  if (typeof value === 'boolean') return add(hash, value ? 3 : 2)
-  if (value === undefined) return add(hash, 5)
-  if (value === null) return add(hash, 7)
-  if (typeof value === 'bigint') return add(hash, hashString(`${value}n`))
-  throw NOT_PLAIN
+  if (typeof value === 'number') return hashNumber(hash, value, addHashWord)
+  if (typeof value === 'string') return addHashWord(hash, hashString(value))
+  if (typeof value === 'boolean') return addHashWord(hash, value ? 3 : 2)
+  if (value === undefined) return addHashWord(hash, 5)
+  if (value === null) return addHashWord(hash, 7)
+  if (typeof value === 'bigint') return addHashWord(hash, hashString(`${value}n`))
+  throw NOT_PLAIN_ERROR
 }
 
 function sealArray(value: readonly unknown[], hash: number, depth: number): number {
-  if (depth > DEPTH_LIMIT) throw NOT_PLAIN
-  hash = add(hash, value.length ^ 0x41727279)
-  const isLong = value.length >= LONG
+  if (depth > MAX_NESTING_DEPTH) throw NOT_PLAIN_ERROR
+  hash = addHashWord(hash, value.length ^ 0x41727279)
+  const isLong = value.length >= MIN_CACHED_ARRAY_LENGTH
   for (let i = 0; i < value.length; i++) {
     const item = value[i]
     if (isLong && typeof item === 'object' && item !== null) hash = sealItem(item, hash, depth + 1)
@@ -86,90 +86,90 @@ function isBytes(value: object): value is Uint8Array {
 
 /** Seals an item of a long array. An item that was already frozen will probably recur, so its hash words are cached. */
 function sealItem(item: object, hash: number, depth: number): number {
-  const known = knownItems.get(item)
+  const known = itemHashCache.get(item)
   // At a greater depth, the item may exceed the limit.
   if (known !== undefined && depth <= known.depth) {
     const { words } = known
-    for (let i = 0; i < words.length; i++) hash = add(hash, words[i])
+    for (let i = 0; i < words.length; i++) hash = addHashWord(hash, words[i])
     return hash
   }
-  if (recording !== null || !Object.isFrozen(item)) return sealValue(item, hash, depth)
-  const words: number[] = (recording = [])
+  if (recordedHashWords !== null || !Object.isFrozen(item)) return sealValue(item, hash, depth)
+  const words: number[] = (recordedHashWords = [])
   hash = sealValue(item, hash, depth)
-  if (recording === words) knownItems.set(item, { words, depth })
-  recording = null
+  if (recordedHashWords === words) itemHashCache.set(item, { words, depth })
+  recordedHashWords = null
   return hash
 }
 
-function add(hash: number, word: number): number {
-  if (recording !== null) recording.push(word)
+function addHashWord(hash: number, word: number): number {
+  if (recordedHashWords !== null) recordedHashWords.push(word)
   return mix(hash, word)
 }
 
 function sealObject(value: object, hash: number, depth: number): number {
   const prototype: unknown = Object.getPrototypeOf(value)
-  if ((!isObjectPrototype(prototype) && prototype !== null) || depth > DEPTH_LIMIT) {
+  if ((!isObjectPrototype(prototype) && prototype !== null) || depth > MAX_NESTING_DEPTH) {
     if (isBytes(value)) return hashBytes(value, hash)
-    throw NOT_PLAIN
+    throw NOT_PLAIN_ERROR
   }
   let names = 1
   for (const key in value) {
     const field = (value as Record<string, unknown>)[key]
     // The two most frequent types are handled without a function call.
-    if (typeof field === 'number') hash = hashNumber(hash, field, add)
-    else if (typeof field === 'string') hash = add(hash, hashString(field))
+    if (typeof field === 'number') hash = hashNumber(hash, field, addHashWord)
+    else if (typeof field === 'string') hash = addHashWord(hash, hashString(field))
     else hash = sealValue(field, hash, depth + 1)
     // Hash only the length and last letter of each key. They distinguish nearly all property names at almost no cost.
     const { length } = key
     names = Math.imul(names, 31) + (length << 8) + key.charCodeAt(length - 1)
   }
   Object.freeze(value)
-  return add(hash, names)
+  return addHashWord(hash, names)
 }
 
 function hashBytes(bytes: Uint8Array, hash: number): number {
-  anyBytes = foundBytes = true
+  hasSealedBytes = foundBytes = true
   // Bytes are mutable, so their hash words must not be cached.
-  recording = null
+  recordedHashWords = null
   hash = mix(hash, bytes.length ^ 0x42797465)
   for (const byte of bytes) hash = mix(hash, byte)
   return hash
 }
 
 /** Returns a sealed value for its next owner: the value itself, or a copy if it contains bytes. */
-export function handedOver<T>(value: T): T {
-  return hasBytes(value) ? (copied(value, sameBytes) as T) : value
+export function copyIfHasBytes<T>(value: T): T {
+  return hasBytes(value) ? (copyDeep(value, cloneBytes) as T) : value
 }
 
-/** Like `handedOver`, but converts each Buffer to a Uint8Array, because program hosts send and store only plain Uint8Arrays. */
-export function handedOverByHost<T>(value: T): T {
-  return hasBytes(value) ? (copied(value, (bytes) => new Uint8Array(bytes)) as T) : value
+/** Like `copyIfHasBytes`, but converts each Buffer to a Uint8Array, because program hosts send and store only plain Uint8Arrays. */
+export function copyWithPlainBytes<T>(value: T): T {
+  return hasBytes(value) ? (copyDeep(value, (bytes) => new Uint8Array(bytes)) as T) : value
 }
 
 function hasBytes(value: unknown): boolean {
-  return anyBytes && typeof value === 'object' && value !== null && holdBytes.has(value)
+  return hasSealedBytes && typeof value === 'object' && value !== null && valuesWithBytes.has(value)
 }
 
 /** Copies a Uint8Array or Buffer, and keeps its class. `Buffer.slice` would share the memory. */
-const sameBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
+const cloneBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
 
-function copied(value: unknown, copyBytes: typeof sameBytes): unknown {
+function copyDeep(value: unknown, copyBytes: typeof cloneBytes): unknown {
   if (typeof value !== 'object' || value === null) return value
-  const copy = isUint8Array(value) ? copyBytes(value) : Object.freeze(withCopies(value, copyBytes))
-  holdBytes.add(copy)
+  const copy = isUint8Array(value) ? copyBytes(value) : Object.freeze(copyChildren(value, copyBytes))
+  valuesWithBytes.add(copy)
   return copy
 }
 
-function withCopies(value: object, copyBytes: typeof sameBytes): object {
-  if (Array.isArray(value)) return value.map((item) => copied(item, copyBytes))
-  const fields = Object.entries(value).map(([key, field]) => [key, copied(field, copyBytes)] as const)
+function copyChildren(value: object, copyBytes: typeof cloneBytes): object {
+  if (Array.isArray(value)) return value.map((item) => copyDeep(item, copyBytes))
+  const fields = Object.entries(value).map(([key, field]) => [key, copyDeep(field, copyBytes)] as const)
   // The spread keeps the id of a request, whose key is a symbol.
   const copy = { ...value, ...Object.fromEntries(fields) }
   return Object.getPrototypeOf(value) === null ? (Object.setPrototypeOf(copy, null) as object) : copy
 }
 
-function notPlainData(value: unknown): TypeError {
-  const { found, path } = offender(value, [], 0)!
+function createNotPlainError(value: unknown): TypeError {
+  const { found, path } = findNonPlainValue(value, [], 0)!
   const where = path.length > 0 ? `at "${path.join('.')}"` : 'as a whole'
   return new TypeError(
     `only plain data can leave a node (objects, arrays, strings, numbers, booleans, null, bytes); found ${found} ${where}`,
@@ -177,22 +177,22 @@ function notPlainData(value: unknown): TypeError {
 }
 
 /** Finds the first part of a value that is not plain data, and its path. */
-function offender(
+function findNonPlainValue(
   value: unknown,
   path: string[],
   depth: number,
 ): { found: string; path: string[] } | undefined {
   if (typeof value === 'function' || typeof value === 'symbol') return { found: `a ${typeof value}`, path }
   if (typeof value !== 'object' || value === null) return undefined
-  if (depth > DEPTH_LIMIT)
-    return { found: `a cycle, or nesting deeper than ${DEPTH_LIMIT}`, path: path.slice(0, 3) }
+  if (depth > MAX_NESTING_DEPTH)
+    return { found: `a cycle, or nesting deeper than ${MAX_NESTING_DEPTH}`, path: path.slice(0, 3) }
   const prototype = Object.getPrototypeOf(value) as { constructor?: { name?: string } } | null
   if (isBytes(value)) return undefined
   if (!Array.isArray(value) && !isObjectPrototype(prototype) && prototype !== null) {
     return { found: `an instance of ${prototype.constructor?.name ?? 'a class'}`, path }
   }
   for (const key in value) {
-    const found = offender((value as Record<string, unknown>)[key], [...path, key], depth + 1)
+    const found = findNonPlainValue((value as Record<string, unknown>)[key], [...path, key], depth + 1)
     if (found !== undefined) return found
   }
   return undefined
@@ -205,33 +205,33 @@ function offender(
  */
 export function damaged(message: unknown, drawn: number): unknown {
   const leaves: (readonly string[])[] = []
-  collect(message, [], leaves)
+  collectLeafPaths(message, [], leaves)
   const path = leaves[Math.floor(drawn * leaves.length)]
-  const copy = path === undefined ? message : withChanged(message, path)
+  const copy = path === undefined ? message : corruptAtPath(message, path)
   seal(copy)
   return copy
 }
 
-function collect(value: unknown, path: readonly string[], leaves: (readonly string[])[]): void {
+function collectLeafPaths(value: unknown, path: readonly string[], leaves: (readonly string[])[]): void {
   if (typeof value === 'object' && value !== null && !isUint8Array(value)) {
     for (const key in value) {
-      if (key !== 'type') collect((value as Record<string, unknown>)[key], [...path, key], leaves)
+      if (key !== 'type') collectLeafPaths((value as Record<string, unknown>)[key], [...path, key], leaves)
     }
   } else if (path.length > 0 && value !== null && value !== undefined) {
     leaves.push(path)
   }
 }
 
-function withChanged(value: unknown, path: readonly string[]): unknown {
+function corruptAtPath(value: unknown, path: readonly string[]): unknown {
   const [key, ...rest] = path
-  if (key === undefined) return changed(value)
+  if (key === undefined) return corruptLeaf(value)
   if (Array.isArray(value))
-    return value.map((item: unknown, index) => (String(index) === key ? withChanged(item, rest) : item))
+    return value.map((item: unknown, index) => (String(index) === key ? corruptAtPath(item, rest) : item))
   const fields = value as Record<string, unknown>
-  return { ...fields, [key]: withChanged(fields[key], rest) }
+  return { ...fields, [key]: corruptAtPath(fields[key], rest) }
 }
 
-function changed(value: unknown): unknown {
+function corruptLeaf(value: unknown): unknown {
   if (isUint8Array(value)) return value.map((byte, index) => (index === 0 ? byte ^ 1 : byte))
   switch (typeof value) {
     case 'number':

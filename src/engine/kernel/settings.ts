@@ -4,25 +4,25 @@ import type { Env } from './env.js'
 export type SettingValue = number | string | boolean
 
 /** The source of a run's settings. */
-export interface SettingsOfRun {
+export interface SettingsSource {
   valueOf(name: string, values: readonly SettingValue[]): SettingValue
   /** Returns the current probability that `rarely` returns true for this name. */
   rateOf(name: string): number
 }
 
 /** An environment in which the seed decides settings. */
-export interface VaryingEnv extends Env {
-  settings(): SettingsOfRun | undefined
+export interface EnvWithSettings extends Env {
+  settings(): SettingsSource | undefined
 }
 
-const isValue = (value: unknown): boolean =>
+const isSettingValue = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
 
 /** Returns the run's settings; undefined in a real environment. */
-function settingsOf(env: object, caller: string, name: string): SettingsOfRun | undefined {
+function getRunSettings(env: object, caller: string, name: string): SettingsSource | undefined {
   if (typeof name !== 'string' || name === '')
     throw new TypeError(`${caller}: ${JSON.stringify(name)} is not a name; expected a text such as "batch"`)
-  return (env as Partial<VaryingEnv>).settings?.()
+  return (env as Partial<EnvWithSettings>).settings?.()
 }
 
 /**
@@ -44,11 +44,11 @@ export function setting<T extends SettingValue>(
   name: string,
   values: readonly T[],
 ): T {
-  if (!Array.isArray(values as unknown) || values.length === 0 || !values.every(isValue))
+  if (!Array.isArray(values as unknown) || values.length === 0 || !values.every(isSettingValue))
     throw new TypeError(
       `setting "${name}": ${JSON.stringify(values)} is not a list of values; expected one or more finite numbers, strings or booleans`,
     )
-  return (settingsOf(env, 'setting', name)?.valueOf(name, values) ?? values[0]) as T
+  return (getRunSettings(env, 'setting', name)?.valueOf(name, values) ?? values[0]) as T
 }
 
 /**
@@ -63,6 +63,6 @@ export function setting<T extends SettingValue>(
  * @public
  */
 export function rarely(env: Omit<Env, 'send' | 'call'>, name: string): boolean {
-  const rate = settingsOf(env, 'rarely', name)?.rateOf(name) ?? 0
+  const rate = getRunSettings(env, 'rarely', name)?.rateOf(name) ?? 0
   return rate > 0 && env.random(`seedbed/rarely/${name}`).chance(rate)
 }

@@ -1,13 +1,13 @@
-import { checkLength, checkRecords, HASHED_AS, type HostDisk } from './disk.js'
+import { checkTruncateLength, checkRecords, DIGEST_RECORDS_KEY, type HostDisk } from './disk.js'
 import { hashString, mix } from './hash.js'
 import { EventKind, NONE } from './observer.js'
-import { handedOver, seal } from './seal.js'
+import { copyIfHasBytes, seal } from './seal.js'
 import type { SimNode } from './sim-node.js'
 import { toMicros, type Micros } from './time.js'
 import type { Turn } from './turn.js'
 
 /** The environment that a disk belongs to. */
-interface Owner {
+interface DiskOwner {
   /** Returns true if its incarnation is running and the current event is its own. Otherwise it throws, or returns false. */
   mayAct(): boolean
   /** Called after each effect, because the node may crash at this point. */
@@ -24,22 +24,22 @@ export class SimDisk implements HostDisk {
   constructor(
     private readonly world: { readonly turn: Turn; readonly now: Micros },
     private readonly node: SimNode,
-    private readonly env: Owner,
+    private readonly env: DiskOwner,
   ) {}
 
   read<R>(file: string): readonly R[] {
     if (!this.env.mayAct()) return [...this.scratch(file)] as R[]
-    return this.attempt('reads', file, () => this.node.disk.read<R>(file)).map(handedOver)
+    return this.attempt('reads', file, () => this.node.disk.read<R>(file)).map(copyIfHasBytes)
   }
 
   recover<R>(file: string): readonly R[] {
     if (!this.env.mayAct()) return [...this.scratch(file)] as R[]
-    return this.attempt('reads', file, () => this.node.disk.recover<R>(file)).map(handedOver)
+    return this.attempt('reads', file, () => this.node.disk.recover<R>(file)).map(copyIfHasBytes)
   }
 
   readUnchecked<R>(file: string): readonly R[] {
     if (!this.env.mayAct()) return [...this.scratch(file)] as R[]
-    return this.node.disk.readUnchecked<R>(file).map(handedOver)
+    return this.node.disk.readUnchecked<R>(file).map(copyIfHasBytes)
   }
 
   append(file: string, record: unknown, needsSpace?: boolean): void {
@@ -52,7 +52,7 @@ export class SimDisk implements HostDisk {
 
   truncate(file: string, length: number): void {
     if (!this.env.mayAct()) return void this.scratch(file).splice(length)
-    this.attempt('truncates', file, () => checkLength(length))
+    this.attempt('truncates', file, () => checkTruncateLength(length))
     this.node.disk.truncate(file, length, this.safeFrom)
     this.wrote('truncate', file, length, length)
   }
@@ -61,7 +61,7 @@ export class SimDisk implements HostDisk {
     if (!this.env.mayAct()) return void this.scratchFiles.set(file, [...records])
     this.attempt('writes', file, () => checkRecords(records))
     const ownHash = this.world.turn.sealFor('writes', file, records)
-    const hash = HASHED_AS in records ? seal(records[HASHED_AS]) : ownHash
+    const hash = DIGEST_RECORDS_KEY in records ? seal(records[DIGEST_RECORDS_KEY]) : ownHash
     const kept = this.env.released(records)
     this.attempt('writes', file, () => this.node.disk.replace(file, kept, this.safeFrom))
     this.wrote('replace', file, hash, kept)
@@ -96,7 +96,8 @@ export class SimDisk implements HostDisk {
   }
 
   private scratch(file: string): unknown[] {
-    if (!this.scratchFiles.has(file)) this.scratchFiles.set(file, this.node.disk.peek(file).map(handedOver))
+    if (!this.scratchFiles.has(file))
+      this.scratchFiles.set(file, this.node.disk.peek(file).map(copyIfHasBytes))
     return this.scratchFiles.get(file)!
   }
 

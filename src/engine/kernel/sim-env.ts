@@ -1,5 +1,5 @@
-import { shown } from '../input/index.js'
-import { isCallMessage, requestOf, withoutStack } from './calls.js'
+import { formatValue } from '../input/index.js'
+import { isCallMessage, createCallRequest, createWithoutStack } from './calls.js'
 import {
   CRASH_SIGNAL,
   type ExitOptions,
@@ -21,16 +21,16 @@ import { hashString, mix } from './hash.js'
 import { OpenCall, type SimNode } from './sim-node.js'
 import { EventKind, NONE } from './observer.js'
 import type { RandomStream } from './random.js'
-import { forever, Remains } from './remains.js'
-import { wrongIdIn } from './request-id.js'
-import { handedOver, handedOverByHost } from './seal.js'
-import type { SettingsOfRun, VaryingEnv } from './settings.js'
+import { waitForever, CrashUnwinder } from './crash-unwinder.js'
+import { describeInvalidId } from './request-id.js'
+import { copyIfHasBytes, copyWithPlainBytes } from './seal.js'
+import type { SettingsSource, EnvWithSettings } from './settings.js'
 import { SimDisk } from './sim-disk.js'
 import { toMicros, toMillis, type Micros } from './time.js'
-import type { Surroundings } from './surroundings.js'
+import type { WorldServices } from './world-services.js'
 
 /** The simulated environment of one incarnation of a node. */
-export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
+export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings {
   readonly id: NodeId
   readonly peers: readonly NodeId[]
   readonly disk: HostDisk
@@ -42,10 +42,10 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   private readonly streams = new Map<string, RandomStream>()
   /** The node ids by role. Each process gets its own arrays, because it may sort them. */
   private readonly roles = new Map<string, readonly NodeId[]>()
-  private remains: Remains | undefined
+  private remains: CrashUnwinder | undefined
 
   constructor(
-    private readonly world: Surroundings,
+    private readonly world: WorldServices,
     private readonly node: SimNode,
   ) {
     this.id = node.name
@@ -64,7 +64,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
 
   /** Returns a sealed value that leaves this process. Its bytes are copied, because the process may use them again. */
   released<T>(value: T): T {
-    return this.host === null ? handedOver(value) : handedOverByHost(value)
+    return this.host === null ? copyIfHasBytes(value) : copyWithPlainBytes(value)
   }
 
   send(to: NodeId, message: unknown): void {
@@ -129,7 +129,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
       this.node.index,
       NONE,
       hash,
-      data === undefined ? text : { text, data: handedOver(data) },
+      data === undefined ? text : { text, data: copyIfHasBytes(data) },
     )
   }
 
@@ -137,7 +137,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     if (!this.mayAct()) return
     const { turn, listener } = this.world
     const hash = mix(hashString(kind), turn.sealFor('notes', kind, given))
-    const data = handedOver(given)
+    const data = copyIfHasBytes(given)
     turn.record(EventKind.note, this.node.index, NONE, hash, { kind, data })
     outsideHandlers(() => listener.noted?.(this.node, kind, data))
   }
@@ -155,7 +155,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   sleep(ms: number): Promise<void> {
-    if (!this.mayWait()) return forever()
+    if (!this.mayWait()) return waitForever()
     this.refuseUnless(ms, 'sleep')
     return new Promise((resolve) =>
       this.world.timers.wakeAfter(this.node, this.node.clock.duration(ms), () => {
@@ -166,24 +166,24 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
   }
 
   call<R>(to: NodeId, request: unknown, options: CallOptions): Promise<R> {
-    if (!this.mayWait()) return forever()
+    if (!this.mayWait()) return waitForever()
     const timeout = (options as Partial<CallOptions> | null | undefined)?.timeout
     if (timeout === undefined)
       throw this.mistake(
-        `env.call needs options with a timeout, because an answer may be lost: env.call(to, request, { timeout: 100 }); found ${shown(options)}`,
+        `env.call needs options with a timeout, because an answer may be lost: env.call(to, request, { timeout: 100 }); found ${formatValue(options)}`,
       )
     this.refuseUnless(timeout, `call to ${to}`)
-    const wrong = wrongIdIn(options)
+    const wrong = describeInvalidId(options)
     if (wrong !== undefined) throw this.mistake(wrong)
     this.world.calls.hasCalls = true
     const id = this.node.nextCall++
     const open = new OpenCall<R>()
     if (this.world.placesOfCalls) open.caller = new Error('called')
     this.calls.set(id, open as OpenCall)
-    this.send(to, requestOf(id, request, options))
+    this.send(to, createCallRequest(id, request, options))
     this.world.timers.wakeAfter(this.node, this.node.clock.duration(timeout), () => {
       if (!this.calls.delete(id)) return false
-      open.fail(withoutStack(() => new CallTimeoutError(to, timeout)))
+      open.fail(createWithoutStack(() => new CallTimeoutError(to, timeout)))
       return true
     })
     return open.reply
@@ -196,7 +196,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     return (refused) => listener.unqueued?.(arrival, turn.cause, refused)
   }
 
-  settings(): SettingsOfRun | undefined {
+  settings(): SettingsSource | undefined {
     return this.mayAct() ? this.world.listener.settings : undefined
   }
 
@@ -325,11 +325,11 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     if (this.world.turn.node?.env !== this && !this.world.turn.watched) this.mayAct()
   }
 
-  /** Like `guard`, but returns false instead of throwing if a crashed process keeps catching the error. See `Remains`. */
+  /** Like `guard`, but returns false instead of throwing if a crashed process keeps catching the error. See `CrashUnwinder`. */
   mayAct(): boolean {
     const { turn } = this.world
     if (turn.node?.env === this) return true
-    if (turn.watched || (this.remains ??= new Remains()).throwsIn(turn.cause)) this.refuse()
+    if (turn.watched || (this.remains ??= new CrashUnwinder()).throwsIn(turn.cause)) this.refuse()
     return false
   }
 
@@ -383,7 +383,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, VaryingEnv {
     if (!this.mayAct()) return
     const { turn, listener } = this.world
     const hash = mix(hashString(outcome), turn.sealFor('ends its operation with', outcome, given))
-    const output = handedOver(given)
+    const output = copyIfHasBytes(given)
     turn.record(EventKind.complete, this.node.index, NONE, hash, { outcome, output })
     listener.completed?.(this.node, outcome, output)
   }

@@ -1,13 +1,13 @@
 import type { DiskDevice } from './disk.js'
 import type { NodeId } from './env.js'
-import type { Belonging, HostHooks } from './host-env.js'
+import type { MachineResource, HostHooks } from './host-env.js'
 import { type Micros, NodeClock } from './time.js'
 import { NONE } from './observer.js'
-import type { SettingsOfRun } from './settings.js'
+import type { SettingsSource } from './settings.js'
 import type { Process, ProcessFactory } from './process.js'
 
 /** A named timer of one incarnation. `queued` is the time of its only event in the queue. */
-export interface Timer {
+export interface NodeTimer {
   readonly name: string
   readonly hash: number
   readonly incarnation: number
@@ -47,16 +47,16 @@ export interface OperatorCommand {
  * Resumes code that has slept or waited for a reply. Returns whether any code was resumed: promises then have to settle before the next
  * event.
  */
-export type Wake = () => boolean
+export type WakeCallback = () => boolean
 
 /** A countdown to a crash: `left` is the number of remaining sends, writes and flushes. */
-export interface Fuse {
+export interface CrashCountdown {
   left: number
   readonly burnt: () => void
 }
 
 /** The environment of one incarnation, as the kernel uses it. */
-export interface OwnEnv {
+export interface IncarnationEnv {
   /** The open calls, by number. */
   readonly calls: Map<number, OpenCall>
   send(to: NodeId, message: unknown): void
@@ -65,9 +65,9 @@ export interface OwnEnv {
 }
 
 /** Returns the response of a machine whose process is down. */
-type WhileDown = (message: unknown, from: NodeId) => unknown
+type DowntimeResponder = (message: unknown, from: NodeId) => unknown
 
-interface Condition {
+interface ActiveMachineFault {
   readonly kind: string
   readonly value: unknown
   readonly felt: () => void
@@ -76,9 +76,9 @@ interface Condition {
 /** A simulated node: its state as the kernel keeps it. Processes never see it. @internal */
 export class SimNode {
   process: Process | null = null
-  env: OwnEnv | null = null
+  env: IncarnationEnv | null = null
   /** The last environment, which stays available when the node has gone down. */
-  lastEnv: OwnEnv | null = null
+  lastEnv: IncarnationEnv | null = null
   /** The number of processes started on this node. Effects, timers and promises of earlier incarnations are ignored. */
   incarnation = 0
   up = false
@@ -96,7 +96,7 @@ export class SimNode {
   elapsed: Micros = 0
   /** The additional time for each event on a slow node. */
   slowness: Micros = 0
-  fuses: Fuse[] = []
+  fuses: CrashCountdown[] = []
   /** The incarnation that crashed in the middle of a handler, and the time until which its earlier messages still leave the node. */
   lastWords: { readonly incarnation: number; readonly until: Micros } | null = null
   /** The time and reason of the last stop: a fault, or the error that ended the process. */
@@ -112,8 +112,8 @@ export class SimNode {
   /** The reason why the process stopped at its own request, if it did. */
   exitReason: string | null = null
   /** Returns the machine's responses while its process is down, if the process has exited and the machine is running. */
-  whileDown: WhileDown | null = null
-  timers = new Map<string, Timer>()
+  whileDown: DowntimeResponder | null = null
+  timers = new Map<string, NodeTimer>()
   /** The events that arrived while the node was paused or busy, in order. */
   parked: ParkedEvent[] = []
   /** Whether the queue already has an event for the handling of waiting events. */
@@ -131,11 +131,11 @@ export class SimNode {
   /** Whether a deployment keeps the node down. */
   withdrawn = false
   /** The active faults that programs notice when they use the network. */
-  private readonly conditions = new Set<Condition>()
+  private readonly conditions = new Set<ActiveMachineFault>()
   /** The node's second instance, if the plan has a `twins` fault for it. */
   twin: SimNode | null = null
   /** Resources of the host that this node's processes share. They are released at the end of the run. */
-  readonly belongings = new Map<string, Belonging>()
+  readonly belongings = new Map<string, MachineResource>()
 
   constructor(
     readonly index: number,
@@ -198,7 +198,7 @@ export interface WorldListener {
   /** Called when an event at this node has ended, and the time it took has passed. The state of the node may have changed. */
   handled?(node: SimNode): void
   /** The settings that processes read. Default: all have their usual values. */
-  readonly settings?: SettingsOfRun
+  readonly settings?: SettingsSource
   /** Called when a process has recorded a fact for checks. */
   noted?(node: SimNode, kind: string, data: unknown): void
   /** Called when a message has left its node; it may still be lost. Absent if no observer needs messages. */

@@ -4,7 +4,7 @@ import type { NodeId } from './env.js'
  * The versions of programs that the seed does not determine, because they depend on what is installed. A run records the version that each node uses. A run of a
  * plan uses the recorded versions.
  */
-export class Software {
+export class SoftwareVersions {
   readonly used: Record<NodeId, string> = {}
   /** The reason why a recorded version cannot be used. */
   missing: string | undefined
@@ -18,7 +18,8 @@ export class Software {
     const found =
       wanted === undefined
         ? available.at(this.recorded === undefined ? 0 : -1)!
-        : (available.find((one) => one === wanted) ?? available.find((one) => major(one) === major(wanted)))
+        : (available.find((one) => one === wanted) ??
+          available.find((one) => toMajorVersion(one) === toMajorVersion(wanted)))
     if (found === undefined) {
       this.missing = `this run needs ${wanted} for ${node}; available: ${available.join(', ')}`
       throw new Error(this.missing)
@@ -28,4 +29,4 @@ export class Software {
 }
 
 /** Returns the program and its major version: `PostgreSQL 15.18` becomes `PostgreSQL 15`. */
-const major = (version: string): string => version.replace(/\..*/, '')
+const toMajorVersion = (version: string): string => version.replace(/\..*/, '')

@@ -1,28 +1,28 @@
-import { actingTurn, BATCH, counter } from './acting.js'
+import { actingTurn, STEP_BATCH_SIZE, counter } from './active-turn.js'
 import type { NodeId } from './env.js'
-import { wholeStack } from './guard/calling-line.js'
-import { currentSite, outsideHandlers, watchedLightly } from './guard/context.js'
+import { captureFullStack } from './guard/calling-line.js'
+import { getCurrentEvent, outsideHandlers, getLightGuard } from './guard/context.js'
 import { CRASH_SIGNAL } from './host-env.js'
-import type { Steps } from './turn.js'
-import { sameInCopies } from '../input/index.js'
+import type { StepBudget } from './turn.js'
+import { shareClassIdentity } from '../input/index.js'
 
 /** The default of `limits.steps`: some seconds of CPU time. */
-export const MOST_STEPS = 2_000_000_000
+export const MAX_STEPS = 2_000_000_000
 
 /** The steps that an effect costs, such as a message or a log line. A loop that only sends messages reaches `limits.pending` first. */
-export const EFFECT = 1_000
+export const STEPS_PER_EFFECT = 1_000
 /** The final fraction of the step limit, during which stacks are recorded to locate the infinite loop. */
-const EXAMINED = 0.01
+const STACK_SAMPLING_SHARE = 0.01
 
 /**
  * Returns the heartbeat from which a watchdog thread detects that uninstrumented code blocks this thread. The first number counts events.
  * The second is the seed plus 1 while a world runs, and otherwise 0. The watchdog stores shared memory under this symbol.
  */
-const pulseOfThread = (): Float64Array =>
+const getThreadHeartbeat = (): Float64Array =>
   (Reflect.get(globalThis, Symbol.for('seedbed.pulse')) as Float64Array | undefined) ?? new Float64Array(2)
 
 /** Returns the node of the event, or the node whose handler has started the running promise and not returned it. */
-const actingNode = (): NodeId | undefined => actingTurn()?.node?.id ?? currentSite()?.node
+const getActiveNode = (): NodeId | undefined => actingTurn()?.node?.id ?? getCurrentEvent()?.node
 
 /** The error of a handler that has reached `limits.steps`. Its stack begins at the loop. @internal */
 export class EndlessError extends Error {
@@ -35,16 +35,16 @@ export class EndlessError extends Error {
     this.stack = [`${this.name}: ${this.message}`, ...frames].join('\n')
   }
 }
-sameInCopies('EndlessError', EndlessError)
+shareClassIdentity('EndlessError', EndlessError)
 
 /**
  * Counts the steps of the current event, and stops a handler that takes too many. The count does not depend on the machine or its load, so the
  * handler is stopped at the same point in every run.
  */
-export class StepLimit implements Steps {
+export class StepLimit implements StepBudget {
   effects = 0
   hasStopped = false
-  private readonly pulse = pulseOfThread()
+  private readonly pulse = getThreadHeartbeat()
   private spent = 0
   private granted = 0
   private readonly batch: number
@@ -59,9 +59,9 @@ export class StepLimit implements Steps {
   constructor(
     readonly limit: number,
     private readonly endless: (node: NodeId, error: EndlessError) => void,
-    private readonly acting = actingNode,
+    private readonly acting = getActiveNode,
   ) {
-    this.batch = Math.min(BATCH, Math.floor(limit * EXAMINED))
+    this.batch = Math.min(STEP_BATCH_SIZE, Math.floor(limit * STACK_SAMPLING_SHARE))
   }
 
   occupy(seed: number | undefined): void {
@@ -80,17 +80,17 @@ export class StepLimit implements Steps {
   /** Adds steps to the event. Returns the number that it may still take. */
   private spend(steps: number): number {
     this.spent += steps
-    return this.limit - this.spent - this.effects * EFFECT
+    return this.limit - this.spent - this.effects * STEPS_PER_EFFECT
   }
 
   refill(offset: number): void {
-    const isOfHandler = this.acting() !== undefined || watchedLightly()?.handles === true
+    const isOfHandler = this.acting() !== undefined || getLightGuard()?.handles === true
     const rest = isOfHandler ? this.spend(this.granted - counter.left) : Infinity
-    const examines = rest < 2 * this.batch + this.limit * EXAMINED
+    const examines = rest < 2 * this.batch + this.limit * STACK_SAMPLING_SHARE
     counter.left = this.granted = examines ? 0 : this.batch
     if (!examines) return
     const stacks = (this.examined ??= new Map<number, readonly string[]>())
-    if (!stacks.has(offset)) stacks.set(offset, outsideHandlers(wholeStack))
+    if (!stacks.has(offset)) stacks.set(offset, outsideHandlers(captureFullStack))
     if (rest >= 0) return
     // The outermost loop is the one that does not end: it has the shortest stack, and begins before the loops in it.
     const [[, frames]] = [...stacks].sort(([a, one], [b, other]) => one.length - other.length || a - b)
@@ -101,7 +101,7 @@ export class StepLimit implements Steps {
     const node = this.acting()
     this.hasStopped = true
     // A light guard does not know which node created a promise, so the run is repeated with a close guard.
-    if (node === undefined) watchedLightly()?.suspect()
+    if (node === undefined) getLightGuard()?.suspect()
     else this.endless(node, new EndlessError(this.limit, frames))
     throw CRASH_SIGNAL
   }

@@ -1,12 +1,12 @@
 import { hashString } from './hash.js'
 import { NONE } from './observer.js'
-import { Queued, type Scheduler } from './scheduler.js'
-import type { SimNode, Timer, Wake } from './sim-node.js'
+import { QueuedKind, type Scheduler } from './scheduler.js'
+import type { SimNode, NodeTimer, WakeCallback } from './sim-node.js'
 import type { Micros } from './time.js'
 import type { Turn } from './turn.js'
 
 /** Events that depend on the clock of a node: named timers, sleeps, and timeouts of calls. */
-export class Timers {
+export class TimerScheduler {
   /** Called when a process begins to wait. */
   onSet: ((node: SimNode, delay: Micros) => void) | undefined
   /** Collects the names of all timers that are set, if a story (scripted test) needs them. */
@@ -45,24 +45,33 @@ export class Timers {
   }
 
   /** Lets a timer expire now, before all other events. */
-  expire(node: SimNode, timer: Timer): void {
+  expire(node: SimNode, timer: NodeTimer): void {
     timer.deadline = this.scheduler.now
     timer.sequence = this.scheduler.nextUrgent()
     this.queue(node, timer)
   }
 
   /** Puts the event of a timer at its deadline, with the sequence number from when it was set. */
-  queue(node: SimNode, timer: Timer): void {
+  queue(node: SimNode, timer: NodeTimer): void {
     const { deadline, sequence, cause } = timer
     timer.queued = deadline
-    this.scheduler.push(deadline, sequence, Queued.timer, node.index, NONE, node.incarnation, cause, timer)
+    this.scheduler.push(
+      deadline,
+      sequence,
+      QueuedKind.timer,
+      node.index,
+      NONE,
+      node.incarnation,
+      cause,
+      timer,
+    )
   }
 
-  wakeAfter(node: SimNode, delay: Micros, action: Wake): void {
+  wakeAfter(node: SimNode, delay: Micros, action: WakeCallback): void {
     const { scheduler, turn } = this
     this.onSet?.(node, delay)
     turn.unsettled = true
     const at = scheduler.now + node.elapsed + delay
-    scheduler.add(at, Queued.wake, node.index, NONE, node.incarnation, turn.cause, action)
+    scheduler.add(at, QueuedKind.wake, node.index, NONE, node.incarnation, turn.cause, action)
   }
 }

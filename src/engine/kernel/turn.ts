@@ -5,7 +5,7 @@ import { seal } from './seal.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 
 /** Counts the steps (such as loop iterations) of the current event, to detect infinite loops. */
-export interface Steps {
+export interface StepBudget {
   /** The maximum number of steps per event. */
   readonly limit: number
   /** The number of effects of the event. */
@@ -23,7 +23,7 @@ export interface Steps {
 }
 
 /** A call of `env` that has ended with an error. */
-export interface Refusal {
+export interface FailedEnvCall {
   /** A description of the failed call, such as `writes log`. */
   readonly attempt: string
   readonly reason: string
@@ -52,7 +52,7 @@ export class Turn {
   /** Called when a process sets a timer, if a report needs its line. */
   onTimer: ((name: string, micros: number) => void) | undefined
   /** Called when a process gets an error from its environment, which it may catch. */
-  onRefusal: ((refusal: Refusal) => void) | undefined
+  onRefusal: ((refusal: FailedEnvCall) => void) | undefined
   /** Freezes a value that leaves a process, and returns its hash. The option `seals: false` replaces it by a no-op. */
   seal = seal
 
@@ -60,7 +60,7 @@ export class Turn {
     private readonly scheduler: Scheduler,
     private readonly observer: Observer,
     private readonly listener: WorldListener,
-    readonly steps: Steps,
+    readonly steps: StepBudget,
     /** Receives the error of a callback that the host has called during a turn, such as a tick, or of a promise of unknown origin. */
     readonly escaped: (error: unknown, promise?: Promise<unknown>) => void,
   ) {}

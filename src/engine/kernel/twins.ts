@@ -1,16 +1,17 @@
 import type { NodeId } from './env.js'
 import type { SimNode } from './sim-node.js'
 
-const SUFFIX = '-twin'
+const TWIN_SUFFIX = '-twin'
 
 /** Returns the name under which a run records the second instance of a node. Other nodes know both instances by the name of the node. @internal */
-export const twinOf = (id: NodeId): string => `${id}${SUFFIX}`
+export const twinOf = (id: NodeId): string => `${id}${TWIN_SUFFIX}`
 
 /** Returns the name under which other nodes know an instance. @internal */
-export const withoutTwin = (id: string): NodeId => (id.endsWith(SUFFIX) ? id.slice(0, -SUFFIX.length) : id)
+export const withoutTwin = (id: string): NodeId =>
+  id.endsWith(TWIN_SUFFIX) ? id.slice(0, -TWIN_SUFFIX.length) : id
 
 /** A period in which a node has a second instance. */
-interface Doubled {
+interface TwinPeriod {
   readonly node: SimNode
   /** The nodes that communicate only with the first instance, and those that communicate only with the second one. */
   readonly groups: readonly [ReadonlySet<NodeId>, ReadonlySet<NodeId>]
@@ -19,15 +20,15 @@ interface Doubled {
 }
 
 /** Chooses the instances that a message reaches while a node has a twin. */
-export class Twins {
-  private readonly periods = new Set<Doubled>()
+export class TwinRouter {
+  private readonly periods = new Set<TwinPeriod>()
 
   get exist(): boolean {
     return this.periods.size > 0
   }
 
   /** Begins a period. Returns a function that ends it, and returns whether the node still has a twin. */
-  begin(period: Doubled): () => boolean {
+  begin(period: TwinPeriod): () => boolean {
     this.periods.add(period)
     return () => {
       this.periods.delete(period)
@@ -45,7 +46,7 @@ export class Twins {
     return receivers
   }
 
-  private of(node: SimNode): readonly Doubled[] {
+  private of(node: SimNode): readonly TwinPeriod[] {
     return [...this.periods].filter((period) => period.node.name === node.name)
   }
 

@@ -1,37 +1,43 @@
-import { Splits } from './splits.js'
-import { letAct } from './acting.js'
-import { Budget } from './budget.js'
-import { Calls, limitStacks } from './calls.js'
+import { WriteSplitter } from './splits.js'
+import { setActiveTurn } from './active-turn.js'
+import { RunBudget } from './budget.js'
+import { CallHandler, setStackTraceLimit } from './calls.js'
 import type { DiskDevice } from './disk.js'
 import { Dispatcher } from './dispatcher.js'
 import type { NodeId } from './env.js'
-import { finishInterrupted, guardOf, Silence, type Watch, type WorldGuard } from './guard/index.js'
-import { Handling, TERMINATE } from './handling.js'
+import {
+  drainInterruptedTicks,
+  createGuard,
+  ConsoleSilencer,
+  type Watch,
+  type WorldGuard,
+} from './guard/index.js'
+import { EventRunner, SIGTERM_COMMAND } from './event-runner.js'
 import { CRASH_SIGNAL } from './host-env.js'
 import { Lifecycle } from './lifecycle.js'
 import type { Limits } from './limits.js'
-import { inTurns, type Batch } from './macrotask.js'
+import { repeatInMacrotasks, type BatchHooks } from './macrotask.js'
 import { NONE, type EventKind, type Observer } from './observer.js'
-import { createProcess, refuseUnlessProcess, type ProcessFactory } from './process.js'
+import { createProcess, assertProcess, type ProcessFactory } from './process.js'
 import type { RandomStreams } from './random.js'
-import { Roster } from './roster.js'
-import { Queued, type Scheduler } from './scheduler.js'
+import { NodeRegistry } from './node-registry.js'
+import { QueuedKind, type Scheduler } from './scheduler.js'
 import { SimEnv } from './sim-env.js'
-import type { Surroundings } from './surroundings.js'
+import type { WorldServices } from './world-services.js'
 import type { OperatorCommand, SimNode, WorldListener } from './sim-node.js'
 import { toMicros, type Micros } from './time.js'
 import type { NodeDefaults } from './host-env.js'
-import { Software } from './software.js'
-import { MOST_STEPS, StepLimit } from './steps.js'
-import { Timers } from './timers.js'
-import { Traffic } from './traffic.js'
+import { SoftwareVersions } from './software.js'
+import { MAX_STEPS, StepLimit } from './steps.js'
+import { TimerScheduler } from './timers.js'
+import { MessageRouter } from './message-router.js'
 import type { Transport } from './transport.js'
 import { Turn } from './turn.js'
 
 /** The date at which programs see a run begin by default. Certificates and tokens are plausible on this date. */
-export const START_DATE = '2030-01-01'
+export const DEFAULT_START_DATE = '2030-01-01'
 
-const unsealed = (): number => 0
+const skipSealing = (): number => 0
 
 /** The parts and options of a world. @internal */
 export interface WorldOptions {
@@ -56,7 +62,7 @@ export interface WorldOptions {
   /** The date at which programs see the run begin. */
   readonly startDate?: string
   /** @internal */
-  readonly splits?: Splits
+  readonly splits?: WriteSplitter
   /** The recorded versions of programs, by node. Default: each node uses the preferred one. */
   readonly software?: Readonly<Record<NodeId, string>>
   /** The recorded defaults of Node. Default: those of the running Node. */
@@ -67,30 +73,30 @@ export interface WorldOptions {
  * A simulated world: nodes, their messages and timers, and one virtual clock. All events of a run happen here. Each part keeps its own
  * state. @internal
  */
-export class World implements Surroundings, Batch {
+export class World implements WorldServices, BatchHooks {
   readonly streams: RandomStreams
   readonly listener: WorldListener
-  readonly roster = new Roster()
+  readonly roster = new NodeRegistry()
   readonly scheduler: Scheduler
   readonly turn: Turn
-  readonly traffic: Traffic
-  readonly timers: Timers
+  readonly traffic: MessageRouter
+  readonly timers: TimerScheduler
   readonly lifecycle: Lifecycle
-  readonly calls: Calls
-  readonly handling: Handling
+  readonly calls: CallHandler
+  readonly handling: EventRunner
   readonly watch: Watch
   readonly guard: WorldGuard
   /** Present if the console output is dropped. */
-  readonly silence: Silence | undefined
+  readonly silence: ConsoleSilencer | undefined
   readonly placesOfCalls: boolean
-  readonly software: Software
+  readonly software: SoftwareVersions
   readonly startDate: string
   /** @internal */
-  readonly splits: Splits
+  readonly splits: WriteSplitter
   readonly nodeDefaults: NodeDefaults | undefined
   /** Called between events. */
   onRest: (() => void) | undefined
-  private readonly budget: Budget
+  private readonly budget: RunBudget
   private readonly dispatcher: Dispatcher
   private readonly $stacks: boolean
   /** The original `Error.stackTraceLimit`, saved while this world runs without stack traces. */
@@ -114,34 +120,34 @@ export class World implements Surroundings, Batch {
     this.listener = listener
     this.placesOfCalls = placesOfCalls ?? false
     this.$stacks = options.stacks ?? true
-    this.software = new Software(options.software)
-    this.startDate = options.startDate ?? START_DATE
-    this.splits = options.splits ?? new Splits()
+    this.software = new SoftwareVersions(options.software)
+    this.startDate = options.startDate ?? DEFAULT_START_DATE
+    this.splits = options.splits ?? new WriteSplitter()
     this.nodeDefaults = options.nodeDefaults
-    this.silence = quiet === true ? new Silence() : undefined
-    this.budget = new Budget(limits, roster)
+    this.silence = quiet === true ? new ConsoleSilencer() : undefined
+    this.budget = new RunBudget(limits, roster)
     const { scheduler } = this.budget
-    const steps = new StepLimit(limits?.steps ?? MOST_STEPS, (id, error) =>
+    const steps = new StepLimit(limits?.steps ?? MAX_STEPS, (id, error) =>
       this.handling.caught(roster.named(id), error),
     )
     const turn = new Turn(scheduler, observer, listener, steps, (error, promise) =>
       this.escaped(error, promise),
     )
-    if (options.seals === false) turn.seal = unsealed
-    const traffic = new Traffic(turn, scheduler, roster, transport, listener)
-    const timers = new Timers(turn, scheduler)
+    if (options.seals === false) turn.seal = skipSealing
+    const traffic = new MessageRouter(turn, scheduler, roster, transport, listener)
+    const timers = new TimerScheduler(turn, scheduler)
     const lifecycle = new Lifecycle(turn, scheduler, traffic, timers, listener, (node) => this.boot(node))
     this.scheduler = scheduler
     this.turn = turn
     this.traffic = traffic
     this.timers = timers
     this.lifecycle = lifecycle
-    const guard = guardOf(this, watch)
-    const calls = new Calls(turn, guard, listener, (node, error) => this.handling.caught(node, error))
+    const guard = createGuard(this, watch)
+    const calls = new CallHandler(turn, guard, listener, (node, error) => this.handling.caught(node, error))
     this.watch = watch
     this.guard = guard
     this.calls = calls
-    const handling = new Handling({ turn, scheduler, roster, calls, lifecycle, listener, guard })
+    const handling = new EventRunner({ turn, scheduler, roster, calls, lifecycle, listener, guard })
     this.handling = handling
     const parked = (node: SimNode): void => this.budget.parked(node)
     this.dispatcher = new Dispatcher({
@@ -210,11 +216,11 @@ export class World implements Surroundings, Batch {
     this.budget.allow(ms)
     const loop = (): boolean => this.spin(until, isDone)
     const turn = (): boolean => {
-      finishInterrupted()
+      drainInterruptedTicks()
       this.handling.settle()
       return this.guard.spin(loop)
     }
-    await this.guard.attend(() => inTurns(turn, this))
+    await this.guard.attend(() => repeatInMacrotasks(turn, this))
     if (this.stray !== undefined) throw this.stray.error
     const { exhausted } = this.budget
     if (exhausted !== null) throw exhausted
@@ -237,22 +243,22 @@ export class World implements Surroundings, Batch {
 
   /** Called at the start of each batch of macrotasks in which this world runs. */
   begins(): void {
-    letAct(this.turn)
+    setActiveTurn(this.turn)
     this.turn.steps.occupy(this.streams.seed)
     this.guard.begins()
     this.silence?.begins()
-    if (!this.$stacks) this.$hostFrames = limitStacks(0)
+    if (!this.$stacks) this.$hostFrames = setStackTraceLimit(0)
   }
 
   ends(): void {
-    finishInterrupted()
+    drainInterruptedTicks()
     // All promises have settled: reset the state of this event before other code runs.
     this.handling.settle()
-    if (!this.$stacks) limitStacks(this.$hostFrames)
+    if (!this.$stacks) setStackTraceLimit(this.$hostFrames)
     this.silence?.ends()
     this.guard.ends()
     this.turn.steps.occupy(undefined)
-    letAct(null)
+    setActiveTurn(null)
   }
 
   /** Ends the run: the hosts of programs release their resources. */
@@ -272,7 +278,7 @@ export class World implements Surroundings, Batch {
 
   /** Calls back now, before all other events. */
   actFirst(action: () => void): void {
-    this.scheduler.push(this.now, this.scheduler.nextUrgent(), Queued.action, NONE, NONE, 0, NONE, action)
+    this.scheduler.push(this.now, this.scheduler.nextUrgent(), QueuedKind.action, NONE, NONE, 0, NONE, action)
   }
 
   /** Gives a client its next operation at `at` microseconds. */
@@ -280,7 +286,7 @@ export class World implements Surroundings, Batch {
     const { index, incarnation } = node
     this.budget.asked()
     const sequence = isUrgent ? this.scheduler.nextUrgent() : this.scheduler.nextSequence()
-    this.scheduler.push(at, sequence, Queued.invocation, index, NONE, incarnation, this.turn.cause, {
+    this.scheduler.push(at, sequence, QueuedKind.invocation, index, NONE, incarnation, this.turn.cause, {
       input,
       id,
     })
@@ -288,13 +294,13 @@ export class World implements Surroundings, Batch {
 
   /** Gives a node an operator's command now. */
   operate(node: SimNode, command: OperatorCommand): void {
-    this.scheduler.add(this.now, Queued.command, node.index, NONE, 0, this.turn.cause, command)
+    this.scheduler.add(this.now, QueuedKind.command, node.index, NONE, 0, this.turn.cause, command)
   }
 
   /** Asks the process of a node to end. If it has no method for that, it is killed. */
   terminate(node: SimNode): void {
     if (node.process?.sigterm === undefined) this.killProcess(node, 'SIGTERM')
-    else this.operate(node, TERMINATE)
+    else this.operate(node, SIGTERM_COMMAND)
   }
 
   /** Asks the process of a node to end, and kills it after a grace period. */
@@ -388,7 +394,7 @@ export class World implements Surroundings, Batch {
       const process = createProcess(node.factory, env)
       // The node may have crashed while its process was created, and the constructor may have caught the error.
       if (node.env !== env) return
-      refuseUnlessProcess(process)
+      assertProcess(process)
       node.process = process
       return process.start?.()
     })

@@ -53,7 +53,7 @@ export interface PacketRule {
 }
 
 /** Returns whether a rule applies to a message. Ignores `nth`. */
-export function matches(rule: PacketRule, from: string, to: string, message: unknown): boolean {
+export function isRuleMatch(rule: PacketRule, from: string, to: string, message: unknown): boolean {
   return (
     (rule.from === undefined || rule.from === from) &&
     (rule.to === undefined || rule.to === to) &&
@@ -79,12 +79,12 @@ export type Cut = readonly [from: string, to: string]
  * @public
  */
 export function cutsOf(groups: readonly (readonly string[])[], oneWay = false): Cut[] {
-  const { from, to, spares } = endsOfPartition(groups, oneWay)
+  const { from, to, spares } = getPartitionEndpoints(groups, oneWay)
   return from.flatMap((a) => to.filter((b) => !spares(a, b)).map((b): Cut => [a, b]))
 }
 
 /** Returns the senders and receivers of the links that a partition may cut, and a predicate for the links that stay intact. */
-export function endsOfPartition(
+export function getPartitionEndpoints(
   groups: readonly (readonly string[])[],
   oneWay = false,
 ): { from: string[]; to: string[]; spares: (from: string, to: string) => boolean } {
@@ -95,11 +95,11 @@ export function endsOfPartition(
   })
   const to = [...groupsOf.keys()]
   const from = oneWay ? to.filter((id) => groupsOf.get(id)![0] === 0) : to
-  return { from, to, spares: (a, b) => overlap(groupsOf.get(a)!, groupsOf.get(b)!) }
+  return { from, to, spares: (a, b) => hasCommonItem(groupsOf.get(a)!, groupsOf.get(b)!) }
 }
 
 /** Returns whether two ascending lists have a common number. */
-function overlap(one: readonly number[], other: readonly number[]): boolean {
+function hasCommonItem(one: readonly number[], other: readonly number[]): boolean {
   for (let i = 0, j = 0; i < one.length && j < other.length;) {
     if (one[i] === other[j]) return true
     if (one[i] < other[j]) i++

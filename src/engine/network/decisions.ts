@@ -6,8 +6,8 @@ import {
   type RandomStream,
   type RandomStreams,
 } from '../kernel/index.js'
-import { type Link, LinkDelays } from './link.js'
-import { waitingsOf, type Delay, type Loss, type Schedule, type Waiting } from './schedule.js'
+import { type NetworkLink, LinkDelays } from './link.js'
+import { createDelayFunctions, type Delay, type Loss, type Schedule, type DelayFunction } from './schedule.js'
 
 /** The parts of a plan that control message latencies, delays and losses. @public */
 export interface NetworkDecisions {
@@ -31,12 +31,12 @@ export interface MessageDecisions {
 }
 
 /** Applies a plan's latencies, delays and losses to each link. */
-export class Decided {
+export class PlannedDeliveries {
   /** The delays and losses of messages that have not been sent, by link. */
   private readonly single = new Map<string, Map<number, Micros>>()
   private readonly lost = new Map<string, Set<number>>()
   readonly period: { from: Micros; readonly length: Micros }
-  private waitingOf: ((link: string) => Waiting) | undefined
+  private waitingOf: ((link: string) => DelayFunction) | undefined
 
   constructor(
     private readonly streams: RandomStreams,
@@ -60,7 +60,7 @@ export class Decided {
 
   attach(nodeIds: readonly string[]): void {
     const { schedule } = this.decisions
-    this.waitingOf = schedule && waitingsOf(schedule, this.streams, nodeIds, this.period.length)
+    this.waitingOf = schedule && createDelayFunctions(schedule, this.streams, nodeIds, this.period.length)
   }
 
   latenciesOf(link: string): RandomStream {
@@ -76,11 +76,11 @@ export class Decided {
     return new LinkDelays(single, lost, waiting, this.period)
   }
 
-  messageDecisions(links: readonly Link[]): MessageDecisions {
+  messageDecisions(links: readonly NetworkLink[]): MessageDecisions {
     const latencies: Override[] = []
     const delays: Delay[] = []
     // The decisions are drawn again, so that nothing has to be stored for each message while it is sent.
-    const again = new Decided(this.streams.again(), this.decisions)
+    const again = new PlannedDeliveries(this.streams.again(), this.decisions)
     for (const { from, to, messages, delays: ofLink } of links) {
       const link = `${from}>${to}`
       const stream = again.latenciesOf(link)

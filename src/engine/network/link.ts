@@ -1,7 +1,7 @@
 import { type Micros, type RandomStream, type RandomStreams, toMicros } from '../kernel/index.js'
 import type { Condition, Trouble } from './condition.js'
-import { keptSamplerOf, longestOf, type Sampler } from './sampler.js'
-import type { Waiting } from './schedule.js'
+import { getCachedSampler, estimateMaxLatency, type Sampler } from './sampler.js'
+import type { DelayFunction } from './schedule.js'
 
 /** A message that waits at a link until a condition ends. */
 interface HeldMessage {
@@ -12,7 +12,7 @@ interface HeldMessage {
 }
 
 /** One direction between two nodes: its random streams, its conditions, and the messages that wait at it. */
-export class Link {
+export class NetworkLink {
   /** The number of messages sent on this link. It indexes the random numbers for the next message. */
   messages = 0
   readonly conditions: Condition[] = []
@@ -74,13 +74,13 @@ export class Link {
     return this.delays === null ? 0 : this.delays.of(this.messages - 1, now)
   }
 
-  burden(condition: Condition): void {
+  addCondition(condition: Condition): void {
     this.conditions.push(condition)
     this.troubled = true
   }
 
   /** Removes a condition. Returns whether the link had it. */
-  relieve(condition: Condition): boolean {
+  removeCondition(condition: Condition): boolean {
     const at = this.conditions.indexOf(condition)
     if (at < 0) return false
     this.conditions.splice(at, 1)
@@ -99,14 +99,14 @@ export class Link {
 
   /** Returns the longest latency of a message sent now under the current conditions. One message in a thousand takes longer. */
   longest(now: Micros): Micros {
-    let longest = longestOf(this.sampler)
+    let longest = estimateMaxLatency(this.sampler)
     for (const { trouble } of this.conditions) {
-      if (trouble.kind === 'latency') longest += longestOf(keptSamplerOf(trouble.extra))
+      if (trouble.kind === 'latency') longest += estimateMaxLatency(getCachedSampler(trouble.extra))
       else if (trouble.kind === 'rule') longest += toMicros(trouble.rule.ms ?? 0)
       else if (trouble.kind === 'reorder') longest += toMicros(trouble.by)
     }
     longest += Math.max(0, this.lineFree - now)
-    return this.delays?.last(now) ? longest + this.delays.longest : longest
+    return this.delays?.isActive(now) ? longest + this.delays.longest : longest
   }
 
   /** Returns the first condition of a kind, if there is one. */
@@ -132,23 +132,23 @@ export class LinkDelays {
   constructor(
     private readonly single: Map<number, Micros> | undefined,
     private readonly lost: Set<number> | undefined,
-    private readonly waiting: Waiting | undefined,
+    private readonly waiting: DelayFunction | undefined,
     private readonly period: { readonly from: Micros; readonly length: Micros },
   ) {}
 
   /** Returns whether the n-th message, which is sent now, is lost. */
   loses(n: number, now: Micros): boolean {
-    return this.last(now) && this.lost?.delete(n) === true
+    return this.isActive(now) && this.lost?.delete(n) === true
   }
 
   /** Returns whether messages sent now may be delayed. */
-  last(now: Micros): boolean {
+  isActive(now: Micros): boolean {
     return now >= this.period.from && now - this.period.from < this.period.length
   }
 
   /** Returns the delay of the n-th message, which is sent now. Call it once for each message, in order. */
   of(n: number, now: Micros): Micros {
-    if (!this.last(now)) return 0
+    if (!this.isActive(now)) return 0
     const single = this.single?.get(n)
     if (single !== undefined) this.single!.delete(n)
     const wait = single ?? this.waiting?.(n, now - this.period.from) ?? 0

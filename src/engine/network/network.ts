@@ -10,11 +10,11 @@ import {
   toMicros,
   type Transport,
 } from '../kernel/index.js'
-import { Decided, type MessageDecisions, type NetworkDecisions } from './decisions.js'
-import { Journey } from './journey.js'
+import { PlannedDeliveries, type MessageDecisions, type NetworkDecisions } from './decisions.js'
+import { MessageOutcome } from './message-outcome.js'
 import { type Latency, type Sampler, samplerOf, uniform } from './sampler.js'
-import { Link } from './link.js'
-import { type Area, covers, UnusedLinks } from './unused-links.js'
+import { NetworkLink } from './link.js'
+import { type LinkSelection, isLinkSelected, UnusedLinks } from './unused-links.js'
 
 /** The properties of the network without faults. @public */
 export interface NetworkOptions {
@@ -38,10 +38,10 @@ export interface NetworkOptions {
 }
 
 /** The link impairments that never lose a message. */
-const HARMLESS: ReadonlySet<Trouble['kind']> = new Set(['latency', 'duplicate', 'reorder', 'replay'])
+const LOSSLESS_KINDS: ReadonlySet<Trouble['kind']> = new Set(['latency', 'duplicate', 'reorder', 'replay'])
 
 /** The maximum number of nodes for which the link table is preallocated. With more nodes, it is a sparse array of the links in use. */
-const MOST_IN_FULL_TABLE = 256
+const MAX_DENSE_TABLE_NODES = 256
 
 /**
  * The simulated network. Its semantics:
@@ -66,7 +66,7 @@ export class Network implements Transport {
   reason = ''
   private carrier!: Carrier
   /** The links in row-major order: the index is `from * size + to`. */
-  private links: (Link | undefined)[] = []
+  private links: (NetworkLink | undefined)[] = []
   /** The positions in `links` that are in use. */
   private readonly used: number[] = []
   private readonly unused = new UnusedLinks()
@@ -79,7 +79,7 @@ export class Network implements Transport {
   /** The number of conditions on all links. If it is 0, links need not be searched for conditions. */
   private conditions = 0
   private readonly indexes = new Map<string, number>()
-  private readonly decided: Decided
+  private readonly decided: PlannedDeliveries
   /** The message types that were passed to `await` and have not been sent yet. */
   private readonly awaited = new Set<unknown>()
 
@@ -91,15 +91,15 @@ export class Network implements Transport {
     this.fifo = options.fifo ?? false
     this.$maxBytes = options.maxMessageBytes
     this.sampler = samplerOf(options.latency ?? uniform(1, 10))
-    this.decided = new Decided(streams, decisions)
+    this.decided = new PlannedDeliveries(streams, decisions)
   }
 
   attach(carrier: Carrier): void {
     this.carrier = carrier
     const ids = (this.$ids = carrier.nodeIds)
     this.size = ids.length
-    const places = this.size > MOST_IN_FULL_TABLE ? 0 : this.size * this.size
-    this.links = new Array<Link | undefined>(places).fill(undefined)
+    const places = this.size > MAX_DENSE_TABLE_NODES ? 0 : this.size * this.size
+    this.links = new Array<NetworkLink | undefined>(places).fill(undefined)
     ids.forEach((id, index) => this.indexes.set(id, index))
     this.decided.attach(ids)
   }
@@ -114,7 +114,7 @@ export class Network implements Transport {
       return DROPPED
     }
     if (link.troubled) return this.routeThrough(link, from, to, message, now, sent, latency)
-    return this.fifo ? inOrder(link, now + latency) : now + latency
+    return this.fifo ? enforceFifoArrival(link, now + latency) : now + latency
   }
 
   /** @internal */
@@ -133,7 +133,7 @@ export class Network implements Transport {
 
   impedes(from: number, to: number): boolean {
     const link = this.links[from * this.size + to]
-    return link !== undefined && link.conditions.some(({ trouble }) => !HARMLESS.has(trouble.kind))
+    return link !== undefined && link.conditions.some(({ trouble }) => !LOSSLESS_KINDS.has(trouble.kind))
   }
 
   private isOpen(from: number, to: number): boolean {
@@ -155,7 +155,7 @@ export class Network implements Transport {
     const link = this.links[place]
     this.conditions++
     if (link === undefined) this.unused.add(place, condition)
-    else link.burden(condition)
+    else link.addCondition(condition)
   }
 
   /**
@@ -171,7 +171,7 @@ export class Network implements Transport {
     condition: Condition,
     spares?: (from: string, to: string) => boolean,
   ): () => void {
-    const area: Area = {
+    const area: LinkSelection = {
       from: this.$positionsOf(from),
       to: this.$positionsOf(to),
       condition,
@@ -179,11 +179,11 @@ export class Network implements Transport {
     }
     this.unused.addArea(area)
     this.conditions++
-    for (const link of this.usedIn(area)) link.burden(condition)
+    for (const link of this.usedIn(area)) link.addCondition(condition)
     return () => {
       if (!this.unused.removeArea(area)) return
       this.conditions--
-      for (const link of this.usedIn(area)) if (link.relieve(condition)) this.resume(link, condition)
+      for (const link of this.usedIn(area)) if (link.removeCondition(condition)) this.resume(link, condition)
     }
   }
 
@@ -194,25 +194,25 @@ export class Network implements Transport {
   }
 
   /** Returns the links in a selection that have carried messages, in the order of the selection's nodes. */
-  private usedIn(area: Area): Link[] {
+  private usedIn(area: LinkSelection): NetworkLink[] {
     if (area.from.size * area.to.size <= this.used.length) return this.usedInSmall(area)
-    const found: [rank: number, link: Link][] = []
+    const found: [rank: number, link: NetworkLink][] = []
     for (const place of this.used) {
       const from = Math.floor(place / this.size)
       const to = place % this.size
-      if (covers(area, from, to))
+      if (isLinkSelected(area, from, to))
         found.push([area.from.get(from)! * this.size + area.to.get(to)!, this.links[place]!])
     }
     return found.sort(([one], [other]) => one - other).map(([, link]) => link)
   }
 
   /** Implements `usedIn` for a selection with fewer links than are in use. */
-  private usedInSmall(area: Area): Link[] {
-    const found: Link[] = []
+  private usedInSmall(area: LinkSelection): NetworkLink[] {
+    const found: NetworkLink[] = []
     for (const from of area.from.keys()) {
       for (const to of area.to.keys()) {
         const link = this.links[from * this.size + to]
-        if (link !== undefined && covers(area, from, to)) found.push(link)
+        if (link !== undefined && isLinkSelected(area, from, to)) found.push(link)
       }
     }
     return found
@@ -222,15 +222,15 @@ export class Network implements Transport {
   lift(from: string, to: string, condition: Condition): void {
     const place = this.placeOf(from, to)
     const link = this.links[place]
-    if (!(link?.relieve(condition) ?? this.unused.remove(place, condition))) return
+    if (!(link?.removeCondition(condition) ?? this.unused.remove(place, condition))) return
     this.conditions--
     if (link !== undefined) this.resume(link, condition)
   }
 
   /** Lets the messages of a link continue after a condition has ended. */
-  private resume(link: Link, condition: Condition): void {
+  private resume(link: NetworkLink, condition: Condition): void {
     this.release(link, condition)
-    if (this.fifo && mayDelay(condition)) this.reopen(link)
+    if (this.fifo && canDelay(condition)) this.reopen(link)
   }
 
   /**
@@ -248,13 +248,13 @@ export class Network implements Transport {
       if (from === to || arrival <= late) return arrival
       return Math.min(arrival, now + this.link(from, to).longest(now))
     })
-    for (const place of this.used) shorten(this.links[place]!, now)
+    for (const place of this.used) capLastArrival(this.links[place]!, now)
   }
 
   /**
    * Limits the delay of messages on a FIFO link after an impairment has ended, so that they hold up later messages no longer than others do.
    */
-  private reopen(link: Link): void {
+  private reopen(link: NetworkLink): void {
     const { carrier } = this
     const { now } = carrier
     const latest = now + link.longest(now)
@@ -264,11 +264,11 @@ export class Network implements Transport {
     carrier.reschedule((from, to, arrival) =>
       from === sender && to === receiver ? Math.min(arrival, latest) : arrival,
     )
-    shorten(link, now)
+    capLastArrival(link, now)
   }
 
   /** Sends the messages that a condition has held at a link. */
-  private release(link: Link, condition: Condition): void {
+  private release(link: NetworkLink, condition: Condition): void {
     const released = link.held.filter((held) => held.condition === condition)
     if (released.length === 0) return
     const kept = link.held.filter((held) => held.condition !== condition)
@@ -307,7 +307,7 @@ export class Network implements Transport {
   }
 
   /** The planned delays and losses that have had no effect: their messages were not sent before the faults ended. */
-  get unusedDecisions(): Decided['unused'] {
+  get unusedDecisions(): PlannedDeliveries['unused'] {
     return this.decided.unused
   }
 
@@ -319,7 +319,7 @@ export class Network implements Transport {
   }
 
   private routeThrough(
-    link: Link,
+    link: NetworkLink,
     from: number,
     to: number,
     message: unknown,
@@ -327,7 +327,13 @@ export class Network implements Transport {
     sent: number,
     latency: Micros,
   ): Micros {
-    const journey = new Journey(link, message, now, latency + link.delay(now), this.options.checksums ?? true)
+    const journey = new MessageOutcome(
+      link,
+      message,
+      now,
+      latency + link.delay(now),
+      this.options.checksums ?? true,
+    )
     if (journey.lost !== null) {
       this.reason = journey.lost
       return DROPPED
@@ -347,21 +353,21 @@ export class Network implements Transport {
     return KEPT
   }
 
-  private arrival(link: Link, arrival: Micros): Micros {
-    return this.options.fifo ? inOrder(link, arrival) : arrival
+  private arrival(link: NetworkLink, arrival: Micros): Micros {
+    return this.options.fifo ? enforceFifoArrival(link, arrival) : arrival
   }
 
-  private link(from: number, to: number): Link {
+  private link(from: number, to: number): NetworkLink {
     return (this.links[from * this.size + to] ??= this.newLink(from, to))
   }
 
-  private newLink(from: number, to: number): Link {
+  private newLink(from: number, to: number): NetworkLink {
     const ids = this.$ids
     const name = `${ids[from]}>${ids[to]}`
     const own = this.options.links?.[name]
     const sampler = own === undefined ? this.sampler : samplerOf(own)
     const { decided } = this
-    const link = new Link(
+    const link = new NetworkLink(
       ids[from],
       ids[to],
       this.streams,
@@ -370,7 +376,7 @@ export class Network implements Transport {
       from === to ? null : decided.delaysOf(name),
     )
     const place = from * this.size + to
-    for (const condition of this.unused.take(place, from, to)) link.burden(condition)
+    for (const condition of this.unused.take(place, from, to)) link.addCondition(condition)
     this.used.push(place)
     return link
   }
@@ -387,16 +393,16 @@ export class Network implements Transport {
 }
 
 /** Returns whether a condition can delay a message beyond its latency. */
-function mayDelay({ trouble: { kind } }: Condition): boolean {
+function canDelay({ trouble: { kind } }: Condition): boolean {
   return kind === 'latency' || kind === 'bandwidth' || kind === 'clog' || kind === 'rule'
 }
 
 /** Lets all messages in transit on the link arrive within its longest latency. */
-function shorten(link: Link, now: Micros): void {
+function capLastArrival(link: NetworkLink, now: Micros): void {
   link.lastArrival = Math.min(link.lastArrival, now + link.longest(now))
 }
 
-function inOrder(link: Link, arrival: Micros): Micros {
+function enforceFifoArrival(link: NetworkLink, arrival: Micros): Micros {
   if (arrival > link.lastArrival) link.lastArrival = arrival
   return link.lastArrival
 }

@@ -14,19 +14,19 @@ import { type Micros, toMicros } from '../kernel/index.js'
 export type Sampler = (drawn: number) => Micros
 
 /** The quantile that is used as the longest latency: one message in a thousand takes longer. */
-const LONGEST = 0.999
+const MAX_LATENCY_QUANTILE = 0.999
 
 /** Returns the longest latency. One message in a thousand takes longer. */
-export function longestOf(sampler: Sampler): Micros {
-  return sampler(LONGEST)
+export function estimateMaxLatency(sampler: Sampler): Micros {
+  return sampler(MAX_LATENCY_QUANTILE)
 }
 
-const samplers = new WeakMap<Latency, Sampler>()
+const samplerCache = new WeakMap<Latency, Sampler>()
 
 /** Returns a cached sampler for a latency fault's distribution, so that it is not created for each message. */
-export function keptSamplerOf(latency: Latency): Sampler {
-  let sampler = samplers.get(latency)
-  if (sampler === undefined) samplers.set(latency, (sampler = samplerOf(latency)))
+export function getCachedSampler(latency: Latency): Sampler {
+  let sampler = samplerCache.get(latency)
+  if (sampler === undefined) samplerCache.set(latency, (sampler = samplerOf(latency)))
   return sampler
 }
 
@@ -37,14 +37,14 @@ export function samplerOf(latency: Latency): Sampler {
     const span = (high - low) * 1000
     return (drawn) => Math.floor(low * 1000 + span * drawn + 0.5)
   }
-  const quantile = quantileOf(latency)
+  const quantile = createQuantileFunction(latency)
   return (drawn) => {
     const ms = quantile(drawn)
     return ms > 0 ? toMicros(ms) : 0
   }
 }
 
-function quantileOf(latency: Latency): (drawn: number) => number {
+function createQuantileFunction(latency: Latency): (drawn: number) => number {
   switch (latency.model) {
     case 'constant':
       return () => latency.ms
@@ -57,7 +57,7 @@ function quantileOf(latency: Latency): (drawn: number) => number {
       return (drawn) => latency.least + beyond(drawn)
     }
     case 'lognormal':
-      return lognormalQuantile.factory(lnOf(latency.median), latency.sigma)
+      return lognormalQuantile.factory(computeNaturalLog(latency.median), latency.sigma)
     case 'pareto':
       return paretoQuantile.factory(latency.shape, latency.least)
     case 'empirical': {
@@ -68,7 +68,7 @@ function quantileOf(latency: Latency): (drawn: number) => number {
 }
 
 /** Computes the natural logarithm with basic arithmetic: the quantile of a unit exponential at 1 − 1/x is ln x. */
-function lnOf(x: number): number {
+function computeNaturalLog(x: number): number {
   return x >= 1 ? exponentialQuantile(1 - 1 / x, 1) : -exponentialQuantile(1 - x, 1)
 }
 

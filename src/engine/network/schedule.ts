@@ -38,19 +38,19 @@ export type Schedule =
   | { readonly kind: 'pos'; /** ms */ readonly window: number }
 
 /** Returns the delay of the n-th message of one link if it is sent at that time. */
-export type Waiting = (n: number, now: Micros) => Micros
+export type DelayFunction = (n: number, now: Micros) => Micros
 
 /**
  * Returns a function that gives the delays of a link under a schedule. A link costs nothing until it is used.
  *
  * @param until - the end of the schedule
  */
-export function waitingsOf(
+export function createDelayFunctions(
   schedule: Schedule,
   streams: RandomStreams,
   nodes: readonly string[],
   until: Micros,
-): (link: string) => Waiting {
+): (link: string) => DelayFunction {
   const window = toMicros(schedule.window)
   if (schedule.kind === 'pos')
     return (link) => {
@@ -58,7 +58,7 @@ export function waitingsOf(
       return (n) => Math.floor(window * stream.nth(n))
     }
   const end = schedule.until === undefined ? until : toMicros(schedule.until)
-  const falls = new Falls(streams, nodes, schedule.depth - 1, end)
+  const falls = new PriorityChangePoints(streams, nodes, schedule.depth - 1, end)
   return (link) => {
     const waits = Math.floor(window * streams.get(`schedule/pct/${link}`).next())
     const falling = falls.timeOf(link)
@@ -72,7 +72,7 @@ export function waitingsOf(
  *
  * Links draw only until one has beaten the link in question. In a large cluster, most of them never draw.
  */
-class Falls {
+class PriorityChangePoints {
   private readonly changes: { readonly time: Micros; highest: number; winner: string }[]
   /** The links that have not drawn their random numbers yet, in a fixed order. */
   private readonly others: Iterator<string, undefined>
@@ -88,7 +88,7 @@ class Falls {
     const times = streams.get('schedule/pct/times')
     const change = () => ({ time: Math.floor(until * times.next()), highest: -1, winner: '' })
     this.changes = Array.from({ length: count }, change)
-    this.others = linksBetween(nodes)
+    this.others = enumerateLinks(nodes)
   }
 
   /** Returns the first time at which a link drops to the lowest priority; Infinity if it never does. Call it once for each link. */
@@ -118,6 +118,6 @@ class Falls {
   }
 }
 
-function* linksBetween(nodes: readonly string[]): Generator<string, undefined> {
+function* enumerateLinks(nodes: readonly string[]): Generator<string, undefined> {
   for (const from of nodes) for (const to of nodes) if (to !== from) yield `${from}>${to}`
 }

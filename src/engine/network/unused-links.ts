@@ -2,10 +2,10 @@ import type { Condition } from './condition.js'
 
 type Conditions = readonly Condition[]
 
-const NONE: Conditions = []
+const NO_CONDITIONS: Conditions = []
 
 /** A selection of links, from some nodes to some others, with their condition. The maps lead from a node's index to its position in the fault. */
-export interface Area {
+export interface LinkSelection {
   readonly from: ReadonlyMap<number, number>
   readonly to: ReadonlyMap<number, number>
   readonly condition: Condition
@@ -13,7 +13,7 @@ export interface Area {
   readonly spares?: ((from: number, to: number) => boolean) | undefined
 }
 
-export const covers = (area: Area, from: number, to: number): boolean =>
+export const isLinkSelected = (area: LinkSelection, from: number, to: number): boolean =>
   from !== to && area.from.has(from) && area.to.has(to) && area.spares?.(from, to) !== true
 
 /**
@@ -25,25 +25,25 @@ export class UnusedLinks {
   /** The last change of a list, cached because the next link usually needs the same. */
   private last: { from: Conditions; condition: Condition; adds: boolean; to: Conditions } | undefined
 
-  private readonly areas = new Set<Area>()
+  private readonly areas = new Set<LinkSelection>()
   /** The order in which conditions were added. It determines their order on a link, and so their combined effect. */
   private readonly ranks = new Map<Condition, number>()
   private added = 0
 
-  addArea(area: Area): void {
+  addArea(area: LinkSelection): void {
     this.ranks.set(area.condition, this.added++)
     this.areas.add(area)
   }
 
   /** Removes the condition from a selection of links. Returns whether it was active. */
-  removeArea(area: Area): boolean {
+  removeArea(area: LinkSelection): boolean {
     return this.areas.delete(area)
   }
 
   /** Adds a condition to a link, given by its index. */
   add(link: number, condition: Condition): void {
     this.ranks.set(condition, this.added++)
-    this.change(link, this.lists[link] ?? NONE, condition, true)
+    this.change(link, this.lists[link] ?? NO_CONDITIONS, condition, true)
   }
 
   /** Removes a condition. Returns whether the link had it. */
@@ -56,11 +56,11 @@ export class UnusedLinks {
 
   /** Removes and returns the conditions of a link when it is used for the first time. */
   take(link: number, from: number, to: number): Conditions {
-    const list = this.lists[link] ?? NONE
-    if (list !== NONE) this.lists[link] = undefined
+    const list = this.lists[link] ?? NO_CONDITIONS
+    if (list !== NO_CONDITIONS) this.lists[link] = undefined
     if (this.areas.size === 0 || from === to) return list
     const all = [...list]
-    for (const area of this.areas) if (covers(area, from, to)) all.push(area.condition)
+    for (const area of this.areas) if (isLinkSelected(area, from, to)) all.push(area.condition)
     return all.sort((one, other) => this.ranks.get(one)! - this.ranks.get(other)!)
   }
 

@@ -1,7 +1,7 @@
 import type { Micros } from '../kernel/index.js'
 
 /** The damage to one record. */
-interface Flaw {
+interface RecordDamage {
   readonly torn: boolean
   /** The value that a reader without checksums gets. */
   readonly value: unknown
@@ -14,7 +14,7 @@ export class FileContents {
   constructor(
     readonly records: unknown[] = [],
     /** The damaged records by position. This map is nearly always empty. */
-    readonly flaws = new Map<number, Flaw>(),
+    readonly flaws = new Map<number, RecordDamage>(),
   ) {}
 
   /** Keeps the first `length` records and returns the others. */

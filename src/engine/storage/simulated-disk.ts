@@ -12,7 +12,7 @@ import {
 import { type DiskCondition, type DiskTrouble, FileContents, type PendingWrite } from './file-contents.js'
 
 /** The shared contents of a missing file. Checks read missing files very often. */
-const NOTHING: readonly never[] = Object.freeze([])
+const NO_RECORDS: readonly never[] = Object.freeze([])
 
 /**
  * A disk with the fault model of TigerBeetle and the storage literature. A crash loses unflushed writes, and a flush makes all earlier
@@ -83,7 +83,7 @@ export class SimulatedDisk implements DiskDevice {
 
   peek<R>(file: string): readonly R[] {
     this.onPeek?.(file)
-    return (this.files.get(file)?.records ?? NOTHING) as readonly R[]
+    return (this.files.get(file)?.records ?? NO_RECORDS) as readonly R[]
   }
 
   append(file: string, record: unknown, safeFrom?: Micros, needsSpace = true): void {
@@ -91,7 +91,7 @@ export class SimulatedDisk implements DiskDevice {
     if (needsSpace) this.refuseWhenFull(file)
     this.version++
     const state = this.file(file)
-    this.pending.push(pendingWrite(file, 'append', state.records.length, record, null, safeFrom))
+    this.pending.push(createPendingWrite(file, 'append', state.records.length, record, null, safeFrom))
     state.records.push(record)
   }
 
@@ -100,14 +100,14 @@ export class SimulatedDisk implements DiskDevice {
     const state = this.file(file)
     if (length >= state.records.length) return
     this.version++
-    this.pending.push(pendingWrite(file, 'truncate', length, undefined, state.cut(length), safeFrom))
+    this.pending.push(createPendingWrite(file, 'truncate', length, undefined, state.cut(length), safeFrom))
   }
 
   replace(file: string, records: readonly unknown[], safeFrom?: Micros): void {
     this.opened.add(file)
     this.refuseWhenFull(file)
     this.version++
-    this.pending.push(pendingWrite(file, 'replace', 0, undefined, this.file(file), safeFrom))
+    this.pending.push(createPendingWrite(file, 'replace', 0, undefined, this.file(file), safeFrom))
     const contents = new FileContents()
     // The records are frozen, which makes `slice` many times slower than a loop.
     for (let i = 0; i < records.length; i++) contents.records.push(records[i])
@@ -128,7 +128,9 @@ export class SimulatedDisk implements DiskDevice {
       took += slow.trouble.by
     }
     const done = isInstant ? now : now + toMicros(took)
-    this.pending = this.pending.filter((write) => isUnsafe(write, now) && !(done === now && isFlushed(write)))
+    this.pending = this.pending.filter(
+      (write) => isVolatile(write, now) && !(done === now && isFlushed(write)),
+    )
     for (const write of this.pending) if (isFlushed(write)) write.safeFrom = Math.min(write.safeFrom, done)
     return done
   }
@@ -140,7 +142,7 @@ export class SimulatedDisk implements DiskDevice {
   }
 
   crash(now: Micros): readonly LostWrite[] {
-    const unsafe = this.pending.filter((write) => isUnsafe(write, now))
+    const unsafe = this.pending.filter((write) => isVolatile(write, now))
     this.pending = []
     this.version++
     if (unsafe.length === 0) return unsafe
@@ -249,10 +251,10 @@ export class SimulatedDisk implements DiskDevice {
   }
 }
 
-const isUnsafe = ({ safeFrom, writtenBack }: PendingWrite, now: Micros): boolean =>
+const isVolatile = ({ safeFrom, writtenBack }: PendingWrite, now: Micros): boolean =>
   safeFrom > now && writtenBack > now
 
-function pendingWrite(
+function createPendingWrite(
   file: string,
   kind: PendingWrite['kind'],
   at: number,

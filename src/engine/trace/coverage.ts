@@ -3,7 +3,7 @@ import { hashString, mix } from '../kernel/hash.js'
 import type { EventKind, Observer } from '../kernel/observer.js'
 import type { Micros } from '../kernel/time.js'
 
-const RECENT = 256
+const FEATURE_CACHE_SIZE = 256
 
 /**
  * Collects the coverage of a run as a set of features. A feature is a sequence of two kinds of events at a node, with the types of their
@@ -13,7 +13,7 @@ const RECENT = 256
 export class Coverage implements Observer {
   readonly features = new Set<number>()
   /** A direct-mapped cache of recent features, because most features recur often. */
-  private readonly recent = new Array<number | undefined>(RECENT).fill(undefined)
+  private readonly recent = new Array<number | undefined>(FEATURE_CACHE_SIZE).fill(undefined)
   /** The last event at each node. */
   private readonly last: number[] = []
 
@@ -29,7 +29,7 @@ export class Coverage implements Observer {
     payload: unknown,
   ): number {
     if (node >= 0) {
-      const what = mix(kind + 1, hashString(labelOf(payload)))
+      const what = mix(kind + 1, hashString(getPayloadLabel(payload)))
       this.add(mix(what, this.last[node] ?? 0))
       this.last[node] = what
     }
@@ -40,7 +40,7 @@ export class Coverage implements Observer {
   visited(process: object): void {
     let state = 0x57a7e
     // This runs after every event, so it does not create an array of the values. Methods of classes are not enumerated.
-    for (const key in process) state = mix(state, abstract((process as Record<string, unknown>)[key]))
+    for (const key in process) state = mix(state, hashCoarsely((process as Record<string, unknown>)[key]))
     this.add(state)
   }
 
@@ -50,7 +50,7 @@ export class Coverage implements Observer {
   }
 
   private add(feature: number): void {
-    const place = feature & (RECENT - 1)
+    const place = feature & (FEATURE_CACHE_SIZE - 1)
     if (this.recent[place] === feature) return
     this.recent[place] = feature
     this.features.add(feature)
@@ -58,7 +58,7 @@ export class Coverage implements Observer {
 }
 
 /** Returns the name of a message, note, timer or fault. */
-function labelOf(payload: unknown): string {
+function getPayloadLabel(payload: unknown): string {
   if (typeof payload === 'string') return payload
   if (typeof payload !== 'object' || payload === null) return ''
   // Most payloads have a type, so it is checked first.
@@ -74,10 +74,10 @@ function labelOf(payload: unknown): string {
 /**
  * Reduces a field to the part that is the same in many runs: short words and booleans stay, and numbers become their order of magnitude.
  */
-function abstract(value: unknown): number {
+function hashCoarsely(value: unknown): number {
   // The most frequent types come first. Engines compile a direct `typeof` comparison to a check of a tag, without a call.
   if (typeof value === 'object') return value === null ? 5 : hashObject(value)
-  if (typeof value === 'number') return magnitude(value)
+  if (typeof value === 'number') return getMagnitude(value)
   if (typeof value === 'boolean') return value ? 2 : 3
   if (value === undefined) return 4
   if (typeof value === 'string') return value.length <= 20 ? hashString(value) : 1
@@ -85,11 +85,11 @@ function abstract(value: unknown): number {
 }
 
 function hashObject(value: object): number {
-  if (Array.isArray(value)) return mix(6, magnitude(value.length))
-  return isMap(value) || isSet(value) ? mix(7, magnitude(value.size)) : 8
+  if (Array.isArray(value)) return mix(6, getMagnitude(value.length))
+  return isMap(value) || isSet(value) ? mix(7, getMagnitude(value.size)) : 8
 }
 
-function magnitude(amount: number): number {
+function getMagnitude(amount: number): number {
   const whole = amount | 0
   if (whole === amount && whole >= 0) return 32 - Math.clz32(whole)
   return 32 - Math.clz32(Math.min(Math.abs(amount), 2 ** 31)) + (amount < 0 ? 64 : 0)

@@ -1,9 +1,9 @@
 import { EventKind, NONE } from '../kernel/observer.js'
 import { toMillis, type Micros } from '../kernel/time.js'
-import { isContinuation, patternOf, severityOf } from './log-level.js'
+import { isContinuation, normalizeLogLine, getLogSeverity } from './log-level.js'
 import { isArrival, Trace, type Gap, type TraceEvent } from './trace.js'
 
-interface Row {
+interface ExcerptRow {
   /** The position of the event in the whole run. */
   readonly place: number
   readonly kind: number
@@ -19,14 +19,14 @@ interface Row {
  * The total numbers of events kept before and after the times of interest (`moments`). If such a time is near the start of the run, more
  * events after it are kept.
  */
-const BEFORE = 16_000
-const AFTER = 8_000
+const MAX_EVENTS_BEFORE = 16_000
+const MAX_EVENTS_AFTER = 8_000
 
 /** The size of the ring buffer that keeps each message's link sequence number until it arrives, in events. A power of two. */
-const REMEMBERED = 1 << 17
+const ORDINAL_BUFFER_SIZE = 1 << 17
 
 /** Kinds of events that are always kept. The plan limits their number. */
-const rare = new Set<number>([
+const ALWAYS_KEPT_KINDS = new Set<number>([
   EventKind.start,
   EventKind.crash,
   EventKind.exit,
@@ -37,30 +37,30 @@ const rare = new Set<number>([
 ])
 
 /** The number of different errors that are kept for each node, and the number of its other log lines. */
-const LAST_LINES = 8
+const MAX_KEPT_LOG_LINES = 8
 
 /** The last log lines of one node among the omitted events. */
-class LastLines {
+class LogTail {
   /** The last line of each error, by its pattern. The latest error is the last entry. */
-  private readonly errors = new Map<string, Row>()
-  private readonly others: Row[] = []
+  private readonly errors = new Map<string, ExcerptRow>()
+  private readonly others: ExcerptRow[] = []
 
-  get rows(): Row[] {
+  get rows(): ExcerptRow[] {
     return [...this.errors.values(), ...this.others]
   }
 
-  add(row: Row): void {
+  add(row: ExcerptRow): void {
     const { errors, others } = this
     const line = typeof row.payload === 'string' ? row.payload : (row.payload as { text: string }).text
     if (isContinuation(line)) return
-    if (severityOf(line) === undefined) {
-      if (others.push(row) > LAST_LINES) others.shift()
+    if (getLogSeverity(line) === undefined) {
+      if (others.push(row) > MAX_KEPT_LOG_LINES) others.shift()
       return
     }
-    const pattern = patternOf(line)
+    const pattern = normalizeLogLine(line)
     errors.delete(pattern)
     errors.set(pattern, row)
-    if (errors.size > LAST_LINES) errors.delete(errors.keys().next().value!)
+    if (errors.size > MAX_KEPT_LOG_LINES) errors.delete(errors.keys().next().value!)
   }
 }
 
@@ -73,18 +73,18 @@ export class Excerpt extends Trace {
   private readonly moments: number[]
   private readonly before: number
   private readonly after: number
-  private kept: Row[] = []
+  private kept: ExcerptRow[] = []
   /** The latest events, buffered until the next time of interest. */
-  private recent: Row[] = []
+  private recent: ExcerptRow[] = []
   /** The number of events that are still to be kept after the last time of interest. */
   private following = 0
   private count = 0
   private readonly left: Gap[] = []
   /** The link sequence numbers of the latest messages, by the position of their send event. */
-  private readonly ordinals = new Int32Array(REMEMBERED)
+  private readonly ordinals = new Int32Array(ORDINAL_BUFFER_SIZE)
   /** Whether the next omitted event belongs to the last gap. */
   private within = false
-  private readonly lastLines = new Map<number, LastLines>()
+  private readonly lastLines = new Map<number, LogTail>()
 
   /** Returns the part of a trace that is nearest to these moments. An excerpt is returned unchanged. */
   static of(trace: Trace, moments: readonly number[]): Trace {
@@ -101,8 +101,8 @@ export class Excerpt extends Trace {
   constructor(nodeIds: () => readonly string[], moments: readonly number[]) {
     super(nodeIds)
     this.moments = [...new Set(moments)].sort((a, b) => a - b)
-    this.before = Math.ceil(BEFORE / this.moments.length)
-    this.after = Math.ceil(AFTER / this.moments.length)
+    this.before = Math.ceil(MAX_EVENTS_BEFORE / this.moments.length)
+    this.after = Math.ceil(MAX_EVENTS_AFTER / this.moments.length)
   }
 
   /** The gaps of omitted events, in the order of time. */
@@ -129,7 +129,7 @@ export class Excerpt extends Trace {
     this.trail.push(digest)
     const place = this.count++
     const ordinal = isArrival(kind) ? this.ordinalOf(cause) : sent
-    this.ordinals[place % REMEMBERED] = ordinal
+    this.ordinals[place % ORDINAL_BUFFER_SIZE] = ordinal
     const row = { place, kind, time, node, peer, cause, payload, ordinal }
     const at = toMillis(time)
     while (this.moments.length > 0 && at > this.moments[0]) this.pass()
@@ -151,7 +151,9 @@ export class Excerpt extends Trace {
   }
 
   private ordinalOf(place: number): number {
-    return place === NONE || this.count - place > REMEMBERED ? NONE : this.ordinals[place % REMEMBERED]
+    return place === NONE || this.count - place > ORDINAL_BUFFER_SIZE
+      ? NONE
+      : this.ordinals[place % ORDINAL_BUFFER_SIZE]
   }
 
   private pass(): void {
@@ -179,23 +181,23 @@ export class Excerpt extends Trace {
     }
   }
 
-  private keep(rows: readonly Row[]): void {
+  private keep(rows: readonly ExcerptRow[]): void {
     if (rows.length === 0) return
     for (const row of rows) this.kept.push(row)
     this.within = false
   }
 
-  private leave(rows: readonly Row[]): void {
+  private leave(rows: readonly ExcerptRow[]): void {
     for (const row of rows) {
-      if (rare.has(row.kind)) this.kept.push(row)
+      if (ALWAYS_KEPT_KINDS.has(row.kind)) this.kept.push(row)
       else this.miss(row)
     }
   }
 
-  private miss(row: Row): void {
+  private miss(row: ExcerptRow): void {
     const { kind, time, node } = row
     if (kind === EventKind.log) {
-      if (!this.lastLines.has(node)) this.lastLines.set(node, new LastLines())
+      if (!this.lastLines.has(node)) this.lastLines.set(node, new LogTail())
       this.lastLines.get(node)!.add(row)
     }
     const at = toMillis(time)

@@ -1,13 +1,13 @@
 import { asText, type DecodedMessage } from './message-format.js'
 
 /** Returns whether the first bytes of a client are an HTTP request. */
-export const startsHttp = (opening: string): boolean => /^[A-Z]{3,} (?:[/*]|[\w.-]+:)/.test(opening)
+export const isHttpRequestStart = (opening: string): boolean => /^[A-Z]{3,} (?:[/*]|[\w.-]+:)/.test(opening)
 
-const CUT_OFF = 'the body is cut off'
+const TRUNCATED_BODY_NOTE = 'the body is cut off'
 
 /** Returns whether a message is truncated. A truncated HTTP body is marked only in the message's text. */
 export const isCutOff = ({ cut, text }: DecodedMessage): boolean =>
-  cut === true || text.includes(`(${CUT_OFF}`)
+  cut === true || text.includes(`(${TRUNCATED_BODY_NOTE}`)
 
 /** Reads HTTP requests and responses, each with its body. */
 export function readHttp(bytes: string, fromClient = false, asked = (): string => ''): DecodedMessage[] {
@@ -16,54 +16,59 @@ export function readHttp(bytes: string, fromClient = false, asked = (): string =
   const hasNoBody = (): boolean =>
     !fromClient && readHttp(asked(), true, asked).at(-1)?.text.startsWith('HEAD ') === true
   for (let at = 0; at < bytes.length;) {
-    const message = messageAt(bytes, at, hasNoBody)
+    const message = parseMessageAt(bytes, at, hasNoBody)
     messages.push(message)
     at = message.to
   }
   return messages
 }
 
-function messageAt(bytes: string, from: number, hasNoBody: () => boolean): DecodedMessage {
+function parseMessageAt(bytes: string, from: number, hasNoBody: () => boolean): DecodedMessage {
   const headEnd = bytes.indexOf('\r\n\r\n', from)
-  const name = httpName(bytes.slice(from, headEnd === -1 ? undefined : headEnd + 4))
+  const name = formatStartLine(bytes.slice(from, headEnd === -1 ? undefined : headEnd + 4))
   if (headEnd === -1 || name === undefined)
-    return { text: name ?? other(bytes.slice(from)), from, to: bytes.length, cut: name !== undefined }
+    return {
+      text: name ?? describeNonHttp(bytes.slice(from)),
+      from,
+      to: bytes.length,
+      cut: name !== undefined,
+    }
   const body = headEnd + 4
-  const to = bodyEnd(bytes, bytes.slice(from, body), body)
-  const content = transferred(bytes.slice(from, Math.min(to, bytes.length)))
+  const to = findBodyEnd(bytes, bytes.slice(from, body), body)
+  const content = extractBodyText(bytes.slice(from, Math.min(to, bytes.length)))
   const isCut = to > bytes.length && !(body === bytes.length && hasNoBody())
   // The note about truncation comes before the body, because reports cut off long lines.
-  const head = isCut ? `${name} (${missingPart(bytes.slice(from, body), bytes.length - body)})` : name
-  const shown = content !== undefined && /^HTTP [45]/.test(name) ? withoutMarkup(content) : content
+  const head = isCut ? `${name} (${describeTruncation(bytes.slice(from, body), bytes.length - body)})` : name
+  const shown = content !== undefined && /^HTTP [45]/.test(name) ? stripHtml(content) : content
   return { text: shown === undefined ? head : `${head} ${shown}`, from, to: Math.min(to, bytes.length) }
 }
 
-const LENGTH = /\r\ncontent-length: *(\d+)/i
+const CONTENT_LENGTH_PATTERN = /\r\ncontent-length: *(\d+)/i
 
-function missingPart(head: string, sent: number): string {
-  const length = LENGTH.exec(head)?.[1]
-  return `${CUT_OFF} ${length === undefined ? 'before its last chunk' : `after ${sent} of ${length} bytes`}`
+function describeTruncation(head: string, sent: number): string {
+  const length = CONTENT_LENGTH_PATTERN.exec(head)?.[1]
+  return `${TRUNCATED_BODY_NOTE} ${length === undefined ? 'before its last chunk' : `after ${sent} of ${length} bytes`}`
 }
 
-function other(bytes: string): string {
+function describeNonHttp(bytes: string): string {
   // A server of HTTP/2 begins with a SETTINGS frame, whatever the client has sent.
   if (bytes.startsWith('\0\0') && bytes.startsWith('\x04\0\0\0\0\0', 3))
     return 'the server speaks only HTTP/2'
-  return transferred(bytes) ?? `${bytes.length} bytes`
+  return extractBodyText(bytes) ?? `${bytes.length} bytes`
 }
 
-function bodyEnd(bytes: string, head: string, from: number): number {
+function findBodyEnd(bytes: string, head: string, from: number): number {
   // A response to a HEAD request has a Content-Length, but no body.
   if (/^HTTP\/1\.\d \d/.test(bytes.slice(from, from + 10))) return from
   if (/^HTTP\/1\.\d (?:1\d\d|204|304)/.test(head)) return from
-  const length = LENGTH.exec(head)
+  const length = CONTENT_LENGTH_PATTERN.exec(head)
   if (length !== null) return from + Number(length[1])
   if (!/\r\ntransfer-encoding: *chunked/i.test(head)) return from
-  return chunksEnd(bytes, from)
+  return findChunkedBodyEnd(bytes, from)
 }
 
 /** Returns the end of a body in chunks; a position after the bytes if its last chunk is missing. */
-function chunksEnd(bytes: string, from: number): number {
+function findChunkedBodyEnd(bytes: string, from: number): number {
   for (let at = from; ;) {
     const lineEnd = bytes.indexOf('\r\n', at)
     const size = lineEnd === -1 ? NaN : parseInt(bytes.slice(at, lineEnd), 16)
@@ -77,36 +82,36 @@ function chunksEnd(bytes: string, from: number): number {
 }
 
 /** Returns the first line of an HTTP message, such as `PUT /orders/7` or `HTTP 200`; undefined for other bytes. */
-export function httpName(bytes: string): string | undefined {
+export function formatStartLine(bytes: string): string | undefined {
   const [, request, status] = /^(?:([A-Z]+ \S+) HTTP\/1\.\d|HTTP\/1\.\d (\d+))[^]*?\r\n/.exec(bytes) ?? []
   return request ?? (status === undefined ? undefined : `HTTP ${status}`)
 }
 
 /** Returns the readable content of bytes: the body of an HTTP message, or other text unchanged; undefined if there is none. */
-export function transferred(bytes: string): string | undefined {
-  if (httpName(bytes) === undefined) return asText(bytes)
+export function extractBodyText(bytes: string): string | undefined {
+  if (formatStartLine(bytes) === undefined) return asText(bytes)
   const end = bytes.indexOf('\r\n\r\n')
   if (end === -1 || end + 4 === bytes.length) return undefined
   const body = bytes.slice(end + 4)
   return asText(
-    /\r\ntransfer-encoding: chunked\r\n/i.test(bytes.slice(0, end + 2)) ? withoutLengths(body) : body,
+    /\r\ntransfer-encoding: chunked\r\n/i.test(bytes.slice(0, end + 2)) ? decodeChunkedBody(body) : body,
   )
 }
 
 /** Returns the text of an error page without its head and its tags. Other text is returned unchanged. */
-export function withoutMarkup(text: string): string {
+export function stripHtml(text: string): string {
   const begin = text.search(/<!doctype html|<html[\s>]/i)
   if (begin === -1) return text
-  const page = text.slice(begin, begin + LONGEST_PAGE)
+  const page = text.slice(begin, begin + MAX_HTML_LENGTH)
   const body = page.slice(Math.max(0, page.search(/<body[\s>]/i)))
   const words = body
     .replace(/<(script|style)\b[^]*?<\/\1>|<[^<>]*>/gi, ' ')
-    .replace(/&(nbsp|lt|gt|quot|amp|#39);/g, (_, name: string) => ENTITIES[name])
+    .replace(/&(nbsp|lt|gt|quot|amp|#39);/g, (_, name: string) => HTML_ENTITIES[name])
   return `${text.slice(0, begin)}${words.replace(/\s+/g, ' ').trim()}`
 }
 
-const LONGEST_PAGE = 20_000
-const ENTITIES: Readonly<Record<string, string>> = {
+const MAX_HTML_LENGTH = 20_000
+const HTML_ENTITIES: Readonly<Record<string, string>> = {
   nbsp: ' ',
   lt: '<',
   gt: '>',
@@ -116,9 +121,9 @@ const ENTITIES: Readonly<Record<string, string>> = {
 }
 
 /** Joins the chunks of a body. Each chunk follows its length. */
-function withoutLengths(body: string): string {
+function decodeChunkedBody(body: string): string {
   const [, length, rest] = /^([0-9a-f]+)[^\r]*\r\n([^]*)$/i.exec(body) ?? []
   if (length === undefined) return body
   const size = parseInt(length, 16)
-  return size === 0 ? '' : rest.slice(0, size) + withoutLengths(rest.slice(size + 2))
+  return size === 0 ? '' : rest.slice(0, size) + decodeChunkedBody(rest.slice(size + 2))
 }

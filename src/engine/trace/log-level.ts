@@ -2,43 +2,43 @@
 export type Severity = 'error' | 'warning'
 
 /** The prefix of lines that a hosted program wrote to its standard error. */
-export const STDERR = '! '
+export const STDERR_PREFIX = '! '
 
 /** The number of characters of a line that are searched. */
-const LONGEST = 2_000
+const MAX_SCANNED_LENGTH = 2_000
 
 /** The level of a JSON line, as pino, winston, bunyan, kafkajs and cloud loggers write it, or of a line in logfmt. */
-const LEVEL = /(?:"(?:level|severity|levelname|lvl|log\.level)":\s*|(?:^|\s)(?:level|lvl)=)"?(\w+)/i
+const LEVEL_PATTERN = /(?:"(?:level|severity|levelname|lvl|log\.level)":\s*|(?:^|\s)(?:level|lvl)=)"?(\w+)/i
 const ERROR_LEVEL = /^(?:[5-9]\d|err|error|fatal|crit|critical|alert|emerg|emergency|panic)$/i
 const WARNING_LEVEL = /^(?:4\d|warn|warning)$/i
 
 /** The name of a level or of an error, or an error code of the system. */
-const ERROR =
+const ERROR_PATTERN =
   /\b(?:ERROR|ERR|FATAL|PANIC|CRITICAL)\b|\b(?:\w*Error|\w*Exception|error|fatal)(?: \[\w+\])?:|\[(?:error|fatal)\]|\bE(?:CONN[A-Z]+|TIMEDOUT|NOTFOUND|AI_AGAIN|PIPE|NOENT|NOSPC|ACCES|ADDRINUSE|HOSTUNREACH)\b/
-const WARNING = /\bWARN(?:ING)?\b|\b(?:\w*Warning|warn|warning):|\[warn(?:ing)?\]/
+const WARNING_PATTERN = /\bWARN(?:ING)?\b|\b(?:\w*Warning|warn|warning):|\[warn(?:ing)?\]/
 
 // eslint-disable-next-line no-control-regex -- the codes of colours begin with the escape character
-const COLOUR = /\x1b\[[\d;]*m/g
+const ANSI_COLOUR_PATTERN = /\x1b\[[\d;]*m/g
 
 /** Removes the codes by which loggers colour their output. */
-export const withoutColours = (line: string): string => line.replace(COLOUR, '')
+export const stripColours = (line: string): string => line.replace(ANSI_COLOUR_PATTERN, '')
 
 /**
  * Returns the severity of a log line; undefined for a routine line. A level that the line states decides. Otherwise, standard error counts
  * as an error, and so does a line with the name or the code of an error.
  */
-export function severityOf(whole: string): Severity | undefined {
-  const line = withoutColours(whole.slice(0, LONGEST))
+export function getLogSeverity(whole: string): Severity | undefined {
+  const line = stripColours(whole.slice(0, MAX_SCANNED_LENGTH))
   // winston sorts the fields of a line, so that a long error stands before the level.
-  const level = LEVEL.exec(line)?.[1] ?? LEVEL.exec(whole.slice(-LONGEST))?.[1]
+  const level = LEVEL_PATTERN.exec(line)?.[1] ?? LEVEL_PATTERN.exec(whole.slice(-MAX_SCANNED_LENGTH))?.[1]
   if (level !== undefined && ERROR_LEVEL.test(level)) return 'error'
   if (level !== undefined && WARNING_LEVEL.test(level)) return 'warning'
   if (level !== undefined && /^(?:[1-3]0|trace|debug|verbose|http|info|notice)$/i.test(level))
     return undefined
-  if (isNodeWarning(line) || isRefusal(line)) return undefined
-  if (ERROR.test(line)) return 'error'
-  if (WARNING.test(line)) return 'warning'
-  return line.startsWith(STDERR) && line.trim() !== STDERR.trim() ? 'error' : undefined
+  if (isNodeWarning(line) || isUnsimulatedCallLine(line)) return undefined
+  if (ERROR_PATTERN.test(line)) return 'error'
+  if (WARNING_PATTERN.test(line)) return 'warning'
+  return line.startsWith(STDERR_PREFIX) && line.trim() !== STDERR_PREFIX.trim() ? 'error' : undefined
 }
 
 /** Returns whether a line begins a warning of Node, such as that of a deprecated function. */
@@ -48,15 +48,17 @@ export const isNodeWarning = (line: string): boolean => /^! \(node:\d+\) /.test(
  * Returns whether a line says that a program has called a function that is not simulated. Many packages try one and continue without it. If the refusal has
  * consequences, they are reported themselves: as the error of the program, or as a violation of `determinism`.
  */
-export const isRefusal = (line: string): boolean =>
+export const isUnsimulatedCallLine = (line: string): boolean =>
   /^! \S+ called (?:require of a native add-on|[^:]+ \(\S+:\d+\): )/.test(line)
 
 /** Returns whether a line continues the one before it, as the frames of a stack and the fields of a printed object do. */
 export function isContinuation(line: string): boolean {
-  return /^(?:\s|[}\]],?\s*[{[]?$|$)/.test(line.startsWith(STDERR) ? line.slice(STDERR.length) : line)
+  return /^(?:\s|[}\]],?\s*[{[]?$|$)/.test(
+    line.startsWith(STDERR_PREFIX) ? line.slice(STDERR_PREFIX.length) : line,
+  )
 }
 
 /** Normalises a log line, so that lines that differ only in numbers and generated ids become equal. */
-export function patternOf(line: string): string {
-  return line.slice(0, LONGEST).replace(/\b[\da-f]{8}[\da-f-]*\b|\d+/g, '0')
+export function normalizeLogLine(line: string): string {
+  return line.slice(0, MAX_SCANNED_LENGTH).replace(/\b[\da-f]{8}[\da-f-]*\b|\d+/g, '0')
 }

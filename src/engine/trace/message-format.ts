@@ -33,24 +33,24 @@ export function asText(bytes: string): string {
   // eslint-disable-next-line no-control-regex -- control characters show that the data is not text
   if (/[\x00-\x08\x0e-\x1f]/.test(bytes)) return `${bytes.length} bytes`
   try {
-    return decodeURIComponent(bytes.replace(/[%\x80-\xff]/g, escaped))
+    return decodeURIComponent(bytes.replace(/[%\x80-\xff]/g, percentEncode))
   } catch {
     // The text was truncated within a character.
     return bytes
   }
 }
 
-const escaped = (byte: string): string => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`
+const percentEncode = (byte: string): string => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`
 
 /** The key of a process factory's message format. It is a property instead of a WeakMap, because a program may load this module twice. */
-const mark = Symbol.for('seedbed.message-format')
+const MESSAGE_FORMAT_KEY = Symbol.for('seedbed.message-format')
 
 /** Attaches a server's message format to its process factory. Returns the factory. */
-export const withFormat = <F extends object>(factory: F, format: MessageFormat | undefined): F =>
-  Object.assign(factory, { [mark]: format })
+export const attachMessageFormat = <F extends object>(factory: F, format: MessageFormat | undefined): F =>
+  Object.assign(factory, { [MESSAGE_FORMAT_KEY]: format })
 
-export const formatOf = (factory: object): MessageFormat | undefined =>
-  (factory as { readonly [mark]?: MessageFormat })[mark]
+export const getMessageFormat = (factory: object): MessageFormat | undefined =>
+  (factory as { readonly [MESSAGE_FORMAT_KEY]?: MessageFormat })[MESSAGE_FORMAT_KEY]
 
 /** Observes the requests and responses of a multiplexed connection. */
 export interface CallObserver {
@@ -76,12 +76,12 @@ export interface Http2Format extends MessageFormat {
 }
 
 /** Holds the HTTP/2 format. The program host registers it, so that other runs need not load it. It is global, because this module may be loaded twice. */
-const registered = ((globalThis as unknown as Record<symbol, { format?: Http2Format } | undefined>)[
+const http2Registry = ((globalThis as unknown as Record<symbol, { format?: Http2Format } | undefined>)[
   Symbol.for('seedbed.http2-format')
 ] ??= {})
 
 export function registerHttp2(format: Http2Format): void {
-  registered.format = format
+  http2Registry.format = format
 }
 
-export const http2Format = (): Http2Format | undefined => registered.format
+export const getHttp2Format = (): Http2Format | undefined => http2Registry.format

@@ -1,5 +1,5 @@
 import type { TraceEvent } from './trace.js'
-import { type Traced, wholeTrace } from './whole-trace.js'
+import { type TracedRun, requireFullTrace } from './whole-trace.js'
 
 /** The point at which two runs begin to differ. @public */
 export interface Parting {
@@ -35,9 +35,9 @@ const UNCERTAIN_EVENTS = 16
  * ```
  * @public
  */
-export function partingOfRuns(one: Traced, other: Traced): Parting {
-  const first = wholeTrace(one)
-  const second = wholeTrace(other)
+export function partingOfRuns(one: TracedRun, other: TracedRun): Parting {
+  const first = requireFullTrace(one)
+  const second = requireFullTrace(other)
   const certain = Math.max(0, first.trail.commonWith(second.trail) - UNCERTAIN_EVENTS)
   let equal = 0
   for (let i = 0; i < certain; i++) if (!first.isFault(i)) equal++

@@ -1,21 +1,21 @@
 import { isMap, isNativePromise, isSet } from '../input/any-realm.js'
-import { stateOf } from '../kernel/member-state.js'
-import { SHOWN_AS, shownAs } from '../kernel/shown-as.js'
-import type { Refusal } from '../kernel/turn.js'
+import { getNodeState } from '../kernel/member-state.js'
+import { DISPLAY_VALUE, getDisplayValue } from '../kernel/shown-as.js'
+import type { FailedEnvCall } from '../kernel/turn.js'
 
 /** An immutable copy of a process's fields. Sets become arrays, and Maps become objects. */
-export type Fields = Readonly<Record<string, unknown>>
+export type ProcessFields = Readonly<Record<string, unknown>>
 
 /** The fields of a process after a step that has changed them. */
-export interface Snapshot {
+export interface ProcessSnapshot {
   /** The number of trace events before this snapshot. */
   readonly position: number
   readonly node: string
-  readonly fields: Fields
+  readonly fields: ProcessFields
 }
 
 /** A call that a handler has made, with its stack. */
-export interface Call {
+export interface HandlerCall {
   /** The number of trace events before this call. If the call is itself an event, this is its id. */
   readonly position: number
   /** The event that was being handled. */
@@ -46,18 +46,18 @@ interface ObservedNode {
 }
 
 /** The largest numbers of values that are read: in one field after one step, and in a whole run. They bound the cost of a trace. */
-const MOST_IN_FIELD = 2_000
-const MOST_IN_RUN = 3_000_000
-const DEEPEST = 8
-const MOST_PRINTED = 100_000
+const MAX_VALUES_PER_FIELD = 2_000
+const MAX_VALUES_PER_RUN = 3_000_000
+const MAX_COPY_DEPTH = 8
+const MAX_CONSOLE_LINES = 100_000
 
 /** The placeholder for a field that has too many values to copy. */
-const TOO_LARGE = '(too large to follow)'
+const TOO_LARGE_PLACEHOLDER = '(too large to follow)'
 
 /** Debugging data about processes, such as state snapshots and stacks, that reports show beside the trace. It does not affect the digest. @internal */
 export class ProcessLog {
   /** Unchanged parts are shared with the snapshot before, so two snapshots are compared quickly. */
-  readonly snapshots: Snapshot[] = []
+  readonly snapshots: ProcessSnapshot[] = []
   /** The beginning of the recovery phase, ms, and the servers that can communicate in it. */
   fairPhase: { readonly from: number; readonly core: readonly string[] } | undefined
   /** The timers that were set at the end of the run, by node. */
@@ -71,9 +71,9 @@ export class ProcessLog {
   /** The first lookup of each unknown host by a program, by the number of events that were recorded by then. */
   readonly lookups = new Map<number, { readonly node: string; readonly hosts: readonly string[] }>()
   /** The calls of `env` that have ended with an error, by the number of events that were recorded by then. */
-  readonly refusals = new Map<number, (Refusal & { readonly node: string })[]>()
+  readonly refusals = new Map<number, (FailedEnvCall & { readonly node: string })[]>()
   /** The effects of handlers, with their stacks. A long run has only some of them. */
-  calls: Call[] = []
+  calls: HandlerCall[] = []
   /** The captured variables of processes that are written as closures, for the HTML report. */
   closures: ProcessLog | undefined
   /** The last assignments to process fields, if a second run has recorded them. */
@@ -90,9 +90,9 @@ export class ProcessLog {
   decode: ((bytes: Uint8Array) => unknown) | undefined
   privateFieldsOf: (value: object) => readonly (readonly [string, unknown])[] = () => []
   private readonly hostsSeen = new Map<string, number>()
-  private linesLeft = MOST_PRINTED
-  private readonly last = new Map<string, Fields>()
-  private leftInRun = MOST_IN_RUN
+  private linesLeft = MAX_CONSOLE_LINES
+  private readonly last = new Map<string, ProcessFields>()
+  private leftInRun = MAX_VALUES_PER_RUN
   private leftInField = 0
   /** The objects not to copy: the ancestors of the current value (to avoid cycles), and the environment. */
   private skipped: unknown[] = []
@@ -107,7 +107,7 @@ export class ProcessLog {
   /** Records the fields of a process after a step, if they have changed. A hosted program has fields only if it has a view. */
   look(node: ObservedNode, position: number): void {
     const { id, role, env } = node
-    const process = stateOf(node)
+    const process = getNodeState(node)
     if (role !== 'client') this.servers.add(id)
     if (
       process === null ||
@@ -118,9 +118,9 @@ export class ProcessLog {
     )
       return
     const before = this.last.get(id)
-    if (before === undefined && ignoresIds(process)) this.ignoreIds.add(id)
+    if (before === undefined && isIgnoringRequestIds(process)) this.ignoreIds.add(id)
     this.skipped = [process, env, env.disk]
-    const fields = this.copyFields(process, before, DEEPEST)
+    const fields = this.copyFields(process, before, MAX_COPY_DEPTH)
     if (fields === before) return
     this.last.set(id, fields)
     this.snapshots.push({ position, node: id, fields })
@@ -133,7 +133,7 @@ export class ProcessLog {
   }
 
   /** Records an `env` call that threw an error. It is not a trace event, because it has changed nothing. */
-  refused(node: string, position: number, refusal: Refusal): void {
+  refused(node: string, position: number, refusal: FailedEnvCall): void {
     if (this.linesLeft-- <= 0) return
     const one = { ...refusal, node }
     if (!this.refusals.get(position)?.push(one)) this.refusals.set(position, [one])
@@ -159,18 +159,18 @@ export class ProcessLog {
 
   /** Copies a field of the process itself, within the limit for one field. */
   private field(value: unknown, before: unknown): unknown {
-    if (before === TOO_LARGE) return before
+    if (before === TOO_LARGE_PLACEHOLDER) return before
     const { length } = this.skipped
-    this.leftInField = MOST_IN_FIELD
+    this.leftInField = MAX_VALUES_PER_FIELD
     try {
-      const copy = this.copy(value, before, DEEPEST - 1)
-      return this.leftInField > 0 ? copy : TOO_LARGE
+      const copy = this.copy(value, before, MAX_COPY_DEPTH - 1)
+      return this.leftInField > 0 ? copy : TOO_LARGE_PLACEHOLDER
     } catch {
       // A proxy may throw when it is read outside a handler.
       this.skipped.length = length
       return before
     } finally {
-      this.leftInRun -= MOST_IN_FIELD - this.leftInField
+      this.leftInRun -= MAX_VALUES_PER_FIELD - this.leftInField
     }
   }
 
@@ -178,7 +178,7 @@ export class ProcessLog {
   private copy(value: unknown, before: unknown, depth: number): unknown {
     if (--this.leftInField <= 0 || typeof value === 'function') return undefined
     if (typeof value !== 'object' || value === null || value === before) return value
-    if (SHOWN_AS in value) return this.copy(shownAs(value), before, depth)
+    if (DISPLAY_VALUE in value) return this.copy(getDisplayValue(value), before, depth)
     // Messages and disk records are deeply frozen, so they need no copy.
     if (Object.isFrozen(value) && isPlain(value)) return value
     if (ArrayBuffer.isView(value)) return `${value.byteLength} bytes`
@@ -188,7 +188,7 @@ export class ProcessLog {
     const copy =
       Array.isArray(value) || isSet(value)
         ? this.copyList(value as Iterable<unknown>, wasList ? before : undefined, depth)
-        : this.copyFields(value, !wasList && isPlain(before) ? (before as Fields) : undefined, depth)
+        : this.copyFields(value, !wasList && isPlain(before) ? (before as ProcessFields) : undefined, depth)
     this.skipped.pop()
     return copy
   }
@@ -199,7 +199,7 @@ export class ProcessLog {
     for (const part of parts) {
       if (this.leftInField <= 0) break
       const old = before?.[list.length]
-      const copy = this.copy(part, old, depth - 1) ?? standInFor(part)
+      const copy = this.copy(part, old, depth - 1) ?? getPlaceholder(part)
       isSame &&= Object.is(copy, old)
       list.push(copy)
     }
@@ -207,22 +207,22 @@ export class ProcessLog {
   }
 
   /** Copies the fields of an object, or the entries of a map. No getter is called. */
-  private copyFields(value: object, before: Fields | undefined, depth: number): Fields {
+  private copyFields(value: object, before: ProcessFields | undefined, depth: number): ProcessFields {
     const map = isMap(value) ? value : this.withHidden(value, depth)
     const getters = map === undefined ? this.gettersOf(value) : []
     const entries: [string, unknown][] = []
-    const isCollection = depth < DEEPEST && (isMap(value) || isPlain(value))
+    const isCollection = depth < MAX_COPY_DEPTH && (isMap(value) || isPlain(value))
     let isSame = before !== undefined
     for (const key of map?.keys() ?? Object.keys(value)) {
       const name = typeof key === 'string' || typeof key === 'number' ? String(key) : `#${entries.length}`
       if (getters.includes(name)) continue
-      const part = map === undefined ? (value as Fields)[name] : map.get(key)
+      const part = map === undefined ? (value as ProcessFields)[name] : map.get(key)
       const old = before?.[name]
-      let copy = depth === DEEPEST ? this.field(part, old) : this.copy(part, old, depth - 1)
-      if (this.leftInField <= 0 && depth < DEEPEST) break
+      let copy = depth === MAX_COPY_DEPTH ? this.field(part, old) : this.copy(part, old, depth - 1)
+      if (this.leftInField <= 0 && depth < MAX_COPY_DEPTH) break
       // Handlers, callbacks and the environment are omitted, unless a collection holds them or they replace a value.
       if (copy === undefined && (isCollection || old !== undefined || isNativePromise(part)))
-        copy = standInFor(part)
+        copy = getPlaceholder(part)
       if (copy === undefined && !isMap(value)) continue
       isSame &&= Object.is(copy, old) && name in before!
       entries.push([name, copy])
@@ -233,11 +233,11 @@ export class ProcessLog {
   /** Returns all fields of an object that has private ones, or of a process that offers its state with `toJSON`. */
   private withHidden(value: object, depth: number): Map<unknown, unknown> | undefined {
     const ownPrivate = isPlain(value) ? [] : this.privateFieldsOf(value)
-    const offered = depth === DEEPEST ? offeredBy(value) : []
+    const offered = depth === MAX_COPY_DEPTH ? readToJsonFields(value) : []
     if (ownPrivate.length + offered.length === 0) return undefined
     const names = Object.keys(value).filter((name) => !this.gettersOf(value).includes(name))
     return new Map([
-      ...names.map((name) => [name, (value as Fields)[name]] as const),
+      ...names.map((name) => [name, (value as ProcessFields)[name]] as const),
       ...ownPrivate,
       ...offered,
     ])
@@ -254,15 +254,15 @@ export class ProcessLog {
   }
 }
 
-const ignoresIds = ({ serve }: { readonly serve?: unknown }): boolean =>
+const isIgnoringRequestIds = ({ serve }: { readonly serve?: unknown }): boolean =>
   typeof serve === 'function' && serve.length < 3
 
-function offeredBy(process: { toJSON?(): unknown }): [string, unknown][] {
+function readToJsonFields(process: { toJSON?(): unknown }): [string, unknown][] {
   try {
     const state = process.toJSON?.()
     return state === undefined
       ? []
-      : Object.entries(isPlain(state) && !Array.isArray(state) ? (state as Fields) : { state })
+      : Object.entries(isPlain(state) && !Array.isArray(state) ? (state as ProcessFields) : { state })
   } catch (error) {
     return [['toJSON', `threw ${String(error)}`]]
   }
@@ -272,7 +272,7 @@ function offeredBy(process: { toJSON?(): unknown }): [string, unknown][] {
 const isOpaque = (value: object): boolean => 'then' in value || ('chance' in value && 'pick' in value)
 
 /** Returns a placeholder for a value that is not copied, so that its collection keeps the entry. */
-function standInFor(value: unknown): unknown {
+function getPlaceholder(value: unknown): unknown {
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return value
   return 'then' in value ? 'a promise' : 'an object'

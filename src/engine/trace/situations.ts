@@ -1,17 +1,17 @@
 import { hashString, mix } from '../kernel/hash.js'
-import { dataFieldsOf, labelOf } from '../kernel/label.js'
+import { listDataFields, getMessageLabel } from '../kernel/label.js'
 import { EventKind, type Observer } from '../kernel/observer.js'
 import type { Micros } from '../kernel/time.js'
 
 /** The number of different situations after which a run records no more. */
-const MOST = 2_000
+const MAX_SITUATIONS = 2_000
 
 /**
  * Collects the situations of a run. A situation is an event that a process has handled, with the kinds of its effects and the words and
  * booleans in its fields afterwards: "a `vote` arrived, it wrote to disk and sent `voted`, and is now `follower`". Numbers do not count, so a
  * protocol has a limited number of situations, and a campaign can tell whether it still reaches new ones.
  */
-export class Situations implements Observer {
+export class SituationCoverage implements Observer {
   readonly reached = new Set<number>()
   /** The hash of each node's current event so far. */
   private readonly current: number[] = []
@@ -32,7 +32,7 @@ export class Situations implements Observer {
     payload: unknown,
   ): number {
     if (node >= 0 && kind !== EventKind.drop && kind !== EventKind.log) {
-      const what = mix(kind + 1, this.hashOf(nameOf(kind, payload)))
+      const what = mix(kind + 1, this.hashOf(getEventLabel(kind, payload)))
       if (what !== this.last[node]) this.current[node] = mix(this.current[node] ?? 0, what)
       this.last[node] = what
     }
@@ -43,7 +43,7 @@ export class Situations implements Observer {
   handled(node: number, process: object): void {
     let situation = this.current[node] ?? 0
     let fields = this.fields.get(process)
-    if (fields === undefined) this.fields.set(process, (fields = dataFieldsOf(process)))
+    if (fields === undefined) this.fields.set(process, (fields = listDataFields(process)))
     for (const field of fields) {
       const value = (process as Record<string, unknown>)[field]
       if (typeof value === 'boolean') situation = mix(situation, value ? 1 : 2)
@@ -51,7 +51,7 @@ export class Situations implements Observer {
     }
     this.current[node] = this.last[node] = 0
     // Short numbers keep journals small.
-    if (this.reached.size < MOST) this.reached.add(situation >>> 8)
+    if (this.reached.size < MAX_SITUATIONS) this.reached.add(situation >>> 8)
   }
 
   private hashOf(text: string): number {
@@ -61,9 +61,9 @@ export class Situations implements Observer {
   }
 }
 
-function nameOf(kind: EventKind, payload: unknown): string {
+function getEventLabel(kind: EventKind, payload: unknown): string {
   if (kind === EventKind.timeout) return payload as string
   return kind === EventKind.deliver || kind === EventKind.send || kind === EventKind.note
-    ? labelOf(payload)
+    ? getMessageLabel(payload)
     : ''
 }

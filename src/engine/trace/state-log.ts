@@ -1,29 +1,38 @@
 import { isMap, isNativePromise, isSet } from '../input/any-realm.js'
-import { stateOf } from '../kernel/member-state.js'
+import { getNodeState } from '../kernel/member-state.js'
 import type { View } from '../kernel/process.js'
-import { SHOWN_AS, shownAs } from '../kernel/shown-as.js'
-import { isPartOfLog, type LogChange, logOf } from './log-of.js'
+import { DISPLAY_VALUE, getDisplayValue } from '../kernel/shown-as.js'
+import { isPartOfLog, type LogChange, findReplicatedLog } from './replicated-log.js'
 import { isPlain } from './process-log.js'
-import { type Box, Committed, copyOf, FewValues, isQuorum, type ViewCopy, viewOf, viewText } from './view.js'
+import {
+  type ViewBox,
+  CommittedEntries,
+  copyView,
+  RoleFieldFinder,
+  isQuorum,
+  type ViewCopy,
+  readProcessView,
+  formatViewValue,
+} from './view.js'
 
-const DEEPEST = 3
-const MOST_PARTS = 4
-const LONGEST_TEXT = 40
+const MAX_FORMAT_DEPTH = 3
+const MAX_SHOWN_ITEMS = 4
+const MAX_STRING_LENGTH = 40
 
 /**
  * Formats a value of a process as short text. A container is shown by its size and its last elements, which change most. The function never
  * calls a getter, and visits no more of the value than it shows.
  */
-function showState(value: unknown, depth = DEEPEST): string {
+function showState(value: unknown, depth = MAX_FORMAT_DEPTH): string {
   if (typeof value === 'string')
-    return value.length > LONGEST_TEXT ? `${value.slice(0, LONGEST_TEXT)}…` : value
+    return value.length > MAX_STRING_LENGTH ? `${value.slice(0, MAX_STRING_LENGTH)}…` : value
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return String(value)
-  if (Array.isArray(value)) return parts('[', value.length, lastOf(value), ']', depth)
-  if (isSet(value)) return parts('{', value.size, lastOf(value), '}', depth)
+  if (Array.isArray(value)) return formatContainer('[', value.length, takeLastItems(value), ']', depth)
+  if (isSet(value)) return formatContainer('{', value.size, takeLastItems(value), '}', depth)
   if (isMap(value)) {
-    const entries = lastOf<[unknown, unknown]>(value)
-    return parts(
+    const entries = takeLastItems<[unknown, unknown]>(value)
+    return formatContainer(
       '{',
       value.size,
       entries,
@@ -33,7 +42,7 @@ function showState(value: unknown, depth = DEEPEST): string {
     )
   }
   if (isNativePromise(value)) return 'a promise'
-  return SHOWN_AS in value ? showState(shownAs(value), depth) : showObject(value, depth)
+  return DISPLAY_VALUE in value ? showState(getDisplayValue(value), depth) : showObject(value, depth)
 }
 
 /**
@@ -41,7 +50,7 @@ function showState(value: unknown, depth = DEEPEST): string {
  *
  * @param isCollection - whether functions are entries, and not handlers
  */
-function stateFields(value: object, isCollection = false): [name: string, value: unknown][] {
+function listStateFields(value: object, isCollection = false): [name: string, value: unknown][] {
   return Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(
     ([name, field]): [string, unknown][] => {
       const isState =
@@ -55,9 +64,9 @@ function stateFields(value: object, isCollection = false): [name: string, value:
 }
 
 function showObject(value: object, depth: number): string {
-  const fields = stateFields(value, isPlain(value))
-  const shown = fields.slice(0, MOST_PARTS + 2)
-  return parts(
+  const fields = listStateFields(value, isPlain(value))
+  const shown = fields.slice(0, MAX_SHOWN_ITEMS + 2)
+  return formatContainer(
     '{',
     fields.length,
     shown,
@@ -67,7 +76,7 @@ function showObject(value: object, depth: number): string {
   )
 }
 
-function parts<Part>(
+function formatContainer<Part>(
   open: string,
   size: number,
   shown: readonly Part[],
@@ -81,14 +90,14 @@ function parts<Part>(
   return `${open}${more > 0 ? `${more} more, ` : ''}${shown.map(show).join(', ')}${close}`
 }
 
-function lastOf<Part>(
+function takeLastItems<Part>(
   container: readonly Part[] | ReadonlySet<Part> | ReadonlyMap<unknown, unknown>,
 ): Part[] {
-  if (Array.isArray(container)) return (container as readonly Part[]).slice(-MOST_PARTS)
+  if (Array.isArray(container)) return (container as readonly Part[]).slice(-MAX_SHOWN_ITEMS)
   const { size } = container as ReadonlySet<Part>
   const last: Part[] = []
   let index = 0
-  for (const part of container as Iterable<Part>) if (index++ >= size - MOST_PARTS) last.push(part)
+  for (const part of container as Iterable<Part>) if (index++ >= size - MAX_SHOWN_ITEMS) last.push(part)
   return last
 }
 
@@ -135,11 +144,11 @@ export interface LastView extends ViewCopy {
   /** The node's wall clock at the end of the run, ms. */
   readonly clock: number
   /** The log entries that the node's view has ever shown as committed. */
-  readonly committed: readonly Box[]
+  readonly committed: readonly ViewBox[]
 }
 
 /** The fields of `SimNode` that `StateLog` reads. */
-interface ObservedNode {
+interface StateLogNode {
   readonly id: string
   readonly process: object | null
   readonly role?: string
@@ -147,10 +156,18 @@ interface ObservedNode {
   readonly clock?: { read(micros: number): number }
 }
 
-const named = ['role', 'state', 'status', 'phase', 'mode'] as const
-const claims = ['leader', 'isLeader', 'leading', 'primary', 'isPrimary', 'master', 'isMaster'] as const
-const terms = ['term', 'currentTerm', 'epoch', 'ballot', 'view', 'generation'] as const
-const LONGEST_ROLE = 24
+const ROLE_FIELD_NAMES = ['role', 'state', 'status', 'phase', 'mode'] as const
+const LEADER_FLAG_NAMES = [
+  'leader',
+  'isLeader',
+  'leading',
+  'primary',
+  'isPrimary',
+  'master',
+  'isMaster',
+] as const
+const TERM_FIELD_NAMES = ['term', 'currentTerm', 'epoch', 'ballot', 'view', 'generation'] as const
+const MAX_ROLE_LENGTH = 24
 
 /** Records after each event which fields have changed in the process that handled it. @public */
 export class StateLog implements States {
@@ -160,7 +177,7 @@ export class StateLog implements States {
   /** @internal */
   readonly views: LastView[] = []
   private readonly $lastView = new Map<string, View>()
-  private readonly $committed = new Committed()
+  private readonly $committed = new CommittedEntries()
   private readonly lastRole = new Map<string, string | undefined>()
   private readonly last = new Map<
     string,
@@ -168,14 +185,14 @@ export class StateLog implements States {
   >()
   private begun = false
   /** For each node that reports no role, the fields that diagrams could show as its role. */
-  private readonly unnamed = new Map<string, FewValues>()
+  private readonly unnamed = new Map<string, RoleFieldFinder>()
 
   constructor(
     readonly window: StateWindow,
-    private readonly nodes: readonly ObservedNode[],
+    private readonly nodes: readonly StateLogNode[],
   ) {}
 
-  look(node: ObservedNode, at: number): void {
+  look(node: StateLogNode, at: number): void {
     this.recordRole(node, at)
     if (at < this.window.from || at > this.window.to) return
     if (!this.begun) {
@@ -191,48 +208,48 @@ export class StateLog implements States {
       const view = this.$lastView.get(id)
       if (!view) continue
       const committed = this.$committed.of(id)
-      this.views.push({ ...copyOf(view), id, isDown: !process, clock: clock?.read(micros) ?? 0, committed })
+      this.views.push({ ...copyView(view), id, isDown: !process, clock: clock?.read(micros) ?? 0, committed })
     }
     for (const [node, { best }] of this.unnamed)
       if (!this.lastRole.has(node))
         for (const [at, role] of best) this.roles.push({ at, node, ...(role && { role }) })
   }
 
-  private recordRole(node: ObservedNode, at: number): void {
+  private recordRole(node: StateLogNode, at: number): void {
     const { id, env, role: kind } = node
-    const process = stateOf(node)
+    const process = getNodeState(node)
     const fields = process as Readonly<Record<string, unknown>> | null
-    const view = viewOf(process)
+    const view = readProcessView(process)
     if (view) this.$lastView.set(id, view)
-    const role = fields === null ? undefined : (view?.role ?? roleOf(fields))
+    const role = fields === null ? undefined : (view?.role ?? getProcessRole(fields))
     if (!this.lastRole.has(id) && !env?.host && kind !== 'client') {
-      if (!this.unnamed.has(id)) this.unnamed.set(id, new FewValues())
-      this.unnamed.get(id)!.look(at, process === null ? undefined : stateFields(process))
+      if (!this.unnamed.has(id)) this.unnamed.set(id, new RoleFieldFinder())
+      this.unnamed.get(id)!.look(at, process === null ? undefined : listStateFields(process))
     }
     if (role === this.lastRole.get(id)) return
     this.lastRole.set(id, role)
-    const term = role === undefined ? undefined : termOf(fields!)
+    const term = role === undefined ? undefined : getProcessTerm(fields!)
     this.roles.push({ at, node: id, ...(role !== undefined && { role }), ...(term && { term }) })
   }
 
-  private recordFields(node: ObservedNode, at: number): void {
+  private recordFields(node: StateLogNode, at: number): void {
     const { id } = node
-    const process = stateOf(node)
+    const process = getNodeState(node)
     if (process === null) return
     let known = this.last.get(id)
     if (known?.process !== node.process!)
       this.last.set(id, (known = { process: node.process!, fields: new Map() }))
     const changed: Record<string, string> = {}
-    const view = viewOf(process) ?? {}
-    const { role, values } = copyOf(view)
+    const view = readProcessView(process) ?? {}
+    const { role, values } = copyView(view)
     this.$committed.look(id, values)
     for (const [name, value] of Object.entries({ ...(role !== undefined && { role }), ...values })) {
       // Skip quorums: their names change, as in "votes in term 3", so old ones would stay listed forever.
       if (isQuorum(value)) continue
-      const text = viewText(value)
+      const text = formatViewValue(value)
       if (known.fields.get(name) !== text) known.fields.set(name, (changed[name] = text))
     }
-    for (const [name, value] of stateFields(process)) {
+    for (const [name, value] of listStateFields(process)) {
       if (Object.hasOwn(view, name)) continue
       // Objects are compared as text, because they may have been modified in place.
       const now: unknown = typeof value === 'object' && value !== null ? showState(value) : value
@@ -243,7 +260,7 @@ export class StateLog implements States {
     const names = Object.keys(changed)
     if (names.length === 0) return
     this.changes.push({ at, node: id, fields: changed })
-    const log = names.some(isPartOfLog) ? logOf(process) : undefined
+    const log = names.some(isPartOfLog) ? findReplicatedLog(process) : undefined
     if (log !== undefined) this.logs.push({ at, node: id, ...log })
   }
 }
@@ -251,17 +268,18 @@ export class StateLog implements States {
 /**
  * Returns the role that a process reports: a short word in a field such as `role`, or the name of a field such as `isLeader` that is true.
  */
-export function roleOf(process: Readonly<Record<string, unknown>>): string | undefined {
-  for (const name of named) {
+export function getProcessRole(process: Readonly<Record<string, unknown>>): string | undefined {
+  for (const name of ROLE_FIELD_NAMES) {
     const value = process[name]
-    if (typeof value === 'string' && value.length <= LONGEST_ROLE) return value
+    if (typeof value === 'string' && value.length <= MAX_ROLE_LENGTH) return value
   }
-  for (const name of claims) if (process[name] === true) return name.replace(/^is/, '').toLowerCase()
+  for (const name of LEADER_FLAG_NAMES)
+    if (process[name] === true) return name.replace(/^is/, '').toLowerCase()
   return undefined
 }
 
-export function termOf(process: Readonly<Record<string, unknown>>): RoleChange['term'] {
-  const field = terms.find((name) => typeof process[name] === 'number')
+export function getProcessTerm(process: Readonly<Record<string, unknown>>): RoleChange['term'] {
+  const field = TERM_FIELD_NAMES.find((name) => typeof process[name] === 'number')
   return field === undefined
     ? undefined
     : { name: field === 'currentTerm' ? 'term' : field, number: process[field] as number }

@@ -2,16 +2,16 @@ import { EventKind, eventKindNames, NONE } from '../kernel/observer.js'
 import { toMillis } from '../kernel/time.js'
 import type { MessageFormat } from './message-format.js'
 import { ProcessLog } from './process-log.js'
-import { sameData } from './same-data.js'
+import { isSameData } from './same-data.js'
 
 /** The base-2 logarithm of the rows per chunk. Most traces are short, and allocating larger chunks would cost more than the run. */
 const CHUNK_SHIFT = 10
-const CHUNK = 1 << CHUNK_SHIFT
-const CHUNK_MASK = CHUNK - 1
-const LONGEST_TRAIL = 10_000_000
+const CHUNK_SIZE = 1 << CHUNK_SHIFT
+const CHUNK_MASK = CHUNK_SIZE - 1
+const MAX_TRAIL_EVENTS = 10_000_000
 
 /** Stores rows of seven numbers and a reference. It grows by chunks, so it never copies data. `bench/ping-pong.ts` measures its speed. */
-class Columns {
+class TraceColumns {
   length = 0
   private readonly times: Float64Array[] = []
   private readonly numbers: Int32Array[] = []
@@ -76,10 +76,10 @@ class Columns {
   }
 
   private addChunk(): void {
-    this.times.push((this.lastTimes = new Float64Array(CHUNK)))
-    this.numbers.push((this.lastNumbers = new Int32Array(CHUNK * 2)))
-    this.ordinals.push((this.lastOrdinals = new Int32Array(CHUNK)))
-    this.payloads.push((this.lastPayloads = new Array<unknown>(CHUNK)))
+    this.times.push((this.lastTimes = new Float64Array(CHUNK_SIZE)))
+    this.numbers.push((this.lastNumbers = new Int32Array(CHUNK_SIZE * 2)))
+    this.ordinals.push((this.lastOrdinals = new Int32Array(CHUNK_SIZE)))
+    this.payloads.push((this.lastPayloads = new Array<unknown>(CHUNK_SIZE)))
   }
 }
 
@@ -87,7 +87,7 @@ class Columns {
  * Eight bits of the rolling digest after each event. Two runs differ where their trails differ, so the first difference can be found
  * without storing the events of either run.
  */
-class Trail {
+class DigestTrail {
   private bytes = new Uint8Array(4096)
   length = 0
 
@@ -101,7 +101,7 @@ class Trail {
   }
 
   /** Returns the number of events up to the first difference from another trail. */
-  commonWith(other: Trail): number {
+  commonWith(other: DigestTrail): number {
     const end = Math.min(this.length, other.length)
     let at = 0
     while (at < end && this.bytes[at] === other.bytes[at]) at++
@@ -111,7 +111,7 @@ class Trail {
   /** Returns two hexadecimal digits for each of the first ten million events, so that a failure file stays within its limit. */
   toString(): string {
     let text = ''
-    for (let i = 0; i < Math.min(this.length, LONGEST_TRAIL); i++)
+    for (let i = 0; i < Math.min(this.length, MAX_TRAIL_EVENTS); i++)
       text += this.bytes[i].toString(16).padStart(2, '0')
     return text
   }
@@ -172,7 +172,7 @@ export interface Wait {
 /** Everything recorded of one run, stored in columns. @public */
 export class Trace {
   /** Eight bits of the rolling digest after each event. Two runs differ where their trails differ. */
-  readonly trail = new Trail()
+  readonly trail = new DigestTrail()
   /** Requests that had to wait at a `Service`, by the event of their arrival. An excerpt has none. */
   readonly waits = new Map<number, Wait>()
   /** @internal */
@@ -181,7 +181,7 @@ export class Trace {
   formats: ReadonlyMap<string, MessageFormat> = new Map()
   /** The `TraceReader` with which reports read the messages of hosted programs. @internal */
   reader: object | undefined
-  private readonly columns = new Columns()
+  private readonly columns = new TraceColumns()
 
   /** @param ids - returns the names of the nodes, by their index */
   constructor(private readonly $ids: () => readonly string[]) {}
@@ -251,7 +251,7 @@ export class Trace {
       ids[a.node(id)] === otherIds[b.node(otherId)] &&
       ids[a.peer(id)] === otherIds[b.peer(otherId)] &&
       a.ordinal(id) === b.ordinal(otherId) &&
-      ((this.isAsSent(id) && other.isAsSent(otherId)) || sameData(a.payload(id), b.payload(otherId)))
+      ((this.isAsSent(id) && other.isAsSent(otherId)) || isSameData(a.payload(id), b.payload(otherId)))
     )
   }
 

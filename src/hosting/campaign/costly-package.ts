@@ -3,21 +3,21 @@ import { performance } from 'node:perf_hooks'
 import type { Profiler } from 'node:inspector'
 import { fileURLToPath } from 'node:url'
 import { onUse } from '../../tools/system/used-files.js'
-import type { CostlyPackage, Measured } from '../../tools/campaign/hooks.js'
+import type { CostlyPackage, ProfiledResult } from '../../tools/campaign/hooks.js'
 
 /** The time between two samples of the stack, ms. */
 const INTERVAL = 5
 /** The time from which a run, or a package in it, is worth attention, ms. */
 const SLOW = 250
 /** The number of runs that a thread samples at most. Starting the profiler takes time in proportion to the loaded code. */
-const MOST_SAMPLED = 2
+const MAX_SAMPLED = 2
 
 /**
  * Does a run under V8's sampling profiler.
  *
  * @param least - the time that a package must take to be named, ms
  */
-export async function sampled<T>(run: () => Promise<T>, least = SLOW): Promise<Measured<T>> {
+export async function sampled<T>(run: () => Promise<T>, least = SLOW): Promise<ProfiledResult<T>> {
   if (!process.features.inspector) return [await run()]
   const session = new (await import('node:inspector/promises')).Session()
   const files = new Set<string>()
@@ -36,13 +36,13 @@ export async function sampled<T>(run: () => Promise<T>, least = SLOW): Promise<M
 }
 
 let wasSlow = false
-let left = MOST_SAMPLED
+let left = MAX_SAMPLED
 
 /** Does one of many runs. It is sampled only if the run before it was slow. */
-export async function sampledIfSlow<T>(run: () => Promise<T>): Promise<Measured<T>> {
+export async function sampledIfSlow<T>(run: () => Promise<T>): Promise<ProfiledResult<T>> {
   if (left === 0) return [await run()]
   const begun = performance.now()
-  const measured: Measured<T> = wasSlow ? await sampled(run) : [await run()]
+  const measured: ProfiledResult<T> = wasSlow ? await sampled(run) : [await run()]
   if (wasSlow) left = measured[1] === undefined ? left - 1 : 0
   wasSlow = performance.now() - begun >= SLOW
   return measured

@@ -1,6 +1,6 @@
 import { type OutageResult, runOutages } from 'seedbed/search'
 import { isAccepted } from './findings/findings.js'
-import type { FailedOutage, KeptOutage } from '../../tools/campaign/findings.js'
+import type { FailedOutage, SavedOutage } from '../../tools/campaign/findings.js'
 import { drawsIncidents } from '../runs/portfolio.js'
 import type { OutageJob } from '../../tools/campaign/hooks.js'
 
@@ -16,9 +16,11 @@ const endsAtOutage = ({ stopsAt, accepted }: OutageJob, failed: readonly FailedO
   stopsAt === 'failure' && failed.some((one) => !isAccepted(one, accepted!.ids))
 
 /** Runs the standard outages and writes a failure file for each that the service does not survive. */
-export async function keepOutages(job: OutageJob): Promise<{ outages: KeptOutage[]; endsCampaign: boolean }> {
+export async function keepOutages(
+  job: OutageJob,
+): Promise<{ outages: SavedOutage[]; endsCampaign: boolean }> {
   const { scenario, parameters, mutant } = job.code
-  const failures = new Map<OutageResult, NonNullable<KeptOutage['failed']>>()
+  const failures = new Map<OutageResult, NonNullable<SavedOutage['failed']>>()
   const files = new Map<OutageResult, string | undefined>()
   const fileOf = (result: OutageResult): string | undefined => {
     const { outage, node, failure } = result
@@ -42,13 +44,19 @@ export async function keepOutages(job: OutageJob): Promise<{ outages: KeptOutage
       fileOf(result)
       if (!counts || run.outsideModel.some((kind) => !OF_INCIDENTS.includes(kind))) return
       const { causesIn } = await import('./findings/causes-in.js')
-      const { recordOf } = await import('../../tools/campaign/story.js')
+      const { createFailureRecord } = await import('../../tools/campaign/failure-record.js')
       const { node, outage } = result
       const causes = await causesIn(run, scenario, mutant)
-      failures.set(result, { node, outage, violations: run.violations, causes, recorded: recordOf(run) })
+      failures.set(result, {
+        node,
+        outage,
+        violations: run.violations,
+        causes,
+        recorded: createFailureRecord(run),
+      })
     },
   })
-  const outages = results.map((result): KeptOutage => {
+  const outages = results.map((result): SavedOutage => {
     const file = fileOf(result)
     const failed = failures.get(result)
     return { ...result, ...(file !== undefined && { file }), ...(failed && { failed }) }

@@ -1,11 +1,11 @@
 import { withCode } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
-import { memberStatusIn } from '../../engine/kernel/member-state.js'
+import { findMemberStatus } from '../../engine/kernel/member-state.js'
 
-const KEY = 'cluster'
+const CLUSTER_RUN_KEY = 'cluster'
 
-export const belongsToCluster = (env: HostEnv, id: NodeId): boolean =>
-  memberStatusIn(env.belongingsOf(id))?.isMember !== false
+export const isCurrentMember = (env: HostEnv, id: NodeId): boolean =>
+  findMemberStatus(env.belongingsOf(id))?.isMember !== false
 
 /** The state that a cluster's members and clients share during one run. */
 export class ClusterRun {
@@ -24,8 +24,8 @@ export class ClusterRun {
 
   static of(env: HostEnv): ClusterRun {
     const belongings = env.belongingsOf(env.nodes('server')[0])
-    if (!belongings.has(KEY)) belongings.set(KEY, new ClusterRun())
-    return belongings.get(KEY) as ClusterRun
+    if (!belongings.has(CLUSTER_RUN_KEY)) belongings.set(CLUSTER_RUN_KEY, new ClusterRun())
+    return belongings.get(CLUSTER_RUN_KEY) as ClusterRun
   }
 
   /** Records that a member lacks something, such as a listener. That is a usage error unless some member provides it during the run. */

@@ -1,8 +1,8 @@
-import { InputError, invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
+import { InputError, invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import type { Servers } from '../../runs/scenario/index.js'
-import { assertFunction } from '../../checks/check/answers.js'
-import { type ClusterMark, clusterOf } from '../../engine/kernel/member-state.js'
+import { assertFunction } from '../../checks/check/return-values.js'
+import { type ClusterMetadata, getClusterMetadata } from '../../engine/kernel/member-state.js'
 import type { Makes, ProcessOf } from '../../runs/scenario/types.js'
 import { isGo } from '../go/load.js'
 import { callersFolder } from '../../tools/system/callers-folder.js'
@@ -12,13 +12,13 @@ import { inNode } from '../node/runtime.js'
 import { checkForward, optionsOfPrograms, prepared } from '../programs/options.js'
 import { type ProgramFile, programs } from '../programs/programs.js'
 import type { ClusterMember } from './cluster-member.js'
-import { Member, type Role } from './member.js'
+import { Member, type MemberRoleOptions } from './member.js'
 import { hosting, hostingFunctions } from '../plug-in.js'
 import { run, scenario } from 'seedbed'
 import { logImports } from '../node/member-modules/import-log.js'
 import { onMachine } from '../../tools/system/paths.js'
 
-interface Peer {
+interface MemberAddress {
   /** The member's host name, such as `n1`. */
   readonly name: string
   /** The member's IP address. */
@@ -28,10 +28,10 @@ interface Peer {
   readonly address: string
 }
 
-type Files = Readonly<Record<string, ProgramFile>>
+type ProgramsByName = Readonly<Record<string, ProgramFile>>
 
 /** A value for all members, or a function that returns it for one. `peers` are the other members. */
-type PerMember<T> = T | ((member: Peer & { readonly peers: readonly Peer[] }) => T)
+type PerMember<T> = T | ((member: MemberAddress & { readonly peers: readonly MemberAddress[] }) => T)
 
 /** Options of `cluster`, in addition to those of a program. @public */
 export interface ClusterOptions<V extends object = object> extends Omit<
@@ -60,10 +60,10 @@ export interface ClusterOptions<V extends object = object> extends Omit<
 }
 
 /** The options that apply only when members are loaded from a file. */
-const OF_LOADER = ['cwd', 'preload', 'envFile', 'valuesFrom'] as const
+const FILE_ONLY_OPTIONS = ['cwd', 'preload', 'envFile', 'valuesFrom'] as const
 
 /** The options of a cluster with a start function. `I` is the instance that the function returns. */
-interface StartOptions<I, V, Name, B> extends Omit<ClusterOptions, 'view' | 'names' | 'beside'> {
+interface MemberStartOptions<I, V, Name, B> extends Omit<ClusterOptions, 'view' | 'names' | 'beside'> {
   readonly names?: readonly Name[]
   readonly view?: (instance: I) => V | undefined
   readonly beside?: B
@@ -73,9 +73,9 @@ interface StartOptions<I, V, Name, B> extends Omit<ClusterOptions, 'view' | 'nam
   readonly versions?: readonly string[]
 }
 
-type Beside = Files | Servers
+type AdditionalServers = ProgramsByName | Servers
 
-type NodesBeside<B> = B extends { readonly count: number; readonly process: ProcessFactory }
+type AdditionalNodes<B> = B extends { readonly count: number; readonly process: ProcessFactory }
   ? B extends { readonly '~members'?: infer N }
     ? N
     : unknown
@@ -84,11 +84,11 @@ type NodesBeside<B> = B extends { readonly count: number; readonly process: Proc
 /** `Servers` whose processes have the types in `N`. `~members` exists only at compile time. */
 type ServersWith<N> = Servers<ProcessFactory & Makes<{ '~nodes': N }>> & { readonly '~members'?: N }
 
-type Started<I, V, Name extends string, B> = ServersWith<
-  Record<Name, { readonly view: V; readonly exports: I }> & NodesBeside<B>
+type ClusterServers<I, V, Name extends string, B> = ServersWith<
+  Record<Name, { readonly view: V; readonly exports: I }> & AdditionalNodes<B>
 >
 
-const known: Record<keyof ClusterOptions | 'start' | 'initial' | 'versions', true> = {
+const CLUSTER_OPTIONS: Record<keyof ClusterOptions | 'start' | 'initial' | 'versions', true> = {
   ...optionsOfPrograms,
   initial: true,
   versions: true,
@@ -101,8 +101,8 @@ const known: Record<keyof ClusterOptions | 'start' | 'initial' | 'versions', tru
   beside: true,
 }
 
-const OF_FUNCTIONS = Object.fromEntries(
-  Object.entries(known).filter(([name]) => ![...OF_LOADER, 'start'].includes(name)),
+const START_FUNCTION_OPTIONS = Object.fromEntries(
+  Object.entries(CLUSTER_OPTIONS).filter(([name]) => ![...FILE_ONLY_OPTIONS, 'start'].includes(name)),
 )
 
 /**
@@ -133,11 +133,11 @@ export function cluster<
   I,
   V = Awaited<I>,
   const Name extends string = `n${number}`,
-  B extends Beside = Record<never, never>,
+  B extends AdditionalServers = Record<never, never>,
 >(
   start: (member: ClusterMember) => I,
-  options?: Omit<StartOptions<Awaited<I>, V, Name, B>, (typeof OF_LOADER)[number]>,
-): Started<Awaited<I>, V, Name, B>
+  options?: Omit<MemberStartOptions<Awaited<I>, V, Name, B>, (typeof FILE_ONLY_OPTIONS)[number]>,
+): ClusterServers<Awaited<I>, V, Name, B>
 /**
  * Runs your own classes as servers, like `cluster(start)`. Each start of a member loads a fresh copy of `file` and its imports, and passes the exports to `start`.
  *
@@ -149,16 +149,16 @@ export function cluster<
   I,
   V = Awaited<I>,
   const Name extends string = `n${number}`,
-  B extends Beside = Record<never, never>,
+  B extends AdditionalServers = Record<never, never>,
 >(
   file: string | URL,
-  options: { readonly start: (member: ClusterMember, exports: any) => I } & StartOptions<
+  options: { readonly start: (member: ClusterMember, exports: any) => I } & MemberStartOptions<
     Awaited<I>,
     V,
     Name,
     B
   >,
-): Started<Awaited<I>, V, Name, B>
+): ClusterServers<Awaited<I>, V, Name, B>
 /**
  * Runs one program as the servers n1, n2, … Each gets its own `NAME`, `HOST`, `PORT` and `ADDRESS` as environment variables. `PEERS` and `PEER_NAMES` list the
  * addresses and names of the others, with commas.
@@ -178,20 +178,21 @@ export function cluster<V extends object = any>(
   options?: ClusterOptions<V>,
 ): Servers<ProcessFactory & Makes<{ readonly view: V; readonly exports: any }>>
 export function cluster(
-  code: string | URL | NonNullable<Role['start']>,
-  options: StartOptions<any, any, string, Beside> & Partial<Pick<Role, 'start'>> = {},
+  code: string | URL | NonNullable<MemberRoleOptions['start']>,
+  options: MemberStartOptions<any, any, string, AdditionalServers> &
+    Partial<Pick<MemberRoleOptions, 'start'>> = {},
 ): Servers {
   const isFunction = typeof code === 'function'
-  refuseUnknownFields('cluster', options, isFunction ? OF_FUNCTIONS : known)
+  rejectUnknownFields('cluster', options, isFunction ? START_FUNCTION_OPTIONS : CLUSTER_OPTIONS)
   const { count: _count, names: _names, start, port = 7000, view, quorum, beside: _beside, ...rest } = options
   const { args, env, files, initial, versions, ...common } = rest
-  checkWhole('port', port, 65_535)
-  const names = namesIn(options)
-  const { inner, mark, others } = partsOf(options.beside)
-  checkOthers(options, names, [...Object.keys(inner), ...Object.keys(others)])
-  const role: Role = { names, initial, versions, view, start: isFunction ? code : start }
-  checkLifecycle(role, quorum)
-  const all = names.map((name, i): Peer => {
+  checkIntegerOption('port', port, 65_535)
+  const names = resolveMemberNames(options)
+  const { inner, mark, others } = splitBesideOption(options.beside)
+  checkClusterOptions(options, names, [...Object.keys(inner), ...Object.keys(others)])
+  const role: MemberRoleOptions = { names, initial, versions, view, start: isFunction ? code : start }
+  checkLifecycleOptions(role, quorum)
+  const all = names.map((name, i): MemberAddress => {
     const host = `10.0.0.${Object.keys(inner).length + i + 1}`
     return { name, host, port, address: `${host}:${port}` }
   })
@@ -203,16 +204,16 @@ export function cluster(
     const settings = {
       args: (valueOf(args) ?? []).map(String),
       files: valueOf(files) ?? {},
-      env: { ...variablesOf(own, peers), ...valueOf(env) },
+      env: { ...createMemberEnv(own, peers), ...valueOf(env) },
     }
     const program = isFunction
       ? inNode({ ...common, ...settings, sharesModules: true })
-      : checkedFile(prepared('cluster', code, folder, common, settings), role)
+      : checkGoOptions(prepared('cluster', code, folder, common, settings), role)
     const factory = (machine: HostEnv): Member => new Member(machine, program, role)
     return [own.name, (isFunction ? hostingFunctions : hosting)(factory)] as const
   })
   const servers = programs({ ...inner, ...Object.fromEntries(processes), ...others })
-  const cluster = markWith(role, mark)
+  const cluster = addRoleToMark(role, mark)
   const { members } = cluster
   Object.assign(servers.process, { cluster })
   return {
@@ -224,7 +225,10 @@ export function cluster(
 }
 
 /** Returns a cluster's metadata: that of the nested cluster in `beside`, if any, plus this role. */
-function markWith({ view, start, ...role }: Role, inner: Partial<ClusterMark> = {}): ClusterMark {
+function addRoleToMark(
+  { view, start, ...role }: MemberRoleOptions,
+  inner: Partial<ClusterMetadata> = {},
+): ClusterMetadata {
   const { members = [], roles = [], views = [], starts = [] } = inner
   return {
     members: [...members, ...role.names],
@@ -237,13 +241,16 @@ function markWith({ view, start, ...role }: Role, inner: Partial<ClusterMark> = 
   }
 }
 
-function checkLifecycle({ names, initial, versions, start }: Role, quorum: number | undefined): void {
+function checkLifecycleOptions(
+  { names, initial, versions, start }: MemberRoleOptions,
+  quorum: number | undefined,
+): void {
   if (start === undefined && (initial ?? versions) !== undefined)
     throw new InputError(
       `cluster.${initial === undefined ? 'versions' : 'initial'}`,
       'needs a function that starts each member, as in cluster(start, options)',
     )
-  if (initial !== undefined) checkWhole('initial', initial, names.length)
+  if (initial !== undefined) checkIntegerOption('initial', initial, names.length)
   if (initial !== undefined && quorum !== undefined)
     throw new InputError(
       'cluster.quorum',
@@ -273,9 +280,9 @@ async function loadPristine(files: readonly string[]): Promise<Map<string, unkno
   return copies
 }
 
-function namesIn({ count, names }: Pick<ClusterOptions, 'count' | 'names'>): readonly string[] {
+function resolveMemberNames({ count, names }: Pick<ClusterOptions, 'count' | 'names'>): readonly string[] {
   if (names === undefined) {
-    checkWhole('count', count === undefined ? 3 : count, 100)
+    checkIntegerOption('count', count === undefined ? 3 : count, 100)
     return Array.from({ length: count ?? 3 }, (_, i) => `n${i + 1}`)
   }
   if (count !== undefined) throw new InputError('cluster.count', 'cannot be used with names')
@@ -285,22 +292,29 @@ function namesIn({ count, names }: Pick<ClusterOptions, 'count' | 'names'>): rea
 }
 
 /** Splits the `beside` option into a nested cluster and other servers. The nested cluster comes first, so that it keeps its addresses. */
-function partsOf(beside: Beside = {}): { inner: Files; mark?: ClusterMark; others: Files } {
+function splitBesideOption(beside: AdditionalServers = {}): {
+  inner: ProgramsByName
+  mark?: ClusterMetadata
+  others: ProgramsByName
+} {
   const { process } = beside as Partial<Servers>
-  const mark = typeof process === 'function' ? clusterOf(process) : undefined
-  if (mark === undefined) return { inner: {}, others: beside as Files }
-  return { inner: (process as unknown as { readonly processes: Files }).processes, mark, others: {} }
+  const mark = typeof process === 'function' ? getClusterMetadata(process) : undefined
+  if (mark === undefined) return { inner: {}, others: beside as ProgramsByName }
+  return { inner: (process as unknown as { readonly processes: ProgramsByName }).processes, mark, others: {} }
 }
 
-function checkedFile(program: Running & { readonly file: string }, { view, start }: Role): Running {
+function checkGoOptions(
+  program: Running & { readonly file: string },
+  { view, start }: MemberRoleOptions,
+): Running {
   if (!isGo(program.file) || (view ?? start) === undefined) return program
   const [field, what] = view === undefined ? ['start', 'function'] : ['view', 'view']
   throw new InputError(`cluster.${field}`, `a Go program has no exports to read; leave the ${what} out`)
 }
 
-const variablesOf = (
-  { name, host, port, address }: Peer,
-  peers: readonly Peer[],
+const createMemberEnv = (
+  { name, host, port, address }: MemberAddress,
+  peers: readonly MemberAddress[],
 ): Record<string, string> => ({
   NAME: name,
   HOST: host,
@@ -310,19 +324,19 @@ const variablesOf = (
   PEER_NAMES: peers.map((peer) => peer.name).join(),
 })
 
-function checkWhole(name: string, value: number, most: number): void {
+function checkIntegerOption(name: string, value: number, most: number): void {
   if (!Number.isInteger(value) || value < 1 || value > most)
     throw invalidValue(`cluster.${name}`, `an integer from 1 to ${most}`, value)
 }
 
-function checkOthers(
+function checkClusterOptions(
   {
     view,
     start,
     names,
     quorum,
     forward = {},
-  }: StartOptions<any, any, string, Beside> & Partial<Pick<Role, 'start'>>,
+  }: MemberStartOptions<any, any, string, AdditionalServers> & Partial<Pick<MemberRoleOptions, 'start'>>,
   members: readonly string[],
   others: readonly string[],
 ): void {
@@ -338,7 +352,7 @@ function checkOthers(
       `names such as ${members[0]} belong to members; take another one`,
     )
   if (quorum === undefined) return
-  checkWhole('quorum', quorum, members.length)
+  checkIntegerOption('quorum', quorum, members.length)
   if (others.length > 0)
     throw new InputError(
       'cluster.quorum',

@@ -1,5 +1,5 @@
 /** The messages between `memberClient` and members. */
-import { shown } from '../../engine/input/index.js'
+import { formatValue } from '../../engine/input/index.js'
 
 /** A client's call of a function that a member exports. */
 export interface MemberCall {
@@ -11,20 +11,20 @@ export interface MemberCall {
 }
 
 /** The return value or error of a member's method, or the reason why it was not called. */
-export type Outcome =
+export type MemberCallOutcome =
   | { readonly result: unknown }
   | { readonly error: { readonly name: string; readonly message: string; readonly code?: string | number } }
   | { readonly refused: string }
 
-export type MemberReply = { readonly type: 'member/reply'; readonly id: number } & Outcome
+export type MemberReply = { readonly type: 'member/reply'; readonly id: number } & MemberCallOutcome
 
-export function failureOf(thrown: unknown): Outcome {
+export function toErrorOutcome(thrown: unknown): MemberCallOutcome {
   const { name = 'Error', message = thrown, code } = Object(thrown) as Readonly<Record<string, unknown>>
   const hasCode = typeof code === 'string' || typeof code === 'number'
   return {
     error: {
       name: String(name),
-      message: typeof message === 'string' ? message : shown(message),
+      message: typeof message === 'string' ? message : formatValue(message),
       ...(hasCode && { code }),
     },
   }

@@ -2,13 +2,13 @@ import { WITHOUT_STATE } from '../../checks/check/invariant.js'
 import {
   InputError,
   invalidValue,
-  refuseUnknownFields,
-  shown,
+  rejectUnknownFields,
+  formatValue,
   unknownWord,
 } from '../../engine/input/index.js'
 import type { ClientEnv, ClientProcess, HostEnv, NodeId, ProcessFactory } from '../../engine/kernel/index.js'
 import type { Makes } from '../../runs/scenario/types.js'
-import { belongsToCluster, ClusterRun } from './cluster-run.js'
+import { isCurrentMember, ClusterRun } from './cluster-run.js'
 import type { MemberCall, MemberReply } from './member-call.js'
 
 /** Options of `memberClient`. @public */
@@ -29,7 +29,7 @@ export interface MemberClientOptions {
   readonly timeout?: number
 }
 
-const known: Record<keyof MemberClientOptions, true> = {
+const MEMBER_CLIENT_OPTIONS: Record<keyof MemberClientOptions, true> = {
   call: true,
   among: true,
   at: true,
@@ -57,7 +57,7 @@ export function memberClient(
 /** Returns a client that passes every request to the method named by the `call` option. The compiler then accepts any request. @public */
 export function memberClient(options?: MemberClientOptions): ProcessFactory
 export function memberClient(options: MemberClientOptions = {}): ProcessFactory {
-  refuseUnknownFields('memberClient', options, known)
+  rejectUnknownFields('memberClient', options, MEMBER_CLIENT_OPTIONS)
   const { call = '', among = [], at = 'leader', isRejected = () => false, timeout = 1000 } = options
   const check = (name: keyof MemberClientOptions, isValid: boolean, expected: string): void => {
     if (!isValid) throw invalidValue(`memberClient.${name}`, expected, options[name])
@@ -84,10 +84,10 @@ export function memberClient(options: MemberClientOptions = {}): ProcessFactory 
 }
 
 /** Returns the members that a client may call. @throws InputError if `among` names another node */
-function membersOf(env: HostEnv, method: string, among: readonly NodeId[]): readonly NodeId[] {
+function listCallableMembers(env: HostEnv, method: string, among: readonly NodeId[]): readonly NodeId[] {
   const run = ClusterRun.of(env)
   const servers = env.nodes('server')
-  const all = servers.filter((id) => run.members.has(id) || !belongsToCluster(env, id) || /^n\d+$/.test(id))
+  const all = servers.filter((id) => run.members.has(id) || !isCurrentMember(env, id) || /^n\d+$/.test(id))
   const unknown = among.find((id) => !all.includes(id))
   if (unknown !== undefined)
     throw Object.assign(unknownWord('memberClient.among', unknown, all, 'a member'), { isUnusable: true })
@@ -95,12 +95,12 @@ function membersOf(env: HostEnv, method: string, among: readonly NodeId[]): read
     run.isOfOldPlan ? run.membersWith(method) : (run.frontRoleWith(method, servers) ?? [])
   const chosen = among.length > 0 ? among : byDefault()
   const members = chosen.length > 0 ? servers.filter((id) => chosen.includes(id)) : all
-  const present = members.filter((id) => belongsToCluster(env, id))
+  const present = members.filter((id) => isCurrentMember(env, id))
   return present.length > 0 ? present : members
 }
 
 /** The client's operation in progress. */
-interface Operation {
+interface PendingMemberRequest {
   readonly method: string
   readonly input: unknown
   readonly until: number
@@ -112,7 +112,7 @@ interface Operation {
 class MemberClient implements ClientProcess {
   private members: readonly NodeId[] = []
   private next = 0
-  private operation: Operation | undefined
+  private operation: PendingMemberRequest | undefined
 
   constructor(
     private readonly env: ClientEnv & HostEnv,
@@ -122,13 +122,13 @@ class MemberClient implements ClientProcess {
   invoke(input: unknown): void {
     const { env, options } = this
     const method = options.call || (Object(input) as { readonly f?: unknown }).f
-    const members = (this.members = membersOf(env, String(method), options.among))
+    const members = (this.members = listCallableMembers(env, String(method), options.among))
     if (members.length === 0)
       throw new InputError('memberClient', 'the servers of the scenario must be a cluster()')
     if (typeof method !== 'string')
       throw new InputError(
         'memberClient.call',
-        `is needed, because the request ${shown(input)} has no field "f"`,
+        `is needed, because the request ${formatValue(input)} has no field "f"`,
       )
     // A client that stayed with one leader would rarely meet a second one.
     const random = env.random('member')
@@ -160,7 +160,8 @@ class MemberClient implements ClientProcess {
 
   private tryNext(reason: string): void {
     const { env, operation, options } = this
-    if (!ClusterRun.of(env).isOfOldPlan) this.members = membersOf(env, operation!.method, options.among)
+    if (!ClusterRun.of(env).isOfOldPlan)
+      this.members = listCallableMembers(env, operation!.method, options.among)
     if (env.uptime() >= operation!.until) env.fail(reason)
     else if (++operation!.rejections % this.members.length > 0) this.send()
     else env.setTimer('try again', this.options.timeout / 8)

@@ -1,32 +1,32 @@
 import type { NodeId } from '../../engine/kernel/index.js'
-import { unpacked } from './carried.js'
+import { unpackValue } from './packed-values.js'
 import type { ClusterMember } from './cluster-member.js'
-import type { MemberSite } from './member-site.js'
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import type { MemberContext } from './member-context.js'
+import { InputError, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
 
-type Handler = (message: unknown, from: NodeId) => unknown
+type MemberMessageHandler = (message: unknown, from: NodeId) => unknown
 
 /** Throws unless a member's handler is a function. The message becomes a violation, so stored failures depend on its wording. */
 export function assertHandler(name: string, handler: unknown, example: string): void {
   if (typeof handler !== 'function')
-    throw new InputError(name, `found ${shown(handler)}; expected a function, such as ${example}`)
+    throw new InputError(name, `found ${formatValue(handler)}; expected a function, such as ${example}`)
 }
 
 /** The default timeout of `call`, ms. */
-const TIMEOUT = 1000
+const DEFAULT_CALL_TIMEOUT = 1000
 
 /** Implements `send` and `call` for one incarnation of a member. It uses `Env` messages, so ordinary processes can take part, and reports show the contents. */
 export class MemberTransport {
   /** Whether the member has used this transport. */
   isUsed = false
-  private readonly listeners: Handler[] = []
-  private handler: Handler | undefined
+  private readonly listeners: MemberMessageHandler[] = []
+  private handler: MemberMessageHandler | undefined
   /** The deliveries that wait for a listener or a handler. */
   private readonly waiting = { onMessage: [] as (() => void)[], onCall: [] as (() => void)[] }
 
   /** @param needs - called with the sender when a message or call has no handler yet, and with undefined when the member registers one */
   constructor(
-    private readonly site: MemberSite,
+    private readonly site: MemberContext,
     private readonly needs: (name: 'onMessage' | 'onCall', from: NodeId | undefined) => void,
   ) {}
 
@@ -40,8 +40,8 @@ export class MemberTransport {
         site.attempt('send', () => env.send(to, site.packed(message)))
       },
       call: (to, request, options) => {
-        if (options) site.attempt('call', () => refuseUnknownFields('options', options, { timeout: true }))
-        return this.call(to, request, options?.timeout ?? TIMEOUT)
+        if (options) site.attempt('call', () => rejectUnknownFields('options', options, { timeout: true }))
+        return this.call(to, request, options?.timeout ?? DEFAULT_CALL_TIMEOUT)
       },
       onMessage: (listener) => {
         this.listeners.push(listener)
@@ -56,14 +56,14 @@ export class MemberTransport {
 
   receive(message: unknown, from: NodeId): void {
     this.deliver('onMessage', this.listeners.length > 0, from, () => {
-      const copy = unpacked(message)
+      const copy = unpackValue(message)
       for (const listener of this.listeners.slice()) listener(copy, from)
     })
   }
 
   serve(request: unknown, from: NodeId): Promise<unknown> {
     const answer = async (): Promise<unknown> =>
-      this.site.packed(await this.handler!(unpacked(request), from))
+      this.site.packed(await this.handler!(unpackValue(request), from))
     return new Promise((resolve) =>
       this.deliver('onCall', this.handler !== undefined, from, () => resolve(answer())),
     )
@@ -78,7 +78,7 @@ export class MemberTransport {
       void site
         .attempt('call', () => site.effects.env.call(to, site.packed(request), { timeout }))
         ?.then(
-          (answer) => inEvent(() => resolve(unpacked(answer) as R)),
+          (answer) => inEvent(() => resolve(unpackValue(answer) as R)),
           (error: Error) => inEvent(() => reject(error)),
         )
     })
@@ -90,7 +90,7 @@ export class MemberTransport {
     this.needs(name, from)
   }
 
-  private registered(name: keyof typeof this.waiting, handler: Handler): void {
+  private registered(name: keyof typeof this.waiting, handler: MemberMessageHandler): void {
     assertHandler(name, handler, '(message, from) => server.receive(message, from)')
     this.isUsed = true
     this.needs(name, undefined)

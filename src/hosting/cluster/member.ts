@@ -1,43 +1,43 @@
-import { shown, thrownAt, withPlace } from '../../engine/input/index.js'
+import { formatValue, findThrowLocation, appendLocation } from '../../engine/input/index.js'
 import { isNativePromise } from '../../engine/input/any-realm.js'
 import { DiskError, type HostEnv, type NodeId, type Process } from '../../engine/kernel/index.js'
-import { isBug, reasonOf } from '../../engine/kernel/reason-of.js'
+import { isBug, getErrorMessage } from '../../engine/kernel/error-message.js'
 import {
   isLeader,
   type ClusterRole,
   type MembershipChange,
-  memberStatusIn,
+  findMemberStatus,
 } from '../../engine/kernel/member-state.js'
 import { Program, type Running } from '../machine/program.js'
 import { isSegment } from '../machine/tcp/segment.js'
 import { isUdp } from '../machine/udp/datagram.js'
-import { hasPackedInstances, repacked, unpacked } from './carried.js'
+import { hasPackedInstances, repackValue, unpackValue } from './packed-values.js'
 import type { ClusterMember } from './cluster-member.js'
-import { belongsToCluster, ClusterRun } from './cluster-run.js'
-import type { MemberSite } from './member-site.js'
+import { isCurrentMember, ClusterRun } from './cluster-run.js'
+import type { MemberContext } from './member-context.js'
 import { MemberStorage } from './storage/member-storage.js'
 import { assertHandler, MemberTransport } from './member-transport.js'
 import { current } from '../node/incarnation.js'
 import { readModuleRequest } from '../node/member-modules/module-request.js'
 import { StorageTiming } from '../machine/storage-timing.js'
 import { refusalIn } from '../../engine/kernel/refusal.js'
-import { failureOf, type MemberCall, type Outcome } from './member-call.js'
+import { toErrorOutcome, type MemberCall, type MemberCallOutcome } from './member-call.js'
 
-type State = Readonly<Record<string, unknown>>
+type MemberViewState = Readonly<Record<string, unknown>>
 
 /** The settings shared by the members of one `cluster()` call. */
-export interface Role extends ClusterRole {
+export interface MemberRoleOptions extends ClusterRole {
   readonly view: ((instance: any) => unknown) | undefined
   /** Creates a member's instance. If undefined, the file's exports are the instance. */
   readonly start: ((member: ClusterMember, exports: any) => unknown) | undefined
 }
 
 /** A hosted program that is a cluster member. Checks read its `view`, and clients call the methods of its instance. */
-export class Member extends Program implements MemberSite {
-  readonly #role: Role
+export class Member extends Program implements MemberContext {
+  readonly #role: MemberRoleOptions
   readonly #run: ClusterRun
   readonly #transport: MemberTransport | undefined
-  #state: State | undefined
+  #state: MemberViewState | undefined
   #hasServed = false
   #isLaunched = false
   #hasStarted = false
@@ -51,7 +51,7 @@ export class Member extends Program implements MemberSite {
   /** Messages that arrived before the member's program started. */
   readonly #early: [message: unknown, from: NodeId][] = []
 
-  constructor(env: HostEnv, options: Running, role: Role) {
+  constructor(env: HostEnv, options: Running, role: MemberRoleOptions) {
     const main = (exports: unknown): unknown => this.#start(exports)
     super(env, role.start === undefined ? options : Object.assign({ main, keepsRunning: true }, options))
     this.#role = role
@@ -74,12 +74,14 @@ export class Member extends Program implements MemberSite {
   }
 
   $unpack(data: unknown): unknown {
-    return this.#transport !== undefined && hasPackedInstances(data) ? unpacked(data) : data
+    return this.#transport !== undefined && hasPackedInstances(data) ? unpackValue(data) : data
   }
 
-  get shownState(): State | undefined {
+  get shownState(): MemberViewState | undefined {
     const { view, start } = this.#role
-    return view === undefined && start !== undefined ? (this.exports as State | undefined) : this.#state
+    return view === undefined && start !== undefined
+      ? (this.exports as MemberViewState | undefined)
+      : this.#state
   }
 
   /** The state for checks: the result of the cluster's `view`, or else the instance. */
@@ -100,7 +102,7 @@ export class Member extends Program implements MemberSite {
   }
 
   isLateToItself(message: unknown): boolean {
-    return this.#transport !== undefined && !isOfSocket(message)
+    return this.#transport !== undefined && !isSocketMessage(message)
   }
 
   /** Members start 1 ms apart. Real machines rarely start in the same ms, and some libraries elect the oldest member. */
@@ -128,7 +130,7 @@ export class Member extends Program implements MemberSite {
   override receive(message: unknown, from: NodeId): Promise<void> {
     const call = message as MemberCall | null
     const isCall = call?.type === 'member/call'
-    if (this.#transport !== undefined && !isCall && !isOfSocket(message))
+    if (this.#transport !== undefined && !isCall && !isSocketMessage(message))
       return Promise.resolve(this.#transport.receive(message, from))
     if (!this.#isLaunched) return Promise.resolve(void this.#early.push([message, from]))
     if (!isCall) return super.receive(message, from)
@@ -137,7 +139,7 @@ export class Member extends Program implements MemberSite {
       const { id } = call
       if (calls.has(`${from} ${id}`)) return
       calls.add(`${from} ${id}`)
-      const answer = (outcome: Outcome): void =>
+      const answer = (outcome: MemberCallOutcome): void =>
         this.effects.send(from, { type: 'member/reply', id, ...outcome })
       this.loop.input(() => void this.#carryOut(call).then(answer))
     })
@@ -151,7 +153,7 @@ export class Member extends Program implements MemberSite {
   operate(command: string, given: unknown): Promise<void> {
     const deliver = (): void => {
       const instance = this.exports as Process
-      if (typeof instance?.operate === 'function') void instance.operate(command, unpacked(given))
+      if (typeof instance?.operate === 'function') void instance.operate(command, unpackValue(given))
       else
         this.#run.mistake ??= `"${command}" is a command for ${this.node}, whose instance has no method operate(command, given)`
     }
@@ -169,7 +171,7 @@ export class Member extends Program implements MemberSite {
       try {
         isAccepted = (await this.#onMembershipChange?.({ ...change })) !== false
       } catch (thrown) {
-        error = reasonOf(thrown)
+        error = getErrorMessage(thrown)
         if (isBug(thrown)) this.uncaught(thrown, 'uncaughtException')
       }
       if (!this.effects.over) done(isAccepted, error)
@@ -209,7 +211,7 @@ export class Member extends Program implements MemberSite {
   }
 
   packed(value: unknown, previous?: unknown): unknown {
-    return repacked(value, previous, this.sharesModules)
+    return repackValue(value, previous, this.sharesModules)
   }
 
   attempt<T>(call: string, act: () => T): T | undefined {
@@ -217,7 +219,10 @@ export class Member extends Program implements MemberSite {
       return this.effects.attempt(act, undefined)
     } catch (error) {
       if (!(error instanceof DiskError))
-        this.#run.mistake ??= withPlace(`${call}() of ${this.node}: ${reasonOf(error)}`, thrownAt(error))
+        this.#run.mistake ??= appendLocation(
+          `${call}() of ${this.node}: ${getErrorMessage(error)}`,
+          findThrowLocation(error),
+        )
       throw error
     }
   }
@@ -238,7 +243,7 @@ export class Member extends Program implements MemberSite {
   #start(exports: unknown): unknown {
     const { names, initial, start } = this.#role
     const { env } = this.effects
-    const { joinedWith } = memberStatusIn(env.belongingsOf(this.node)) ?? {}
+    const { joinedWith } = findMemberStatus(env.belongingsOf(this.node)) ?? {}
     const members = [...(joinedWith ?? names.slice(0, initial))]
     const member: ClusterMember = {
       id: this.node,
@@ -246,7 +251,7 @@ export class Member extends Program implements MemberSite {
       members,
       version: env.version,
       joinedLate: joinedWith !== undefined,
-      currentMembers: () => names.filter((name) => belongsToCluster(env, name)),
+      currentMembers: () => names.filter((name) => isCurrentMember(env, name)),
       onMembershipChange: (handler) => {
         assertHandler('onMembershipChange', handler, '({ type, id }) => server.reconfigure(type, id)')
         this.#onMembershipChange = handler
@@ -274,13 +279,13 @@ export class Member extends Program implements MemberSite {
     try {
       const state = read(this.exports)
       if (typeof state === 'object' && state !== null && !('then' in state) && !Array.isArray(state)) {
-        this.#state = state as State
+        this.#state = state as MemberViewState
         return
       }
       isWithheld = state === undefined && this.#run.members.get(this.node)?.instance === undefined
-      problem = `returned ${isNativePromise(state) ? 'a promise' : shown(state)}; expected an object such as { role, term }`
+      problem = `returned ${isNativePromise(state) ? 'a promise' : formatValue(state)}; expected an object such as { role, term }`
     } catch (error) {
-      problem = `threw ${withPlace(String(error), thrownAt(error))}`
+      problem = `threw ${appendLocation(String(error), findThrowLocation(error))}`
     } finally {
       this.#isViewed = false
     }
@@ -290,8 +295,8 @@ export class Member extends Program implements MemberSite {
     else if (!this.effects.over) this.#run.mistake ??= sentence
   }
 
-  async #carryOut({ method, input, needsLeader }: MemberCall): Promise<Outcome> {
-    const exports = Object(this.exports) as State
+  async #carryOut({ method, input, needsLeader }: MemberCall): Promise<MemberCallOutcome> {
+    const exports = Object(this.exports) as MemberViewState
     const state = this.shownState
     if (this.view === undefined) return { refused: 'is not ready' }
     if (typeof exports[method] !== 'function') return this.#lacksFunction(method)
@@ -304,7 +309,9 @@ export class Member extends Program implements MemberSite {
       result = await (exports[method] as (input: unknown) => unknown)(structuredClone(input))
     } catch (thrown) {
       if (isBug(thrown)) this.uncaught(thrown, 'uncaughtException')
-      return refusalIn(thrown) === undefined ? failureOf(thrown) : { refused: `refused: ${reasonOf(thrown)}` }
+      return refusalIn(thrown) === undefined
+        ? toErrorOutcome(thrown)
+        : { refused: `refused: ${getErrorMessage(thrown)}` }
     }
     try {
       // The result is cloned, because sending freezes it and the program may still use it. Checkers expect null for "no value".
@@ -323,9 +330,9 @@ export class Member extends Program implements MemberSite {
   }
 
   /** Rejects a call of a missing method, which the member may still add during startup. If no member ever has it, it would go untested, so that is recorded. */
-  #lacksFunction(method: string): Outcome {
+  #lacksFunction(method: string): MemberCallOutcome {
     const [has, add] = this.#role.start === undefined ? ['exports', 'export'] : ['has', 'add']
-    const refused = `${has} no function ${shown(method)}`
+    const refused = `${has} no function ${formatValue(method)}`
     if (this.#hasServed)
       this.#run.lacks(
         `function ${method}`,
@@ -347,4 +354,4 @@ async function loadModule(module: unknown): Promise<any> {
 /** Replaces a primitive instance with `{}`. A start function that only sets listeners and timers may return anything. */
 const asObject = (instance: unknown): unknown => (Object(instance) === instance ? instance : {})
 
-const isOfSocket = (message: unknown): boolean => isSegment(message) || isUdp(message)
+const isSocketMessage = (message: unknown): boolean => isSegment(message) || isUdp(message)

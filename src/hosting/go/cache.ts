@@ -7,7 +7,7 @@ import { isFresh } from './sources.js'
 import type { Build } from './toolchain.js'
 
 /** The most builds that are kept. Each has several megabytes. */
-const MOST_STORED = 32
+const MAX_STORED = 32
 /** While another process builds a program, this one looks for the result so often, with this pause in ms. Then it builds the program itself. */
 const [LOOKS, PAUSE] = [1200, 100]
 
@@ -45,7 +45,7 @@ function removeOldest(folder: string): void {
   const files = readdirSync(folder)
     .filter((name) => /^[\da-f]{32}(\.|$)/.test(name))
     .map((name) => ({ file: path.join(folder, name), at: statSync(path.join(folder, name)).mtimeMs }))
-  for (const { file } of files.sort((a, b) => b.at - a.at).slice(MOST_STORED)) rmSync(file)
+  for (const { file } of files.sort((a, b) => b.at - a.at).slice(MAX_STORED)) rmSync(file)
 }
 
 /** Takes the lock of a build, and returns true; or returns false if a running process has it. The lock only saves work. */

@@ -12,7 +12,7 @@ const LIMITS = [0, 5, 20]
 /** After a delay, the node has none for this multiple of its length. So delays cannot add up within a request, or overload a node. */
 const REST = 2
 /** The most points that are examined between two waits of the program. Each costs a traceback. */
-const MOST_POINTS = 500
+const MAX_POINTS = 500
 const UNKNOWN = -1
 
 /**
@@ -26,7 +26,7 @@ export function delayCalls(effects: Effects, module: GoModule, memory: Memory): 
   const longest = (): number => setting(env, GOROUTINE_DELAYS.longest, LIMITS)
   let restsUntil = 0
   return {
-    points_to_examine: () => (longest() > 0 && effects.uptime() >= restsUntil ? MOST_POINTS : 0),
+    points_to_examine: () => (longest() > 0 && effects.uptime() >= restsUntil ? MAX_POINTS : 0),
     describe_point(address: number, at: number, length: number) {
       const frame = parseReport(memory.text(at, length)).frames.find((one) => isOwn(module, one))
       const place = frame && `${path.posix.basename(frame.file)}:${frame.line}`

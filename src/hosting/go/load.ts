@@ -26,7 +26,7 @@ export function isGo(file: string): boolean {
 }
 
 /** The most modules that stay compiled. */
-const MOST_LOADED = 16
+const MAX_LOADED = 16
 const loaded = new Map<string, { readonly stamps: Stamps; readonly module: GoModule }>()
 
 const hashOf = (value: unknown): string =>
@@ -66,7 +66,7 @@ export function loadGo(field: string, file: string, tests?: OfTests): GoModule {
       const { bytes, ownPackages, stamps, tested = [], hasProcesses = false } = buildOf(field, source, tests)
       const module = { ...moduleOf(field, file, bytes, ownPackages), tested, hasProcesses }
       loaded.set(key, (known = { stamps, module }))
-      if (loaded.size > MOST_LOADED) loaded.delete(loaded.keys().next().value!)
+      if (loaded.size > MAX_LOADED) loaded.delete(loaded.keys().next().value!)
     }
     for (const [used, stamp] of Object.entries(known.stamps))
       if (stamp !== '' && /^[^*]*(\.go|go\.mod)$/.test(path.basename(used))) reportUse({ path: used })

@@ -17,7 +17,7 @@ import type { Calls } from './memory.js'
 const WASI = 'wasi_snapshot_preview1'
 
 /** The memory of a program, bytes. With a fixed limit, a program runs out of memory at the same point on every machine. */
-const MOST_MEMORY = 2 ** 30
+const MAX_MEMORY = 2 ** 30
 
 export const NEEDS_OVERLAY =
   'uses the network or os/signal, which work only in modules that seedbed builds: give the folder of the Go package instead of the .wasm file'
@@ -119,7 +119,7 @@ export function moduleOf(
   )
   return {
     name: `Go ${version.slice(2)} (module ${hash.digest('hex').slice(0, 12)})`,
-    compiled: new Module(withMemoryLimit(binaryOf(counted), MOST_MEMORY)),
+    compiled: new Module(withMemoryLimit(binaryOf(counted), MAX_MEMORY)),
     imports,
     hasOverlay,
     ownPackages,

@@ -31,7 +31,7 @@ import { packagesOfTests, testedFiles } from './tests/tested-files.js'
 /** The longest time for one command, ms. */
 const PATIENCE = 600_000
 /** The most lines of a compiler's output in an error. */
-const MOST_LINES = 30
+const MAX_LINES = 30
 /** A build that compiles more packages takes several seconds, and is announced. */
 const FEW_PACKAGES = 15
 const TARGET = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' }
@@ -200,7 +200,7 @@ export class Go {
     const lines = output
       .replace(/ \[\S+\.test\]/g, '')
       .split('\n')
-      .slice(0, MOST_LINES)
+      .slice(0, MAX_LINES)
     const advice = /requires go >=|toolchain not available|download go1/.test(output)
       ? `\nThe module asks for another version of Go. Install it and set SEEDBED_GO to its path, or change the lines "go" and "toolchain" of go.mod. seedbed is tested with ${TESTED_RANGE}`
       : ''

@@ -28,7 +28,7 @@ import { Timers } from './timers.js'
 import { isUdp, refusalOfDatagram } from './udp/datagram.js'
 import { Udp } from './udp/udp.js'
 import { onMachine } from '../../tools/system/paths.js'
-import { HOSTED, type HostedProcess } from '../../engine/kernel/member-state.js'
+import { HOSTED_MARK, type HostedProcess } from '../../engine/kernel/member-state.js'
 
 /** The code that an incarnation runs, and its options. */
 export interface Running extends ProgramOptions {
@@ -97,7 +97,7 @@ export class Program implements Machine, HostHooks, ClientProcess, HostedProcess
   }
 
   /** @internal */
-  get [HOSTED](): true {
+  get [HOSTED_MARK](): true {
     return true
   }
 

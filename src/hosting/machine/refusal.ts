@@ -1,6 +1,6 @@
 import { PROGRAM_RECORD } from '../runs/smoke/expectations.js'
 import { reportUnavailable } from '../../engine/kernel/guard/context.js'
-import { atLine, programLine } from '../../engine/kernel/guard/index.js'
+import { formatLineSuffix, findProgramLine } from '../../engine/kernel/guard/index.js'
 import { portable } from './portable.js'
 import { RecordOfProgram } from './record.js'
 import type { Machine } from './runtime.js'
@@ -33,7 +33,7 @@ export function loggedRefusal(
   because: string,
   logged: string,
 ): Error {
-  const line = atLine(programLine())
+  const line = formatLineSuffix(findProgramLine())
   const rest = `${line}: ${because}`
   const record = effects.attempt(() => effects.env.belongingsOf(node).get(PROGRAM_RECORD), undefined)
   if (record instanceof RecordOfProgram) record.refused ??= portable(logged + line)

@@ -1,6 +1,6 @@
 /** Decides how long the asynchronous storage calls of a member take. Each step of a call is an event, so other events and crashes can come between. */
 import { rarely } from '../../engine/kernel/settings.js'
-import { STORAGE_EVENT, STORAGE_STALLS } from '../../engine/kernel/storage-event.js'
+import { STORAGE_LABEL_PREFIX, STORAGE_STALLS } from '../../engine/kernel/storage-event.js'
 import type { Effects } from './effects.js'
 
 /** The usual times until a write is durable, and until a result arrives, ms. Some are longer than the latency of a message. */
@@ -40,8 +40,8 @@ export class StorageTiming {
 
   /** Calls `act` in an event that reports show by its label. */
   after(ms: number, label: string, act: () => void): void {
-    const name = this.freeNames.pop() ?? `${STORAGE_EVENT}${this.pending.size}`
-    this.pending.set(name, { label: STORAGE_EVENT + label, act })
+    const name = this.freeNames.pop() ?? `${STORAGE_LABEL_PREFIX}${this.pending.size}`
+    this.pending.set(name, { label: STORAGE_LABEL_PREFIX + label, act })
     this.handles()?.add(this)
     this.effects.attempt(() => this.effects.env.setTimer(name, ms), undefined)
   }

@@ -11,7 +11,7 @@ import {
   sometimes,
 } from '../../checks/check/index.js'
 import type { Operation } from '../../checks/history/index.js'
-import { shown } from '../../engine/input/index.js'
+import { formatValue } from '../../engine/input/index.js'
 import type { Asked } from './client.js'
 import type { MaelstromWorkload } from './maelstrom.js'
 import type { Body } from './messages.js'
@@ -61,7 +61,7 @@ export const noEndlessReplies: Check = {
         bounces.set(body, times)
         return (
           times >= BOUNCES &&
-          `${[from, to].sort().join(' and ')} have returned the same message ${shown(body.type)} to each other ${times} times without a pause. A reply needs another type than its request`
+          `${[from, to].sort().join(' and ')} have returned the same message ${formatValue(body.type)} to each other ${times} times without a pause. A reply needs another type than its request`
         )
       },
     }
@@ -82,7 +82,7 @@ export function available(share: number, nodeOf: NodeOf): Check {
           verdict: 'fail',
           message:
             `${history.length - failed.length} of ${history.length} requests succeeded, but ${needed}. ` +
-            `Operation ${id} was sent to ${nodeOf(String(process))} at ${invoked} ms and ended with ${shown(output)}`,
+            `Operation ${id} was sent to ${nodeOf(String(process))} at ${invoked} ms and ended with ${formatValue(output)}`,
           details: { operations: [failed[0]] },
         }
       },
@@ -117,10 +117,10 @@ export function serves(workload: MaelstromWorkload, hasFaults: boolean): Check {
     for (const [f, type] of hasFaults ? [] : types.filter(([f]) => f !== 'cas')) {
       const all = history.filter(({ input }) => (input as Asked).f === f)
       if (all.length < MANY || all.some(({ outcome }) => outcome === 'ok')) continue
-      const last = shown(all.at(-1)!.output ?? 'no answer')
+      const last = formatValue(all.at(-1)!.output ?? 'no answer')
       return {
         verdict: 'undecided',
-        reason: `none of ${all.length} requests ${shown(type)} succeeded; the last ended with ${last}`,
+        reason: `none of ${all.length} requests ${formatValue(type)} succeeded; the last ended with ${last}`,
       }
     }
     return PASS
@@ -169,7 +169,7 @@ export function explained(check: Check, nodeOf: NodeOf): Check {
 function aboutStaleRead(nodes: readonly NodeView<SeqKv>[], reader: string): string {
   const stale = nodes.find(({ id }) => id === 'seq-kv')?.process?.staleReads
   if (stale?.has(reader) !== true) return ''
-  return `\nseq-kv answered the last read of ${shown(stale.get(reader))} by ${reader} from a past state. It may do so until ${reader} writes a new value`
+  return `\nseq-kv answered the last read of ${formatValue(stale.get(reader))} by ${reader} from a past state. It may do so until ${reader} writes a new value`
 }
 
 /** Describes the problems of final reads. The general checks speak of bounds and of stale reads, because they judge reads at any time. */
@@ -182,7 +182,7 @@ function sentenceFor(
   if (check === 'set-full' && kind !== 'unexpected') {
     const [add, read] = operations as readonly Operation<Asked>[]
     const how = add.outcome === 'ok' ? `acknowledged` : `received`
-    return `${node(add)} ${how} the value ${shown(add.input.value)} at ${Math.round(add.outcome === 'ok' ? add.completed! : add.invoked)} ms, but the final read of ${node(read)} does not contain it, long after the last fault and request`
+    return `${node(add)} ${how} the value ${formatValue(add.input.value)} at ${Math.round(add.outcome === 'ok' ? add.completed! : add.invoked)} ms, but the final read of ${node(read)} does not contain it, long after the last fault and request`
   }
   if (kind !== 'out-of-bounds') return undefined
   const [read] = operations
@@ -193,5 +193,5 @@ function sentenceFor(
     adds.length === sure.length
       ? ''
       : `, and the ${adds.length - sure.length} without an answer do not explain that`
-  return `the final read of ${node(read)} returned ${shown(read.output)}, long after the last fault and request, but the acknowledged additions sum to ${sum}${unsure}`
+  return `the final read of ${node(read)} returned ${formatValue(read.output)}, long after the last fault and request, but the acknowledged additions sum to ${sum}${unsure}`
 }

@@ -1,4 +1,4 @@
-import { shown } from '../../engine/input/index.js'
+import { formatValue } from '../../engine/input/index.js'
 import type { ClientEnv, ClientProcess, HostEnv, NodeId } from '../../engine/kernel/index.js'
 import type { Check } from '../../checks/check/index.js'
 import type { RequestSite } from '../../runs/scenario/index.js'
@@ -149,7 +149,7 @@ export class MaelstromClient implements ClientProcess<Body, Asked> {
     const expected = `${type}_ok${field === undefined ? '' : ` with "${field}"`}`
     const form = workload.forms?.[type]
     throw new Error(
-      `${node} answered ${shown(type)} with ${shown(answer)}; expected ${expected}${form === undefined ? '' : `: ${form}`}`,
+      `${node} answered ${formatValue(type)} with ${formatValue(answer)}; expected ${expected}${form === undefined ? '' : `: ${form}`}`,
     )
   }
 
@@ -189,20 +189,21 @@ export function written(text: string, node: NodeId, known: readonly NodeId[]): W
   const message = parsed(text)
   const { src, dest, body } = message
   if (typeof dest !== 'string' || typeof body !== 'object' || body === null)
-    throw new Error(`${shown(message)} to stdout; a message has the form {"src", "dest", "body"}`)
-  if (src !== node) throw new Error(`a message whose src is ${shown(src)}; its own name is ${shown(node)}`)
+    throw new Error(`${formatValue(message)} to stdout; a message has the form {"src", "dest", "body"}`)
+  if (src !== node)
+    throw new Error(`a message whose src is ${formatValue(src)}; its own name is ${formatValue(node)}`)
   if (dest === STARTER || known.includes(dest)) return { dest, body: body as Body }
   const hint =
     dest in servicesByName
-      ? `name it in the option services: [${shown(dest)}]`
+      ? `name it in the option services: [${formatValue(dest)}]`
       : `there are ${known.join(', ')}`
-  throw new Error(`a message to ${shown(dest)}, which does not run; ${hint}`)
+  throw new Error(`a message to ${formatValue(dest)}, which does not run; ${hint}`)
 }
 
 function parsed(text: string): Partial<Record<'src' | 'dest' | 'body', unknown>> {
   try {
     return (JSON.parse(text) ?? {}) as object
   } catch {
-    throw new Error(`${shown(text)} to stdout, where only messages belong; write the log to stderr`)
+    throw new Error(`${formatValue(text)} to stdout, where only messages belong; write the log to stderr`)
   }
 }

@@ -2,12 +2,12 @@
 import { checkLogOffsets, structureKey } from '../../checks/check/index.js'
 import {
   type DomainResult,
-  domainResult,
-  historyCheck,
+  createDomainResult,
+  createHistoryCheck,
   type Problem,
 } from '../../checks/check/domain/history-check.js'
 import type { Operation } from '../../checks/history/index.js'
-import { shown } from '../../engine/input/index.js'
+import { formatValue } from '../../engine/input/index.js'
 import { type Asked, type Places, type Site, unique, type Workload } from './client.js'
 import type { Body } from './messages.js'
 
@@ -144,7 +144,7 @@ function missed(history: readonly LogOperation[]): Problem[] {
   const add = (kind: string, send: LogOperation | undefined, by: LogOperation, what: string): void => {
     if (send === undefined) return
     const { id, input, output } = send
-    const description = `${kind}: operation ${id} put ${shown(input.value)} at offset ${shown(output)} of ${input.key}, but ${what}`
+    const description = `${kind}: operation ${id} put ${formatValue(input.value)} at offset ${formatValue(output)} of ${input.key}, but ${what}`
     problems.push({ kind, operations: [send, by], description })
   }
   for (const by of history) {
@@ -191,7 +191,7 @@ function unrequested(history: readonly LogOperation[]): Problem[] {
       polled.entries.flatMap((entry): Problem[] => {
         const but = objection(polled, entry)
         if (but === undefined) return []
-        const description = `unexpected: operation ${by.id} got ${shown(entry[1])} at offset ${entry[0]} of ${polled.key}, but ${but}`
+        const description = `unexpected: operation ${by.id} got ${formatValue(entry[1])} at offset ${entry[0]} of ${polled.key}, but ${but}`
         return [{ kind: 'unexpected', operations: [by], description }]
       }),
     ),
@@ -201,7 +201,7 @@ function unrequested(history: readonly LogOperation[]): Problem[] {
 /** Judges the sends, polls and committed offsets of a run. */
 export function checkLogs(history: readonly LogOperation[]): DomainResult {
   const { verdict, problems } = checkLogOffsets(readingOn(history))
-  return domainResult([...problems, ...missed(history), ...unrequested(history)], verdict !== 'unknown')
+  return createDomainResult([...problems, ...missed(history), ...unrequested(history)], verdict !== 'unknown')
 }
 
 /** Three logs. Each request has one key. Clients continue at their last offset or after the committed one. */
@@ -220,7 +220,7 @@ export const kafka: Workload = {
     list_committed_offsets: 'an object with an integer for each key',
   },
   shows,
-  checks: [historyCheck({ name: 'log-offsets', judge: checkLogs, telling: ['poll'] }, {})],
+  checks: [createHistoryCheck({ name: 'log-offsets', judge: checkLogs, telling: ['poll'] }, {})],
 }
 
 /**

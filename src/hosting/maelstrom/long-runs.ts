@@ -1,7 +1,7 @@
 import { writeSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import type { Check, MessageView } from '../../checks/check/index.js'
-import { shown } from '../../engine/input/index.js'
+import { formatValue } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { Body } from './messages.js'
 import { SETTLE, TIMEOUT } from './parameters.js'
@@ -46,7 +46,7 @@ export function reportsProgress(duration: number, print = printLine, every = EVE
           if (messages > every) return undefined
           const [[most, times]] = [...types].sort(([, a], [, b]) => b - a)
           print(
-            `${times.toLocaleString('en')} of these messages have the type ${shown(most)}. For a quicker verdict, lower --rate, --time-limit or --seeds`,
+            `${times.toLocaleString('en')} of these messages have the type ${formatValue(most)}. For a quicker verdict, lower --rate, --time-limit or --seeds`,
           )
           return undefined
         },

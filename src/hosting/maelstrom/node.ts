@@ -1,8 +1,8 @@
-import { shown } from '../../engine/input/index.js'
+import { formatValue } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
 import type { Running } from '../machine/program.js'
 import { Program } from '../machine/program.js'
-import { atLine, programLine } from '../../engine/kernel/guard/index.js'
+import { formatLineSuffix, findProgramLine } from '../../engine/kernel/guard/index.js'
 import { isSegment } from '../machine/tcp/segment.js'
 import { isUdp } from '../machine/udp/datagram.js'
 import { type Body, errorText, STARTER } from './messages.js'
@@ -88,7 +88,7 @@ export class MaelstromNode extends Program {
     try {
       message = written(text, this.node, this.#known)
     } catch (error) {
-      return this.#wrong(`wrote${atLine(programLine())} ${(error as Error).message}`)
+      return this.#wrong(`wrote${formatLineSuffix(findProgramLine())} ${(error as Error).message}`)
     }
     const { dest, body } = message
     if (dest === STARTER) this.#greeted(body)
@@ -101,9 +101,12 @@ export class MaelstromNode extends Program {
   #greeted(answer: Body): void {
     const [asked] = this.#greetings
     if (asked === undefined || this.#waited !== undefined || answer.in_reply_to !== asked.msg_id) return
-    if (answer.type === 'error') return this.#wrong(`answered ${shown(asked.type)} with ${errorText(answer)}`)
+    if (answer.type === 'error')
+      return this.#wrong(`answered ${formatValue(asked.type)} with ${errorText(answer)}`)
     if (answer.type !== `${asked.type}_ok`)
-      return this.#wrong(`answered ${shown(asked.type)} with ${shown(answer)}; expected ${asked.type}_ok`)
+      return this.#wrong(
+        `answered ${formatValue(asked.type)} with ${formatValue(answer)}; expected ${asked.type}_ok`,
+      )
     this.#greetings.shift()
     this.#startUp.answered(this.node)
     if (this.#greetings.length > 0) return this.#greetAfterOthers(asked.msg_id!, 0)

@@ -1,7 +1,7 @@
 import type { Env, NodeId, Process } from '../../engine/kernel/index.js'
 import { type Body, KEY_DOES_NOT_EXIST, NOT_SUPPORTED, PRECONDITION_FAILED } from './messages.js'
 import { sameValue, structureKey } from '../../checks/check/index.js'
-import { shown } from '../../engine/input/index.js'
+import { formatValue } from '../../engine/input/index.js'
 
 /** The file on the node's disk that contains the records of a service. */
 const FILE = 'records'
@@ -56,14 +56,19 @@ interface Outcome {
 function outcomeOf(request: Body, value: unknown): Outcome | undefined {
   const { type, key, from, to } = request
   const missing = (): { answer: Refused } => ({
-    answer: refused(KEY_DOES_NOT_EXIST, `there is no key ${shown(key)}`),
+    answer: refused(KEY_DOES_NOT_EXIST, `there is no key ${formatValue(key)}`),
   })
   if (type === 'read') return value === undefined ? missing() : { answer: { value } }
   if (type === 'write') return changed(value, request.value)
   if (type !== 'cas') return undefined
   if (value === undefined) return request.create_if_not_exists === true ? changed(value, to) : missing()
   if (sameValue(value, from)) return changed(value, to)
-  return { answer: refused(PRECONDITION_FAILED, `${shown(key)} is ${shown(value)}, not ${shown(from)}`) }
+  return {
+    answer: refused(
+      PRECONDITION_FAILED,
+      `${formatValue(key)} is ${formatValue(value)}, not ${formatValue(from)}`,
+    ),
+  }
 }
 
 /** Returns the result of a write. Writing the existing value changes nothing. */

@@ -3,15 +3,15 @@ import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { sep } from 'node:path'
 import { type ConsistencyLevel, consistencyLevels } from '../../checks/check/transactions/anomaly.js'
-import { InputError, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, formatValue, unknownWord } from '../../engine/input/index.js'
 import { isGo } from '../go/load.js'
 import { assertNames, type MaelstromTopology, type MaelstromWorkload, shapes } from './maelstrom.js'
 import { workloads } from './workloads.js'
 import { allRequests, FAULTS, type Given } from './parameters.js'
 
-const MOST_NODES = 100
-const MOST_CLIENTS = 500
-const MOST_REQUESTS = 200_000
+const MAX_NODES = 100
+const MAX_CLIENTS = 500
+const MAX_REQUESTS = 200_000
 
 /** The checked options. Times are in ms. */
 export interface Settings {
@@ -46,26 +46,26 @@ function oneOf<T extends string>(option: keyof Given, word: string, all: readonl
 
 function within(option: keyof Given, value: number, least: number, most: number): number {
   if (value >= least && value <= most) return value
-  throw new InputError(`--${option}`, `${shown(value)} is not a number from ${least} to ${most}`)
+  throw new InputError(`--${option}`, `${formatValue(value)} is not a number from ${least} to ${most}`)
 }
 
 function whole(option: keyof Given, value: number, most: number): number {
   if (Number.isInteger(value) && value >= 1 && value <= most) return value
-  throw new InputError(`--${option}`, `${shown(value)} is not a whole number from 1 to ${most}`)
+  throw new InputError(`--${option}`, `${formatValue(value)} is not a whole number from 1 to ${most}`)
 }
 
 function nodesOf(given: Given): readonly string[] {
   if (given.nodes === '')
-    return Array.from({ length: whole('node-count', given['node-count'], MOST_NODES) }, (_, i) => `n${i}`)
+    return Array.from({ length: whole('node-count', given['node-count'], MAX_NODES) }, (_, i) => `n${i}`)
   const names = listIn(given.nodes)
   assertNames('--nodes', names)
   if (
-    names.length > MOST_NODES ||
+    names.length > MAX_NODES ||
     names.some((name) => /^(lin-kv|seq-kv|lww-kv|lin-tso|client|server)$/.test(name))
   )
     throw new InputError(
       '--nodes',
-      `expected at most ${MOST_NODES} names, and not that of a service, "client" or "server"`,
+      `expected at most ${MAX_NODES} names, and not that of a service, "client" or "server"`,
     )
   return names
 }
@@ -73,37 +73,37 @@ function nodesOf(given: Given): readonly string[] {
 function clientsOf(text: string, nodes: number): number {
   const [, digits, each] = /^(\d+)(n?)$/.exec(text) ?? []
   const count = Number(digits) * (each ? nodes : 1)
-  if (count >= 1 && count <= MOST_CLIENTS) return count
+  if (count >= 1 && count <= MAX_CLIENTS) return count
   throw new InputError(
     '--concurrency',
-    `${shown(text)} is not a number of clients from 1 to ${MOST_CLIENTS}, such as 10, or 2n for two at each node`,
+    `${formatValue(text)} is not a number of clients from 1 to ${MAX_CLIENTS}, such as 10, or 2n for two at each node`,
   )
 }
 
 function availabilityOf(text: string): number {
   const share = text === 'total' ? 1 : Number(text)
   if (share >= 0 && share <= 1) return share
-  throw new InputError('--availability', `${shown(text)} is neither "total" nor a number from 0 to 1`)
+  throw new InputError('--availability', `${formatValue(text)} is neither "total" nor a number from 0 to 1`)
 }
 
 function argsOf(text: string): readonly string[] {
   const args: unknown = JSON.parse(text)
   if (Array.isArray(args) && args.every((word) => typeof word === 'string')) return args
-  throw new InputError('args', `${shown(text)} is not a list of texts in JSON`)
+  throw new InputError('args', `${formatValue(text)} is not a list of texts in JSON`)
 }
 
 /** @throws InputError that names the option */
 export function settingsOf(given: Given): Settings {
   const nodes = nodesOf(given)
   const duration = Math.round(1000 * within('time-limit', given['time-limit'], 1, 3600))
-  within('rate', given.rate, 0.001, MOST_REQUESTS)
+  within('rate', given.rate, 0.001, MAX_REQUESTS)
   const all = allRequests(given)
-  if (all > MOST_REQUESTS)
+  if (all > MAX_REQUESTS)
     throw new InputError(
       '--rate',
-      `with this --time-limit, a run has ${all} requests; at most ${MOST_REQUESTS} are possible`,
+      `with this --time-limit, a run has ${all} requests; at most ${MAX_REQUESTS} are possible`,
     )
-  const requests = Math.min(all, whole('max-requests', given['max-requests'], MOST_REQUESTS))
+  const requests = Math.min(all, whole('max-requests', given['max-requests'], MAX_REQUESTS))
   const levels = given['consistency-models'].split(',').map((word) => word.trim())
   const distributions = ['constant', 'uniform', 'exponential'] as const
   return {

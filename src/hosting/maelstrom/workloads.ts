@@ -14,7 +14,7 @@ import {
   type Step,
   uniqueIds,
 } from '../../checks/check/index.js'
-import { shown } from '../../engine/input/index.js'
+import { formatValue } from '../../engine/input/index.js'
 import { type MaelstromNode } from './node.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import { type Asked, type Site, unique, type Workload } from './client.js'
@@ -34,7 +34,7 @@ export const hasBegun: Check = {
       const { id, process } = silent
       return {
         verdict: 'fail',
-        message: `${id} has not answered ${shown(process!.unanswered)} and receives no other message before that`,
+        message: `${id} has not answered ${formatValue(process!.unanswered)} and receives no other message before that`,
       }
     },
   }),
@@ -68,7 +68,7 @@ const echo: Workload = {
   answers: { echo: 'echo' },
   checks: [
     eachAnswer('echoes', ({ input: { value }, output }) =>
-      sameValue(value, output) ? undefined : `${shown(value)} came back as ${shown(output)}`,
+      sameValue(value, output) ? undefined : `${formatValue(value)} came back as ${formatValue(output)}`,
     ),
   ],
 }

@@ -30,7 +30,7 @@ export interface Branch {
 /** Returns a text that is equal for one branch in all runs. */
 export const keyOfBranch = ({ place, column, holds }: Branch): string => `${place} ${column} ${holds}`
 
-const MOST_ERRORS = 20
+const MAX_ERRORS = 20
 const LONGEST_LINE = 300
 /** Matches the first frame of a stack that is in no package. */
 const OWN_FRAME = /^ +at (?!.*node_modules)(?:.* \(|async )?(.+):(\d+):(\d+)\)?$/m
@@ -80,7 +80,7 @@ export class CodeObserver implements Observer {
   }
 
   failed(error: Error, at?: string): void {
-    if (this.errors.length < MOST_ERRORS) this.errors.push({ error, at })
+    if (this.errors.length < MAX_ERRORS) this.errors.push({ error, at })
   }
 
   used(name: string, isSet: boolean): void {

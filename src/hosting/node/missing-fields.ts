@@ -1,4 +1,4 @@
-import { callingPackage } from '../../engine/kernel/guard/index.js'
+import { findCallingPackage } from '../../engine/kernel/guard/index.js'
 
 /** Properties that the language itself looks for. */
 const OF_LANGUAGE = ['then', 'toJSON', 'length']
@@ -17,7 +17,8 @@ export async function missingFields(json: string, act: () => Promise<unknown>): 
       get(target, key): unknown {
         const isMissing =
           typeof key === 'string' && !(key in target) && !OF_LANGUAGE.includes(key) && /^\D/.test(key)
-        if (isMissing && callingPackage() === undefined) missing.set([...path, key].join(), [...path, key])
+        if (isMissing && findCallingPackage() === undefined)
+          missing.set([...path, key].join(), [...path, key])
         return Reflect.get(target, key)
       },
     })

@@ -1,7 +1,7 @@
 /** Recognises programs for Deno and Bun by what goes wrong when they run. Code that only tests for these runtimes is not affected. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { InputError, thrownAt } from '../../engine/input/index.js'
+import { InputError, findThrowLocation } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { Output } from '../machine/output.js'
 import { portable } from '../machine/portable.js'
@@ -113,7 +113,7 @@ export class OtherRuntimes {
   insteadOf(error: unknown): InputError | undefined {
     if (!(error instanceof Error)) return undefined
     const text = `${error.name}: ${error.message}`
-    const [sign, at] = outsideHandlers(() => [signIn(text), thrownAt(error)] as const)
+    const [sign, at] = outsideHandlers(() => [signIn(text), findThrowLocation(error)] as const)
     const place = at === undefined ? '' : ` (${at.place})`
     if (sign !== undefined) return this.refusal(sign, place)
     return this.isDeaf() && this.firstLine

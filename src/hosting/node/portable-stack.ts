@@ -1,7 +1,7 @@
 /** Keeps the folders of a machine and the frames of Node out of the stack traces of programs. */
 import { current } from './incarnation.js'
 import path from 'node:path/posix'
-import { keepLaterFrames } from '../../engine/input/index.js'
+import { attachTruncatedFrames } from '../../engine/input/index.js'
 import { isOwnFile } from '../../tools/system/callers-folder.js'
 import { PACKAGES, realCwd } from '../machine/portable.js'
 import { isLoadedByMember, positionInSource } from './graph/compile.js'
@@ -21,7 +21,7 @@ export function portableStack(error: Error, frames: readonly NodeJS.CallSite[]):
   const { stackTraceLimit } = Error
   const own = frames.filter((frame) => !isOutside(frame.getFileName()))
   const shown = own.slice(0, stackTraceLimit === STACK_DEPTH ? SHOWN : stackTraceLimit)
-  if (own.length > shown.length) keepLaterFrames(error, () => own.slice(shown.length).map(lineOf))
+  if (own.length > shown.length) attachTruncatedFrames(error, () => own.slice(shown.length).map(lineOf))
   return [headOf(error), ...shown.map(lineOf)].join('\n')
 }
 

@@ -1,9 +1,9 @@
 import type { Operation } from '../../checks/history/index.js'
 import { PASS, type Check, type NodeView, type RunEnd, type RunView } from '../../checks/check/index.js'
-import { statusOf } from '../../checks/check/confirmed.js'
-import { nameOfJudged } from '../../checks/check/judged.js'
+import { getHttpStatus } from '../../checks/check/confirmed.js'
+import { formatCoverageGoalName } from '../../checks/check/check-coverage.js'
 import { describeCall } from '../../checks/check/model.js'
-import { showValue } from '../../checks/check/values.js'
+import { formatRecorded } from '../../checks/check/values.js'
 import type { Program } from '../machine/program.js'
 import type { VisitorRequest } from './visitors.js'
 
@@ -91,7 +91,7 @@ export function answersEveryRequest(): Check {
     needsClients: true,
     reaches: [
       {
-        name: nameOfJudged('answers-every-request', 'a request of a visitor'),
+        name: formatCoverageGoalName('answers-every-request', 'a request of a visitor'),
         monitor: () => ({ kinds: ['seedbed/asked'], noted: () => true }),
       },
     ],
@@ -182,8 +182,8 @@ const LONGEST = 200
 
 /** Returns the error that a visitor got, or undefined. */
 function errorOf({ outcome, output }: Operation<unknown, Partial<Answer>>): string | undefined {
-  if (outcome !== 'ok') return showValue(output ?? 'no answer')
-  const status = statusOf({ output }) ?? 200
+  if (outcome !== 'ok') return formatRecorded(output ?? 'no answer')
+  const status = getHttpStatus({ output }) ?? 200
   const { body = '' } = output ?? {}
   if (status < 500) return undefined
   const text = String(body).replace(/\s+/g, ' ').trim()

@@ -1,5 +1,5 @@
 import { defineFault, type FaultDefinition } from '../../engine/faults/index.js'
-import { InputError, invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
 import type { ConnectionFaults, HostEnv } from '../../engine/kernel/index.js'
 import { NO_WRITER, type OldWriter } from '../machine/failovers.js'
 
@@ -27,7 +27,7 @@ export function failover(
 ): FaultDefinition<{ readonly old: readonly ('read-only' | 'away')[] }> {
   if (typeof node !== 'string' || node === '')
     throw invalidValue('failover', 'called with the name of a node, such as "db"', node)
-  refuseUnknownFields('failover', options, { old: true })
+  rejectUnknownFields('failover', options, { old: true })
   const { old } = options
   if (old !== undefined && !STATES.includes(old))
     throw unknownWord('failover.old', old, STATES, 'a state of the old writer')

@@ -4,7 +4,7 @@ import path from 'node:path'
 import type { Check, CheckResult } from '../../checks/check/index.js'
 import { smokeTest } from '../runs/smoke/expectations.js'
 import { GO_TEST } from '../../engine/faults/kinds/settings.js'
-import { InputError, invalidValue, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue, formatValue } from '../../engine/input/index.js'
 import type { HostEnv } from '../../engine/kernel/index.js'
 import { scenario, type Scenario, type ScenarioOptions, services } from '../../runs/scenario/index.js'
 import { withNeighbours } from '../machine/addresses.js'
@@ -54,7 +54,7 @@ export function goTestPackages(
     const hasTests = TestGoFiles !== undefined || XTestGoFiles !== undefined
     // Other errors are reported by the build, with advice.
     if (Dir === undefined || (Error !== undefined && !hasTests && found.Name === undefined))
-      throw new InputError('package', Error?.Err ?? `Go does not find ${shown(ImportPath)}`)
+      throw new InputError('package', Error?.Err ?? `Go does not find ${formatValue(ImportPath)}`)
     return { name: ImportPath, folder: Dir, hasTests }
   })
 }

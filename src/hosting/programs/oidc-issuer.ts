@@ -7,7 +7,7 @@ import {
   sign,
   verify,
 } from 'node:crypto'
-import { type InputError, invalidValue, isObject, refuseUnknownFields } from '../../engine/input/index.js'
+import { type InputError, invalidValue, isObject, rejectUnknownFields } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
@@ -49,7 +49,7 @@ export function oidcIssuer(
     readonly port?: number
   } = {},
 ): ProcessFactory {
-  refuseUnknownFields('oidcIssuer', options, { issuer: true, audience: true, claims: true, port: true })
+  rejectUnknownFields('oidcIssuer', options, { issuer: true, audience: true, claims: true, port: true })
   const { issuer, audience = [], claims = {}, port = 80 } = options
   const refuse = (field: keyof typeof options, expected: string): InputError =>
     invalidValue(`oidcIssuer.${field}`, expected, options[field])

@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parse as parseEnv } from 'dotenv'
-import { composeVariablesIn, invalidValue } from '../../engine/input/index.js'
+import { parseComposeEnv, invalidValue } from '../../engine/input/index.js'
 import { located } from '../../tools/system/callers-folder.js'
 import { isGo } from '../go/load.js'
 import { inGo } from '../go/runtime.js'
@@ -45,7 +45,7 @@ export function checkForward(
 function fillerFrom(texts: readonly string[]): <T>(value: T) => T {
   const values = new Map<string, string>()
   for (const text of texts)
-    for (const [name, value] of composeVariablesIn(text, undefined, values)) values.set(name, value)
+    for (const [name, value] of parseComposeEnv(text, undefined, values)) values.set(name, value)
   return (value) =>
     typeof value === 'string'
       ? (value.replace(/\$\{([\w.-]+)\}/g, (whole, name: string) => values.get(name) ?? whole) as never)

@@ -1,6 +1,6 @@
 import { onlyFaults, type FaultModel } from '../../engine/faults/index.js'
 import type { IncidentName } from '../../engine/faults/fault-model.js'
-import { invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
+import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import { leakChecks } from '../runs/leaks.js'
 
 /**
@@ -41,7 +41,7 @@ export function inProductionWith(incidents: {
   readonly reconnects?: boolean
 }): FaultModel {
   const known: Record<IncidentName, true> = { crowds: true, quietTimes: true, reconnects: true }
-  refuseUnknownFields('inProductionWith', incidents, known)
+  rejectUnknownFields('inProductionWith', incidents, known)
   for (const [name, value] of Object.entries(incidents))
     if (value !== undefined && typeof value !== 'boolean')
       throw invalidValue(`inProductionWith.${name}`, 'true or false', value)

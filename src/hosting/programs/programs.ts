@@ -1,5 +1,5 @@
 import type { Makes } from '../../runs/scenario/types.js'
-import { InputError, refuseUnknownFields } from '../../engine/input/index.js'
+import { InputError, rejectUnknownFields } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import { services, type Servers } from '../../runs/scenario/index.js'
 import { callersFolder } from '../../tools/system/callers-folder.js'
@@ -58,7 +58,7 @@ export function programs(
   options: ProgramOptions = {},
 ): Servers {
   refuseSecondCopy('programs')
-  refuseUnknownFields('programs', options, known)
+  rejectUnknownFields('programs', options, known)
   checkForward('programs', options, Object.keys(files))
   const folder = callersFolder()
   const steps: ReturnType<typeof stepsOf> = []
@@ -90,7 +90,7 @@ export function programs(
       )
       return Object.entries(nodes)
     }
-    refuseUnknownFields(`programs.${name}`, own, { ...known, setUp: true })
+    rejectUnknownFields(`programs.${name}`, own, { ...known, setUp: true })
     stopped.push(name)
     const program = prepared(`programs.${name}`, file!, folder, options, own)
     const key = JSON.stringify([program.file, own])

@@ -1,4 +1,4 @@
-import { invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
+import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import type { HostEnv, NodeId } from '../../engine/kernel/index.js'
 import type { SetUp, SetUpStep as Step } from '../../runs/scenario/set-up.js'
 import { type ProgramOptions } from '../machine/options.js'
@@ -42,7 +42,7 @@ export function stepsOf(
     const at = `${field}.setUp[${i}]`
     const isFile = typeof step !== 'object' || step === null || step instanceof URL
     const { file, within = WITHIN, ...own } = isFile ? { file: step } : step
-    refuseUnknownFields(at, own, { ...optionsOfPrograms, file: true, within: true })
+    rejectUnknownFields(at, own, { ...optionsOfPrograms, file: true, within: true })
     if (!(typeof within === 'number' && within > 0 && within <= LONGEST))
       throw invalidValue(`${at}.within`, `a positive number of milliseconds, at most ${LONGEST}`, within)
     const program = prepared(at, file, folder, ...inherited, { args: [] }, own, { restartAfter: Infinity })

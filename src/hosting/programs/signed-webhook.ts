@@ -1,5 +1,5 @@
 import { createHash, createHmac } from 'node:crypto'
-import { invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
+import { invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
 import type { RequestHook } from '../../runs/scenario/options.js'
 
 type Headers = Readonly<Record<string, string | undefined>>
@@ -60,7 +60,7 @@ export function signedWebhook(options: {
   /** The secret that the service has in the scenario. */
   readonly secret: string
 }): RequestHook {
-  refuseUnknownFields('signedWebhook', options, { path: true, scheme: true, secret: true })
+  rejectUnknownFields('signedWebhook', options, { path: true, scheme: true, secret: true })
   const { path, scheme, secret } = options
   if (typeof path !== 'string' || !path.startsWith('/'))
     throw invalidValue('signedWebhook.path', 'a path such as /webhooks/stripe', path)

@@ -1,6 +1,6 @@
 import http from 'node:http'
 import type { RunView } from '../../checks/check/index.js'
-import { InputError, invalidValue, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, invalidValue, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import { Program } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
@@ -60,7 +60,7 @@ export function stub(
   routes: Readonly<Record<string, StubAnswer>>,
   options: StubOptions = {},
 ): ProcessFactory {
-  refuseUnknownFields('stub', options, { port: true })
+  rejectUnknownFields('stub', options, { port: true })
   const { port = 80 } = options
   const all = Object.entries(routes).map(([route, answer]) => ({ ...read(route), answer }))
   return hosting((env: HostEnv) => new Program(env, inNode({ main: () => serve(all, [port]) })))
@@ -85,7 +85,7 @@ export function requestsTo({ nodes }: Pick<RunView, 'nodes'>, node: string): rea
   const requests = exports?.requests
   if (Array.isArray(requests)) return requests as readonly StubRequest[]
   if (found?.up === false) return []
-  throw new InputError('requestsTo', `${shown(node)} is not the name of a stub`)
+  throw new InputError('requestsTo', `${formatValue(node)} is not the name of a stub`)
 }
 
 interface Route {

@@ -1,4 +1,4 @@
-import { formatOf, type MessageFormat } from '../../engine/trace/message-format.js'
+import { getMessageFormat, type MessageFormat } from '../../engine/trace/message-format.js'
 import type { Servers } from '../../runs/scenario/index.js'
 import type { Services } from '../../runs/scenario/services.js'
 
@@ -7,7 +7,7 @@ export function formatsOf({ process }: Servers): ReadonlyMap<string, MessageForm
   const { processes = {} } = process as { readonly processes?: Services }
   return new Map(
     Object.entries(processes).flatMap(([node, factory]) => {
-      const format = formatOf(factory)
+      const format = getMessageFormat(factory)
       return format === undefined ? [] : [[node, format] as const]
     }),
   )

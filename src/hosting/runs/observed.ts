@@ -1,6 +1,6 @@
 import type { Violation } from '../../checks/check/index.js'
-import type { Hosting } from '../../runs/run/hosting.js'
-import type { Outcome } from '../../runs/run/outcome.js'
+import type { HostingPlugIn } from '../../runs/run/hosting.js'
+import type { RunOutcome } from '../../runs/run/run-outcome.js'
 import type { Survey } from './incidents/survey.js'
 import { NO_LEAKS } from './leaks.js'
 import { SMOKE_TEST } from './smoke/expectations.js'
@@ -14,13 +14,13 @@ export interface Observed {
   readonly waiting?: Waiting
 }
 
-export const observedIn = ({ observed = {} }: Pick<Outcome, 'observed'>): Observed => observed as Observed
+export const observedIn = ({ observed = {} }: Pick<RunOutcome, 'observed'>): Observed => observed as Observed
 
 /**
  * Repeats a run with a trace to find lines, if it fails because something never happened and a request has no answer, or because of a leak or an
  * error of a connection. So other runs need no stack traces.
  */
-export const explain: Hosting['explain'] = async (outcome, { checks }, { trace, onStep }, again) => {
+export const explain: HostingPlugIn['explain'] = async (outcome, { checks }, { trace, onStep }, again) => {
   const { observed: _, ...rest } = outcome
   const { smoke, survey, waiting: unanswered } = observedIn(outcome)
   const plain = smoke || survey ? { ...rest, observed: { smoke, survey } } : rest

@@ -1,19 +1,37 @@
 /** The default strategies for programs. */
-import { clusterOf } from '../../engine/kernel/member-state.js'
-import { openNemeses } from '../../runs/run/live-faults.js'
+import { getClusterMetadata } from '../../engine/kernel/member-state.js'
+import { getLiveNemeses } from '../../runs/run/live-faults.js'
 import { pos, type Strategy, swarm } from '../../runs/run/strategies/index.js'
-import { dense, inTurn, learner, reactive, sparse, storm } from '../../runs/run/strategies/portfolio.js'
+import {
+  DENSE_STRATEGIES,
+  createRoundRobin,
+  guidedSwarm,
+  reactiveStrategy,
+  SPARSE_STRATEGIES,
+  stormStrategy,
+} from '../../runs/run/strategies/portfolio.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
 import { hasTargets, incidentsBy, namedKinds } from './incidents/strategy.js'
 import type { Survey } from './incidents/survey.js'
 
 /** The default for programs. TCP hides most of what `rounds` does. */
-const portfolioWithoutIncidents = inTurn('portfolio', [...sparse, ...dense])
+const portfolioWithoutIncidents = createRoundRobin('portfolio', [...SPARSE_STRATEGIES, ...DENSE_STRATEGIES])
 
 /** The default for a cluster with a view. Its seeds cost much, so those that react to the view come early. */
-const portfolioOfClusters = inTurn('portfolio', [
-  ...[swarm, swarm, swarm, reactive, reactive, storm, reactive, pos, reactive, learner],
-  ...dense,
+const portfolioOfClusters = createRoundRobin('portfolio', [
+  ...[
+    swarm,
+    swarm,
+    swarm,
+    reactiveStrategy,
+    reactiveStrategy,
+    stormStrategy,
+    reactiveStrategy,
+    pos,
+    reactiveStrategy,
+    guidedSwarm,
+  ],
+  ...DENSE_STRATEGIES,
 ])
 
 /** The seeds among each twenty that have an incident. The seeds from which others learn are not among them. */
@@ -43,11 +61,11 @@ function withIncidents(
   return table.map((usual, i) => (seeds.includes(i) ? ifAnyTarget : usual))
 }
 
-const ofPrograms = withIncidents([...sparse, ...dense], WITH_INCIDENT)
+const ofPrograms = withIncidents([...SPARSE_STRATEGIES, ...DENSE_STRATEGIES], WITH_INCIDENT)
 
 /** The defaults for programs that depend on servers. */
-const portfolioOfPrograms = inTurn('portfolio', ofPrograms)
-const portfolioWithNamedKinds = inTurn(
+const portfolioOfPrograms = createRoundRobin('portfolio', ofPrograms)
+const portfolioWithNamedKinds = createRoundRobin(
   'portfolio',
   withIncidents(ofPrograms, WITH_NAMED_INCIDENT, namedKinds),
 )
@@ -56,11 +74,11 @@ const portfolioWithNamedKinds = inTurn(
 export function drawsIncidents(parts: ScenarioOptions): boolean {
   const { faults, faultModel } = parts
   const isPlain = typeof faults === 'function' && faults.isPlain === true
-  return isPlain && faultModel?.hasIncidents === true && openNemeses(parts).length > 0
+  return isPlain && faultModel?.hasIncidents === true && getLiveNemeses(parts).length > 0
 }
 
 export function portfolioOf(parts: ScenarioOptions): Strategy {
   if (drawsIncidents(parts))
     return parts.clients && namedKinds(parts).length > 0 ? portfolioWithNamedKinds : portfolioOfPrograms
-  return clusterOf(parts.servers.process)?.hasView ? portfolioOfClusters : portfolioWithoutIncidents
+  return getClusterMetadata(parts.servers.process)?.hasView ? portfolioOfClusters : portfolioWithoutIncidents
 }

@@ -1,5 +1,5 @@
 import { isHosting } from '../../engine/kernel/index.js'
-import type { ProgramWatch, WatchSite } from '../../runs/run/hosting.js'
+import type { ProgramWatch, ProgramWatchContext } from '../../runs/run/hosting.js'
 import { watchSurvey } from './incidents/survey.js'
 import { Connections, recordOf } from './smoke/connections.js'
 import { expectationsOf } from './smoke/expectations.js'
@@ -14,7 +14,7 @@ const looked: ProgramWatch['looked'] = (node, { processes }, events) =>
   processes.lookedUp(node.id, events, recordOf(node)?.unknownHosts)
 
 /** Watches the connections of programs. The plan may add a smoke test, and the options a survey. */
-export function watchPrograms({ world, parts, plan, history, options }: WatchSite): ProgramWatch {
+export function watchPrograms({ world, parts, plan, history, options }: ProgramWatchContext): ProgramWatch {
   // Programs could not find a world of another context, and would use real timers and sockets.
   if (!Object.prototype.isPrototypeOf.call(Object.prototype, world))
     throw new InputError(

@@ -1,4 +1,4 @@
-import { Splits } from '../../engine/kernel/splits.js'
+import { WriteSplitter } from '../../engine/kernel/splits.js'
 import { PROGRAM_RECORD } from './smoke/expectations.js'
 import { InputError } from '../../engine/input/index.js'
 import {
@@ -13,16 +13,16 @@ import {
   World,
   type WorldListener,
 } from '../../engine/kernel/index.js'
-import { START_DATE } from '../../engine/kernel/world.js'
+import { DEFAULT_START_DATE } from '../../engine/kernel/world.js'
 import { Network } from '../../engine/network/index.js'
 import { SimulatedDisk } from '../../engine/storage/index.js'
 import { Recorder } from '../../engine/trace/index.js'
 import { type ScenarioOptions, serverIds } from '../../runs/scenario/index.js'
-import { giveSetUpState, type SetUp, type SetUpStep, type Beginning } from '../../runs/scenario/set-up.js'
-import type { Installed } from '../../runs/run/plan.js'
-import { factsOfPrograms } from '../../runs/run/programs.js'
+import { storeSetUpState, type SetUp, type SetUpStep, type SetUpResults } from '../../runs/scenario/set-up.js'
+import type { InstalledVersions } from '../../runs/run/plan.js'
+import { collectProgramInfo } from '../../runs/run/programs.js'
 import { recordOf } from './smoke/connections.js'
-import type { Subject } from '../../runs/run/subject.js'
+import type { ScenarioInstance } from '../../runs/run/scenario-instance.js'
 
 /** The time that servers get to start before the first step, and to write their data after the last one, ms. */
 const REST = 2000
@@ -30,25 +30,25 @@ const REST = 2000
 const SLICE = 100
 
 /** The results in this thread, by scenario, and by everything else that they depend on. */
-const results = new WeakMap<object, Map<string, Promise<Beginning>>>()
+const results = new WeakMap<object, Map<string, Promise<SetUpResults>>>()
 
 /**
  * Returns the state after the set-up steps of a scenario. They run once in each thread, always with the same seed.
  *
  * @throws InputError when a step fails or does not end
  */
-export function beginningOf(subject: Subject, installed: Installed): Promise<Beginning> {
+export function beginningOf(subject: ScenarioInstance, installed: InstalledVersions): Promise<SetUpResults> {
   const { scenario, parameters, mutant, parts } = subject
-  const known = results.get(scenario) ?? new Map<string, Promise<Beginning>>()
+  const known = results.get(scenario) ?? new Map<string, Promise<SetUpResults>>()
   results.set(scenario, known)
-  const keyFor = ({ software, nodeDefaults }: Installed): string =>
+  const keyFor = ({ software, nodeDefaults }: InstalledVersions): string =>
     JSON.stringify([parameters, mutant?.name, software, nodeDefaults])
-  const runSteps = async (): Promise<Beginning> => {
+  const runSteps = async (): Promise<SetUpResults> => {
     const setUp = new SetUpRun(parts, parts.servers.setUp!, installed)
     const beginning = await setUp.run()
     // The plans of finished runs name the versions that were chosen, and the defaults of Node.
     const { software, nodes } = setUp.world
-    const { nodeDefaults } = factsOfPrograms(nodes, undefined)
+    const { nodeDefaults } = collectProgramInfo(nodes, undefined)
     for (const used of [software.used, installed.software])
       known.set(keyFor({ software: used, nodeDefaults }), Promise.resolve(beginning))
     return beginning
@@ -70,7 +70,7 @@ class SetUpRun implements WorldListener {
   constructor(
     parts: ScenarioOptions,
     private readonly setUp: SetUp,
-    { software, nodeDefaults }: Installed,
+    { software, nodeDefaults }: InstalledVersions,
   ) {
     const streams = new RandomStreams(0)
     const network = new Network(streams, undefined, { until: 0 })
@@ -89,19 +89,19 @@ class SetUpRun implements WorldListener {
       limits: { virtualMs: setUp.steps.reduce((sum, { within }) => sum + within + SLICE, 3 * REST) },
       ...(software && { software }),
       nodeDefaults,
-      splits: new Splits(parts.network?.splitWrites),
-      startDate: setUp.startBefore([parts.startDate ?? START_DATE].flat()),
+      splits: new WriteSplitter(parts.network?.splitWrites),
+      startDate: setUp.startBefore([parts.startDate ?? DEFAULT_START_DATE].flat()),
     })
     const program = hosting((env: Env) => createProcess(this.step?.process ?? setUp.idle, env))
     for (const id of serverIds(parts)) {
       const disk = new SimulatedDisk(streams.get(`disk/${id}`))
       this.disks.set(id, disk)
       const process = setUp.stopped.includes(id) ? program : parts.servers.process
-      giveSetUpState(this.world.addNode(id, 'server', process, disk), { isRunning: true })
+      storeSetUpState(this.world.addNode(id, 'server', process, disk), { isRunning: true })
     }
   }
 
-  async run(): Promise<Beginning> {
+  async run(): Promise<SetUpResults> {
     const { world } = this
     try {
       world.start()
@@ -165,7 +165,7 @@ class SetUpRun implements WorldListener {
   }
 
   /** Lets the servers save what they have in memory, and returns the state of all nodes. */
-  private async save(): Promise<Beginning> {
+  private async save(): Promise<SetUpResults> {
     const { world } = this
     const digest = this.recorder.digest.toString()
     const saved = new Map<NodeId, unknown>()

@@ -1,10 +1,10 @@
-import type { Belonging } from '../../engine/kernel/host-env.js'
+import type { MachineResource } from '../../engine/kernel/host-env.js'
 import type { MessageFormat } from '../../engine/trace/message-format.js'
-import type { OpenCall } from '../../checks/check/open-call.js'
+import type { PendingProgramCall } from '../../checks/check/open-call.js'
 
 /** The parts of a run in which a finder looks for unanswered requests. */
 export interface WaitSite {
-  readonly servers: readonly { readonly id: string; readonly belongings: Map<string, Belonging> }[]
+  readonly servers: readonly { readonly id: string; readonly belongings: Map<string, MachineResource> }[]
   /** The formats of the servers' messages, by node. */
   readonly formats: ReadonlyMap<string, MessageFormat>
   /** Returns the virtual time, ms. */
@@ -14,7 +14,7 @@ export interface WaitSite {
 /** The waits at the end of a run, as lines for people and as data. */
 export interface Waits {
   readonly waiting: readonly string[]
-  readonly openCalls: readonly OpenCall[]
+  readonly openCalls: readonly PendingProgramCall[]
 }
 
 /** Watches the sockets of programs from the start of a run, without an effect on it. */

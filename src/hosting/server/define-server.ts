@@ -1,6 +1,6 @@
-import { InputError, isObject, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, isObject, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
 import type { HostEnv, Process, ProcessFactory } from '../../engine/kernel/index.js'
-import { type MessageFormat, withFormat } from '../../engine/trace/message-format.js'
+import { type MessageFormat, attachMessageFormat } from '../../engine/trace/message-format.js'
 import { amongNeighbours } from '../machine/addresses.js'
 import { callersFolder, located } from '../../tools/system/callers-folder.js'
 import { checkedOptions, type ServerOption, type ServerOptions } from './option.js'
@@ -186,7 +186,7 @@ export function defineServer<Options, Settings = Options>(
   check(definition as ServerDefinition)
   const { name, messages } = definition
   const factoryFor = (settings: Settings): ProcessFactory =>
-    withFormat(
+    attachMessageFormat(
       Object.assign(
         hosting((env: HostEnv) => definition.create(env, settings)),
         { [mark]: definition },
@@ -211,9 +211,10 @@ export function defineServer<Options, Settings = Options>(
 
 /** Checks a definition, because one in JavaScript has no types. */
 function check(definition: ServerDefinition): void {
-  refuseUnknownFields('defineServer', definition, FIELDS)
+  rejectUnknownFields('defineServer', definition, FIELDS)
   const expect = (field: string, found: unknown, expected: string, holds: boolean): void => {
-    if (!holds) throw new InputError(`defineServer.${field}`, `found ${shown(found)}; expected ${expected}`)
+    if (!holds)
+      throw new InputError(`defineServer.${field}`, `found ${formatValue(found)}; expected ${expected}`)
   }
   const { name, product = name, word = name, messages, argument } = definition
   const options = definition.options as ServerOptions<Record<string, unknown>> | null
@@ -248,7 +249,7 @@ function check(definition: ServerDefinition): void {
     expect('argument', argument, 'an object with a function options', hasFunction(argument, 'options'))
   const { init = {} } = definition
   expect('init', init, 'an object such as { packages: ["nats"] }', isObject(init))
-  refuseUnknownFields(
+  rejectUnknownFields(
     'defineServer.init',
     init,
     Object.fromEntries(Object.keys(INIT_FIELDS).map((field) => [field, true])),

@@ -25,10 +25,10 @@ export { reportLocks } from '../node/waits/locks.js'
 export { asText, type DecodedMessage, type MessageFormat } from '../../engine/trace/message-format.js'
 export {
   /** @public */
-  shown,
+  formatValue as shown,
   /** @public */
   unknownWord,
 } from '../../engine/input/index.js'
 export * from './checks/index.js'
 export * from './installed/index.js'
-export { sentenceFrom } from '../../checks/check/answers.js'
+export { sentenceFrom } from '../../checks/check/return-values.js'

@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
 
 /** One option of a server: its default, and the values that it accepts. @public */
 export interface ServerOption<T> {
@@ -68,12 +68,12 @@ export const option = {
  */
 export function checkedOptions<T>(server: string, options: ServerOptions<T>, given: unknown): T {
   const all = Object.entries<ServerOption<unknown>>(options)
-  refuseUnknownFields(server, given, Object.fromEntries(all.map(([name]) => [name, true])))
+  rejectUnknownFields(server, given, Object.fromEntries(all.map(([name]) => [name, true])))
   const values = all.map(([name, one]) => {
     const value = (given as Readonly<Record<string, unknown>>)[name]
     if (value === undefined && one.isRequired !== true) return [name, one.default]
     if (value !== undefined && one.accepts(value)) return [name, value]
-    const problem = value === undefined ? 'it is missing; expected' : `${shown(value)} is not`
+    const problem = value === undefined ? 'it is missing; expected' : `${formatValue(value)} is not`
     throw new InputError(`${server}.${name}`, `${problem} ${one.expected}`)
   })
   return Object.fromEntries(values) as T

@@ -1,6 +1,6 @@
 import { InputError } from '../../engine/input/index.js'
 import type { HostEnv, NodeId, Process } from '../../engine/kernel/index.js'
-import { type SetUpState, setUpStateIn } from '../../runs/scenario/set-up.js'
+import { type SetUpState, getSetUpState } from '../../runs/scenario/set-up.js'
 import type { Effects } from '../machine/effects.js'
 import { inNode } from '../node/runtime.js'
 import { current } from '../node/incarnation.js'
@@ -45,7 +45,7 @@ export interface ServerProgram<T> {
 
 /** Returns whether set-up steps are running, and what a server has saved after them. @public */
 export function setUpOf(env: HostEnv, node: NodeId = env.id): SetUpState {
-  return setUpStateIn(env.belongingsOf(node))
+  return getSetUpState(env.belongingsOf(node))
 }
 
 /**

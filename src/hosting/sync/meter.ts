@@ -1,5 +1,5 @@
 import type { MessageView, NodeView, RunView } from '../../checks/check/index.js'
-import { startsHttp } from '../../engine/trace/http-format.js'
+import { isHttpRequestStart } from '../../engine/trace/http-format.js'
 import { asText } from '../../engine/trace/message-format.js'
 import { messagesIn } from '../report/wire/websocket-format.js'
 import { isSegment } from '../machine/tcp/segment.js'
@@ -115,7 +115,7 @@ function labelOf({ kind, body }: MessageView<unknown>): string {
   if (body.type !== 'tcp data') return 'a new connection'
   const data = body.data!
   if (FRAME.test(data)) return [...messagesIn(data, 0)][0].text.slice(0, LONGEST)
-  return asText(startsHttp(data) ? data.split('\r', 1)[0] : data)
+  return asText(isHttpRequestStart(data) ? data.split('\r', 1)[0] : data)
     .replace(/\s+/g, ' ')
     .slice(0, LONGEST)
 }

@@ -7,7 +7,7 @@ import {
   type RunView,
   sameValue,
 } from '../../checks/check/index.js'
-import { listed, showValue } from '../../checks/check/values.js'
+import { formatShortList, formatRecorded } from '../../checks/check/values.js'
 import { NOTE, type Operation } from './device.js'
 import { differences, idsIn } from './states.js'
 
@@ -95,7 +95,7 @@ export class Replicas {
     if (this.unread.length === this.devices.length) return `no device has shown its state${why('read')}`
     if (this.devices.length < 2) return 'only one device is left'
     if (away.length === 0 || this.agree) return undefined
-    return `${listed(away.map(({ id }) => id))} stayed away after the faults. If devices need every server, set servers.quorum to their number`
+    return `${formatShortList(away.map(({ id }) => id))} stayed away after the faults. If devices need every server, set servers.quorum to their number`
   }
 }
 
@@ -107,7 +107,7 @@ function lastProblem(history: RunEnd['history'], f: Operation['f'], devices: rea
     ({ process, input, output }) =>
       (input as Operation).f === f && output !== undefined && devices.includes(String(process).split('.')[0]),
   )
-  return last === undefined ? '' : `. The last call of ${f} ended with ${showValue(last.output)}`
+  return last === undefined ? '' : `. The last call of ${f} ended with ${formatRecorded(last.output)}`
 }
 
 function replicaCheck(
@@ -147,7 +147,7 @@ export function devicesConverge(within: number): Check {
   return replicaCheck('devices-converge', within, (replicas, after, { history }) => {
     const { unread, groups } = replicas
     if (unread.length > 0)
-      return `${listed(unread)} showed no state ${after}${lastProblem(history, 'read', unread)}`
+      return `${formatShortList(unread)} showed no state ${after}${lastProblem(history, 'read', unread)}`
     if (groups.length === 1) return undefined
     const [first, ...others] = groups.map((devices) => ({ devices, state: replicas.stateOf(devices[0]) }))
     return [
@@ -164,7 +164,8 @@ export function noChangeLost(within: number): Check {
     // A device that shows nothing may have the change.
     if (missing.length === 0 || unread.length > 0) return undefined
     const { device, at } = acknowledged.get(missing[0])!
-    const others = missing.length === 1 ? '' : `. Also lost: ${listed(missing.slice(1).map(showValue))}`
+    const others =
+      missing.length === 1 ? '' : `. Also lost: ${formatShortList(missing.slice(1).map(formatRecorded))}`
     const hint = [...readings.values()].some(({ ids }) => ids.size > 0)
       ? ''
       : '. No state contains any id: does read() return the ids that change(id) has stored?'

@@ -1,7 +1,7 @@
 /** The times of changes and outages. Both gather around the same moments, because most bugs need a change that is in transit or concurrent. */
 import type { Fault, Nemesis, NemesisSite } from '../../engine/faults/index.js'
-import { logUniform } from '../../engine/faults/kinds/kind.js'
-import { namesOfNodes, nodesNamed } from '../../engine/faults/named-nodes.js'
+import { drawLogUniform } from '../../engine/faults/kinds/kind.js'
+import { listNodeNames, resolveNodeName } from '../../engine/faults/named-nodes.js'
 import { unknownWord } from '../../engine/input/index.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import { uniform } from '../../engine/network/index.js'
@@ -18,7 +18,7 @@ const SHORTEST = 500
 const SLOW = { share: 0.25, least: 100, most: 2000 }
 
 function near(random: RandomStream, moment: number, duration: number): number {
-  const distance = Math.min(logUniform(random, 1, SPREAD), duration / PARTS / 2)
+  const distance = Math.min(drawLogUniform(random, 1, SPREAD), duration / PARTS / 2)
   return Math.round(moment + random.pick([-1, 1]) * distance)
 }
 
@@ -54,9 +54,9 @@ export function outages(restarts: readonly string[]): Nemesis {
 }
 
 function named(name: string, i: number, site: NemesisSite): readonly string[] {
-  const nodes = nodesNamed(name, site)
+  const nodes = resolveNodeName(name, site)
   if (nodes !== undefined) return nodes
-  throw unknownWord(`syncDevices.restarts[${i}]`, name, namesOfNodes(site), 'a node or group of this run')
+  throw unknownWord(`syncDevices.restarts[${i}]`, name, listNodeNames(site), 'a node or group of this run')
 }
 
 /** Cuts a device off. In half of the cases its connections are reset, as when it leaves a network; otherwise they only go silent. */
@@ -65,7 +65,7 @@ function offline(device: string, { random, duration, servers, clients }: Nemesis
   // Heartbeats and limits of retries run out only in long outages.
   const length = random.chance(0.5)
     ? random.between(duration / 8, duration)
-    : logUniform(random, SHORTEST, duration)
+    : drawLogUniform(random, SHORTEST, duration)
   const others = [...servers, ...clients.filter((id) => id !== device)]
   // An outage that passes a moment ends near one, so that changes meet the device while it catches up.
   const part = duration / PARTS
@@ -76,7 +76,7 @@ function offline(device: string, { random, duration, servers, clients }: Nemesis
 }
 
 function slowLine(device: string, { random, duration }: NemesisSite): Fault[] {
-  const most = Math.round(logUniform(random, SLOW.least, SLOW.most))
+  const most = Math.round(drawLogUniform(random, SLOW.least, SLOW.most))
   const slow = {
     at: Math.round(duration / PARTS / 2),
     fault: 'latency',
@@ -90,6 +90,6 @@ function slowLine(device: string, { random, duration }: NemesisSite): Fault[] {
 
 /** Kills the process, and not its machine: few libraries flush their files. */
 function restart(node: string, { random, duration }: NemesisSite): Fault {
-  const restartAfter = Math.round(logUniform(random, 10, Math.max(20, duration / 8)))
+  const restartAfter = Math.round(drawLogUniform(random, 10, Math.max(20, duration / 8)))
   return { at: drawTime(random, duration), fault: 'exit', node, restartAfter }
 }

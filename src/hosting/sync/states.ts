@@ -1,4 +1,4 @@
-import { listed, sameValue, showValue } from '../../checks/check/values.js'
+import { formatShortList, sameValue, formatRecorded } from '../../checks/check/values.js'
 
 /** The longest text of a value in a message. */
 const LONGEST = 100
@@ -18,17 +18,19 @@ export function differences(one: Group, other: Group): string[] {
   if (lacking.length > 0) return lacking
   const [path, ...values] = firstDifference('state', one.state, other.state)
   const [first, second] = [one, other].map(
-    ({ devices }, i) => `${shortened(values[i])} on ${listed(devices)}`,
+    ({ devices }, i) => `${shortened(values[i])} on ${formatShortList(devices)}`,
   )
   return [`with the same changes, ${path} is ${first} and ${second}`]
 }
 
 function lacks(group: Group, other: Group): string[] {
   const own = idsIn(group.state)
-  const ids = [...idsIn(other.state)].filter((id) => !own.has(id)).map(showValue)
+  const ids = [...idsIn(other.state)].filter((id) => !own.has(id)).map(formatRecorded)
   return ids.length === 0
     ? []
-    : [`missing on ${listed(group.devices)}: ${listed(ids)} (present on ${listed(other.devices)})`]
+    : [
+        `missing on ${formatShortList(group.devices)}: ${formatShortList(ids)} (present on ${formatShortList(other.devices)})`,
+      ]
 }
 
 const isNested = (value: unknown): value is Record<string, unknown> =>
@@ -38,10 +40,10 @@ function firstDifference(path: string, a: unknown, b: unknown): [path: string, a
   if (!isNested(a) || !isNested(b)) return [path, a, b]
   const key = Object.keys({ ...a, ...b }).find((name) => !sameValue(a[name], b[name]))
   if (key === undefined) return [path, a, b]
-  return firstDifference(`${path}[${Array.isArray(a) ? key : showValue(key)}]`, a[key], b[key])
+  return firstDifference(`${path}[${Array.isArray(a) ? key : formatRecorded(key)}]`, a[key], b[key])
 }
 
 function shortened(value: unknown): string {
-  const text = showValue(value)
+  const text = formatRecorded(value)
   return text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text
 }

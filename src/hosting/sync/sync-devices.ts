@@ -1,6 +1,6 @@
 import type { Check } from '../../checks/check/index.js'
 import { combine, type Nemesis, nemesis } from '../../engine/faults/index.js'
-import { invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
+import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import type { Clients } from '../../runs/scenario/index.js'
 import { callersFolder } from '../../tools/system/callers-folder.js'
@@ -70,7 +70,7 @@ export function syncDevices(
   readonly checks: readonly Check[]
 } {
   refuseSecondCopy('syncDevices')
-  refuseUnknownFields('syncDevices', options, known)
+  rejectUnknownFields('syncDevices', options, known)
   const {
     count = 3,
     changes = 8,

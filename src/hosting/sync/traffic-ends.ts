@@ -23,7 +23,7 @@ const CHAIN = { base: 500, change: 10 }
  */
 const FLOOD = { burst: 1500, change: 30, second: 50 }
 /** The most messages that an idle node may get in a second. */
-const MOST_IDLE = 200
+const MAX_IDLE = 200
 /** Traffic has ended if it is at most `factor` times that of idle devices, plus a few messages of rare timers for each node. */
 const QUIET = { factor: 2, spare: 3 }
 /** The part of the time limit for which traffic must have ended. */
@@ -48,7 +48,7 @@ export function trafficEnds(options: Options): Check {
   const idleRun: Check = {
     name: NAME,
     monitor(run) {
-      const watch = watchLoops(run, options.changes, MOST_IDLE * run.nodes.length)
+      const watch = watchLoops(run, options.changes, MAX_IDLE * run.nodes.length)
       return {
         sent: watch.sent,
         received(message) {

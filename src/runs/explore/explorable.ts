@@ -89,19 +89,19 @@ export function buildModel(
   given: Readonly<Record<string, unknown>> = {},
   variantName?: string,
 ): BuiltModel {
-  const variant = variantName === undefined ? undefined : namedVariant(of, variantName)
+  const variant = variantName === undefined ? undefined : findVariant(of, variantName)
   const parameters: Record<string, number> = {}
   for (const [key, { byDefault }] of Object.entries(of.parameters))
     parameters[key] = variant?.parameters?.[key] ?? byDefault
   for (const [key, value] of Object.entries(given)) {
-    if (!Object.hasOwn(of.parameters, key)) throw unknownParameter(of, key)
-    parameters[key] = within(key, value, of.parameters[key])
+    if (!Object.hasOwn(of.parameters, key)) throw createParameterError(of, key)
+    parameters[key] = parseSize(key, value, of.parameters[key])
   }
   const model = (variant ?? of).model(parameters) as Model<unknown>
   return { model, parameters, ...(variant && { variant }) }
 }
 
-function namedVariant({ name, variants }: Explorable, wanted: string): ModelVariant {
+function findVariant({ name, variants }: Explorable, wanted: string): ModelVariant {
   const found = variants.find((variant) => variant.name === wanted)
   if (found !== undefined) return found
   if (variants.length === 0) throw new InputError('variant', `the model "${name}" has no variants`)
@@ -109,13 +109,13 @@ function namedVariant({ name, variants }: Explorable, wanted: string): ModelVari
   throw unknownWord('variant', wanted, names, `a variant of "${name}"`)
 }
 
-function unknownParameter({ name, parameters }: Explorable, key: string): InputError {
+function createParameterError({ name, parameters }: Explorable, key: string): InputError {
   const names = Object.keys(parameters)
   if (names.length === 0) return new InputError(key, `the model "${name}" has no parameters to set`)
   return unknownWord(key, key, names, `a parameter of "${name}"`)
 }
 
-function within(key: string, value: unknown, { least, most }: SizeParameter): number {
+function parseSize(key: string, value: unknown, { least, most }: SizeParameter): number {
   const size = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
   if (typeof size === 'number' && Number.isInteger(size) && size >= least && size <= most) return size
   throw invalidValue(key, `an integer from ${least} to ${most}`, value)

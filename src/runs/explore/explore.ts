@@ -1,13 +1,13 @@
 import type { Exploration, ExplorationProgress, ExploreOptions, Model } from './model.js'
 import { Explorer } from './explorer.js'
-import { beginningIn } from './path-to.js'
-import { contentsOf } from './state-sample.js'
+import { replaceInitialStates } from './model-paths.js'
+import { serializeState } from './state-sample.js'
 
 /** The number of explored states between two checks of the abort signal. */
-const STRIDE = 1 << 10
+const PROGRESS_INTERVAL = 1 << 10
 
 /** The state limit of the second pass, which compares states by content if the model's `key` has merged different states. */
-const EXACT_STATES = 50_000
+const EXACT_PASS_STATE_LIMIT = 50_000
 
 /**
  * Runs the model checker: visits each reachable state once, and checks the properties in it. The same model and options give the same
@@ -57,24 +57,24 @@ export function* exploring<State, Action>(
   options: ExploreOptions = {},
 ): Generator<ExplorationProgress, Exploration<State, Action>, void> {
   const explorer = new Explorer(model, options)
-  const first = yield* inPortions(explorer, options)
+  const first = yield* exploreInBatches(explorer, options)
   if (first.violations.length > 0 || first.endedBy === 'interrupted') return first
-  if (model.refine?.()) return yield* inPortions(new Explorer(model, options), options)
+  if (model.refine?.()) return yield* exploreInBatches(new Explorer(model, options), options)
   if (!explorer.hasMerged) return first
   // A key may omit fields on purpose, and the full state space may be infinite. So the second pass counts only if it finds a violation.
-  const states = Math.min(options.states ?? Infinity, Math.max(EXACT_STATES, first.states))
+  const states = Math.min(options.states ?? Infinity, Math.max(EXACT_PASS_STATE_LIMIT, first.states))
   const exact = { ...options, states, order: 'breadth', symmetry: false, reduction: false } as const
-  const second = yield* inPortions(new Explorer(byContents(model), exact), options)
+  const second = yield* exploreInBatches(new Explorer(keyByContents(model), exact), options)
   return second.violations.length > 0 ? second : first
 }
 
-function* inPortions<State, Action>(
+function* exploreInBatches<State, Action>(
   explorer: Explorer<State, Action>,
   { signal }: ExploreOptions,
 ): Generator<ExplorationProgress, Exploration<State, Action>, void> {
   explorer.begin()
   for (let count = 1; explorer.expandNext(); count++) {
-    if (count % STRIDE !== 0) continue
+    if (count % PROGRESS_INTERVAL !== 0) continue
     yield explorer.progress()
     if (signal?.aborted) explorer.interrupt()
   }
@@ -82,9 +82,9 @@ function* inPortions<State, Action>(
 }
 
 /** Returns a copy of the model whose keys include the full contents of each state. */
-function byContents<State, Action>(model: Model<State, Action>): Model<State, Action> {
+function keyByContents<State, Action>(model: Model<State, Action>): Model<State, Action> {
   return {
-    ...beginningIn(model, model.initial()),
-    key: (state) => `${model.key(state)} ${contentsOf(state)}`,
+    ...replaceInitialStates(model, model.initial()),
+    key: (state) => `${model.key(state)} ${serializeState(state)}`,
   }
 }

@@ -1,6 +1,6 @@
 import Queue from 'mnemonist/queue.js'
-import { InputError, invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
-import { checkedProperties, initialStates, visitSuccessors } from './checked-model.js'
+import { InputError, invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
+import { validateProperties, getInitialStates, visitSuccessors } from './model-validation.js'
 import type {
   Counterexample,
   EndedBy,
@@ -11,13 +11,13 @@ import type {
   Property,
   StateKey,
 } from './model.js'
-import { Growing, type KeyTable, NumberTable, TextTable } from './state-tables.js'
-import { pathTo } from './path-to.js'
+import { GrowableInt32Array, type KeyTable, NumberTable, StringTable } from './state-tables.js'
+import { reconstructPath } from './model-paths.js'
 import { StateSample } from './state-sample.js'
-import { type Actions, awake, SleepSets } from './sleep-sets.js'
+import { type ActionIndexes, EMPTY_SLEEP_SET, SleepSets } from './sleep-sets.js'
 
 /** A state whose successors have not been explored yet. */
-interface Waiting<State> {
+interface FrontierEntry<State> {
   readonly state: State
   /** The state's index in the key table. */
   readonly index: number
@@ -28,40 +28,40 @@ interface Waiting<State> {
 interface Frontier<State> {
   readonly size: number
   /** Adds the new successors of one state, in the order in which they were found. */
-  add(found: readonly Waiting<State>[]): void
-  next(): Waiting<State> | undefined
+  add(found: readonly FrontierEntry<State>[]): void
+  next(): FrontierEntry<State> | undefined
 }
 
 /** Explores the oldest state first, which is the nearest to an initial state. */
-class Breadth<State> implements Frontier<State> {
-  private readonly queue = new Queue<Waiting<State>>()
+class BreadthFirstFrontier<State> implements Frontier<State> {
+  private readonly queue = new Queue<FrontierEntry<State>>()
 
   get size(): number {
     return this.queue.size
   }
 
-  add(found: readonly Waiting<State>[]): void {
+  add(found: readonly FrontierEntry<State>[]): void {
     for (const one of found) this.queue.enqueue(one)
   }
 
-  next(): Waiting<State> | undefined {
+  next(): FrontierEntry<State> | undefined {
     return this.queue.dequeue()
   }
 }
 
 /** Explores the newest state first. Among the successors of one state, the first comes first. */
-class Depth<State> implements Frontier<State> {
-  private readonly stack: Waiting<State>[] = []
+class DepthFirstFrontier<State> implements Frontier<State> {
+  private readonly stack: FrontierEntry<State>[] = []
 
   get size(): number {
     return this.stack.length
   }
 
-  add(found: readonly Waiting<State>[]): void {
+  add(found: readonly FrontierEntry<State>[]): void {
     for (let i = found.length - 1; i >= 0; i--) this.stack.push(found[i])
   }
 
-  next(): Waiting<State> | undefined {
+  next(): FrontierEntry<State> | undefined {
     return this.stack.pop()
   }
 }
@@ -72,9 +72,9 @@ const NO_PARENT = -1
 export class Explorer<State, Action> {
   private readonly frontier: Frontier<State>
   private keys: KeyTable | undefined
-  private readonly parents = new Growing()
+  private readonly parents = new GrowableInt32Array()
   /** The depth of each state. Only a depth-first search with a depth limit needs it, because it may find a state again at a smaller depth. */
-  private readonly depths: Growing | undefined
+  private readonly depths: GrowableInt32Array | undefined
   private readonly sleep: SleepSets<State, Action> | undefined
   private readonly canonical: ((state: State) => State) | undefined
   private readonly sample: StateSample<State> | undefined
@@ -93,20 +93,20 @@ export class Explorer<State, Action> {
   /** The state whose successors are being explored. */
   private parent = NO_PARENT
   private parentDepth = 0
-  private found: Waiting<State>[] = []
+  private found: FrontierEntry<State>[] = []
 
   constructor(
     private readonly model: Model<State, Action>,
     private readonly options: ExploreOptions,
   ) {
     const { order = 'breadth', depth = Infinity, states = Infinity, symmetry, reduction } = options
-    const properties = checkedProperties(model.properties)
-    check(model, options)
+    const properties = validateProperties(model.properties)
+    validateOptions(model, options)
     this.sample = model.refine === undefined ? new StateSample(model) : undefined
-    this.frontier = order === 'breadth' ? new Breadth() : new Depth()
+    this.frontier = order === 'breadth' ? new BreadthFirstFrontier() : new DepthFirstFrontier()
     this.mostDepth = depth
     this.mostStates = states
-    this.depths = order === 'depth' && depth !== Infinity ? new Growing() : undefined
+    this.depths = order === 'depth' && depth !== Infinity ? new GrowableInt32Array() : undefined
     this.sleep = reduction ? new SleepSets(model) : undefined
     this.canonical = symmetry ? (state) => model.canonical!(state) : undefined
     this.always = properties.filter(({ kind }) => kind === 'always')
@@ -120,7 +120,7 @@ export class Explorer<State, Action> {
 
   /** Adds the initial states. */
   begin(): void {
-    for (const state of initialStates(this.model)) this.comeUpon(state, awake)
+    for (const state of getInitialStates(this.model)) this.addState(state, EMPTY_SLEEP_SET)
     this.flush()
   }
 
@@ -176,12 +176,12 @@ export class Explorer<State, Action> {
 
   private readonly visit = (action: Action, next: State): void => {
     if (this.ended !== undefined) return
-    if (this.sleep === undefined) return this.comeUpon(next, awake)
+    if (this.sleep === undefined) return this.addState(next, EMPTY_SLEEP_SET)
     const passed = this.sleep.take(action)
-    if (passed !== undefined) this.comeUpon(next, passed)
+    if (passed !== undefined) this.addState(next, passed)
   }
 
-  private comeUpon(generated: State, passed: Actions): void {
+  private addState(generated: State, passed: ActionIndexes): void {
     this.generated++
     const { model } = this
     let state = generated
@@ -190,10 +190,10 @@ export class Explorer<State, Action> {
       state = this.canonical(generated)
       const own = model.key(state)
       // Discard the sleep set, because its actions use the node names from before canonicalisation.
-      if (own !== key) passed = awake
+      if (own !== key) passed = EMPTY_SLEEP_SET
       key = own
     }
-    const keys = (this.keys ??= keyTable(key))
+    const keys = (this.keys ??= createKeyTable(key))
     if (keys.size >= this.mostStates) {
       // The limit of states is reached. Another new state makes the exploration incomplete.
       const held = keys.find(key)
@@ -213,7 +213,7 @@ export class Explorer<State, Action> {
   }
 
   /** Handles a state that was found before. It may have to be explored again. */
-  private revisit(index: number, state: State, passed: Actions): void {
+  private revisit(index: number, state: State, passed: ActionIndexes): void {
     this.sample?.foundAgain(state, index)
     const depth = this.parentDepth + 1
     if (this.depths !== undefined && depth < this.depths.get(index)) {
@@ -250,7 +250,10 @@ export class Explorer<State, Action> {
   private violated({ name }: Property<State>, index: number): void {
     const { stopAt = 'first' } = this.options
     if (this.violations.some(({ property }) => property === name)) return
-    this.violations.push({ property: name, ...pathTo(this.model, this.chain(index), this.canonical) })
+    this.violations.push({
+      property: name,
+      ...reconstructPath(this.model, this.chain(index), this.canonical),
+    })
     if (stopAt === 'first' || (stopAt !== 'never' && stopAt.property === name)) this.ended = 'violation'
   }
 
@@ -264,7 +267,7 @@ export class Explorer<State, Action> {
   }
 }
 
-const OPTIONS: Record<keyof ExploreOptions | 'onProgress', true> = {
+const EXPLORE_OPTION_KEYS: Record<keyof ExploreOptions | 'onProgress', true> = {
   order: true,
   depth: true,
   states: true,
@@ -274,15 +277,15 @@ const OPTIONS: Record<keyof ExploreOptions | 'onProgress', true> = {
   signal: true,
   onProgress: true,
 }
-const ORDERS = ['breadth', 'depth']
-const STOPS = ['first', 'never']
+const SEARCH_ORDERS = ['breadth', 'depth']
+const STOP_MODES = ['first', 'never']
 
-function check<State, Action>(model: Model<State, Action>, options: ExploreOptions): void {
-  refuseUnknownFields('explore', options, OPTIONS)
+function validateOptions<State, Action>(model: Model<State, Action>, options: ExploreOptions): void {
+  rejectUnknownFields('explore', options, EXPLORE_OPTION_KEYS)
   const { order = 'breadth', depth, states, symmetry, reduction, stopAt = 'first' } = options
-  if (!ORDERS.includes(order)) throw unknownWord('order', order, ORDERS, 'an order')
-  if (typeof stopAt !== 'object' && !STOPS.includes(stopAt))
-    throw unknownWord('stopAt', stopAt, [...STOPS, '{ property }'])
+  if (!SEARCH_ORDERS.includes(order)) throw unknownWord('order', order, SEARCH_ORDERS, 'an order')
+  if (typeof stopAt !== 'object' && !STOP_MODES.includes(stopAt))
+    throw unknownWord('stopAt', stopAt, [...STOP_MODES, '{ property }'])
   for (const [name, bound] of Object.entries({ depth, states }))
     if (bound !== undefined && !(bound >= 1)) throw invalidValue(name, 'a positive integer', bound)
   if (symmetry && model.canonical === undefined)
@@ -306,6 +309,6 @@ function check<State, Action>(model: Model<State, Action>, options: ExploreOptio
 }
 
 /** Creates a table for keys of the same type as this one. */
-function keyTable(first: StateKey): KeyTable {
-  return typeof first === 'number' ? new NumberTable() : new TextTable()
+function createKeyTable(first: StateKey): KeyTable {
+  return typeof first === 'number' ? new NumberTable() : new StringTable()
 }

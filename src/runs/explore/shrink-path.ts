@@ -1,12 +1,12 @@
 import type { Counterexample, Model, Step } from './model.js'
 import { explore } from './explore.js'
-import { checkedProperties } from './checked-model.js'
-import { actionKeyOf, beginningIn } from './path-to.js'
+import { validateProperties } from './model-validation.js'
+import { getActionKey, replaceInitialStates } from './model-paths.js'
 
 /** The depth and state limits of the search for a shortcut from each state of a counterexample. The starting state has depth 1. */
-const AHEAD = 4
+const MAX_SHORTCUT_DEPTH = 4
 
-const STATES_AHEAD = 1000
+const MAX_SHORTCUT_STATES = 1000
 
 /**
  * Returns a shorter path to the same violation. It first removes steps, in long sequences and then one by one, together with later steps
@@ -33,14 +33,14 @@ export function shrinkPath<State, Action>(
 ): Counterexample<State, Action> {
   let best = found
   for (;;) {
-    const shorter = withoutRun(model, best) ?? shortcut(model, best)
+    const shorter = removeStepRanges(model, best) ?? findShortcut(model, best)
     if (shorter === undefined) return best
     best = shorter
   }
 }
 
 /** Removes sequences of steps, the longest first. Returns undefined if none can be removed. */
-function withoutRun<State, Action>(
+function removeStepRanges<State, Action>(
   model: Model<State, Action>,
   found: Counterexample<State, Action>,
 ): Counterexample<State, Action> | undefined {
@@ -49,7 +49,7 @@ function withoutRun<State, Action>(
     let from = 0
     while (from < best.path.length) {
       const last = from + size
-      const shorter = replayed(model, best, (i) => i >= from && i < last)
+      const shorter = replayWithoutSteps(model, best, (i) => i >= from && i < last)
       if (shorter === undefined) from += size
       else best = shorter
     }
@@ -58,16 +58,16 @@ function withoutRun<State, Action>(
 }
 
 /** Returns the path up to one of its states, followed by a nearer violation; undefined if there is none within a few steps. */
-function shortcut<State, Action>(
+function findShortcut<State, Action>(
   model: Model<State, Action>,
   { property, initial, path }: Counterexample<State, Action>,
 ): Counterexample<State, Action> | undefined {
   for (let taken = 0; taken < path.length; taken++) {
     const state = taken === 0 ? initial : path[taken - 1].state
-    const depth = Math.min(AHEAD, path.length - taken)
-    const { violations } = explore(beginningIn(model, [state]), {
+    const depth = Math.min(MAX_SHORTCUT_DEPTH, path.length - taken)
+    const { violations } = explore(replaceInitialStates(model, [state]), {
       depth,
-      states: STATES_AHEAD,
+      states: MAX_SHORTCUT_STATES,
       stopAt: { property },
     })
     const nearer = violations.find((one) => one.property === property)
@@ -80,18 +80,18 @@ function shortcut<State, Action>(
  * Returns the path without some steps, and without later steps that are then impossible. Returns undefined if the result has no violation
  * or is not shorter.
  */
-function replayed<State, Action>(
+function replayWithoutSteps<State, Action>(
   model: Model<State, Action>,
   { property, initial, path }: Counterexample<State, Action>,
   left: (step: number) => boolean,
 ): Counterexample<State, Action> | undefined {
-  const { holds } = bound(model, property)
+  const { holds } = findInvariant(model, property)
   const taken: Step<State, Action>[] = []
   let state = initial
   if (!holds(state)) return path.length === 0 ? undefined : { property, initial, path: [] }
   for (const [i, { action }] of path.entries()) {
     if (left(i)) continue
-    const step = stepBy(model, state, action)
+    const step = applyAction(model, state, action)
     if (step === undefined) continue
     taken.push(step)
     state = step.state
@@ -101,24 +101,24 @@ function replayed<State, Action>(
 }
 
 /** Returns the step of an action from a state; undefined if the action is impossible or changes nothing. */
-function stepBy<State, Action>(
+function applyAction<State, Action>(
   model: Model<State, Action>,
   state: State,
   wanted: Action,
 ): Step<State, Action> | undefined {
-  const key = actionKeyOf(model, wanted)
+  const key = getActionKey(model, wanted)
   let found: Step<State, Action> | undefined
   model.successors(state, (action, next) => {
-    if (found === undefined && actionKeyOf(model, action) === key) found = { action, state: next }
+    if (found === undefined && getActionKey(model, action) === key) found = { action, state: next }
   })
   return found === undefined || model.key(found.state) === model.key(state) ? undefined : found
 }
 
-function bound<State, Action>(
+function findInvariant<State, Action>(
   { properties }: Model<State, Action>,
   name: string,
 ): { holds(this: void, state: State): boolean } {
-  const property = checkedProperties(properties).find((one) => one.name === name && one.kind === 'always')
+  const property = validateProperties(properties).find((one) => one.name === name && one.kind === 'always')
   if (property === undefined) throw new TypeError(`the model has no property "${name}"`)
   return { holds: (state) => property.holds(state) }
 }

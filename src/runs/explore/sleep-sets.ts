@@ -1,17 +1,17 @@
-import { truthOf } from '../../checks/check/answers.js'
-import { reading } from './checked-model.js'
-import { actionKeyOf } from './path-to.js'
+import { interpretAsBoolean } from '../../checks/check/return-values.js'
+import { readModelResult } from './model-validation.js'
+import { getActionKey } from './model-paths.js'
 import type { Model, StateKey } from './model.js'
 
 /** A set of actions, as indexes into `SleepSets.actions`. */
-export type Actions = readonly number[]
+export type ActionIndexes = readonly number[]
 
 /** The empty sleep set. It is always sound, so it is used when a set's actions no longer apply, as after symmetry reduction. */
-export const awake: Actions = []
+export const EMPTY_SLEEP_SET: ActionIndexes = []
 
 /** The estimated memory of a Map entry with its array, and of each number in the array, in bytes. */
-const BYTES_A_SET = 64
-const BYTES_AN_ACTION = 8
+const BYTES_PER_SET = 64
+const BYTES_PER_ACTION = 8
 
 /**
  * Sleep sets contain the actions that a state can skip, because another order of the same actions leads to the same states. Each state has
@@ -24,7 +24,7 @@ export class SleepSets<State, Action> {
   private readonly numbers = new Map<StateKey, number>()
   private readonly actions: Action[] = []
   /** The sleep sets that are not empty, by state. */
-  private readonly asleep = new Map<number, Actions>()
+  private readonly asleep = new Map<number, ActionIndexes>()
   /** The actions that an explored state still has to take, by state. */
   private readonly again = new Map<number, Set<number>>()
   private readonly expanded = new Set<number>()
@@ -41,7 +41,7 @@ export class SleepSets<State, Action> {
 
   /** Starts to expand a state. The following calls of `take` refer to this state. */
   enter(index: number): void {
-    this.sleeping = [...(this.asleep.get(index) ?? awake)]
+    this.sleeping = [...(this.asleep.get(index) ?? EMPTY_SLEEP_SET)]
     this.slept = this.sleeping.length
     this.todo = this.again.get(index)
     this.again.delete(index)
@@ -50,11 +50,11 @@ export class SleepSets<State, Action> {
   }
 
   /** Returns the sleep set of the state to which an action leads; undefined if the action can be skipped. */
-  take(action: Action): Actions | undefined {
+  take(action: Action): ActionIndexes | undefined {
     const taken = this.numberOf(action)
     if (this.seen[taken] === this.round)
       throw new TypeError(
-        `the model "${this.model.name}" takes the action ${String(actionKeyOf(this.model, action))} twice from one state: reduction needs actions that lead to one state each`,
+        `the model "${this.model.name}" takes the action ${String(getActionKey(this.model, action))} twice from one state: reduction needs actions that lead to one state each`,
       )
     this.seen[taken] = this.round
     if (this.todo !== undefined && !this.todo.has(taken)) return undefined
@@ -68,16 +68,16 @@ export class SleepSets<State, Action> {
     const answer: unknown = this.model.independent!(one, other)
     return typeof answer === 'boolean'
       ? answer
-      : reading(`independent of the model ${this.model.name}`, () => truthOf(answer))
+      : readModelResult(`independent of the model ${this.model.name}`, () => interpretAsBoolean(answer))
   }
 
   /** Adds a new state with its sleep set. */
-  begin(index: number, passed: Actions): void {
+  begin(index: number, passed: ActionIndexes): void {
     this.keep(index, passed)
   }
 
   /** Handles a state that was found again. Returns whether it must be explored again. */
-  revisit(index: number, passed: Actions): boolean {
+  revisit(index: number, passed: ActionIndexes): boolean {
     const before = this.asleep.get(index)
     if (before === undefined) return false
     const woken = before.filter((action) => !passed.includes(action))
@@ -95,7 +95,7 @@ export class SleepSets<State, Action> {
 
   /** Returns an action's index, and assigns one if the action is new. */
   numberOf(action: Action): number {
-    const key = actionKeyOf(this.model, action)
+    const key = getActionKey(this.model, action)
     let number = this.numbers.get(key)
     if (number === undefined) {
       number = this.actions.push(action) - 1
@@ -107,11 +107,13 @@ export class SleepSets<State, Action> {
   /** The estimated memory of the sets, in bytes. */
   get bytes(): number {
     return (
-      this.asleep.size * BYTES_A_SET + this.kept * BYTES_AN_ACTION + (this.expanded.size * BYTES_A_SET) / 2
+      this.asleep.size * BYTES_PER_SET +
+      this.kept * BYTES_PER_ACTION +
+      (this.expanded.size * BYTES_PER_SET) / 2
     )
   }
 
-  private keep(index: number, actions: Actions): void {
+  private keep(index: number, actions: ActionIndexes): void {
     this.kept += actions.length - (this.asleep.get(index)?.length ?? 0)
     if (actions.length > 0) this.asleep.set(index, actions)
     else this.asleep.delete(index)

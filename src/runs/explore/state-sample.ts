@@ -1,11 +1,11 @@
-import { UnusableCheck } from '../../checks/check/answers.js'
+import { UnusableCheck } from '../../checks/check/return-values.js'
 import { structureKey } from '../../checks/check/values.js'
-import { reading } from './checked-model.js'
+import { readModelResult } from './model-validation.js'
 import type { Model } from './model.js'
 
 /** The number of states whose contents are kept, and the number of comparisons with them. */
-const SAMPLED = 500
-const COMPARISONS = 2000
+const MAX_SAMPLED_STATES = 500
+const MAX_COMPARISONS = 2000
 
 /** Keeps the contents of the first states, to detect a `key` that merges different states or a `successors` that mutates its argument. */
 export class StateSample<State> {
@@ -18,30 +18,30 @@ export class StateSample<State> {
 
   /** Called with each new state, and its index. */
   found(state: State, index: number): void {
-    if (index < SAMPLED) this.contents[index] = contentsOf(state)
+    if (index < MAX_SAMPLED_STATES) this.contents[index] = serializeState(state)
   }
 
   /** Called with a state whose key has been seen before. */
   foundAgain(state: State, index: number): void {
-    if (this.comparisons < COMPARISONS && !this.hasMerged && this.contents[index] !== undefined) {
+    if (this.comparisons < MAX_COMPARISONS && !this.hasMerged && this.contents[index] !== undefined) {
       this.comparisons++
-      this.hasMerged = contentsOf(state) !== this.contents[index]
+      this.hasMerged = serializeState(state) !== this.contents[index]
     }
   }
 
   /** Runs the exploration of a state. @throws InputError if this changes the state */
   exploring(state: State, index: number, explore: () => void): void {
-    const before = index < SAMPLED && contentsOf(state)
+    const before = index < MAX_SAMPLED_STATES && serializeState(state)
     explore()
-    if (index >= SAMPLED || contentsOf(state) === before) return
-    reading(`successors of the model ${this.model.name}`, () => {
+    if (index >= MAX_SAMPLED_STATES || serializeState(state) === before) return
+    readModelResult(`successors of the model ${this.model.name}`, () => {
       throw new UnusableCheck('has changed the state that it was given. Give visit a changed copy')
     })
   }
 }
 
 /** Returns a string that is equal only for equal contents; undefined for a state that contains functions or itself. */
-export function contentsOf(state: unknown): string | undefined {
+export function serializeState(state: unknown): string | undefined {
   try {
     return structureKey(state)
   } catch {

@@ -13,7 +13,7 @@ export interface KeyTable<Key extends StateKey = StateKey> {
   readonly bytes: number
 }
 
-const EMPTY = 0
+const EMPTY_SLOT = 0
 
 /**
  * Stores integer keys in typed arrays. They need 20 to 30 bytes each. A Map of numbers needs twice as much, and slows down beyond a million
@@ -32,7 +32,7 @@ export class NumberTable implements KeyTable<number> {
       )
     const slot = this.slotOf(key)
     const held = this.slots[slot]
-    if (held !== EMPTY) return -held
+    if (held !== EMPTY_SLOT) return -held
     if (this.size === this.keys.length) {
       this.grow()
       return this.add(key)
@@ -63,7 +63,7 @@ export class NumberTable implements KeyTable<number> {
     let slot = (hash ^ (hash >>> 13)) & mask
     for (;;) {
       const held = this.slots[slot]
-      if (held === EMPTY || this.keys[held - 1] === key) return slot
+      if (held === EMPTY_SLOT || this.keys[held - 1] === key) return slot
       slot = (slot + 1) & mask
     }
   }
@@ -78,15 +78,15 @@ export class NumberTable implements KeyTable<number> {
 }
 
 /** A Map can hold at most 2^24 entries. After this number of entries, the table starts another Map. */
-const MOST_IN_ONE = 1 << 23
+const MAX_ENTRIES_PER_MAP = 1 << 23
 /** The estimated memory per key without its characters, in bytes: the string header, the Map entry and the array slot. */
 const STRING_OVERHEAD = 16 + 40 + 8
 
 /** Matches characters beyond Latin-1. A string that contains one uses two bytes for each character. */
-const wide = /[\u0100-\uffff]/
+const TWO_BYTE_CHARACTER = /[\u0100-\uffff]/
 
 /** Stores string keys. */
-export class TextTable implements KeyTable<string> {
+export class StringTable implements KeyTable<string> {
   private readonly maps = [new Map<string, number>()]
   private readonly keys: string[] = []
   private textBytes = 0
@@ -108,9 +108,9 @@ export class TextTable implements KeyTable<string> {
     const held = this.find(key)
     if (held >= 0) return ~held
     let last = this.maps[this.maps.length - 1]
-    if (last.size === MOST_IN_ONE) this.maps.push((last = new Map<string, number>()))
+    if (last.size === MAX_ENTRIES_PER_MAP) this.maps.push((last = new Map<string, number>()))
     last.set(key, this.keys.length)
-    this.textBytes += wide.test(key) ? 2 * key.length : key.length
+    this.textBytes += TWO_BYTE_CHARACTER.test(key) ? 2 * key.length : key.length
     return this.keys.push(key) - 1
   }
 
@@ -132,7 +132,7 @@ export class TextTable implements KeyTable<string> {
 }
 
 /** A growing list of integers with four bytes for each. */
-export class Growing {
+export class GrowableInt32Array {
   private values = new Int32Array(1 << 6)
 
   get(index: number): number {

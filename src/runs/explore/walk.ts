@@ -1,6 +1,6 @@
-import { invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
+import { invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
 import { RandomStreams, type RandomStream } from '../../engine/kernel/index.js'
-import { checkedProperties, initialStates, visitSuccessors } from './checked-model.js'
+import { validateProperties, getInitialStates, visitSuccessors } from './model-validation.js'
 import type { Counterexample, Model, Property, Step } from './model.js'
 
 /** @public */
@@ -43,9 +43,9 @@ export interface Walks<State = unknown, Action = unknown> {
  * @public
  */
 export function walk<State, Action>(model: Model<State, Action>, options: WalkOptions): Walks<State, Action> {
-  refuseUnknownFields('walk', options, { seed: true, walks: true, steps: true, property: true })
+  rejectUnknownFields('walk', options, { seed: true, walks: true, steps: true, property: true })
   const { seed, walks: most = 1000, steps: longest = 100, property } = options
-  const judged = judgedProperties(model, property)
+  const judged = selectInvariants(model, property)
   for (const [name, value] of Object.entries({ walks: most, steps: longest }))
     if (!Number.isInteger(value) || value < 1) throw invalidValue(name, 'a positive integer', value)
   const streams = new RandomStreams(seed)
@@ -59,11 +59,11 @@ export function walk<State, Action>(model: Model<State, Action>, options: WalkOp
   return { walks: most, steps }
 }
 
-function judgedProperties<State, Action>(
+function selectInvariants<State, Action>(
   { name, properties }: Model<State, Action>,
   wanted: string | undefined,
 ): Property<State>[] {
-  const always = checkedProperties(properties).filter(({ kind }) => kind === 'always')
+  const always = validateProperties(properties).filter(({ kind }) => kind === 'always')
   if (wanted === undefined) return always
   const named = always.filter((property) => property.name === wanted)
   if (named.length > 0) return named
@@ -77,7 +77,7 @@ function walkOnce<State, Action>(
   longest: number,
   random: RandomStream,
 ): Omit<Counterexample<State, Action>, 'property'> & { readonly property: string | undefined } {
-  const initial = random.pick(initialStates(model))
+  const initial = random.pick(getInitialStates(model))
   const path: Step<State, Action>[] = []
   let state = initial
   for (;;) {

@@ -3,7 +3,7 @@ import { type RandomStreams, toMillis, twinOf, type World } from '../../engine/k
 import { samplerOf } from '../../engine/network/index.js'
 import { SimulatedDisk } from '../../engine/storage/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
-import { giveSetUpState, type Beginning } from '../scenario/set-up.js'
+import { storeSetUpState, type SetUpResults } from '../scenario/set-up.js'
 import { GLOBALS_USE } from '../../engine/kernel/member-state.js'
 import type { SimulationOptions } from './simulation-options.js'
 
@@ -17,7 +17,7 @@ export function addNodes(
   streams: RandomStreams,
   parts: ScenarioOptions,
   faults: readonly Fault[],
-  beginning: Beginning | undefined,
+  beginning: SetUpResults | undefined,
 ): Map<string, SimulatedDisk> {
   const doubled = new Set(faults.flatMap((fault) => (fault.fault === 'twins' ? fault.node : [])))
   if (parts.story && parts.faultModel?.survives.includes('twins'))
@@ -35,7 +35,7 @@ export function addNodes(
     const prepared = beginning?.get(id)
     if (prepared !== undefined) {
       disks.get(id)!.fill(prepared.files)
-      giveSetUpState(node, { isRunning: false, saved: prepared.saved })
+      storeSetUpState(node, { isRunning: false, saved: prepared.saved })
     }
     if (doubled.has(id)) world.addTwin(id, diskOf(twinOf(id)))
   }

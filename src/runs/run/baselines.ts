@@ -1,14 +1,14 @@
 import type { Check, RunView } from '../../checks/check/index.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
-import { fieldsOf, type Plan, planOf } from './plan.js'
-import type { Subject } from './subject.js'
+import { getPlanFields, type Plan, createPlan } from './plan.js'
+import type { ScenarioInstance } from './scenario-instance.js'
 import type { RunResult } from './run-result.js'
 
 /** Transforms the scenario options for one run. */
-export type Adapt = (parts: ScenarioOptions) => ScenarioOptions
+export type OptionsTransform = (parts: ScenarioOptions) => ScenarioOptions
 
 /** Caches each scenario's last baseline run without requests. That run does not depend on the seed, so programs need not be loaded twice per run. */
-const idleRuns = new WeakMap<
+const idleBaselineCache = new WeakMap<
   Scenario,
   { key: string; mutant: Mutant | undefined; view: RunView | undefined }
 >()
@@ -18,27 +18,27 @@ const idleRuns = new WeakMap<
  *
  * @returns a function that gives these checks their baselines
  */
-export async function withBaselines(
-  { scenario, parameters, mutant, parts: { checks } }: Subject,
+export async function runBaselines(
+  { scenario, parameters, mutant, parts: { checks } }: ScenarioInstance,
   plan: Plan,
-  simulate: (plan: Plan, adapt: Adapt) => Promise<RunResult>,
-): Promise<Adapt> {
+  simulate: (plan: Plan, adapt: OptionsTransform) => Promise<RunResult>,
+): Promise<OptionsTransform> {
   if (checks.every(({ baseline }) => baseline === undefined)) return (parts) => parts
-  const { faults, operations, software, nodeDefaults, startDate, crowd, duration = 0 } = fieldsOf(plan)
+  const { faults, operations, software, nodeDefaults, startDate, crowd, duration = 0 } = getPlanFields(plan)
   const prepared = new Map<number, (check: Check) => Check['monitor']>()
   for (const [index, { baseline }] of checks.entries()) {
     if (baseline === undefined) continue
     const { idleFor } = baseline
     let view: RunView | undefined
     const observer: Check = { ...baseline.check, monitor: (run) => baseline.check.monitor((view = run)) }
-    const other = planOf({
+    const other = createPlan({
       faults: baseline.faults(faults),
       ...(idleFor === undefined ? { operations, ...(crowd && { crowd }) } : { operations: [], chanceOf: 0 }),
       ...(software && { software }),
       ...(nodeDefaults && { nodeDefaults }),
       ...(startDate !== undefined && { startDate }),
     })
-    const adapt: Adapt = (parts) => ({
+    const adapt: OptionsTransform = (parts) => ({
       ...parts,
       duration: idleFor ?? Math.max(duration, parts.duration),
       checks: [observer],
@@ -47,10 +47,10 @@ export async function withBaselines(
     })
     if (idleFor !== undefined) {
       const key = JSON.stringify([index, parameters, other])
-      const last = idleRuns.get(scenario)
+      const last = idleBaselineCache.get(scenario)
       if (last?.key === key && last.mutant === mutant) view = last.view
       else await simulate(other, adapt)
-      idleRuns.set(scenario, { key, mutant, view })
+      idleBaselineCache.set(scenario, { key, mutant, view })
       prepared.set(index, (check) => (run) => check.monitor(run, view))
       continue
     }

@@ -2,13 +2,13 @@ import type { OperationStep } from '../../checks/check/index.js'
 import type { HistoryRecorder, Outcome } from '../../checks/history/index.js'
 import { toMicros, toMillis, type Micros, type SimNode, type World } from '../../engine/kernel/index.js'
 import { NONE } from '../../engine/kernel/observer.js'
-import { preparedBy } from '../../engine/kernel/process.js'
-import { Queued } from '../../engine/kernel/scheduler.js'
-import { SERVERS, type ServerChoice } from '../scenario/callers.js'
+import { prepareInput } from '../../engine/kernel/process.js'
+import { QueuedKind } from '../../engine/kernel/scheduler.js'
+import { SERVER_CHOICE_KEY, type ServerChoice } from '../scenario/callers.js'
 import type { PlannedOperation } from './plan.js'
 
 /** The pause before a client retries after an immediate failure, or while it cannot send requests. */
-const PAUSE: Micros = 100_000
+const RETRY_DELAY: Micros = 100_000
 
 /** A client operation that a story (scripted test) has requested. */
 interface StoryRequest extends PlannedOperation {
@@ -125,7 +125,16 @@ export class ClientDriver {
     const { sequence, cause } = this
     this.upcoming = operation
     const begin = this.nextBegin()
-    this.world.scheduler.push(toMicros(operation.at), sequence, Queued.action, NONE, NONE, 0, cause, begin)
+    this.world.scheduler.push(
+      toMicros(operation.at),
+      sequence,
+      QueuedKind.action,
+      NONE,
+      NONE,
+      0,
+      cause,
+      begin,
+    )
   }
 
   /** Records the outcome of the current operation. */
@@ -144,7 +153,7 @@ export class ClientDriver {
     }
     this.load?.ended(this.input, this.begun, outcome === 'ok')
     // A client that fails without any delay would otherwise repeat its request for ever at the same time.
-    this.probeFrom = this.probing && now === this.begun ? now + PAUSE : now
+    this.probeFrom = this.probing && now === this.begun ? now + RETRY_DELAY : now
     this.probing = false
     this.next()
   }
@@ -187,18 +196,18 @@ export class ClientDriver {
   }
 
   private get choice(): ServerChoice | undefined {
-    return (this.node.process as { [SERVERS]?: ServerChoice } | null)?.[SERVERS]
+    return (this.node.process as { [SERVER_CHOICE_KEY]?: ServerChoice } | null)?.[SERVER_CHOICE_KEY]
   }
 
   private begin(): void {
     const { world, node } = this
     this.due = null
-    if (!node.up) return this.beginAt(world.now + PAUSE)
+    if (!node.up) return this.beginAt(world.now + RETRY_DELAY)
     this.request = this.requests.shift()
     const operation = this.request ?? this.upcoming
     if (operation !== this.request) this.advance()
     this.probing = operation === undefined
-    const input = preparedBy(node.process, operation === undefined ? this.nextProbe!() : operation.input)
+    const input = prepareInput(node.process, operation === undefined ? this.nextProbe!() : operation.input)
     if (operation?.server !== undefined) this.choice?.turnTo(operation.server)
     this.begun = world.now
     this.input = input

@@ -5,19 +5,19 @@
 import type { Check, Recovery } from '../../checks/check/index.js'
 import type { HistoryRecorder } from '../../checks/history/index.js'
 import type { SimNode, World, WorldListener } from '../../engine/kernel/index.js'
-import { plugInOf } from '../../engine/kernel/process.js'
+import { findHostingPlugIn } from '../../engine/kernel/process.js'
 import type { Trace } from '../../engine/trace/index.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
-import type { RunSite } from './fair-phase.js'
-import type { Outcome } from './outcome.js'
+import type { RunComponents } from './recovery-phase.js'
+import type { RunOutcome } from './run-outcome.js'
 import type { Plan } from './plan.js'
 import type { RunResult, SmokeResult } from './run-result.js'
 import type { SimulationOptions } from './simulation-options.js'
 import type { Strategy } from './strategies/strategy.js'
-import type { Subject } from './subject.js'
+import type { ScenarioInstance } from './scenario-instance.js'
 
 /** The properties of a scenario's processes to which the search adapts. */
-interface Traits {
+interface HostingTraits {
   /** Whether a run may take seconds. The search then makes few runs, and records details at once instead of rerunning. */
   readonly isCostly: boolean
   /** Whether each node has its own modules and options. Nodes then share no variables, expose no state, and are not interchangeable. */
@@ -28,18 +28,18 @@ interface Traits {
   readonly mostRestarts: number
 }
 
-export interface Hosting extends Traits {
+export interface HostingPlugIn extends HostingTraits {
   /** Starts observing the programs of a run, before the simulation starts. */
-  watch(site: WatchSite): ProgramWatch
+  watch(site: ProgramWatchContext): ProgramWatch
   /** Adds to a trace the data that reports need to decode the programs' messages. */
   inspect(trace: Trace, parts: ScenarioOptions): void
   /** Returns the outcome for users. It may repeat the run to find the lines that explain a violation. */
   explain(
-    outcome: Outcome,
+    outcome: RunOutcome,
     parts: ScenarioOptions,
     options: SimulationOptions,
-    again: (changes: SimulationOptions) => Promise<Outcome>,
-  ): Promise<Outcome>
+    again: (changes: SimulationOptions) => Promise<RunOutcome>,
+  ): Promise<RunOutcome>
 
   /** Returns the default strategy. */
   portfolio(parts: ScenarioOptions): Strategy
@@ -47,7 +47,7 @@ export interface Hosting extends Traits {
   readonly incidents: Strategy
   readonly smokeTest: SmokeTesting
   /** Returns the plans of the standard outages. */
-  outages(subject: Subject): Promise<readonly { outage: string; node: string; plan: Plan }[]>
+  outages(subject: ScenarioInstance): Promise<readonly { outage: string; node: string; plan: Plan }[]>
   /**
    * Returns the database groups that a campaign must reach, and a message that suggests additional incident kinds.
    *
@@ -61,12 +61,12 @@ export interface Hosting extends Traits {
 
 /** The functions of `src/runs/search/smoke-test.ts`, for a scenario with programs. */
 export interface SmokeTesting {
-  run(subject: Subject): Promise<SmokeResult | undefined>
+  run(subject: ScenarioInstance): Promise<SmokeResult | undefined>
   looksEmpty(scenario: Scenario, result: RunResult): 'wholly' | 'partly' | undefined
   worksAsScripted(code: { scenario: Scenario; mutant?: Mutant }, result: RunResult): Promise<boolean>
 }
 
-export interface WatchSite {
+export interface ProgramWatchContext {
   readonly world: World
   readonly parts: ScenarioOptions
   readonly plan: Plan
@@ -77,16 +77,16 @@ export interface WatchSite {
 /** Watches the programs of one run. */
 export interface ProgramWatch extends Pick<WorldListener, 'sent' | 'noted'> {
   /** Set if this observer decides the run's verdict. Only these checks then apply, and `settle` replaces the recovery phase. */
-  readonly judge?: { readonly checks: readonly Check[]; settle(site: RunSite): Promise<void> }
+  readonly judge?: { readonly checks: readonly Check[]; settle(site: RunComponents): Promise<void> }
   /** Called in a run with a trace, after each event of a node. */
   looked(node: SimNode, trace: Trace, events: number): void
   /** Called before the end-of-run checks, because those may end the programs' transactions. */
   beforeChecks(): void
   /** Returns the observations of the run, and may add violations to the monitors. */
-  end(site: RunSite, recovery: Recovery | undefined): Pick<Outcome, 'traffic' | 'observed'>
+  end(site: RunComponents, recovery: Recovery | undefined): Pick<RunOutcome, 'traffic' | 'observed'>
 }
 
-export const WITHOUT_PROGRAMS: Traits = {
+export const DEFAULT_HOSTING_TRAITS: HostingTraits = {
   isCostly: false,
   isIsolated: false,
   hasLongIncidents: false,
@@ -94,5 +94,6 @@ export const WITHOUT_PROGRAMS: Traits = {
 }
 
 /** Returns a scenario's plug-in for hosted programs. Processes that use `Env` need no plug-in, so their scenario gets only the default traits. */
-export const hostingOf = ({ servers, clients }: ScenarioOptions): Traits & Partial<Hosting> =>
-  (plugInOf([servers.process, clients?.process]) as Hosting | undefined) ?? WITHOUT_PROGRAMS
+export const getHosting = ({ servers, clients }: ScenarioOptions): HostingTraits & Partial<HostingPlugIn> =>
+  (findHostingPlugIn([servers.process, clients?.process]) as HostingPlugIn | undefined) ??
+  DEFAULT_HOSTING_TRAITS

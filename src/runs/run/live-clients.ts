@@ -1,6 +1,6 @@
 /** Decides during a run when clients send their requests. The result lists them in its plan, which therefore gives the same run. */
-import type { Moment } from '../../engine/faults/live/moments.js'
-import { type RunContext, someOf } from '../../engine/faults/live/run-context.js'
+import type { FaultTrigger } from '../../engine/faults/live/fault-triggers.js'
+import { type RunContext, drawSubset } from '../../engine/faults/live/run-context.js'
 import {
   type Micros,
   type NodeId,
@@ -11,38 +11,38 @@ import {
 } from '../../engine/kernel/index.js'
 import type { ClientDriver } from './client-driver.js'
 import type { PlannedOperation } from './pending-operations.js'
-import { kindOfRequest, type Supply, valuesIn } from './trial.js'
+import { getRequestSignature, type RequestSupply, collectPrimitives } from './trial-profile.js'
 
-type Wanted = 'read' | 'write' | 'any'
+type RequestPreference = 'read' | 'write' | 'any'
 
 /** The client modes: which requests clients send between probes. Each mode lasts a few server timeouts. */
-const HABITS: readonly (Wanted | 'nothing')[] = ['nothing', 'read', 'write', 'any']
+const CLIENT_MODES: readonly (RequestPreference | 'nothing')[] = ['nothing', 'read', 'write', 'any']
 
 /** The fraction of runs in which clients send only probes. */
-const ONLY_PROBES = 0.5
+const PROBES_ONLY_PROBABILITY = 0.5
 
 /** The fraction of probes that write to the server whose role changed. The rest write to the client's current server, often the former leader. */
-const AIMED = 0.6
+const TARGETED_PROBE_PROBABILITY = 0.6
 
 /** The maximum time between probes, in server timeouts. It lets servers time out on each other while no client writes. */
 export const PROBE_PERIOD = 2.5
 
 /** The number of upcoming requests from which a client chooses. The client skips the requests before the chosen one. */
-const CHOICES = 6
+const REQUEST_LOOKAHEAD = 6
 
-interface Request {
+interface PooledRequest {
   readonly input: unknown
   readonly values: readonly unknown[]
   readonly reads: boolean
 }
 
-interface Client {
+interface LiveClient {
   readonly id: NodeId
   readonly driver: ClientDriver
   /** The requests that the client has neither sent nor skipped. */
-  readonly requests: Request[]
+  readonly requests: PooledRequest[]
   /** The reads that the workload generated more than once for this client. They contain no unique id, so they may be sent at any time. */
-  readonly repeatable: readonly Request[]
+  readonly repeatable: readonly PooledRequest[]
 }
 
 /**
@@ -53,22 +53,22 @@ export class LiveClients {
   /** The operations with fixed times, and those that were sent so far. */
   readonly operations: PlannedOperation[]
   private readonly supplied: readonly PlannedOperation[]
-  private readonly clients: ReadonlyMap<NodeId, Client>
+  private readonly clients: ReadonlyMap<NodeId, LiveClient>
   private readonly random: RandomStream
   /** The clients with a probe write in progress, and the target server of each. */
-  private readonly writers = new Map<Client, NodeId | undefined>()
+  private readonly writers = new Map<LiveClient, NodeId | undefined>()
   /** The values of the last write, such as its key. Reads with the same values are preferred. */
   private focus: readonly unknown[] = []
   /** For leader changes and for restarts, the time until which they trigger no additional probe. */
-  private readonly resting = new Map<Moment['cause'], number>()
+  private readonly resting = new Map<FaultTrigger['cause'], number>()
   private lastId: number
   private left: number
   private origin: Micros = Infinity
   private lastProbe = -Infinity
-  private habit: (typeof HABITS)[number] = 'nothing'
+  private habit: (typeof CLIENT_MODES)[number] = 'nothing'
 
   constructor(
-    private readonly supply: Supply,
+    private readonly supply: RequestSupply,
     operations: readonly PlannedOperation[],
     private readonly world: World,
     drivers: ReadonlyMap<NodeId, ClientDriver>,
@@ -81,12 +81,12 @@ export class LiveClients {
     this.supplied = operations.filter(({ at }) => at >= supply.from)
     this.left = this.supplied.length
     this.lastId = this.operations.reduce((most, { id }) => Math.max(most, id), 0)
-    const byClient = new Map([...drivers.keys()].map((id) => [id, [] as Request[]]))
-    for (const { client, input } of this.supplied) byClient.get(client)!.push(requestOf(input, supply))
+    const byClient = new Map([...drivers.keys()].map((id) => [id, [] as PooledRequest[]]))
+    for (const { client, input } of this.supplied) byClient.get(client)!.push(classifyRequest(input, supply))
     this.clients = new Map(
       [...byClient].map(([id, requests]) => [
         id,
-        { id, driver: drivers.get(id)!, requests, repeatable: repeatedReads(requests) },
+        { id, driver: drivers.get(id)!, requests, repeatable: findRepeatedReads(requests) },
       ]),
     )
   }
@@ -98,16 +98,16 @@ export class LiveClients {
     for (const client of this.clients.values()) client.driver.whenIdle(() => this.ended(client))
     const afterStart = random.chance(0.5)
     this.context.onMoment((moment) => {
-      const counts = isTakeover(moment) || (afterStart && moment.cause === 'start')
+      const counts = isLeaderChange(moment) || (afterStart && moment.cause === 'start')
       if (counts && this.now >= supply.from) this.probeSoon(moment)
     })
     // Read first: a write could hide corruption that earlier operations have caused.
     const earlier = [...ofStory, ...this.operations]
-    this.focus = valuesIn(earlier.map(({ input }) => input))
+    this.focus = collectPrimitives(earlier.map(({ input }) => input))
     if (earlier.length > 0) this.at(supply.from, () => this.readAll(undefined))
     this.at(supply.from + (earlier.length > 0 ? 4 * supply.roundTrip : 0), () => this.probeRegularly())
-    if (supply.onlyProbes ?? random.chance(ONLY_PROBES)) return
-    const habits = someOf(random, HABITS)
+    if (supply.onlyProbes ?? random.chance(PROBES_ONLY_PROBABILITY)) return
+    const habits = drawSubset(random, CLIENT_MODES)
     this.at(supply.from, () => this.changeHabit(habits))
     for (const { at, client } of this.supplied)
       this.at(at, () => {
@@ -123,7 +123,7 @@ export class LiveClients {
     if (ms < this.duration) this.world.schedule(Math.max(this.world.now, this.origin + toMicros(ms)), act)
   }
 
-  private changeHabit(habits: typeof HABITS): void {
+  private changeHabit(habits: typeof CLIENT_MODES): void {
     this.habit = this.random.pick(habits)
     this.at(this.now + this.supply.timeout * this.random.between(1, 4), () => this.changeHabit(habits))
   }
@@ -135,12 +135,12 @@ export class LiveClients {
   }
 
   /** Schedules a probe after about a round trip, which a new leader needs before it serves. Handling a probe looks like a role change, so a cooldown follows. */
-  private probeSoon({ node: server, cause }: Moment): void {
+  private probeSoon({ node: server, cause }: FaultTrigger): void {
     const { timeout, roundTrip } = this.supply
     if (this.now < (this.resting.get(cause) ?? 0)) return
     this.resting.set(cause, this.now + Math.min(timeout / 2, 6 * roundTrip))
     this.at(this.now + roundTrip * this.random.between(0.5, 2), () =>
-      this.probe(this.random.chance(AIMED) ? server : undefined),
+      this.probe(this.random.chance(TARGETED_PROBE_PROBABILITY) ? server : undefined),
     )
   }
 
@@ -149,13 +149,13 @@ export class LiveClients {
     this.lastProbe = this.now
     const idle = this.random.shuffle([...this.clients.values()].filter(({ driver }) => driver.isIdle))
     // A custom client chooses its server itself.
-    const asksThere = ({ id }: Client): boolean => world.nodeIds[world.nodeNamed(id).contacted] === server
+    const asksThere = ({ id }: LiveClient): boolean => world.nodeIds[world.nodeNamed(id).contacted] === server
     const writer = [...idle.filter(asksThere), ...idle].find((one) => this.send(one, 'write', server))
     if (writer === undefined) this.readAll(server)
     else this.writers.set(writer, server)
   }
 
-  private ended(client: Client): void {
+  private ended(client: LiveClient): void {
     const server = this.writers.get(client)
     if (this.writers.delete(client)) this.readAll(server)
   }
@@ -168,7 +168,7 @@ export class LiveClients {
   }
 
   /** Returns whether the client has sent a request. */
-  private send(client: Client, wanted: Wanted, server?: NodeId): boolean {
+  private send(client: LiveClient, wanted: RequestPreference, server?: NodeId): boolean {
     const at = toMillis(this.world.now - this.origin + 1)
     if (this.left === 0 || !client.driver.isIdle || at >= this.duration) return false
     const chosen = this.choose(client, wanted)
@@ -184,11 +184,11 @@ export class LiveClients {
   }
 
   /** Takes the next write, or the read that shares the most values with the last write. Requests keep their order. */
-  private choose({ requests, repeatable }: Client, wanted: Wanted): Request | undefined {
+  private choose({ requests, repeatable }: LiveClient, wanted: RequestPreference): PooledRequest | undefined {
     const { read, areIndependent } = this.supply
     if (wanted === 'any' || read === undefined || !areIndependent) return requests.shift()
     const free = wanted === 'read' ? repeatable : []
-    const choices = [...free, ...requests.slice(0, CHOICES)]
+    const choices = [...free, ...requests.slice(0, REQUEST_LOOKAHEAD)]
     const scores = choices.map(({ reads, values }) =>
       reads === (wanted === 'read')
         ? values.filter((value) => reads && this.focus.includes(value)).length
@@ -201,18 +201,18 @@ export class LiveClients {
 }
 
 /** Detects a leader change: a server that responds to a message with a new broadcast has usually won an election. */
-const isTakeover = ({ isNew, cause, receivers }: Moment): boolean =>
+const isLeaderChange = ({ isNew, cause, receivers }: FaultTrigger): boolean =>
   isNew && cause === 'message' && receivers.length > 1
 
-const requestOf = (input: unknown, { read }: Supply): Request => ({
+const classifyRequest = (input: unknown, { read }: RequestSupply): PooledRequest => ({
   input,
-  values: valuesIn(input),
-  reads: read !== undefined && kindOfRequest(input) === read,
+  values: collectPrimitives(input),
+  reads: read !== undefined && getRequestSignature(input) === read,
 })
 
-function repeatedReads(requests: readonly Request[]): Request[] {
+function findRepeatedReads(requests: readonly PooledRequest[]): PooledRequest[] {
   const seen = new Set<string>()
-  const repeated = new Map<string, Request>()
+  const repeated = new Map<string, PooledRequest>()
   for (const request of requests.filter(({ reads }) => reads)) {
     const text = request.values.map(String).join('\n')
     if (seen.has(text)) repeated.set(text, request)

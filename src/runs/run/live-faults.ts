@@ -1,43 +1,43 @@
 import { defaultFaultModel, type Fault, type Injector } from '../../engine/faults/index.js'
-import { settingsIn } from '../../engine/faults/combine.js'
-import { withinDrift } from '../../engine/faults/kinds/clocks.js'
+import { listSettingFaults } from '../../engine/faults/combine.js'
+import { scaleDrift } from '../../engine/faults/kinds/clocks.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
 import { Adversary } from '../../engine/faults/live/adversary.js'
-import { generators } from '../../engine/faults/live/generators.js'
-import { Pace } from '../../engine/faults/live/pace.js'
-import { Scope } from '../../engine/faults/live/scope.js'
-import { builtInKindsOf, type NemesisOptions, type OpenNemesis } from '../../engine/faults/nemesis.js'
-import { Settings } from '../../engine/faults/settings.js'
-import { normalized, validateFault } from '../../engine/faults/validate.js'
+import { FAULT_GENERATORS } from '../../engine/faults/live/generators.js'
+import { TimeScaleEstimator } from '../../engine/faults/live/time-scale.js'
+import { FaultScope } from '../../engine/faults/live/scope.js'
+import { getAllowedKinds, type NemesisOptions, type DeferrableNemesis } from '../../engine/faults/nemesis.js'
+import { SeededSettings } from '../../engine/faults/settings.js'
+import { normalizeFault, validateFault } from '../../engine/faults/validate.js'
 import { type Micros, type SimNode, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
 import { samplerOf, uniform } from '../../engine/network/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
 import type { Plan } from './plan.js'
-import { postponed } from './story/plan-times.js'
-import { hostingOf } from './hosting.js'
+import { shiftFault } from './story/plan-times.js'
+import { getHosting } from './hosting.js'
 import { STORAGE_STALLS } from '../../engine/kernel/storage-event.js'
 
 /** Returns whether faults may be added to a run in progress. They may not if a check has a baseline run, which needs all faults in advance. */
-export function allowsLiveFaults({ checks }: ScenarioOptions): boolean {
+export function canAddLiveFaults({ checks }: ScenarioOptions): boolean {
   return checks.every(({ baseline }) => baseline === undefined)
 }
 
 /** Returns the scenario's nemeses whose faults may be generated during the run. */
-export function openNemeses(parts: ScenarioOptions): readonly OpenNemesis[] {
-  return typeof parts.faults === 'function' && allowsLiveFaults(parts) ? (parts.faults.open ?? []) : []
+export function getLiveNemeses(parts: ScenarioOptions): readonly DeferrableNemesis[] {
+  return typeof parts.faults === 'function' && canAddLiveFaults(parts) ? (parts.faults.open ?? []) : []
 }
 
 /** Returns the median latency of messages, ms. */
-export function usualLatency({ network }: ScenarioOptions): number {
+export function getMedianLatency({ network }: ScenarioOptions): number {
   return toMillis(samplerOf(network?.latency ?? uniform(1, 10))(0.5))
 }
 
 /** Returns whether a nemesis may slow the disk of any server at any time. */
-function drawsSlowDisks({ faults, faultModel = defaultFaultModel }: ScenarioOptions): boolean {
+function canSlowAnyDisk({ faults, faultModel = defaultFaultModel }: ScenarioOptions): boolean {
   const isUnlimited = (options: NemesisOptions): boolean =>
     (options.nodes ?? options.spare) === undefined &&
     options.most !== 0 &&
-    builtInKindsOf(options)?.has('disk-slow') !== false
+    getAllowedKinds(options)?.has('disk-slow') !== false
   return (
     typeof faults === 'function' &&
     faultModel.survives.includes('disk-slow') &&
@@ -49,7 +49,7 @@ function drawsSlowDisks({ faults, faultModel = defaultFaultModel }: ScenarioOpti
 export class LiveFaults {
   /** In the order in which a plan must list them. */
   readonly added: Fault[] = []
-  readonly settings: Settings
+  readonly settings: SeededSettings
   readonly adversary: Adversary | undefined
   private origin: Micros = Infinity
 
@@ -69,17 +69,17 @@ export class LiveFaults {
     const add = (drawn: Fault): Fault => {
       // The values of settings come from the user's code.
       const fault =
-        drawn.fault === 'setting' ? validateFault(drawn, bounds, 'faults') : normalized(drawn, bounds)
+        drawn.fault === 'setting' ? validateFault(drawn, bounds, 'faults') : normalizeFault(drawn, bounds)
       this.added.push(fault)
       return fault
     }
     // During a story, a rare code path is taken only if the scenario lists it.
-    const listed = parts.story ? settingsIn(parts.faults).map(({ name }) => name) : []
+    const listed = parts.story ? listSettingFaults(parts.faults).map(({ name }) => name) : []
     let mayStall: boolean | undefined
-    this.settings = new Settings(planned, {
+    this.settings = new SeededSettings(planned, {
       streams: live && world.streams,
       faultsLast: (path) =>
-        (path !== STORAGE_STALLS || (mayStall ??= live === undefined || drawsSlowDisks(parts))) &&
+        (path !== STORAGE_STALLS || (mayStall ??= live === undefined || canSlowAnyDisk(parts))) &&
         (world.now >= this.origin || listed.includes(path)) &&
         world.now - this.origin < toMicros(duration),
       used: (fault, isDrawn) => injector.note(isDrawn ? add(fault) : fault),
@@ -89,19 +89,19 @@ export class LiveFaults {
     const { generator, nemesis = 0, usage } = live ?? {}
     if (generator === undefined && supply === undefined) return
     const { groups } = parts.servers
-    const scope = new Scope(generator ? openNemeses(parts)[nemesis].options : {}, {
+    const scope = new FaultScope(generator ? getLiveNemeses(parts)[nemesis].options : {}, {
       ...{ servers, clients, ...(groups && { groups }) },
       ...{ model, duration, planned },
-      mostRestarts: hostingOf(parts).mostRestarts,
+      mostRestarts: getHosting(parts).mostRestarts,
       usage,
     })
     const random = world.streams.get('plan/live')
-    const pace = new Pace(usualLatency(parts), duration, random, usage)
+    const pace = new TimeScaleEstimator(getMedianLatency(parts), duration, random, usage)
     const onSet = ({ role }: SimNode, delay: Micros): void => pace.waits(role === 'server', toMillis(delay))
     world.timers.onSet = onSet
     const inject = (fault: Fault): void =>
-      injector.add(postponed(add(withinDrift(fault, model.mostDrift)), toMillis(this.origin)))
-    const start = generator ? generators[generator] : () => undefined
+      injector.add(shiftFault(add(scaleDrift(fault, model.mostDrift)), toMillis(this.origin)))
+    const start = generator ? FAULT_GENERATORS[generator] : () => undefined
     this.adversary = new Adversary(start, world, random, scope, pace, inject)
   }
 

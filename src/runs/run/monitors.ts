@@ -1,5 +1,10 @@
-import { findingOf, truthOf, isWrongAnswer, resultOf } from '../../checks/check/answers.js'
-import { JUDGING_HOOKS } from '../../checks/check/hooks.js'
+import {
+  interpretFinding,
+  interpretAsBoolean,
+  isUnusableCheck,
+  interpretCheckResult,
+} from '../../checks/check/return-values.js'
+import { REPORTING_HOOKS } from '../../checks/check/hooks.js'
 import type {
   Check,
   FairPhase,
@@ -10,7 +15,7 @@ import type {
   SometimesMonitor,
   Violation,
 } from '../../checks/check/index.js'
-import { type InputError, runningPackage, thrownAt } from '../../engine/input/index.js'
+import { type InputError, findRunningPackage, findThrowLocation } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import {
   type MissingHandlerError,
@@ -19,36 +24,36 @@ import {
   type World,
   type WorldListener,
 } from '../../engine/kernel/index.js'
-import { CurrentNodeView, messageOf } from './node-view.js'
+import { CurrentNodeView, toMessageView } from './node-view.js'
 import {
-  violationOfCheck,
-  violationOfError,
-  judgeUnreachable,
-  UNREACHABLE,
-  type Unreachable,
-  violationOfRun,
+  createCheckErrorViolation,
+  createErrorViolation,
+  reportUnreachable,
+  UNREACHABLE_NOTE,
+  type RefusedConnection,
+  createEndViolation,
 } from './violations.js'
-import type { Outcome } from './outcome.js'
+import type { RunOutcome } from './run-outcome.js'
 import type { RunResult } from './run-result.js'
-import { waitsOf } from './waits.js'
-import { Watcher } from './watcher.js'
-import type { Origin } from '../../checks/check/origin.js'
+import { createWaitPredicate } from './wait-predicate.js'
+import { ActiveCheck } from './active-check.js'
+import type { DefinitionSite } from '../../checks/check/definition-site.js'
 
 /** Tells the adapters of test runners whether an assertion belongs to a check. */
 export const currentCheck = { isRunning: false }
 
-type AnyWatcher = Watcher<Monitor> | Watcher<SometimesMonitor>
+type AnyActiveCheck = ActiveCheck<Monitor> | ActiveCheck<SometimesMonitor>
 
 /** A callback of a check's monitor. */
-interface Hook {
-  readonly watcher: AnyWatcher
+interface MonitorHook {
+  readonly watcher: AnyActiveCheck
   /** Whether the hook detects a `sometimes` state rather than a violation. */
   readonly isOfState: boolean
   readonly call: (given?: unknown, kind?: string, data?: unknown) => unknown
   calls: number
 }
 
-type HookName = (typeof JUDGING_HOOKS)[number] | 'waits'
+type HookName = (typeof REPORTING_HOOKS)[number] | 'waits'
 
 /** Runs all checks of one run. The first violation ends the run. */
 export class Monitors {
@@ -60,18 +65,18 @@ export class Monitors {
   /** The `sometimes` states that depend on notes which the processes are not required to emit. */
   readonly optionalStates: string[] = []
   /** Warnings about possible mistakes in the story, and about story names and filters that matched nothing. */
-  readonly ofStory = { doubts: new Set<string>(), idle: new Set<string>() }
+  readonly storyWarnings = { doubts: new Set<string>(), idle: new Set<string>() }
   /** The error of the first check that returned a value of the wrong type. The run then has no verdict. */
   unusable: InputError | undefined
-  overdue: Outcome['overdue']
+  overdue: RunOutcome['overdue']
   private readonly vacuousChecks: string[] = []
   private readonly views: CurrentNodeView[]
   /** The version of each node at its last check. */
   private readonly versions: number[]
-  private readonly checks: Watcher<Monitor>[] = []
-  private readonly states: Watcher<SometimesMonitor>[] = []
+  private readonly checks: ActiveCheck<Monitor>[] = []
+  private readonly states: ActiveCheck<SometimesMonitor>[] = []
   /** The hooks of the checks, followed by those of the `sometimes` states. `wrote` includes the `changed` hooks. */
-  private readonly hooks: Record<HookName, Hook[]> = {
+  private readonly hooks: Record<HookName, MonitorHook[]> = {
     changed: [],
     wrote: [],
     noted: [],
@@ -82,7 +87,7 @@ export class Monitors {
   }
   private readonly operating: NonNullable<Monitor['operates']>[] = []
   /** The hooks that receive each kind of note. */
-  private readonly receiversByKind = new Map<string, readonly Hook[]>()
+  private readonly receiversByKind = new Map<string, readonly MonitorHook[]>()
   private readonly notedKinds = new Set<string>()
   private readonly run: { -readonly [K in keyof RunView]: RunView[K] }
 
@@ -91,7 +96,7 @@ export class Monitors {
     private readonly world: World,
     checks: readonly Check[],
     sometimes: readonly Sometimes[],
-    origin?: Origin,
+    origin?: DefinitionSite,
   ) {
     this.views = world.nodes.map((node) => new CurrentNodeView(node, () => world.now))
     this.versions = this.views.map(() => -1)
@@ -99,16 +104,16 @@ export class Monitors {
     const overdue: RunView['overdue'] = (check, load) => void (this.overdue ??= { check, load })
     this.run.overdue = overdue
     for (const check of checks) {
-      const watcher = new Watcher<Monitor>('checks', check, run, origin)
+      const watcher = new ActiveCheck<Monitor>('checks', check, run, origin)
       const { monitor } = watcher
       this.checks.push(watcher)
       this.addHooks(watcher, false)
-      const waits = waitsOf(check, monitor, run)
+      const waits = createWaitPredicate(check, monitor, run)
       if (waits) this.hooks.waits.push({ watcher, isOfState: false, call: waits, calls: 0 })
       if (monitor.operates) this.operating.push(monitor.operates.bind(monitor))
     }
     for (const state of sometimes) {
-      const watcher = new Watcher<SometimesMonitor>('sometimes', state, run, origin)
+      const watcher = new ActiveCheck<SometimesMonitor>('sometimes', state, run, origin)
       this.states.push(watcher)
       if (state.isOptional || (watcher.monitor.noted && state.notesMayLack))
         this.optionalStates.push(state.name)
@@ -116,9 +121,9 @@ export class Monitors {
     }
   }
 
-  private addHooks(watcher: AnyWatcher, isOfState: boolean): void {
-    for (const name of JUDGING_HOOKS) {
-      const judge = watcher.monitor[name] as Hook['call'] | undefined
+  private addHooks(watcher: AnyActiveCheck, isOfState: boolean): void {
+    for (const name of REPORTING_HOOKS) {
+      const judge = watcher.monitor[name] as MonitorHook['call'] | undefined
       if (!judge) continue
       const hook = { watcher, isOfState, call: judge.bind(watcher.monitor), calls: 0 }
       this.hooks[name].push(hook)
@@ -133,12 +138,12 @@ export class Monitors {
     const { version } = view
     const wrote = version !== this.versions[node.index]
     this.versions[node.index] = version
-    this.ask(wrote ? this.hooks.wrote : this.hooks.changed, node, view)
+    this.callHooks(wrote ? this.hooks.wrote : this.hooks.changed, node, view)
   }
 
   nodeNoted(node: SimNode, kind: string, data: unknown): void {
-    if (kind === UNREACHABLE) judgeUnreachable(this, this.world, node, data as Unreachable)
-    this.ask(
+    if (kind === UNREACHABLE_NOTE) reportUnreachable(this, this.world, node, data as RefusedConnection)
+    this.callHooks(
       this.receiversByKind.get(kind) ?? this.receiversOf(kind),
       node,
       this.views[node.index],
@@ -158,16 +163,22 @@ export class Monitors {
 
   private message(isSent: boolean, from: number, to: number, payload: unknown): void {
     const { nodes } = this.world
-    const message = messageOf(
+    const message = toMessageView(
       nodes[from].name,
       nodes[to].name,
       nodes[from].lastEnv?.host?.$unpack?.(payload) ?? payload,
     )
-    this.ask(isSent ? this.hooks.sent : this.hooks.received, nodes[isSent ? from : to], message)
+    this.callHooks(isSent ? this.hooks.sent : this.hooks.received, nodes[isSent ? from : to], message)
   }
 
   /** Calls hooks after a node's event, and evaluates their return values. */
-  private ask(hooks: readonly Hook[], node: SimNode, given: unknown, kind?: string, data?: unknown): void {
+  private callHooks(
+    hooks: readonly MonitorHook[],
+    node: SimNode,
+    given: unknown,
+    kind?: string,
+    data?: unknown,
+  ): void {
     const acting = this.world.turn.beginLooking()
     for (const hook of hooks) {
       try {
@@ -184,19 +195,19 @@ export class Monitors {
     this.world.turn.endLooking(acting)
   }
 
-  private read({ watcher, isOfState, calls }: Hook, answer: unknown, node?: SimNode): void {
+  private read({ watcher, isOfState, calls }: MonitorHook, answer: unknown, node?: SimNode): void {
     if (isOfState) {
-      if (!truthOf(answer)) return
-      if (calls <= 1) watcher.firstAnswer = answer
+      if (!interpretAsBoolean(answer)) return
+      if (calls <= 1) watcher.firstReturnValue = answer
       return this.reach(watcher.name)
     }
-    const message = findingOf(answer)
+    const message = interpretFinding(answer)
     if (message === undefined) return
     const details = (watcher.monitor as Monitor).detailsOfFinding?.()
     this.add({ check: watcher.name, message, ...(details !== undefined && { details }) }, node)
   }
 
-  private receiversOf(kind: string): readonly Hook[] {
+  private receiversOf(kind: string): readonly MonitorHook[] {
     const receivers = this.hooks.noted.filter(({ watcher }) => watcher.monitor.kinds?.includes(kind) ?? true)
     this.receiversByKind.set(kind, receivers)
     this.notedKinds.add(kind)
@@ -218,7 +229,7 @@ export class Monitors {
     const acting = this.world.turn.beginLooking()
     const waits = this.hooks.waits.some(({ watcher, call }) => {
       try {
-        return truthOf(call())
+        return interpretAsBoolean(call())
       } catch (error) {
         this.threw(watcher, error)
         return false
@@ -238,7 +249,7 @@ export class Monitors {
     if ('isUnusable' in Object(error)) this.unusable ??= error as InputError
     // If source maps are active, the first access to a stack runs code of the host.
     this.add(
-      outsideHandlers(() => violationOfError(check, who, error, node)),
+      outsideHandlers(() => createErrorViolation(check, who, error, node)),
       node,
       error,
     )
@@ -246,15 +257,15 @@ export class Monitors {
 
   /** Reports a handler that does not return. The message names the line of its loop. */
   endless(error: Error, node: SimNode): void {
-    const at = thrownAt(error)
-    const inside = runningPackage(error)
+    const at = findThrowLocation(error)
+    const inside = findRunningPackage(error)
     const where = inside === undefined ? at && `at ${at.place}` : `in ${inside}`
     const message = `${node.id} does not return from the loop${where === undefined ? '' : ` ${where}`}: ${error.message}`
     this.add({ check: 'handlers-return', message, ...at }, node, error)
   }
 
   missingHandler(error: MissingHandlerError, node: SimNode): void {
-    const at = outsideHandlers(() => thrownAt(error))
+    const at = outsideHandlers(() => findThrowLocation(error))
     const message = error.message + (at === undefined ? '' : `. ${error.origin} at ${at.place}`)
     this.add({ check: 'no-uncaught-errors', message, ...at }, node)
   }
@@ -278,22 +289,22 @@ export class Monitors {
 
   private checkAtEnd(run: RunEnd): void {
     const { end } = this.hooks
-    for (const hook of end) if (hook.isOfState) this.askAtEnd(hook, run)
+    for (const hook of end) if (hook.isOfState) this.callEndHook(hook, run)
     if (this.violations.length > 0) return
-    for (const hook of end) if (!hook.isOfState) this.askAtEnd(hook, run)
+    for (const hook of end) if (!hook.isOfState) this.callEndHook(hook, run)
   }
 
-  private askAtEnd(hook: Hook, run: RunEnd): void {
+  private callEndHook(hook: MonitorHook, run: RunEnd): void {
     const { watcher } = hook
     try {
       currentCheck.isRunning = true
       const answer = hook.call(run)
       if (answer === undefined) return
       if (hook.isOfState || answer === false) return this.read(hook, answer)
-      const result = resultOf(answer as Parameters<typeof resultOf>[0])
+      const result = interpretCheckResult(answer as Parameters<typeof interpretCheckResult>[0])
       if (result.verdict === 'undecided') this.undecided.push(result.reason)
       if (result.verdict === 'undecided' && result.isVacuous) this.vacuousChecks.push(watcher.name)
-      if (result.verdict === 'fail') this.violations.push(violationOfRun(watcher.name, result))
+      if (result.verdict === 'fail') this.violations.push(createEndViolation(watcher.name, result))
     } catch (error) {
       this.threw(watcher, error)
     } finally {
@@ -310,12 +321,12 @@ export class Monitors {
   }
 
   /** Returns warnings about possible mistakes in the checks; none after a violation, which shows that the checks can fail. */
-  doubts(): Pick<RunResult, 'doubts' | 'idleChecks'> {
+  collectWarnings(): Pick<RunResult, 'doubts' | 'idleChecks'> {
     if (this.violations.length > 0) return {}
-    const { checks, states, ofStory } = this
+    const { checks, states, storyWarnings: ofStory } = this
     const isMissing = (state: string): boolean =>
       !this.reached.has(state) && states.some(({ name }) => name === state)
-    const doubts = [...[...checks, ...states].flatMap((one) => one.doubts()), ...ofStory.doubts]
+    const doubts = [...[...checks, ...states].flatMap((one) => one.warnings()), ...ofStory.doubts]
     const idle = [...checks.flatMap((check) => check.idle(this.notedKinds, isMissing)), ...ofStory.idle]
     return {
       ...(doubts.length > 0 && { doubts: [...new Set(doubts)] }),
@@ -327,11 +338,11 @@ export class Monitors {
    * Reports an error of a check, which is not an error of the checked process. The check is not called again, because its state may be
    * invalid.
    */
-  private threw(watcher: AnyWatcher, error: unknown, node?: SimNode): void {
+  private threw(watcher: AnyActiveCheck, error: unknown, node?: SimNode): void {
     outsideHandlers(() => {
       const when = ` (at ${toMillis(this.world.now)} ms${node === undefined ? '' : `, on ${node.id}`})`
-      if (isWrongAnswer(error)) this.unusable ??= watcher.refusal(error, when)
-      this.add(violationOfCheck(watcher.name, error, node), node, error)
+      if (isUnusableCheck(error)) this.unusable ??= watcher.toInputError(error, when)
+      this.add(createCheckErrorViolation(watcher.name, error, node), node, error)
     })
     this.drop((hook) => hook.watcher.name === watcher.name)
   }
@@ -342,7 +353,7 @@ export class Monitors {
   }
 
   /** Removes hooks. It creates new arrays, because a caller may be iterating over the old ones. */
-  private drop(isDropped: (hook: Hook) => boolean): void {
+  private drop(isDropped: (hook: MonitorHook) => boolean): void {
     for (const name of Object.keys(this.hooks) as HookName[])
       this.hooks[name] = this.hooks[name].filter((hook) => !isDropped(hook))
     this.receiversByKind.clear()

@@ -1,4 +1,4 @@
-import { clusterOf, type HostedProcess, memberStatusIn } from '../../engine/kernel/member-state.js'
+import { getClusterMetadata, type HostedProcess, findMemberStatus } from '../../engine/kernel/member-state.js'
 import type { MessageView, NodeView } from '../../checks/check/index.js'
 import { isCallMessage, type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
 
@@ -23,11 +23,11 @@ export class CurrentNodeView implements NodeView {
     this.id = node.id
     this.role = node.role
     this.twinOf = node.name === node.id ? undefined : node.name
-    this.isBeside = clusterOf(node.factory)?.members.includes(node.name) === false
+    this.isBeside = getClusterMetadata(node.factory)?.members.includes(node.name) === false
     const readDisk: NodeView['readDisk'] = (file) => node.disk.peek(file)
     this.readDisk = readDisk
     this.#node = node
-    this.#isOfCluster = clusterOf(node.factory) !== undefined
+    this.#isOfCluster = getClusterMetadata(node.factory) !== undefined
   }
 
   now(): number {
@@ -43,7 +43,7 @@ export class CurrentNodeView implements NodeView {
   }
 
   get isAbsent(): boolean {
-    return memberStatusIn(this.#node.belongings)?.isMember === false
+    return findMemberStatus(this.#node.belongings)?.isMember === false
   }
 
   get isHeldUp(): boolean {
@@ -72,7 +72,7 @@ export class CurrentNodeView implements NodeView {
 }
 
 /** Returns a message without the envelope of `env.call`. */
-export function messageOf(from: string, to: string, payload: unknown): MessageView {
+export function toMessageView(from: string, to: string, payload: unknown): MessageView {
   if (!isCallMessage(payload)) return { from, to, kind: 'message', body: payload }
   const { id: call, body } = payload
   if (payload.type === 'seedbed/request') return { from, to, kind: 'request', body, call }

@@ -1,24 +1,24 @@
 import type { Fault } from '../../engine/faults/index.js'
-import type { ClusterCommand, Site, Touch } from '../../engine/faults/kinds/site.js'
-import { absenceOf } from '../../engine/faults/most-down.js'
-import { InputError, invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
+import type { ClusterCommand, Site, EffectCounter } from '../../engine/faults/kinds/site.js'
+import { getDowntime } from '../../engine/faults/most-down.js'
+import { InputError, invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
 import { type SimNode, toMicros, toMillis } from '../../engine/kernel/index.js'
 import {
   type ClusterRole,
   type HostedProcess,
   isLeader,
-  stateOf,
+  getNodeState,
   MEMBER_STATUS,
   type MembershipChange,
   type MemberStatus,
-  memberStatusIn,
-  clusterOf,
+  findMemberStatus,
+  getClusterMetadata,
 } from '../../engine/kernel/member-state.js'
 import type { ScenarioOptions } from '../scenario/index.js'
-import { mostDownOf } from '../scenario/node-ids.js'
+import { getMaxServersDown } from '../scenario/node-ids.js'
 import type { WarmUp } from './warm-up.js'
 
-const COMMANDS: readonly string[] = ['join', 'leave', 'replace', 'deploy', 'roll-back']
+const CLUSTER_COMMANDS: readonly string[] = ['join', 'leave', 'replace', 'deploy', 'roll-back']
 
 const POLL_MS = 10
 const DEFAULT_GRACE_MS = 1000
@@ -35,23 +35,26 @@ interface CommandOptions {
 }
 
 /** A coroutine that yields a description of what it is waiting for. */
-type Task<Result = void> = Generator<string, Result>
+type ClusterTask<Result = void> = Generator<string, Result>
 
 /** The last request to a member to accept a change. */
-interface Request {
+interface MembershipRequest {
   readonly incarnation: number
   readonly at: number
   isAnswered: boolean
 }
 
-const statusOf = (node: SimNode): MemberStatus => memberStatusIn(node.belongings)!
+const getMemberStatus = (node: SimNode): MemberStatus => findMemberStatus(node.belongings)!
 
 /** Adds, removes, replaces and upgrades the members of a cluster, one command at a time. No fault affects the orchestrator itself. */
 export class Orchestrator {
   /** Describes the command in progress and what it waits for; undefined if there is none. */
   pending: string | undefined
-  private readonly queue: { readonly name: string; readonly task: Task<boolean>; readonly touch: Touch }[] =
-    []
+  private readonly queue: {
+    readonly name: string
+    readonly task: ClusterTask<boolean>
+    readonly touch: EffectCounter
+  }[] = []
   private isDisrupting = false
 
   constructor(
@@ -74,19 +77,19 @@ export class Orchestrator {
   get absent(): string[] {
     return this.roles
       .flatMap((role) => this.nodesOf(role))
-      .flatMap((node) => (statusOf(node).isMember ? [] : node.id))
+      .flatMap((node) => (getMemberStatus(node).isMember ? [] : node.id))
   }
 
   handles({ node, command }: ClusterCommand): boolean {
-    return COMMANDS.includes(command) && this.roles.some(({ names }) => names.includes(node))
+    return CLUSTER_COMMANDS.includes(command) && this.roles.some(({ names }) => names.includes(node))
   }
 
   /** Returns whether to skip a fault. With `mostDown`, faults must not stop a server during a command, because the command may stop another server. */
   skips(fault: Fault): boolean {
-    return this.isDisrupting && absenceOf(fault, this.site.world.nodesOf('server')) !== undefined
+    return this.isDisrupting && getDowntime(fault, this.site.world.nodesOf('server')) !== undefined
   }
 
-  private enqueue(order: ClusterCommand, touch: Touch): boolean {
+  private enqueue(order: ClusterCommand, touch: EffectCounter): boolean {
     if (!this.handles(order)) return false
     const role = this.roles.find(({ names }) => names.includes(order.node))!
     const task = this.execute(
@@ -120,9 +123,9 @@ export class Orchestrator {
     node: SimNode,
     role: ClusterRole,
     options: CommandOptions,
-  ): Task<boolean> {
+  ): ClusterTask<boolean> {
     while (toMillis(this.site.world.now) < (this.warmUp?.end ?? 0)) yield 'nemesis.after'
-    if (mostDownOf(this.parts) < Infinity) {
+    if (getMaxServersDown(this.parts) < Infinity) {
       this.isDisrupting = true
       for (const member of this.roles.flatMap((one) => this.membersOf(one))) yield* this.awaitHealth(member)
     }
@@ -130,7 +133,7 @@ export class Orchestrator {
     const { between: [min, max] = [1, Infinity], grace } = options
     const { length } = this.membersOf(role)
     const isAllowed = { join: length < max, leave: length > min, replace: length > 1 }[command]
-    if (!isAllowed || this.site.lost.has(node.id) || statusOf(node).isMember === (command === 'join'))
+    if (!isAllowed || this.site.lost.has(node.id) || getMemberStatus(node).isMember === (command === 'join'))
       return false
     if (command !== 'join') yield* this.leave(node, role, grace)
     if (command === 'replace') this.site.disks.get(node.id)!.erase()
@@ -142,11 +145,11 @@ export class Orchestrator {
     node: SimNode,
     role: ClusterRole,
     { version, strategy, grace }: CommandOptions,
-  ): Task<boolean> {
+  ): ClusterTask<boolean> {
     const outdated = (strategy === 'recreate' ? this.nodesOf(role) : [node]).filter(
       (one) => one.version !== version,
     )
-    const running = outdated.filter((one) => statusOf(one).isMember)
+    const running = outdated.filter((one) => getMemberStatus(one).isMember)
     yield* this.stop(running, grace)
     for (const one of outdated) one.version = version
     for (const one of running) this.site.world.launch(one)
@@ -154,9 +157,9 @@ export class Orchestrator {
     return running.length > 0
   }
 
-  private *join(node: SimNode, role: ClusterRole): Task {
+  private *join(node: SimNode, role: ClusterRole): ClusterTask {
     const others = this.membersOf(role)
-    const status = statusOf(node)
+    const status = getMemberStatus(node)
     status.isMember = true
     status.joinedWith = this.membersOf(role).map(({ id }) => id)
     this.site.world.launch(node)
@@ -167,17 +170,17 @@ export class Orchestrator {
     while (!this.isReady(node)) yield `${node.id} to start`
   }
 
-  private *leave(node: SimNode, role: ClusterRole, grace: number | undefined): Task {
+  private *leave(node: SimNode, role: ClusterRole, grace: number | undefined): ClusterTask {
     const members = this.membersOf(role)
-    statusOf(node).isMember = false
+    getMemberStatus(node).isMember = false
     yield* this.announce({ type: 'leave', id: node.id }, members)
     yield* this.stop([node], grace)
   }
 
   /** Retries a membership change until one member accepts it. All running members and the leaving member must have responded. */
-  private *announce(change: MembershipChange, members: readonly SimNode[]): Task {
+  private *announce(change: MembershipChange, members: readonly SimNode[]): ClusterTask {
     const { world, lost } = this.site
-    const requests = new Map<SimNode, Request>()
+    const requests = new Map<SimNode, MembershipRequest>()
     const answered = new Set<SimNode>()
     const subject = world.nodeNamed(change.id)
     let isAccepted = false
@@ -202,7 +205,7 @@ export class Orchestrator {
     }
     for (;;) {
       // The new member may be elected before another one has confirmed its join.
-      const asked = new Set(isLeader(stateOf(subject)) ? [...members, subject] : members)
+      const asked = new Set(isLeader(getNodeState(subject)) ? [...members, subject] : members)
       for (const member of [...asked].filter(isDue)) ask(member)
       const silent = members.find(
         (one) => !answered.has(one) && !lost.has(one.id) && (one.up || one.id === change.id),
@@ -212,12 +215,12 @@ export class Orchestrator {
     }
   }
 
-  private *stop(nodes: readonly SimNode[], grace = DEFAULT_GRACE_MS): Task {
+  private *stop(nodes: readonly SimNode[], grace = DEFAULT_GRACE_MS): ClusterTask {
     for (const node of nodes) this.site.world.withdraw(node, toMicros(grace))
     for (const node of nodes) while (node.up || !node.withdrawn) yield `${node.id} to stop`
   }
 
-  private *awaitHealth(node: SimNode): Task {
+  private *awaitHealth(node: SimNode): ClusterTask {
     while (!this.isReady(node) || node.pauses.length + node.fuses.length > 0) yield `${node.id} to recover`
   }
 
@@ -234,7 +237,7 @@ export class Orchestrator {
   }
 
   private membersOf(role: ClusterRole): SimNode[] {
-    return this.nodesOf(role).filter((node) => statusOf(node).isMember)
+    return this.nodesOf(role).filter((node) => getMemberStatus(node).isMember)
   }
 }
 
@@ -244,7 +247,7 @@ export function createOrchestrator(
   parts: ScenarioOptions,
   warmUp?: WarmUp,
 ): Orchestrator | undefined {
-  const roles = clusterOf(parts.servers.process)?.roles
+  const roles = getClusterMetadata(parts.servers.process)?.roles
   return roles && new Orchestrator(site, parts, roles, warmUp)
 }
 
@@ -263,9 +266,9 @@ function readOptions(
       field,
       'called with an options object or no argument',
       given,
-      `The commands ${COMMANDS.join(', ')} are built in: give your own command another name.`,
+      `The commands ${CLUSTER_COMMANDS.join(', ')} are built in: give your own command another name.`,
     )
-  refuseUnknownFields(
+  rejectUnknownFields(
     field,
     given,
     installs ? { version: true, strategy: true, grace: true } : { between: true, grace: true },

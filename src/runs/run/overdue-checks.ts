@@ -1,13 +1,13 @@
 /** Decides whether a liveness check missed its deadline only for lack of requests. For example, a circuit breaker needs traffic to close. */
 import { withCode } from '../../engine/input/index.js'
 import type { ScenarioOptions } from '../scenario/index.js'
-import type { LoadOrder } from './load.js'
-import { type Outcome, withDoubt, withRemark } from './outcome.js'
+import type { RecoveryLoadOptions } from './recovery-load.js'
+import { type RunOutcome, withWarning, appendToViolation } from './run-outcome.js'
 import type { SimulationOptions } from './simulation-options.js'
 
 /** The options in which the runs of one plan differ. */
-export type Variation = Pick<SimulationOptions, 'load' | 'ignoredChecks'>
-export type Attempt = (variation: Variation) => Promise<Outcome>
+export type RerunOptions = Pick<SimulationOptions, 'load' | 'ignoredChecks'>
+export type RerunPlan = (variation: RerunOptions) => Promise<RunOutcome>
 
 /**
  * Runs a plan without added requests. If a liveness check misses its deadline, reruns the plan with them. A passing rerun exempts only that check.
@@ -16,19 +16,19 @@ export type Attempt = (variation: Variation) => Promise<Outcome>
  * @param excused - the checks that have already passed with added requests
  */
 export async function retryOverdueChecks(
-  attempt: Attempt,
+  attempt: RerunPlan,
   parts: ScenarioOptions,
-  load: LoadOrder | undefined,
+  load: RecoveryLoadOptions | undefined,
   excused: readonly string[] = [],
-): Promise<Outcome> {
+): Promise<RunOutcome> {
   const quiet = await attempt({ ignoredChecks: excused })
   const { overdue, violations } = quiet
   if (overdue === undefined || overdue.check !== violations[0]?.check || overdue.load === false) return quiet
   const { check } = overdue
   const loaded = load && (await attempt({ load }).catch(() => undefined))
   if (load === undefined || loaded === undefined)
-    return withRemark(quiet, '. Clients stop after their first answer, so it got no further requests')
-  if (loaded.verdict !== 'pass') return withRemark(quiet, '. It also fails if the clients go on')
+    return appendToViolation(quiet, '. Clients stop after their first answer, so it got no further requests')
+  if (loaded.verdict !== 'pass') return appendToViolation(quiet, '. It also fails if the clients go on')
   if (overdue.load !== true) {
     // Stop the traffic again. A closed circuit breaker stays closed, but a batch without a flush timer is stuck again after the next request.
     const ignoredChecks = parts.checks.map(({ name }) => name).filter((name) => name !== check)
@@ -36,7 +36,7 @@ export async function retryOverdueChecks(
       () => undefined,
     )
     if (tapered?.overdue?.check === check)
-      return withRemark(
+      return appendToViolation(
         quiet,
         '. More requests help only until they stop. If that is intended, give the check { load: true }',
       )
@@ -45,10 +45,10 @@ export async function retryOverdueChecks(
   if (ofOtherChecks.verdict === 'fail') return ofOtherChecks
   const passed = (ofOtherChecks.doubts ?? [])
     .filter((text) => !loaded.doubts?.includes(text))
-    .reduce(withDoubt, loaded)
+    .reduce(withWarning, loaded)
   const warning = withCode(
     'liveness-needs-load',
     `the check ${check} holds only if clients keep sending requests. Give it { load: true } if that is intended, or { load: false } to make it a violation`,
   )
-  return overdue.load === true ? passed : withDoubt(passed, warning)
+  return overdue.load === true ? passed : withWarning(passed, warning)
 }

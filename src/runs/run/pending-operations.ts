@@ -1,4 +1,4 @@
-import { invalidValue, sameInCopies } from '../../engine/input/index.js'
+import { invalidValue, shareClassIdentity } from '../../engine/input/index.js'
 import type { Timetable } from '../scenario/index.js'
 
 /** One operation of a client. It starts at `at` ms, or later when the client's previous operation has ended. @public */
@@ -13,7 +13,7 @@ export interface PlannedOperation {
 }
 
 /** A client's request times, and the inputs generated so far. Inputs are cached, because a plan may run several times. */
-interface Row extends Timetable {
+interface ClientTimetable extends Timetable {
   readonly client: string
   readonly inputs: unknown[]
 }
@@ -21,7 +21,7 @@ interface Row extends Timetable {
 /** The operations of a plan, each of which is generated when it is first needed. They are numbered by time, and then by client. */
 export class PendingOperations {
   private constructor(
-    private readonly rows: readonly Row[],
+    private readonly rows: readonly ClientTimetable[],
     private readonly move: (at: number) => number,
   ) {}
 
@@ -55,7 +55,7 @@ export class PendingOperations {
       const at = rows[own].times[n]
       let id = 1
       for (const [i, { times }] of rows.entries()) id += i === own ? n : countBefore(times, at, i < own)
-      yield { id, client, at: this.move(at), input: inputOf(rows[own], n) }
+      yield { id, client, at: this.move(at), input: getOrCreateInput(rows[own], n) }
     }
   }
 
@@ -64,7 +64,7 @@ export class PendingOperations {
     const operations: { -readonly [K in keyof PlannedOperation]: PlannedOperation[K] }[] = []
     for (const row of this.rows)
       for (let n = 0; n < row.times.length; n++)
-        operations.push({ id: 0, client: row.client, at: row.times[n], input: inputOf(row, n) })
+        operations.push({ id: 0, client: row.client, at: row.times[n], input: getOrCreateInput(row, n) })
     operations.sort((a, b) => a.at - b.at)
     operations.forEach((operation, index) => {
       operation.id = index + 1
@@ -73,7 +73,7 @@ export class PendingOperations {
     return operations
   }
 }
-sameInCopies('PendingOperations', PendingOperations)
+shareClassIdentity('PendingOperations', PendingOperations)
 
 /** Returns operations with other times. */
 export function withOperationsMoved(
@@ -84,7 +84,7 @@ export function withOperationsMoved(
   return operations.map((operation) => ({ ...operation, at: move(operation.at) }))
 }
 
-function inputOf({ inputs, input }: Row, n: number): unknown {
+function getOrCreateInput({ inputs, input }: ClientTimetable, n: number): unknown {
   if (n === inputs.length) inputs.push(input(n))
   return inputs[n]
 }
@@ -101,7 +101,7 @@ function countBefore(times: ArrayLike<number>, at: number, inclusive: boolean): 
   return low
 }
 
-function validateTimes({ client, times }: Row): void {
+function validateTimes({ client, times }: ClientTimetable): void {
   for (let n = 0, least = 0; n < times.length; least = times[n++])
     if (!(times[n] >= least && times[n] < Infinity))
       throw invalidValue(

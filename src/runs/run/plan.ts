@@ -1,4 +1,4 @@
-import type { Split } from '../../engine/kernel/splits.js'
+import type { WriteSplit } from '../../engine/kernel/splits.js'
 import { type NodeDefaults, type Override, RandomStreams, withoutTwin } from '../../engine/kernel/index.js'
 import {
   defaultFaultModel,
@@ -7,18 +7,18 @@ import {
   type NemesisSite,
   readFaults,
 } from '../../engine/faults/index.js'
-import { asData } from '../../engine/faults/combine.js'
+import { toPlainFaults } from '../../engine/faults/combine.js'
 import type { Delay, Loss, Schedule } from '../../engine/network/index.js'
 import * as v from 'valibot'
-import { invalidValue, schemaError, unknownWord, sharedByCopies } from '../../engine/input/index.js'
+import { invalidValue, toSchemaError, unknownWord, shareAcrossCopies } from '../../engine/input/index.js'
 import { clientIds, type ScenarioOptions } from '../scenario/index.js'
-import { faultNames, quorumOf } from '../scenario/node-ids.js'
-import { timetableOf } from '../scenario/workload.js'
+import { getNamesForFaults, getRecoveryQuorum } from '../scenario/node-ids.js'
+import { getTimetable } from '../scenario/workload.js'
 import type { GeneratorName } from '../../engine/faults/live/generators.js'
-import type { Usage } from '../../engine/faults/usage.js'
-import type { Supply } from './trial.js'
+import type { LinkUsage } from '../../engine/faults/link-usage.js'
+import type { RequestSupply } from './trial-profile.js'
 import { PendingOperations, type PlannedOperation } from './pending-operations.js'
-import { clusterOf } from '../../engine/kernel/member-state.js'
+import { getClusterMetadata } from '../../engine/kernel/member-state.js'
 
 export type { PlannedOperation }
 
@@ -48,7 +48,7 @@ export interface Plan {
   /** Individual messages to drop. Messages that are sent after the faults have ended are never dropped. */
   readonly losses?: readonly Loss[]
   /** The only places at which programs receive a TCP write in two parts. Default: the seed decides. */
-  readonly splits?: readonly Split[]
+  readonly splits?: readonly WriteSplit[]
   /** Generates delays for all messages until the faults end. */
   readonly schedule?: Schedule
   /** Whether latencies are not random: each is the median of its model, unless it is overridden. Default: false. */
@@ -77,21 +77,21 @@ export interface Plan {
   /** The date at which programs see the run begin. Default: that of the scenario, or `2030-01-01` if the scenario has a list. */
   readonly startDate?: string
   /** The faults and settings to draw during the run. The plan of the run's result lists them instead. @internal */
-  readonly live?: Live
+  readonly live?: LiveFaultOptions
   /** Lets the run decide when later operations are sent. The plan of the run's result lists them with their times. @internal */
-  readonly supply?: Supply
+  readonly supply?: RequestSupply
 }
 
 /** The parts of a plan that depend on what is installed, and not on the seed. */
-export type Installed = Pick<Plan, 'software' | 'nodeDefaults'>
+export type InstalledVersions = Pick<Plan, 'software' | 'nodeDefaults'>
 
 /** Selects the faults to generate while a run is in progress. Settings are always generated then. @internal */
-export interface Live {
+export interface LiveFaultOptions {
   readonly generator?: GeneratorName
-  /** The index in `openNemeses` of the nemesis whose options limit the generator. */
+  /** The index in `getLiveNemeses` of the nemesis whose options limit the generator. */
   readonly nemesis?: number
   /** The links that the fault generator targets. Default: the links between servers. */
-  readonly usage?: Usage
+  readonly usage?: LinkUsage
 }
 
 /** The fields of a plan, with operations that may not have been generated yet. */
@@ -100,28 +100,28 @@ export interface PlanFields extends Omit<Plan, 'operations'> {
 }
 
 /** Up to this many operations are always generated before the run, so that the plan is plain data. */
-const MOST_EAGER_OPERATIONS = 10_000
+const MAX_EAGER_OPERATIONS = 10_000
 
 /** The operations of plans whose field `operations` is a getter. */
-const behindGetter = sharedByCopies('pending-operations', new WeakMap<Plan, PlanFields['operations']>())
+const lazyOperations = shareAcrossCopies('pending-operations', new WeakMap<Plan, PlanFields['operations']>())
 
 /** Returns a plan with these fields. Pending operations are generated when `operations` is first read. */
-export function planOf(fields: PlanFields): Plan {
+export function createPlan(fields: PlanFields): Plan {
   if (!(fields.operations instanceof PendingOperations)) return fields as Plan
   const plan = { ...fields } as Plan
-  const set = (operations: PlanFields['operations']): void => void behindGetter.set(plan, operations)
+  const set = (operations: PlanFields['operations']): void => void lazyOperations.set(plan, operations)
   const get = (): unknown => {
-    const operations = behindGetter.get(plan)
+    const operations = lazyOperations.get(plan)
     if (operations instanceof PendingOperations) set(operations.all())
-    return behindGetter.get(plan)
+    return lazyOperations.get(plan)
   }
   set(fields.operations)
   return Object.defineProperty(plan, 'operations', { get, set })
 }
 
 /** Returns the fields of a plan. Unlike `{ ...plan }`, it does not generate pending operations. */
-export function fieldsOf(plan: Plan): PlanFields {
-  const operations = behindGetter.get(plan)
+export function getPlanFields(plan: Plan): PlanFields {
+  const operations = lazyOperations.get(plan)
   if (operations === undefined) return plan
   const fields = Object.getOwnPropertyDescriptors(plan)
   return Object.defineProperties({} as PlanFields, {
@@ -136,38 +136,38 @@ export function fieldsOf(plan: Plan): PlanFields {
  * @param servers - the servers that operations may name. Default: server names are not validated
  * @throws InputError if an operation has another client or server, or an invalid time
  */
-export function operationsByClient(
+export function splitOperationsByClient(
   plan: Plan,
   clients: readonly string[],
   servers?: readonly string[],
 ): Iterator<PlannedOperation, void>[] {
-  const { operations } = fieldsOf(plan)
+  const { operations } = getPlanFields(plan)
   if (operations instanceof PendingOperations && operations.belongTo(clients))
     return clients.map((client) => operations.forClient(client))
   validateOperations(plan.operations, clients)
-  if (servers !== undefined) validateAskedServers(plan.operations, servers)
+  if (servers !== undefined) validateTargetServers(plan.operations, servers)
   const lists = new Map(clients.map((client) => [client, [] as PlannedOperation[]]))
   for (const operation of plan.operations) lists.get(operation.client)!.push(operation)
   return clients.map((client) => lists.get(client)!.values())
 }
 
-const whole = v.pipe(
+const countSchema = v.pipe(
   v.number('an integer'),
   v.integer('a non-negative integer'),
   v.minValue(0, 'a non-negative integer'),
 )
-const ms = v.pipe(
+const timeSchema = v.pipe(
   v.number('a non-negative number of milliseconds'),
   v.finite('a non-negative number of milliseconds'),
   v.minValue(0, 'a non-negative number of milliseconds'),
 )
-const window = v.pipe(
+const durationSchema = v.pipe(
   v.number('a positive number of milliseconds'),
   v.finite('a positive number of milliseconds'),
   v.gtValue(0, 'a positive number of milliseconds'),
 )
 
-const operation = v.strictObject({
+const operationSchema = v.strictObject({
   id: v.pipe(v.number('an integer'), v.integer('an integer')),
   client: v.string('the name of a client'),
   at: v.pipe(
@@ -178,9 +178,9 @@ const operation = v.strictObject({
   server: v.optional(v.string('the name of a server')),
 })
 
-const override = v.strictObject({
+const overrideSchema = v.strictObject({
   stream: v.string('the name of a stream'),
-  n: whole,
+  n: countSchema,
   value: v.pipe(
     v.number('a number in [0, 1)'),
     v.minValue(0, 'a number in [0, 1)'),
@@ -188,68 +188,72 @@ const override = v.strictObject({
   ),
 })
 
-const delay = v.strictObject({ link: v.string('a link, such as "n1>n2"'), n: whole, ms })
+const delaySchema = v.strictObject({
+  link: v.string('a link, such as "n1>n2"'),
+  n: countSchema,
+  ms: timeSchema,
+})
 
-const loss = v.strictObject({ link: v.string('a link, such as "n1>n2"'), n: whole })
+const lossSchema = v.strictObject({ link: v.string('a link, such as "n1>n2"'), n: countSchema })
 
-const split = v.strictObject({ link: v.string('a link, such as "n1>n2"'), after: whole })
+const splitSchema = v.strictObject({ link: v.string('a link, such as "n1>n2"'), after: countSchema })
 
-const schedule = v.variant(
+const scheduleSchema = v.variant(
   'kind',
   [
     v.strictObject({
       kind: v.literal('pct'),
-      window,
+      window: durationSchema,
       depth: v.pipe(
         v.number('an integer from 1 to 100'),
         v.integer('an integer from 1 to 100'),
         v.minValue(1, 'an integer from 1 to 100'),
         v.maxValue(100, 'an integer from 1 to 100'),
       ),
-      until: v.optional(window),
+      until: v.optional(durationSchema),
     }),
-    v.strictObject({ kind: v.literal('pos'), window }),
+    v.strictObject({ kind: v.literal('pos'), window: durationSchema }),
   ],
   'a schedule of kind "pct" or "pos"',
 )
 
 /** Returns the schema of an optional integer within limits. */
-function amount(unit: string, least: number, most: number) {
+function createRangeSchema(unit: string, least: number, most: number) {
   const expected = `an integer number of ${unit} from ${least} to ${most}`
   return v.optional(
     v.pipe(v.number(expected), v.integer(expected), v.minValue(least, expected), v.maxValue(most, expected)),
   )
 }
 
-const bytes = amount('bytes', 1, 2 ** 30)
+const byteSizeSchema = createRangeSchema('bytes', 1, 2 ** 30)
 
-const nodeDefaults = v.strictObject({
-  highWaterMark: bytes,
-  http2HighWaterMark: bytes,
-  autoSelectFamilyAttemptTimeout: amount('milliseconds', 10, 2 ** 31 - 1),
-  bufferPoolSize: bytes,
+const nodeDefaultsSchema = v.strictObject({
+  highWaterMark: byteSizeSchema,
+  http2HighWaterMark: byteSizeSchema,
+  autoSelectFamilyAttemptTimeout: createRangeSchema('milliseconds', 10, 2 ** 31 - 1),
+  bufferPoolSize: byteSizeSchema,
   storageModel: v.optional(v.picklist([1, 2], '1 or 2')),
 })
 
 /** The schemas of the plan fields that control individual messages and random values. */
 const decisionSchemas = {
-  overrides: v.optional(v.array(override, 'an array of overrides')),
-  delays: v.optional(v.array(delay, 'an array of delays')),
-  losses: v.optional(v.array(loss, 'an array of lost messages')),
-  splits: v.optional(v.array(split, 'an array of split writes')),
-  schedule: v.optional(schedule),
+  overrides: v.optional(v.array(overrideSchema, 'an array of overrides')),
+  delays: v.optional(v.array(delaySchema, 'an array of delays')),
+  losses: v.optional(v.array(lossSchema, 'an array of lost messages')),
+  splits: v.optional(v.array(splitSchema, 'an array of split writes')),
+  schedule: v.optional(scheduleSchema),
   calm: v.optional(v.boolean('true or false')),
-  chanceOf: v.optional(v.pipe(whole, v.safeInteger('a non-negative integer'))),
-  nodeDefaults: v.optional(nodeDefaults),
+  chanceOf: v.optional(v.pipe(countSchema, v.safeInteger('a non-negative integer'))),
+  nodeDefaults: v.optional(nodeDefaultsSchema),
 }
 
 /** A plan from a file. Its faults and clients are compared with the scenario later. */
 export const planSchema = v.strictObject({
   faults: v.array(v.unknown(), 'an array of faults'),
-  operations: v.array(operation, 'an array of operations'),
-  duration: v.optional(window),
-  crowd: v.optional(whole),
-  storyEnd: v.optional(whole),
+  operations: v.array(operationSchema, 'an array of operations'),
+  duration: v.optional(durationSchema),
+  crowd: v.optional(countSchema),
+  storyEnd: v.optional(countSchema),
   furtherFaults: v.optional(v.array(v.unknown(), 'an array of faults')),
   probes: v.optional(v.boolean('true or false')),
   load: v.optional(v.picklist(['steady', 'together', 'if-needed'], '"steady", "together" or "if-needed"')),
@@ -261,7 +265,7 @@ export const planSchema = v.strictObject({
 })
 
 /** The names of the objects in a plan for error messages, by the field that contains them. */
-export const PARTS_OF_PLANS: Readonly<Record<string, string>> = {
+export const PLAN_FIELD_LABELS: Readonly<Record<string, string>> = {
   plan: 'a plan',
   operations: 'an operation',
   overrides: 'an override',
@@ -272,7 +276,7 @@ export const PARTS_OF_PLANS: Readonly<Record<string, string>> = {
   nodeDefaults: 'the defaults of Node',
 }
 
-const schema = v.object(decisionSchemas)
+const planDecisionsSchema = v.object(decisionSchemas)
 
 /**
  * Validates the plan fields that control individual messages and random values: numbers must be in range, and links must exist.
@@ -285,9 +289,13 @@ export function validateDecisions(plan: Plan, nodes: readonly string[], field = 
   const decisions = { overrides, delays, losses, splits, schedule, calm, chanceOf, nodeDefaults }
   if (Object.values(decisions).every((decision) => decision === undefined)) return
   const within = field === '' ? '' : `${field}.`
-  const result = v.safeParse(schema, decisions, { abortEarly: true })
+  const result = v.safeParse(planDecisionsSchema, decisions, { abortEarly: true })
   if (!result.success)
-    throw schemaError(schema, result.issues[0], { field, whole: 'a plan', parts: PARTS_OF_PLANS })
+    throw toSchemaError(planDecisionsSchema, result.issues[0], {
+      field,
+      whole: 'a plan',
+      parts: PLAN_FIELD_LABELS,
+    })
   const named = [
     ...(delays ?? []).map(({ link }, i) => [link, `delays[${i}]`]),
     ...(losses ?? []).map(({ link }, i) => [link, `losses[${i}]`]),
@@ -326,7 +334,7 @@ export function validateOperations(
 }
 
 /** @throws InputError if an operation names a server that does not exist */
-export function validateAskedServers(
+export function validateTargetServers(
   operations: Plan['operations'],
   servers: readonly string[],
   field = 'operations',
@@ -343,33 +351,33 @@ export function validateAskedServers(
  * @public
  */
 export function drawPlan(options: ScenarioOptions, seed: number, evenly = false): Plan {
-  return drawAimedPlan(options, seed, { evenly })
+  return drawTargetedPlan(options, seed, { evenly })
 }
 
-type Aim = Pick<NemesisSite, 'evenly' | 'usage' | 'leftOut'>
+type FaultTargeting = Pick<NemesisSite, 'evenly' | 'usage' | 'leftOut'>
 
-export function drawAimedPlan(options: ScenarioOptions, seed: number, aim: Aim): Plan {
+export function drawTargetedPlan(options: ScenarioOptions, seed: number, aim: FaultTargeting): Plan {
   const streams = new RandomStreams(seed)
   const { startDate } = options
-  return planOf({
+  return createPlan({
     faults: drawFaults(options, streams, aim),
     operations: drawOperations(options, streams),
     ...(typeof startDate === 'object' && { startDate: streams.get('plan/start-date').pick(startDate) }),
   })
 }
 
-function drawFaults(options: ScenarioOptions, streams: RandomStreams, aim: Aim): readonly Fault[] {
+function drawFaults(options: ScenarioOptions, streams: RandomStreams, aim: FaultTargeting): readonly Fault[] {
   const { faults = [], faultModel = defaultFaultModel, duration } = options
-  const nodes = faultNames(options)
+  const nodes = getNamesForFaults(options)
   if (typeof faults !== 'function') return readFaults(faults, nodes, duration)
   const random = streams.get('plan/faults')
   const streamOf = (kind: FaultKind) => streams.get(`plan/faults/${kind}`)
-  const quorum = quorumOf(options)
-  return asData(
+  const quorum = getRecoveryQuorum(options)
+  return toPlainFaults(
     faults({
       ...nodes,
       quorum,
-      clusterRoles: clusterOf(options.servers.process)?.roles,
+      clusterRoles: getClusterMetadata(options.servers.process)?.roles,
       random,
       streamOf,
       duration,
@@ -388,10 +396,10 @@ function drawOperations(options: ScenarioOptions, streams: RandomStreams): PlanF
     random: streams.get(`plan/operations/${client}`),
     duration,
   }))
-  const timetable = timetableOf(clients.workload)
+  const timetable = getTimetable(clients.workload)
   if (timetable !== undefined) {
     const pending = PendingOperations.of(new Map(sites.map((site) => [site.client, timetable(site)])))
-    return pending.length > MOST_EAGER_OPERATIONS ? pending : pending.all()
+    return pending.length > MAX_EAGER_OPERATIONS ? pending : pending.all()
   }
   const operations = sites.flatMap((site) =>
     clients.workload.draw(site).map(({ at, input }) => ({ client: site.client, at, input })),

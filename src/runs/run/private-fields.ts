@@ -1,5 +1,5 @@
 /** Reads `#private` fields and the variables of closures through Node's inspector. JavaScript has no other way to them. */
-import { builtinModule, outsideHandlers } from '../../engine/kernel/guard/index.js'
+import { loadBuiltinModule, outsideHandlers } from '../../engine/kernel/guard/index.js'
 
 interface Session {
   connect(): void
@@ -19,26 +19,28 @@ interface Answer {
 
 type Kind = 'privateProperties' | 'internalProperties'
 
-type Entries = readonly (readonly [name: string, value: unknown])[]
+type FieldEntries = readonly (readonly [name: string, value: unknown])[]
 
 /** A class with this static field keeps its private fields out of reports. It is a registered symbol, because protocols import only public names. */
-const HIDES = Symbol.for('seedbed.hidesPrivateFields')
+const HIDES_PRIVATE_FIELDS = Symbol.for('seedbed.hidesPrivateFields')
 
-const known = new WeakMap<object, readonly string[]>()
+const privateNameCache = new WeakMap<object, readonly string[]>()
 
 /** Returns the `#private` names used by a prototype's class and its superclasses. Objects without any skip the slow inspector. */
-function namesIn(prototype: object | null): readonly string[] {
+function findPrivateNames(prototype: object | null): readonly string[] {
   if (prototype === null) return []
-  let names = known.get(prototype)
+  let names = privateNameCache.get(prototype)
   if (names !== undefined) return names
   const own: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
   const source =
-    typeof own === 'function' && !Object.hasOwn(own, HIDES) ? Function.prototype.toString.call(own) : ''
+    typeof own === 'function' && !Object.hasOwn(own, HIDES_PRIVATE_FIELDS)
+      ? Function.prototype.toString.call(own)
+      : ''
   names = [
     ...new Set(source.match(/(?<=\.)#[\p{ID_Continue}$]+/gu)),
-    ...namesIn(Object.getPrototypeOf(prototype) as object | null),
+    ...findPrivateNames(Object.getPrototypeOf(prototype) as object | null),
   ]
-  known.set(prototype, names)
+  privateNameCache.set(prototype, names)
   return names
 }
 
@@ -50,7 +52,7 @@ class Reader {
   constructor(private readonly session: Session) {
     session.connect()
     // The inspector works in the main context. jest runs tests in another one.
-    const main = builtinModule<{ runInThisContext(code: string): Record<string, unknown> }>(
+    const main = loadBuiltinModule<{ runInThisContext(code: string): Record<string, unknown> }>(
       'node:vm',
     )!.runInThisContext('globalThis')
     main.seedbedExchange = this.exchange
@@ -58,7 +60,7 @@ class Reader {
     delete main.seedbedExchange
   }
 
-  read(value: object, kind: Kind): Entries {
+  read(value: object, kind: Kind): FieldEntries {
     const { exchange } = this
     exchange.value = value
     const { objectId } = this.call('return this.value').result
@@ -95,9 +97,11 @@ class Reader {
 let reader: Reader | undefined
 
 /** Returns the private or internal fields of an object, and none if the host has no inspector. */
-function read(value: object, kind: Kind = 'privateProperties'): Entries {
+function read(value: object, kind: Kind = 'privateProperties'): FieldEntries {
   try {
-    reader ??= new Reader(new (builtinModule<{ Session: new () => Session }>('node:inspector')!.Session)())
+    reader ??= new Reader(
+      new (loadBuiltinModule<{ Session: new () => Session }>('node:inspector')!.Session)(),
+    )
     return reader.read(value, kind)
   } catch {
     return []
@@ -105,14 +109,14 @@ function read(value: object, kind: Kind = 'privateProperties'): Entries {
 }
 
 /** The maximum number of inspector reads per run. Each takes as long as about a hundred events. */
-const MOST_READS = 1_000
+const MAX_INSPECTOR_READS = 1_000
 
 /** Returns a function that gives the private fields of an object, for one run. */
-export function privateFields(): (value: object) => Entries {
-  const last = new WeakMap<object, Entries>()
-  let left = MOST_READS
+export function createPrivateFieldReader(): (value: object) => FieldEntries {
+  const last = new WeakMap<object, FieldEntries>()
+  let left = MAX_INSPECTOR_READS
   return (value) => {
-    const names = namesIn(Object.getPrototypeOf(value) as object | null)
+    const names = findPrivateNames(Object.getPrototypeOf(value) as object | null)
     if (names.length === 0) return []
     if (left-- <= 0) return last.get(value)?.map(([name]) => [name, '(no longer followed)']) ?? []
     last.set(
@@ -126,7 +130,7 @@ export function privateFields(): (value: object) => Entries {
 type Variables = Readonly<Record<string, unknown>>
 
 /** Returns the variables that a handler shares with the function that has created its process. */
-export function variablesOf(handler: object, env: unknown): Variables {
+export function readClosureVariables(handler: object, env: unknown): Variables {
   const found = new Map(outsideHandlers(() => read(handler, 'internalProperties'))).get('[[Scopes]]')
   const scopes = Array.from((found ?? []) as ArrayLike<{ description: string; object: Variables }>)
     .filter(({ description }) => /^(Closure|Block)/.test(description))

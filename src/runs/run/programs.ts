@@ -6,13 +6,13 @@ import type { RunResult } from './run-result.js'
 import type { Monitors } from './monitors.js'
 
 /** Returns the date at which programs see a run begin, if the plan or the scenario contains one. */
-export function startDateOf(parts: ScenarioOptions, plan: Plan): string | undefined {
+export function getStartDate(parts: ScenarioOptions, plan: Plan): string | undefined {
   const startDate = plan.startDate ?? parts.startDate
   return typeof startDate === 'string' ? startDate : undefined
 }
 
 /** Returns the facts about hosted programs that the result of a run contains. Time zones matter only if the run has a start date. */
-export function factsOfPrograms(
+export function collectProgramInfo(
   nodes: readonly SimNode[],
   startDate: string | undefined,
 ): Pick<RunResult, 'startDate' | 'timeZones' | 'longTimers' | 'loadedModules'> & Pick<Plan, 'nodeDefaults'> {
@@ -36,9 +36,9 @@ export function factsOfPrograms(
 }
 
 /** Returns whether a run used real installed servers. If one behaved nondeterministically, `doubted` replaces the violations, which would not replay. */
-export function realServersOf(
+export function assessRealServers(
   nodes: readonly SimNode[],
-  { violations, ofStory }: Monitors,
+  { violations, storyWarnings: ofStory }: Monitors,
 ): {
   readonly hasRealServers: boolean
   readonly doubted?: Pick<RunResult, 'violations' | 'undecided'>
@@ -59,4 +59,5 @@ export function realServersOf(
 }
 
 /** Names the source of an error. For a hosted program, it names only the node, because the author wrote no handlers. */
-export const whoThrows = ({ id, lastEnv }: SimNode): string => (lastEnv?.host ? id : `a handler of ${id}`)
+export const describeThrower = ({ id, lastEnv }: SimNode): string =>
+  lastEnv?.host ? id : `a handler of ${id}`

@@ -1,15 +1,15 @@
-import { errorText } from './violations.js'
+import { formatThrown } from './violations.js'
 import type { Violation } from '../../checks/check/index.js'
 import type { FaultCounts, FaultKind } from '../../engine/faults/index.js'
 import type { Operation } from '../../checks/history/index.js'
 import type { MessageDecisions } from '../../engine/network/index.js'
 import type { States, Trace } from '../../engine/trace/index.js'
-import type { Tally } from './further/tally.js'
+import type { ExtraFaultCounts } from './further/extra-fault-counts.js'
 import type { Plan } from './plan.js'
-import { type RequestKinds, requestKindsOf } from './request-kinds.js'
+import { type RequestKindCounts, countRequestKinds } from './request-kinds.js'
 import type { Parameters } from '../scenario/index.js'
-import { thrownAt } from '../../engine/input/index.js'
-import { positionOf } from '../../engine/input/stack-frame.js'
+import { findThrowLocation } from '../../engine/input/index.js'
+import { getErrorPosition } from '../../engine/input/stack-frame.js'
 import type { Traffic } from './traffic.js'
 
 /** The verdict of a run. An undecided run never counts as passed. @public */
@@ -57,7 +57,7 @@ export interface RunResult {
   /** Whether a story assertion failed after an additional fault, which does not count as a violation. @internal */
   readonly failedAssertion?: true
   /** Counts of the additional faults with which the story passed. @internal */
-  readonly tried?: Tally
+  readonly tried?: ExtraFaultCounts
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */
   readonly outsideModel: readonly FaultKind[]
@@ -114,7 +114,7 @@ export interface SmokeResult {
 }
 
 /** Returns the field `unused` of a result, without empty lists. */
-export function unusedParts(parts: Required<NonNullable<RunResult['unused']>>): Pick<RunResult, 'unused'> {
+export function toUnusedField(parts: Required<NonNullable<RunResult['unused']>>): Pick<RunResult, 'unused'> {
   const unused = Object.entries(parts).filter(([, list]) => list.length > 0)
   return unused.length === 0 ? {} : { unused: Object.fromEntries(unused) }
 }
@@ -158,9 +158,9 @@ export interface RunSummary {
   /** See `RunResult`. @internal */
   readonly idleChecks?: readonly string[]
   /** See `RunResult`. @internal */
-  readonly tried?: Tally
+  readonly tried?: ExtraFaultCounts
   /** @internal */
-  readonly requestKinds?: RequestKinds
+  readonly requestKinds?: RequestKindCounts
   /** The outcomes of the clients' operations. `open` operations had not ended when the run ended. */
   readonly operations: {
     readonly ok: number
@@ -171,7 +171,7 @@ export interface RunSummary {
 }
 
 /** Returns whether a run keeps its campaign from passing. */
-export const spoilsPass = ({
+export const isBlockingPass = ({
   verdict,
   discarded,
   vacuousChecks,
@@ -203,7 +203,7 @@ export function summarize(result: RunResult): RunSummary {
   } = result
   const operations = { ok: 0, fail: 0, info: 0, open: 0 }
   for (const { outcome } of history) operations[outcome ?? 'open']++
-  const requestKinds = requestKindsOf(history)
+  const requestKinds = countRequestKinds(history)
   return {
     seed,
     ...(strategy !== undefined && { strategy }),
@@ -244,7 +244,7 @@ export interface ThrownError {
 }
 
 /** The maximum number of source lines whose errors are counted separately. */
-const MOST = 100
+const MAX_ERROR_LOCATIONS = 100
 
 /** Counts errors by the line that threw them. */
 export class ThrownErrors {
@@ -258,53 +258,56 @@ export class ThrownErrors {
       known.times++
       return
     }
-    if (this.byFrame.size === MOST) return
-    const place = thrownAt(error)?.place
-    this.byFrame.set(frame, { error: errorText(error), ...(place !== undefined && { place }), times: 1 })
+    if (this.byFrame.size === MAX_ERROR_LOCATIONS) return
+    const place = findThrowLocation(error)?.place
+    this.byFrame.set(frame, { error: formatThrown(error), ...(place !== undefined && { place }), times: 1 })
   }
 
   /** Returns an error's innermost frame, cached by code position. Servers may reject thousands of requests, and test runners apply source maps to each stack. */
   private frameOf(error: unknown): string {
-    const position = positionOf(error)
-    if (position === undefined) return innermostFrame(error)
+    const position = getErrorPosition(error)
+    if (position === undefined) return getInnermostFrame(error)
     let frame = this.framesByPosition.get(position)
-    if (frame === undefined) this.framesByPosition.set(position, (frame = innermostFrame(error)))
+    if (frame === undefined) this.framesByPosition.set(position, (frame = getInnermostFrame(error)))
     return frame
   }
 
   /** The counts, with the most frequent line first. */
   get counts(): readonly ThrownError[] {
-    return mostFrequentFirst(this.byFrame.values())
+    return sortByFrequency(this.byFrame.values())
   }
 }
 
 /** Adds the counts of several runs. */
-export function addThrown(sum: readonly ThrownError[], more: readonly ThrownError[]): readonly ThrownError[] {
+export function addThrownErrors(
+  sum: readonly ThrownError[],
+  more: readonly ThrownError[],
+): readonly ThrownError[] {
   if (more.length === 0) return sum
-  const byPlace = new Map(sum.map((thrown) => [keyOf(thrown), thrown]))
+  const byPlace = new Map(sum.map((thrown) => [getErrorKey(thrown), thrown]))
   for (const thrown of more) {
-    const key = keyOf(thrown)
+    const key = getErrorKey(thrown)
     const known = byPlace.get(key)
     byPlace.set(key, known === undefined ? thrown : { ...known, times: known.times + thrown.times })
   }
-  return mostFrequentFirst(byPlace.values())
+  return sortByFrequency(byPlace.values())
 }
 
-function keyOf({ place, error }: ThrownError): string {
+function getErrorKey({ place, error }: ThrownError): string {
   return place ?? error
 }
 
-function mostFrequentFirst(counts: Iterable<ThrownError>): readonly ThrownError[] {
+function sortByFrequency(counts: Iterable<ThrownError>): readonly ThrownError[] {
   return [...counts].sort((a, b) => b.times - a.times)
 }
 
 /** Returns the line of the stack at which an error was thrown. For an error without a stack, returns its message. */
-function innermostFrame(error: unknown): string {
+function getInnermostFrame(error: unknown): string {
   // A test runner may load code into a realm with its own `Error` class.
   const { stack, message } = Object(error) as Partial<Error>
-  if (typeof stack !== 'string' || typeof message !== 'string') return errorText(error)
+  if (typeof stack !== 'string' || typeof message !== 'string') return formatThrown(error)
   const begin = stack.indexOf('\n    at ', stack.indexOf(message) + message.length)
-  if (begin === -1) return errorText(error)
+  if (begin === -1) return formatThrown(error)
   const end = stack.indexOf('\n', begin + 1)
   return stack.slice(begin, end === -1 ? undefined : end)
 }

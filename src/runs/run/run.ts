@@ -1,20 +1,28 @@
 import { type RunResult, type RunSummary, summarize } from './run-result.js'
-import { withFurtherFaults } from './further/around-story.js'
-import { allowsLiveFaults } from './live-faults.js'
-import { drawAimedPlan, fieldsOf, type Plan, planOf } from './plan.js'
-import { lacksStacks } from './sample.js'
+import { rerunWithExtraFaults } from './further/story-reruns.js'
+import { canAddLiveFaults } from './live-faults.js'
+import { drawTargetedPlan, getPlanFields, type Plan, createPlan } from './plan.js'
+import { isStacklessSeed } from './stack-sampling.js'
 import { simulate, type SimulateOptions } from './simulate.js'
 import { chosen, type Lesson, memberOf, type Strategy, type StrategySite } from './strategies/index.js'
-import { fitted, portfolio, portfoliosOfClients, strategies } from './strategies/portfolio.js'
-import { moved } from './story/plan-times.js'
-import type { Trial } from './trial.js'
-import { loadOfSeed } from './under-load.js'
-import { usageOf } from './usage-run.js'
-import { serversTalk } from '../../engine/faults/usage.js'
+import { adaptStrategy, portfolio, leaderlessPortfolios, strategies } from './strategies/portfolio.js'
+import { shiftPlan } from './story/plan-times.js'
+import type { TrialRunProfile } from './trial-profile.js'
+import { chooseLoadForSeed } from './under-load.js'
+import { getTrialProfile } from './trial-run.js'
+import { hasServerTraffic } from '../../engine/faults/link-usage.js'
 import { isBuiltInNemesis } from '../../engine/faults/nemesis.js'
 import { validateDrawnFaults } from '../../engine/faults/validate.js'
 import { invalidValue } from '../../engine/input/index.js'
-import { anything, checkedOptions, CODE, flag, record, type Rule, checkSeed } from './check-options.js'
+import {
+  anyValueRule,
+  applyOptionRules,
+  VARIANT_OPTION_RULES,
+  booleanRule,
+  objectRule,
+  type OptionValidator,
+  checkSeed,
+} from './option-rules.js'
 import { checkScenario } from '../scenario/scenario.js'
 import {
   type Mutant,
@@ -23,10 +31,10 @@ import {
   type ScenarioOptions,
   serverIds,
 } from '../scenario/index.js'
-import type { Given } from '../scenario/types.js'
+import type { ParameterOverrides } from '../scenario/types.js'
 import type { StateWindow } from '../../engine/trace/index.js'
-import { type Subject, subjectOf } from './subject.js'
-import { hostingOf } from './hosting.js'
+import { type ScenarioInstance, instantiateScenario } from './scenario-instance.js'
+import { getHosting } from './hosting.js'
 
 /** Options of `run`. @public */
 export interface RunOptions<G = Parameters> {
@@ -67,24 +75,24 @@ export interface RunOptions<G = Parameters> {
   readonly quiet?: boolean
 }
 
-function times(found: unknown): unknown {
+function validateTraceTimes(found: unknown): unknown {
   const isTime = (at: unknown): boolean => typeof at === 'number' && at >= 0
   if (found === undefined || (Array.isArray(found) && found.length > 0 && found.every(isTime))) return found
   throw invalidValue('run.traceAround', 'a non-empty array of non-negative times in milliseconds', found)
 }
 
-export const OPTIONS_OF_RUNS: Record<keyof RunOptions, Rule> = {
-  seed: anything,
-  ...CODE,
-  plan: record,
-  trace: flag,
-  traceAround: times,
-  decisions: flag,
-  coverage: flag,
-  outsideModel: flag,
-  guard: flag,
-  quiet: flag,
-  states: record,
+export const RUN_OPTION_RULES: Record<keyof RunOptions, OptionValidator> = {
+  seed: anyValueRule,
+  ...VARIANT_OPTION_RULES,
+  plan: objectRule,
+  trace: booleanRule,
+  traceAround: validateTraceTimes,
+  decisions: booleanRule,
+  coverage: booleanRule,
+  outsideModel: booleanRule,
+  guard: booleanRule,
+  quiet: booleanRule,
+  states: objectRule,
 }
 
 /**
@@ -104,20 +112,20 @@ export const OPTIONS_OF_RUNS: Record<keyof RunOptions, Rule> = {
  */
 export function run<P = Parameters, const G extends Parameters = Parameters>(
   scenario: Scenario<P>,
-  options: RunOptions<Given<P, G>>,
+  options: RunOptions<ParameterOverrides<P, G>>,
 ): Promise<RunResult>
 export async function run(scenario: Scenario, options: RunOptions): Promise<RunResult> {
   checkScenario(scenario)
-  const { seed, plan, parameters, mutant, strategy, ...kept } = checkedOptions(
+  const { seed, plan, parameters, mutant, strategy, ...kept } = applyOptionRules(
     'run',
     options,
-    OPTIONS_OF_RUNS,
+    RUN_OPTION_RULES,
   )
   checkSeed(seed)
-  const subject = (): Subject =>
-    subjectOf(scenario, { ...(parameters && { parameters }), ...(mutant && { mutant }) })
+  const subject = (): ScenarioInstance =>
+    instantiateScenario(scenario, { ...(parameters && { parameters }), ...(mutant && { mutant }) })
   if (plan !== undefined) return simulate(subject(), plan, seed, kept)
-  return new Runner(subject, chosen(strategy), false).run(seed, kept satisfies SimulateOptions)
+  return new StrategyRunner(subject, chosen(strategy), false).run(seed, kept satisfies SimulateOptions)
 }
 
 /**
@@ -145,8 +153,8 @@ export function seedRunner(
   } = {},
 ): (seed: number) => Promise<RunSummary> {
   checkScenario(scenario)
-  const code = checkedOptions('seedRunner', options, CODE)
-  const runner = new Runner(() => subjectOf(scenario, code), chosen(code.strategy), true)
+  const code = applyOptionRules('seedRunner', options, VARIANT_OPTION_RULES)
+  const runner = new StrategyRunner(() => instantiateScenario(scenario, code), chosen(code.strategy), true)
   return async (seed) => {
     checkSeed(seed)
     return summarize(await runner.run(seed, { quiet: true }))
@@ -165,8 +173,12 @@ export function tracingRunner(
   options: Pick<RunOptions, 'parameters' | 'mutant' | 'strategy'>,
   events = false,
 ): (seed: number) => Promise<RunResult> {
-  const runner = new Runner(() => subjectOf(scenario, options), chosen(options.strategy), true)
-  const trace = hostingOf(subjectOf(scenario, options).parts).isCostly
+  const runner = new StrategyRunner(
+    () => instantiateScenario(scenario, options),
+    chosen(options.strategy),
+    true,
+  )
+  const trace = getHosting(instantiateScenario(scenario, options).parts).isCostly
   return (seed) => runner.run(seed, { quiet: true, events, ...(trace && { trace, traceAround: [Infinity] }) })
 }
 
@@ -175,28 +187,32 @@ export function seedPlanner(
   scenario: Scenario,
   options: Pick<RunOptions, 'parameters' | 'mutant' | 'strategy'> = {},
 ): (seed: number) => Promise<Plan> {
-  const runner = new Runner(() => subjectOf(scenario, options), chosen(options.strategy), true)
+  const runner = new StrategyRunner(
+    () => instantiateScenario(scenario, options),
+    chosen(options.strategy),
+    true,
+  )
   return (seed) => runner.plan(seed)
 }
 
 /** The number of cached runs for coverage guidance: more than any strategy needs at once. */
-const REMEMBERED = 64
+const MAX_CACHED_RUNS = 64
 
 /**
  * Runs seeds of one configured scenario with one strategy. It caches the coverage of earlier runs for coverage-guided seeds. The cache affects only
  * speed, not results.
  */
-export class Runner {
+export class StrategyRunner {
   private readonly lessons = new Map<number, Lesson>()
   private fitted: Strategy | undefined
   private isIsolated: boolean | undefined
   private hasFurtherFaults = false
   private observed: unknown
-  private usage: Trial | undefined
+  private usage: TrialRunProfile | undefined
 
   constructor(
     /** Creates a fresh scenario instance for each run, so that no run can affect another. */
-    private readonly subject: () => Subject,
+    private readonly subject: () => ScenarioInstance,
     private readonly given: Strategy,
     /** Whether to cache coverage for later coverage-guided seeds. */
     private readonly remembers: boolean,
@@ -206,14 +222,14 @@ export class Runner {
 
   /** Whether the scenario hosts programs. Their runs need stack traces, because programs and their packages read them. */
   private get hostsPrograms(): boolean {
-    return (this.isIsolated ??= hostingOf(this.subject().parts).isIsolated)
+    return (this.isIsolated ??= getHosting(this.subject().parts).isIsolated)
   }
 
   private get strategy(): Strategy {
     if (this.fitted !== undefined) return this.fitted
     const { parts } = this.subject()
     this.hasFurtherFaults = Boolean(parts.story?.furtherFaults)
-    return (this.fitted = fitted(this.given, parts))
+    return (this.fitted = adaptStrategy(this.given, parts))
   }
 
   async run(seed: number, options: SimulateOptions): Promise<RunResult> {
@@ -223,12 +239,12 @@ export class Runner {
     const situations = seed % 10 === 3 || seed % 10 === 6
     const all = Object.assign({}, options, { situations, confirms: true }, teaches && { coverage: true })
     const quick =
-      this.remembers && lacksStacks(seed) && !options.trace && !options.events && !this.hostsPrograms
+      this.remembers && isStacklessSeed(seed) && !options.trace && !options.events && !this.hostsPrograms
     let result = await this.planned(seed, lessons, quick ? Object.assign({ stacks: false }, all) : all)
     if (quick && result.verdict !== 'pass') result = await this.planned(seed, lessons, all)
     if (teaches) this.remember(result)
     if (this.hasFurtherFaults && result.verdict === 'pass')
-      result = await withFurtherFaults(this.subject, result, all)
+      result = await rerunWithExtraFaults(this.subject, result, all)
     return Object.assign(result, { strategy: memberOf(this.strategy, seed).name })
   }
 
@@ -244,9 +260,9 @@ export class Runner {
     if (prepared?.instead !== undefined) this.fitted = prepared.instead
     if (memberOf(this.strategy, seed).needsUsage === true && this.usage === undefined) {
       const subject = this.subject()
-      this.usage = await usageOf(subject)
-      if (!serversTalk(this.usage, serverIds(subject.parts)))
-        this.fitted = portfoliosOfClients.get(this.strategy) ?? this.strategy
+      this.usage = await getTrialProfile(subject)
+      if (!hasServerTraffic(this.usage, serverIds(subject.parts)))
+        this.fitted = leaderlessPortfolios.get(this.strategy) ?? this.strategy
     }
     const lessons: Lesson[] = []
     for (const earlier of this.strategy.learnsFrom?.(seed) ?? []) lessons.push(await this.lesson(earlier))
@@ -265,9 +281,9 @@ export class Runner {
   }
 
   private remember({ seed, plan, coverage = [] }: RunResult): Lesson {
-    const lesson: Lesson = { seed, plan: moved(plan, -(plan.storyEnd ?? 0)), coverage }
+    const lesson: Lesson = { seed, plan: shiftPlan(plan, -(plan.storyEnd ?? 0)), coverage }
     this.lessons.set(seed, lesson)
-    if (this.lessons.size > REMEMBERED) this.lessons.delete(this.lessons.keys().next().value!)
+    if (this.lessons.size > MAX_CACHED_RUNS) this.lessons.delete(this.lessons.keys().next().value!)
     return lesson
   }
 
@@ -275,7 +291,7 @@ export class Runner {
     const subject = this.subject()
     const { faults } = this.drawsFrom ?? subject.parts
     const isOurs =
-      isBuiltInNemesis(faults) && strategies.includes(this.given) && !hostingOf(subject.parts).isIsolated
+      isBuiltInNemesis(faults) && strategies.includes(this.given) && !getHosting(subject.parts).isIsolated
     const plan = this.planOf(subject, seed, lessons)
     return simulate(
       subject,
@@ -285,12 +301,12 @@ export class Runner {
     )
   }
 
-  private planOf(subject: Subject, seed: number, lessons: readonly Lesson[]): Plan {
+  private planOf(subject: ScenarioInstance, seed: number, lessons: readonly Lesson[]): Plan {
     const parts = this.drawsFrom ?? subject.parts
     const usage = memberOf(this.strategy, seed).needsUsage === true ? this.usage : undefined
     const site: StrategySite = {
       parts,
-      draw: (of, evenly = false) => drawAimedPlan(parts, of, { evenly, usage }),
+      draw: (of, evenly = false) => drawTargetedPlan(parts, of, { evenly, usage }),
       usage,
       sendsAll: this.drawsFrom !== undefined,
       lessons,
@@ -298,8 +314,8 @@ export class Runner {
     }
     const plan = this.strategy.plan(seed, site)
     const load =
-      this.given === portfolio && this.drawsFrom === undefined ? loadOfSeed(parts, seed) : undefined
-    const live = allowsLiveFaults(parts) && { live: {} }
-    return live || load ? planOf({ ...live, ...fieldsOf(plan), ...(load && { load }) }) : plan
+      this.given === portfolio && this.drawsFrom === undefined ? chooseLoadForSeed(parts, seed) : undefined
+    const live = canAddLiveFaults(parts) && { live: {} }
+    return live || load ? createPlan({ ...live, ...getPlanFields(plan), ...(load && { load }) }) : plan
   }
 }

@@ -1,20 +1,20 @@
 import type { Violation } from '../../checks/check/index.js'
 import { invalidValue } from '../../engine/input/index.js'
-import { lightWatchWorks } from '../../engine/kernel/guard/index.js'
+import { canUseLightGuard } from '../../engine/kernel/guard/index.js'
 import type { Watch } from '../../engine/kernel/index.js'
 import type { Scenario, ScenarioOptions } from '../scenario/index.js'
-import { withCrowd } from '../scenario/node-ids.js'
-import { type Adapt, withBaselines } from './baselines.js'
-import { hostingOf } from './hosting.js'
-import { type Outcome, resultOf } from './outcome.js'
+import { addExtraClients } from '../scenario/node-ids.js'
+import { type OptionsTransform, runBaselines } from './baselines.js'
+import { getHosting } from './hosting.js'
+import { type RunOutcome, toRunResult } from './run-outcome.js'
 import type { Plan } from './plan.js'
 import type { RunResult } from './run-result.js'
 import { Simulation } from './simulation.js'
 import type { SimulationOptions } from './simulation-options.js'
-import { fromEndOfStory } from './story/plan-times.js'
-import { type Subject, subjectOf } from './subject.js'
-import { withLoad } from './under-load.js'
-import { clusterOf, type GlobalsUse } from '../../engine/kernel/member-state.js'
+import { toStoryRelativeTimes } from './story/plan-times.js'
+import { type ScenarioInstance, instantiateScenario } from './scenario-instance.js'
+import { runWithPlannedLoad } from './under-load.js'
+import { getClusterMetadata, type GlobalsUse } from '../../engine/kernel/member-state.js'
 
 /** The options of a simulation, and those of the steps around it. */
 export interface SimulateOptions extends SimulationOptions {
@@ -25,11 +25,11 @@ export interface SimulateOptions extends SimulationOptions {
   /** Whether a failure with real servers counts only if it occurs again. */
   readonly confirms?: boolean
   /** Transforms the scenario options of a baseline run. Such a run has no baselines of its own. */
-  readonly adapt?: Adapt
+  readonly adapt?: OptionsTransform
 }
 
 /** Scenarios for which the determinism guard's `light` mode gives false alarms, for example because handlers use the real `process.nextTick`. */
-const needsCloseWatch = new WeakSet<Scenario>()
+const scenariosNeedingFullGuard = new WeakSet<Scenario>()
 
 /** For each scenario whose cluster members load modules, whether those modules have ever changed a global or a built-in object. */
 const changesGlobals = new WeakMap<Scenario, boolean>()
@@ -40,56 +40,69 @@ const changesGlobals = new WeakMap<Scenario, boolean>()
  * @throws InputError for an invalid seed or plan
  */
 export async function simulate(
-  subject: Subject,
+  subject: ScenarioInstance,
   given: Plan,
   seed: number,
   options: SimulateOptions,
 ): Promise<RunResult> {
-  const plan = options.adapt ? given : fromEndOfStory(given, subject.parts)
-  return resultOf(subject, plan, seed, await withLoad(subject, plan, seed, options, runIsolatingOnDemand))
+  const plan = options.adapt ? given : toStoryRelativeTimes(given, subject.parts)
+  return toRunResult(
+    subject,
+    plan,
+    seed,
+    await runWithPlannedLoad(subject, plan, seed, options, runIsolatingOnDemand),
+  )
 }
 
 /** Skips the isolation of globals while no run has changed them. A run that does is repeated with isolation, so its result is the same. */
 async function runIsolatingOnDemand(
-  subject: Subject,
+  subject: ScenarioInstance,
   plan: Plan,
   seed: number,
   options: SimulateOptions,
-): Promise<Outcome> {
+): Promise<RunOutcome> {
   const { scenario, parts } = subject
-  if (clusterOf(parts.servers.process) === undefined) return outcomeOf(subject, plan, seed, options)
+  if (getClusterMetadata(parts.servers.process) === undefined)
+    return runWithDiagnostics(subject, plan, seed, options)
   const isRepeatable = options.quiet === true && !options.trace && !options.onStep
   const globalsUse: GlobalsUse = { skipsIsolation: isRepeatable && changesGlobals.get(scenario) === false }
-  const outcome = await outcomeOf(subject, plan, seed, { ...options, globalsUse })
+  const outcome = await runWithDiagnostics(subject, plan, seed, { ...options, globalsUse })
   const { skipsIsolation, hasChanges } = globalsUse
   if (hasChanges !== undefined && !changesGlobals.get(scenario)) changesGlobals.set(scenario, hasChanges)
-  return skipsIsolation && hasChanges ? outcomeOf(subjectOf(scenario, subject), plan, seed, options) : outcome
+  return skipsIsolation && hasChanges
+    ? runWithDiagnostics(instantiateScenario(scenario, subject), plan, seed, options)
+    : outcome
 }
 
 /** Runs a plan with one load configuration. Most runs need only step 3 below. */
-async function outcomeOf(
-  subject: Subject,
+async function runWithDiagnostics(
+  subject: ScenarioInstance,
   plan: Plan,
   seed: number,
   options: SimulateOptions,
-): Promise<Outcome> {
+): Promise<RunOutcome> {
   const { scenario, parts } = subject
   const { guard, onStep } = options
-  const hosting = hostingOf(parts)
+  const hosting = getHosting(parts)
 
   // 1. Set-up steps, such as migrations. All runs begin with their result, so they run only once.
   const beginning = await parts.servers.setUp?.run(subject, plan)
 
   // 2. Baselines. Some checks compare the run with another one, such as the same requests without faults.
-  const baseline = (other: Plan, adapt: Adapt): Promise<RunResult> =>
-    simulate(subjectOf(scenario, subject), other, seed, { guard, quiet: true, adapt, placesOfCalls: false })
-  const adapt = options.adapt ?? (await withBaselines(subject, plan, baseline))
+  const baseline = (other: Plan, adapt: OptionsTransform): Promise<RunResult> =>
+    simulate(instantiateScenario(scenario, subject), other, seed, {
+      guard,
+      quiet: true,
+      adapt,
+      placesOfCalls: false,
+    })
+  const adapt = options.adapt ?? (await runBaselines(subject, plan, baseline))
 
   // 3. The run itself. The determinism guard uses `light` mode if possible: `close` mode records each promise's origin, which takes 25 % more time.
-  let watch = firstWatchOf(subject, options)
+  let watch = chooseGuardMode(subject, options)
   const placesOfCalls = options.placesOfCalls ?? (onStep !== undefined || hosting.isCostly)
-  const simulation = (of: Subject, changes?: SimulationOptions): Simulation => {
-    const adapted = withDurationOf(withCrowd(adapt(of.parts), plan.crowd), plan)
+  const simulation = (of: ScenarioInstance, changes?: SimulationOptions): Simulation => {
+    const adapted = withPlanDuration(addExtraClients(adapt(of.parts), plan.crowd), plan)
     return new Simulation(
       adapted,
       plan,
@@ -99,7 +112,7 @@ async function outcomeOf(
     )
   }
   const again = (changes?: SimulationOptions): Simulation =>
-    simulation(subjectOf(scenario, subject), { quiet: true, ...changes })
+    simulation(instantiateScenario(scenario, subject), { quiet: true, ...changes })
   const first = simulation(subject)
   let outcome = await first.run().catch((error: unknown) => {
     if (!first.guard.suspected) throw error
@@ -112,11 +125,11 @@ async function outcomeOf(
     const second = again()
     const light = outcome
     outcome = await second.run()
-    if (!second.guard.hasStrayError && !outcome.violations.some(explainsSuspicion)) {
+    if (!second.guard.hasStrayError && !outcome.violations.some(isGuardViolation)) {
       // 5. A digest comparison, if no cause was found. Only `close` mode waits for ticks, so a run with ticks is compared with another `close` run.
       const other = second.guard.hasDeferred && light?.digest !== outcome.digest ? await again().run() : light
-      if (other?.digest !== outcome.digest) return unrepeatable(outcome)
-      needsCloseWatch.add(scenario)
+      if (other?.digest !== outcome.digest) return markNondeterministic(outcome)
+      scenariosNeedingFullGuard.add(scenario)
     }
   }
 
@@ -124,7 +137,7 @@ async function outcomeOf(
   if (
     (options.trace === true || options.events === true) &&
     !placesOfCalls &&
-    outcome.violations.some(hasNoPlace)
+    outcome.violations.some(isErrorWithoutLocation)
   )
     outcome = await again({ placesOfCalls: true }).run()
 
@@ -133,60 +146,65 @@ async function outcomeOf(
     outcome = await hosting.explain(outcome, parts, options, (changes) => again(changes).run())
 
   // 8. The confirmation of a failure with real servers, because other programs of the machine may have disturbed them.
-  if (options.confirms === true && isDoubted(outcome) && (await again().run()).digest !== outcome.digest)
-    outcome = unconfirmed(outcome)
+  if (
+    options.confirms === true &&
+    isRealServerFailure(outcome) &&
+    (await again().run()).digest !== outcome.digest
+  )
+    outcome = markUnconfirmed(outcome)
 
   return outcome
 }
 
 /** Returns the determinism guard's initial mode. `onStep` needs `close`, because a debugger must not stop in a run that is repeated. So do programs, whose resources always alarm `light` mode. */
-function firstWatchOf(
-  { scenario, parts }: Subject,
+function chooseGuardMode(
+  { scenario, parts }: ScenarioInstance,
   { guard, onStep, watchesClosely }: SimulateOptions,
 ): Watch {
   if (guard === false) return 'none'
   if (watchesClosely === true) return 'close'
-  const isClose = onStep !== undefined || hostingOf(parts).isCostly || needsCloseWatch.has(scenario)
-  return isClose || !lightWatchWorks() ? 'close' : 'light'
+  const isClose =
+    onStep !== undefined || getHosting(parts).isCostly || scenariosNeedingFullGuard.has(scenario)
+  return isClose || !canUseLightGuard() ? 'close' : 'light'
 }
 
-const explainsSuspicion = ({ check }: Violation): boolean =>
+const isGuardViolation = ({ check }: Violation): boolean =>
   check === 'determinism' || check === 'handlers-return'
 
-const hasNoPlace = ({ check, place }: Violation): boolean =>
+const isErrorWithoutLocation = ({ check, place }: Violation): boolean =>
   check === 'no-uncaught-errors' && place === undefined
 
-const isDoubted = ({ hasRealServers, violations }: Outcome): boolean =>
+const isRealServerFailure = ({ hasRealServers, violations }: RunOutcome): boolean =>
   hasRealServers === true && violations.some(({ check }) => check !== 'determinism')
 
 /** Adds a `determinism` violation for a seed whose second run differed from its first. */
-function unrepeatable(outcome: Outcome): Outcome {
+function markNondeterministic(outcome: RunOutcome): RunOutcome {
   const message =
     'two runs of this seed differed: a handler has left state that outlives its run, such as a variable of a module; --verify (verifyRun of seedbed/search) shows the first event that differs'
   const violation = { check: 'determinism', message, at: outcome.virtualMs }
   return { ...outcome, verdict: 'fail', violations: [violation, ...outcome.violations] }
 }
 
-function unconfirmed(outcome: Outcome): Outcome {
+function markUnconfirmed(outcome: RunOutcome): RunOutcome {
   const reason = `"${outcome.violations[0].check}" failed, but a second run of this seed differed: an installed server was disturbed from outside, or code keeps state between runs, which --verify shows`
   return { ...outcome, verdict: 'undecided', violations: [], undecided: [reason] }
 }
 
 /** The maximum time by which a plan with a long incident may exceed the scenario's duration, ms. */
-const MOST_ADDED = 2 * 3_600_000
+const MAX_EXTRA_DURATION_MS = 2 * 3_600_000
 
 /**
  * Returns the scenario options with the plan's duration.
  *
  * @throws InputError if the duration of the plan is 0, or too long
  */
-export function withDurationOf(
+export function withPlanDuration(
   parts: ScenarioOptions,
   { duration, furtherFaults }: Plan,
   field = 'duration',
 ): ScenarioOptions {
   if (duration === undefined) return parts
-  const added = hostingOf(parts).hasLongIncidents ? MOST_ADDED : 0
+  const added = getHosting(parts).hasLongIncidents ? MAX_EXTRA_DURATION_MS : 0
   const own = Math.max(parts.duration, (furtherFaults && parts.story?.replaced?.duration) ?? 0)
   if (typeof duration === 'number' && duration > 0 && duration <= own + added) return { ...parts, duration }
   const limit = `${added > 0 ? 'two hours more than ' : ''}the scenario's ${own}`

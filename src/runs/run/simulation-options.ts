@@ -1,13 +1,13 @@
 import type { Fault, PlanBounds } from '../../engine/faults/index.js'
 import type { Steer } from '../../engine/kernel/index.js'
 import type { StateWindow, Trace, TraceEvent } from '../../engine/trace/index.js'
-import type { Beginning } from '../scenario/set-up.js'
-import type { LoadOrder } from './load.js'
-import type { RunSite } from './fair-phase.js'
+import type { SetUpResults } from '../scenario/set-up.js'
+import type { RecoveryLoadOptions } from './recovery-load.js'
+import type { RunComponents } from './recovery-phase.js'
 import type { GlobalsUse } from '../../engine/kernel/member-state.js'
 
 /** Takes control of the random numbers of one simulation, for shrinking. `now` returns the virtual time, ms. */
-export type Steering = (now: () => number) => Steer
+export type RandomSteering = (now: () => number) => Steer
 
 /** Called just before a process handles an event. */
 export type OnStep = (event: TraceEvent, process: object | null) => void
@@ -36,14 +36,14 @@ export interface SimulationOptions {
   readonly readFaults?: (faults: readonly Fault[], bounds: PlanBounds) => readonly Fault[]
   /** A keyword that tells the hosting plug-in what to observe in its programs. */
   readonly observes?: string
-  readonly steering?: Steering
+  readonly steering?: RandomSteering
   /** The requests that clients keep sending after the faults. */
-  readonly load?: LoadOrder | undefined
+  readonly load?: RecoveryLoadOptions | undefined
   readonly globalsUse?: GlobalsUse
   /** The names of checks to skip. The recovery phase keeps its length. */
   readonly ignoredChecks?: readonly string[]
   /** Called before the run, and before each repetition. */
-  readonly observe?: (site: RunSite, trace: Trace | null) => void
+  readonly observe?: (site: RunComponents, trace: Trace | null) => void
   /** The result of the scenario's set-up steps. */
-  readonly beginning?: Beginning
+  readonly beginning?: SetUpResults
 }

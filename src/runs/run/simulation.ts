@@ -1,5 +1,5 @@
-import { Splits } from '../../engine/kernel/splits.js'
-import { inspect } from './inspection.js'
+import { WriteSplitter } from '../../engine/kernel/splits.js'
+import { installTraceHooks } from './trace-hooks.js'
 import type { Recovery, RunEnd } from '../../checks/check/index.js'
 import {
   defaultFaultModel,
@@ -10,8 +10,8 @@ import {
   type Fault,
   type FaultKind,
 } from '../../engine/faults/index.js'
-import { siteOf } from '../../engine/faults/kinds/site.js'
-import type { Settings } from '../../engine/faults/settings.js'
+import { createFaultSite } from '../../engine/faults/kinds/site.js'
+import type { SeededSettings } from '../../engine/faults/settings.js'
 import { HistoryRecorder } from '../../checks/history/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import {
@@ -31,35 +31,35 @@ import {
 import { InputError } from '../../engine/input/index.js'
 import { Network } from '../../engine/network/index.js'
 import { Coverage, Recorder, StateLog, type Trace } from '../../engine/trace/index.js'
-import { stateOf } from '../../engine/kernel/member-state.js'
-import { Situations } from '../../engine/trace/situations.js'
+import { getNodeState } from '../../engine/kernel/member-state.js'
+import { SituationCoverage } from '../../engine/trace/situations.js'
 import { addNodes, shareGlobalsUse } from './add-nodes.js'
 import { ClientDriver } from './client-driver.js'
-import { FairPhaseRun, type RunSite } from './fair-phase.js'
+import { RecoveryPhase, type RunComponents } from './recovery-phase.js'
 import { LiveClients } from './live-clients.js'
 import { LiveFaults } from './live-faults.js'
 import { Monitors } from './monitors.js'
-import { OtherLayout, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
-import { faultNames, planBounds } from '../scenario/node-ids.js'
+import { DiskLayoutFilter, clientIds, serverIds, type ScenarioOptions } from '../scenario/index.js'
+import { getNamesForFaults, getPlanBounds } from '../scenario/node-ids.js'
 import { validateDate } from '../scenario/validate-parts.js'
-import { judgeReliance, withKind } from './violations.js'
-import { operationsByClient, type Plan, validateDecisions } from './plan.js'
-import { factsOfPrograms, realServersOf, startDateOf, whoThrows } from './programs.js'
+import { reportUnsentTypes, markConformance } from './violations.js'
+import { splitOperationsByClient, type Plan, validateDecisions } from './plan.js'
+import { collectProgramInfo, assessRealServers, getStartDate, describeThrower } from './programs.js'
 import type { SimulationOptions } from './simulation-options.js'
-import { moved, postponed } from './story/plan-times.js'
+import { shiftPlan, shiftFault } from './story/plan-times.js'
 import { StoryRun } from './story/story-run.js'
-import { ThrownErrors, unusedParts } from './run-result.js'
-import { hostingOf, type ProgramWatch } from './hosting.js'
-import type { Outcome } from './outcome.js'
+import { ThrownErrors, toUnusedField } from './run-result.js'
+import { getHosting, type ProgramWatch } from './hosting.js'
+import type { RunOutcome } from './run-outcome.js'
 import { createOrchestrator, type Orchestrator } from './orchestrator.js'
-import { skipsOf, WarmUp } from './warm-up.js'
+import { combineSkips, WarmUp } from './warm-up.js'
 
 /** One run of a scenario: creates the simulated world from a plan and a seed, runs it to the end, and evaluates the checks. */
 export class Simulation implements WorldListener {
   private readonly streams: RandomStreams
   private readonly recorder: Recorder
   private readonly coverage: Coverage | null
-  private readonly situations: Situations | null
+  private readonly situations: SituationCoverage | null
   private readonly network: Network
   private readonly world: World
   private readonly injector: Injector
@@ -67,7 +67,7 @@ export class Simulation implements WorldListener {
   private readonly live: LiveFaults
   private readonly clients: LiveClients | undefined
   private readonly monitors: Monitors
-  private readonly layout: OtherLayout
+  private readonly layout: DiskLayoutFilter
   private readonly history = new HistoryRecorder()
   private readonly drivers = new Map<string, ClientDriver>()
   private readonly outside: readonly FaultKind[]
@@ -80,7 +80,7 @@ export class Simulation implements WorldListener {
   /** Schedules the faults and operations of the plan, from this time on, ms. */
   private readonly beginPlan: (at: number) => void
   private recovery: Recovery | undefined
-  private fairPhase: FairPhaseRun | undefined
+  private fairPhase: RecoveryPhase | undefined
   sent: WorldListener['sent']
   received: WorldListener['received']
 
@@ -92,12 +92,12 @@ export class Simulation implements WorldListener {
     private readonly options: SimulationOptions,
   ) {
     const { duration, faultModel = defaultFaultModel } = parts
-    const hosting = hostingOf(parts)
+    const hosting = getHosting(parts)
     const steer = options.steering?.(() => toMillis(this.world?.now ?? 0))
     this.streams = new RandomStreams(plan.chanceOf ?? seed, plan.overrides, steer)
-    const bounds = planBounds(parts)
+    const bounds = getPlanBounds(parts)
     const faults = (options.readFaults ?? validateFaults)(plan.faults, bounds)
-    const operationsOf = (one: Plan) => operationsByClient(one, clientIds(parts), serverIds(parts))
+    const operationsOf = (one: Plan) => splitOperationsByClient(one, clientIds(parts), serverIds(parts))
     const operations = operationsOf(plan)
     validateDecisions(plan, bounds.nodes)
     const all: Fault[] = plan.losses?.length ? [...faults, { at: 0, fault: 'loss', rate: 1 }] : [...faults]
@@ -111,13 +111,13 @@ export class Simulation implements WorldListener {
     )
     this.coverage = options.coverage ? new Coverage(this.recorder) : null
     this.situations =
-      options.situations && !hosting.isIsolated ? new Situations(this.coverage ?? this.recorder) : null
+      options.situations && !hosting.isIsolated ? new SituationCoverage(this.coverage ?? this.recorder) : null
     const { calm, delays, losses, schedule } = plan
     const decisions = { calm, delays, losses, schedule, until: duration }
     if (plan.startDate !== undefined) validateDate('plan.startDate', plan.startDate)
     const network = (this.network = new Network(this.streams, parts.network, decisions))
     network.await(parts.reliesOn?.messages ?? [])
-    const startDate = startDateOf(parts, plan)
+    const startDate = getStartDate(parts, plan)
     this.world = new World({
       streams: this.streams,
       transport: network,
@@ -131,16 +131,16 @@ export class Simulation implements WorldListener {
       limits: { virtualMs: Math.max(defaultLimits.virtualMs, 2 * duration), ...parts.limits },
       software: plan.software || undefined,
       nodeDefaults: plan.nodeDefaults,
-      splits: new Splits(parts.network?.splitWrites, plan.splits),
+      splits: new WriteSplitter(parts.network?.splitWrites, plan.splits),
       startDate,
     })
-    this.look = options.trace ? inspect(this.world, this.recorder, parts, options) : undefined
+    this.look = options.trace ? installTraceHooks(this.world, this.recorder, parts, options) : undefined
     const disks = addNodes(this.world, this.streams, parts, faults, options.beginning)
     shareGlobalsUse(this.world, options)
-    const site = Object.assign(siteOf(this.world, network, disks), { duration: 0 })
+    const site = Object.assign(createFaultSite(this.world, network, disks), { duration: 0 })
     this.injector = new Injector(site, faultModel)
     const warmUp = WarmUp.of(parts)
-    this.injector.$skips = skipsOf(warmUp, (this.orchestrator = createOrchestrator(site, parts, warmUp)))
+    this.injector.$skips = combineSkips(warmUp, (this.orchestrator = createOrchestrator(site, parts, warmUp)))
     this.live = new LiveFaults(plan, parts, faults, this.world, this.injector)
     this.states =
       options.states &&
@@ -149,7 +149,9 @@ export class Simulation implements WorldListener {
         this.world.nodes.filter(({ id }) => !parts.grader?.includes(id)),
       )
     this.programs = hosting.watch?.({ world: this.world, parts, plan, history: this.history, options })
-    this.layout = new OtherLayout(parts, () => serverIds(parts).flatMap((id) => [...disks.get(id)!.opened]))
+    this.layout = new DiskLayoutFilter(parts, () =>
+      serverIds(parts).flatMap((id) => [...disks.get(id)!.opened]),
+    )
     if (parts.hasOtherServers) for (const disk of disks.values()) disk.onPeek = this.layout.peeked
     const { checks, sometimes = [] }: Pick<ScenarioOptions, 'checks' | 'sometimes'> = this.programs
       ?.judge ?? { checks: this.layout.checks, sometimes: parts.sometimes }
@@ -173,11 +175,11 @@ export class Simulation implements WorldListener {
       network.beginDecisionsAt(toMicros(at))
       this.live.beginAt(toMicros(at))
       this.injector.plan(
-        faults.map((fault) => postponed(fault, at)),
-        faultNames(parts),
+        faults.map((fault) => shiftFault(fault, at)),
+        getNamesForFaults(parts),
       )
       const fixed = this.clients ? { faults, operations: [...this.clients.operations] } : plan
-      const own = at === 0 && fixed === plan ? operations : operationsOf(moved(fixed, at))
+      const own = at === 0 && fixed === plan ? operations : operationsOf(shiftPlan(fixed, at))
       for (const [i, driver] of [...this.drivers.values()].entries()) driver.continueWith(own[i])
       this.clients?.beginAt(toMicros(at), this.history.operations())
     }
@@ -190,17 +192,17 @@ export class Simulation implements WorldListener {
     return this.world.guard
   }
 
-  get settings(): Settings {
+  get settings(): SeededSettings {
     return this.live.settings
   }
 
   /** @throws InputError if a check returns a value of the wrong type */
-  async run(): Promise<Outcome> {
+  async run(): Promise<RunOutcome> {
     this.options.observe?.(this.site(), this.recorder.trace)
     await this.guard.attend(() => this.drive())
     this.states?.end(this.world.now)
     const observations = this.programs?.end(this.site(), this.recovery)
-    const { hasRealServers, doubted } = realServersOf(this.world.nodes, this.monitors)
+    const { hasRealServers, doubted } = assessRealServers(this.world.nodes, this.monitors)
     const ofStory = this.story?.conclude()
     this.world.end()
     const { reached, unusable, errorStack } = this.monitors
@@ -217,7 +219,7 @@ export class Simulation implements WorldListener {
     const skipped = [...skippedRules.map(({ name }) => name), ...this.layout.skipped()]
     return {
       verdict: violations.length > 0 ? 'fail' : undecided.length > 0 ? 'undecided' : 'pass',
-      violations: violations.map((one) => withKind(one, this.parts.checks)),
+      violations: violations.map((one) => markConformance(one, this.parts.checks)),
       undecided,
       digest: this.recorder.digest.toString(),
       events: this.world.events,
@@ -229,10 +231,10 @@ export class Simulation implements WorldListener {
       hasAddedRequests: this.fairPhase?.hasAddedRequests,
       unrecovered: this.fairPhase?.unrecovered,
       overdue: this.monitors.overdue,
-      ...{ ...ofStory, ...this.monitors.doubts(), ...(!doubted && this.monitors.vacuous()) },
+      ...{ ...ofStory, ...this.monitors.collectWarnings(), ...(!doubted && this.monitors.vacuous()) },
       hasRealServers,
       ...(Object.keys(used).length > 0 && { software: used }),
-      ...factsOfPrograms(this.world.nodes, startDateOf(this.parts, this.plan)),
+      ...collectProgramInfo(this.world.nodes, getStartDate(this.parts, this.plan)),
       ...observations,
       outsideModel: [...new Set([...(this.story?.faults.outsideModel() ?? []), ...this.outside])],
       reached: [...reached],
@@ -241,7 +243,7 @@ export class Simulation implements WorldListener {
       history: this.history.operations(),
       ...(thrown.length > 0 && { thrown }),
       ...(this.world.silence?.dropped && { silenced: true as const }),
-      ...unusedParts({ ...this.network.unusedDecisions, overrides: this.streams.unused }),
+      ...toUnusedField({ ...this.network.unusedDecisions, overrides: this.streams.unused }),
       trace: this.recorder.trace,
       ...(this.states && { states: this.states }),
       ...(this.coverage !== null && { coverage: this.covered(this.coverage) }),
@@ -258,7 +260,7 @@ export class Simulation implements WorldListener {
       if (story?.isDiscarded) return await guard.rest()
       await this.world.run((story?.end.at ?? 0) + this.parts.duration)
       if (programs?.judge === undefined) {
-        this.fairPhase = new FairPhaseRun(this.site(), this.options.load)
+        this.fairPhase = new RecoveryPhase(this.site(), this.options.load)
         this.recovery = await this.fairPhase.run()
       } else await programs.judge.settle(this.site())
       this.recorder.trace?.processes.end(this.world.nodes, this.recovery)
@@ -267,7 +269,7 @@ export class Simulation implements WorldListener {
       const judge = (): void => this.monitors.end(this.end())
       if (this.world.silence === undefined) judge()
       else this.world.silence.during(judge)
-      if (programs?.judge === undefined) judgeReliance(this.monitors, this.network.unsent)
+      if (programs?.judge === undefined) reportUnsentTypes(this.monitors, this.network.unsent)
       if (this.orchestrator !== undefined) await this.fairPhase?.awaitStarts(this.recovery)
     } catch (error) {
       await guard.rest()
@@ -295,8 +297,9 @@ export class Simulation implements WorldListener {
 
   handled(node: SimNode): void {
     this.live.adversary?.handled(node)
-    if (this.situations !== null && node.process !== null) this.situations.handled(node.index, stateOf(node)!)
-    if (this.coverage !== null && node.process !== null) this.coverage.visited(stateOf(node)!)
+    if (this.situations !== null && node.process !== null)
+      this.situations.handled(node.index, getNodeState(node)!)
+    if (this.coverage !== null && node.process !== null) this.coverage.visited(getNodeState(node)!)
     this.recordState(node)
     this.monitors.nodeChanged(node)
   }
@@ -320,7 +323,7 @@ export class Simulation implements WorldListener {
     driver.completed(outcome, output)
   }
 
-  uncaught(node: SimNode, error: unknown, who = whoThrows(node)): void {
+  uncaught(node: SimNode, error: unknown, who = describeThrower(node)): void {
     if (error instanceof EndlessError) this.monitors.endless(error, node)
     else if (error instanceof MissingHandlerError) this.monitors.missingHandler(error, node)
     else if (!this.plan.ignoredChecks?.includes('no-uncaught-errors'))
@@ -368,7 +371,7 @@ export class Simulation implements WorldListener {
     return [...coverage.features]
   }
 
-  private site(): RunSite {
+  private site(): RunComponents {
     const { world, parts, plan, streams, network, injector, monitors, history, drivers, orchestrator } = this
     return { world, parts, plan, streams, network, injector, monitors, history, drivers, orchestrator }
   }

@@ -1,7 +1,7 @@
 import type { Operation } from '../../checks/history/index.js'
 
 /** The successful and total counts of the operations that ended in a time range. */
-export interface Span {
+export interface SuccessBucket {
   readonly from: number
   readonly until: number
   readonly ok: number
@@ -9,12 +9,12 @@ export interface Span {
 }
 
 /** Divides a time into equal spans, and counts the operations that have ended in each. Times are in ms. */
-export function successesOverTime(
+export function countSuccessesOverTime(
   history: readonly Operation[],
   from: number,
   until: number,
   count: number,
-): Span[] {
+): SuccessBucket[] {
   const length = (until - from) / count
   const spans = Array.from({ length: count }, (_, i) => ({
     from: from + i * length,
@@ -31,13 +31,15 @@ export function successesOverTime(
   return spans
 }
 
-const BARS = '▁▂▃▄▅▆▇█'
+const SPARKLINE_BARS = '▁▂▃▄▅▆▇█'
 
 /** Returns a line with a bar for the share of successes in each span. A dot stands for a span in which no operation has ended. */
 export function describeSuccesses(history: readonly Operation[], faultsEnd: number, until: number): string {
   const bars = (from: number, to: number): string =>
-    successesOverTime(history, from, to, 16)
-      .map(({ ok, all }) => (all === 0 ? '·' : BARS[Math.floor((ok / all) * (BARS.length - 1))]))
+    countSuccessesOverTime(history, from, to, 16)
+      .map(({ ok, all }) =>
+        all === 0 ? '·' : SPARKLINE_BARS[Math.floor((ok / all) * (SPARKLINE_BARS.length - 1))],
+      )
       .join('')
   return `successes: ${bars(0, faultsEnd)} until ${faultsEnd} ms, then ${bars(faultsEnd, until)} until ${Math.round(until)} ms`
 }

@@ -31,20 +31,20 @@ export interface Traffic {
 }
 
 /** The largest number of routes of one server that are counted separately. */
-const MOST_ROUTES = 25
+const MAX_ROUTES = 25
 
 /** The name under which a server's routes beyond the limit are counted. */
 export const OTHER_ROUTES = 'other routes'
 
 /** Counts HTTP responses by server, route and status. */
-export class AnswerCounts {
+export class ResponseCounts {
   private readonly bySource = new Map<string, Map<string, RouteAnswers>>()
 
   add({ server, route, from, statuses }: RouteAnswers): void {
     const source = `${from} ${server}`
     const routes = this.bySource.get(source) ?? new Map<string, RouteAnswers>()
     this.bySource.set(source, routes)
-    const counted = routes.has(route) || routes.size < MOST_ROUTES ? route : OTHER_ROUTES
+    const counted = routes.has(route) || routes.size < MAX_ROUTES ? route : OTHER_ROUTES
     const sums = { ...routes.get(counted)?.statuses }
     for (const [status, times] of Object.entries(statuses)) sums[status] = (sums[status] ?? 0) + times
     routes.set(counted, { server, route: counted, from, statuses: sums })
@@ -60,11 +60,11 @@ export class AnswerCounts {
 /** Adds the traffic of a run to that of earlier runs. */
 export function addTraffic(sum: Traffic | undefined, more: Traffic): Traffic {
   if (sum === undefined) return more
-  const counts = new AnswerCounts()
+  const counts = new ResponseCounts()
   for (const answers of [...sum.answers, ...more.answers]) counts.add(answers)
   const unreached = sum.unreached.filter((id) => more.unreached.includes(id))
   const endedInErrors = (sum.endedInErrors ?? 0) + (more.endedInErrors ?? 0)
-  const reasons = new ReasonCounts([...(sum.reasons ?? []), ...(more.reasons ?? [])])
+  const reasons = new ErrorBodyCounter([...(sum.reasons ?? []), ...(more.reasons ?? [])])
   return {
     answers: counts.list(),
     ...reasons.field(),
@@ -74,7 +74,7 @@ export function addTraffic(sum: Traffic | undefined, more: Traffic): Traffic {
 }
 
 /** The count of one server's error responses (status 500 or above) with the same status and body. */
-export interface Reason {
+export interface ErrorBodyCount {
   readonly server: string
   readonly status: number
   readonly body: string
@@ -82,35 +82,37 @@ export interface Reason {
 }
 
 /** The maximum number of distinct error bodies that a run counts, and that a result keeps (the most frequent). */
-const COUNTED = 1000
-const KEPT = 50
+const MAX_COUNTED_BODIES = 1000
+const MAX_KEPT_BODIES = 50
 
 /** Matches a word with a digit, such as an id or a part of a time. */
-const VALUE = /((?<![\w-])(?=[\w-]*\d)[\w-]+|\*)/
+const WORD_WITH_DIGIT = /((?<![\w-])(?=[\w-]*\d)[\w-]+|\*)/
 
 /** Counts the bodies of server errors. Bodies that differ only in words with digits count as one, with `*` for the words that differ. */
-export class ReasonCounts {
-  private readonly byKey = new Map<string, Reason>()
+export class ErrorBodyCounter {
+  private readonly byKey = new Map<string, ErrorBodyCount>()
 
-  constructor(reasons: readonly Reason[] = []) {
+  constructor(reasons: readonly ErrorBodyCount[] = []) {
     for (const reason of reasons) this.add(reason)
   }
 
-  add(reason: Reason): void {
-    const parts = reason.body.split(VALUE)
+  add(reason: ErrorBodyCount): void {
+    const parts = reason.body.split(WORD_WITH_DIGIT)
     const key = JSON.stringify([reason.server, reason.status, parts.filter((_, i) => i % 2 === 0)])
     const known = this.byKey.get(key)
     if (known === undefined) {
-      if (this.byKey.size < COUNTED) this.byKey.set(key, reason)
+      if (this.byKey.size < MAX_COUNTED_BODIES) this.byKey.set(key, reason)
       return
     }
-    const merged = known.body.split(VALUE).map((part, i) => (part === parts[i] ? part : '*'))
+    const merged = known.body.split(WORD_WITH_DIGIT).map((part, i) => (part === parts[i] ? part : '*'))
     this.byKey.set(key, { ...known, body: merged.join(''), times: known.times + reason.times })
   }
 
   /** Returns the `reasons` field of a `Traffic`. */
-  field(): { readonly reasons?: readonly Reason[] } {
+  field(): { readonly reasons?: readonly ErrorBodyCount[] } {
     const reasons = [...this.byKey.keys()].sort().map((key) => this.byKey.get(key)!)
-    return reasons.length === 0 ? {} : { reasons: reasons.sort((a, b) => b.times - a.times).slice(0, KEPT) }
+    return reasons.length === 0
+      ? {}
+      : { reasons: reasons.sort((a, b) => b.times - a.times).slice(0, MAX_KEPT_BODIES) }
   }
 }

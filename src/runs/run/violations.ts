@@ -1,41 +1,45 @@
 import { isError } from '../../engine/input/any-realm.js'
-import { reasonOf } from '../../engine/kernel/reason-of.js'
+import { getErrorMessage } from '../../engine/kernel/error-message.js'
 import type { CheckResult, Violation } from '../../checks/check/index.js'
 import {
-  emitterOf,
-  remarksOn,
-  shown,
-  throwingPackage,
-  thrownAt,
-  withHint,
-  withPlace,
+  findEmitterClass,
+  getErrorDetails,
+  formatValue,
+  findThrowingPackage,
+  findThrowLocation,
+  appendErrorHint,
+  appendLocation,
 } from '../../engine/input/index.js'
 import type { SimNode, World } from '../../engine/kernel/index.js'
 import type { Check } from '../../checks/check/check.js'
 
 /** Formats a thrown value for a message. */
-export function errorText(error: unknown): string {
-  return isError(error) ? `${error.name}: ${reasonOf(error)}` : reasonOf(error)
+export function formatThrown(error: unknown): string {
+  return isError(error) ? `${error.name}: ${getErrorMessage(error)}` : getErrorMessage(error)
 }
 
 /** Returns the violation for an error of the user's code. The message names the line that threw. */
-export function violationOfError(check: string, who: string, error: unknown, node?: SimNode): Violation {
-  const at = thrownAt(error)
-  const plain = withPlace(`${who} ${errorText(error)}`, at)
-  const message = node === undefined ? plain : withHint(plain, error, Boolean(node.lastEnv?.host))
+export function createErrorViolation(check: string, who: string, error: unknown, node?: SimNode): Violation {
+  const at = findThrowLocation(error)
+  const plain = appendLocation(`${who} ${formatThrown(error)}`, at)
+  const message = node === undefined ? plain : appendErrorHint(plain, error, Boolean(node.lastEnv?.host))
   // The message omits the package name, because stored failures are matched by their message.
-  const inside = throwingPackage(error)
-  const below = at ? { lines: [at.stack] } : remarksOn(error)
+  const inside = findThrowingPackage(error)
+  const below = at ? { lines: [at.stack] } : getErrorDetails(error)
   const stack = [...(inside ? [`in ${inside.text}`] : []), ...below.lines].join('\n')
-  const emitter = node && emitterOf(error)
+  const emitter = node && findEmitterClass(error)
   const origin = { ...below.origin, ...(inside && { package: inside.name }), ...(emitter && { emitter }) }
   return { check, message, ...at, ...(stack && { stack }), ...(Object.keys(origin).length > 0 && { origin }) }
 }
 
 /** Returns the violation for an error that a check threw. Adds a hint if a check that was written for servers seems to have failed on a client. */
-export function violationOfCheck(check: string, error: unknown, node: SimNode | undefined): Violation {
-  const plain = violationOfError(check, `the check ${check} threw:`, error, node)
-  const origin = { ...plain.origin, thrownByCheck: /^\w+/.exec(errorText(error))?.[0] }
+export function createCheckErrorViolation(
+  check: string,
+  error: unknown,
+  node: SimNode | undefined,
+): Violation {
+  const plain = createErrorViolation(check, `the check ${check} threw:`, error, node)
+  const origin = { ...plain.origin, thrownByCheck: /^\w+/.exec(formatThrown(error))?.[0] }
   // Users compare violations without a stack field by field, so those must not get an additional field.
   const violation = plain.stack === undefined ? plain : { ...plain, origin }
   if (node?.role !== 'client' || !(error instanceof TypeError)) return violation
@@ -43,13 +47,13 @@ export function violationOfCheck(check: string, error: unknown, node: SimNode | 
   return { ...violation, message: `${violation.message}\n${hint}` }
 }
 
-type Failed = Extract<CheckResult, { verdict: 'fail' }>
+type FailedCheckResult = Extract<CheckResult, { verdict: 'fail' }>
 
 /**
  * Returns the violation that a check of a whole run has found. A check may compute its message only when it is first read, and so does this
  * violation: the message can take far longer than the verdict, and is often not needed.
  */
-export function violationOfRun(check: string, result: Failed): Violation {
+export function createEndViolation(check: string, result: FailedCheckResult): Violation {
   const violation = {
     check,
     get message() {
@@ -57,11 +61,11 @@ export function violationOfRun(check: string, result: Failed): Violation {
         const { message } = result as { readonly message: unknown }
         return typeof message === 'string'
           ? message
-          : `${check} does not hold; its message is no sentence, but ${shown(message)}`
+          : `${check} does not hold; its message is no sentence, but ${formatValue(message)}`
       } catch (error) {
-        return withPlace(
-          `${check} does not hold; asked why, the check threw: ${errorText(error)}`,
-          thrownAt(error),
+        return appendLocation(
+          `${check} does not hold; asked why, the check threw: ${formatThrown(error)}`,
+          findThrowLocation(error),
         )
       }
     },
@@ -89,32 +93,32 @@ export function violationOfRun(check: string, result: Failed): Violation {
 }
 
 /** The note kind that a server emits when it refuses a connection because it listens only on `localhost`. */
-export const UNREACHABLE = 'seedbed/unreachable'
+export const UNREACHABLE_NOTE = 'seedbed/unreachable'
 
-export interface Unreachable {
+export interface RefusedConnection {
   /** The node that was refused. */
   readonly from: string
   readonly reason: string
 }
 
-interface Verdicts {
+interface VerdictSink {
   readonly undecided: string[]
   violated(check: string, message: string, node: SimNode): void
 }
 
 /** Fails the run if a client was refused, because no later request could succeed. If a server was refused, the run continues as undecided, because the program may handle the error. */
-export function judgeUnreachable(
-  verdicts: Verdicts,
+export function reportUnreachable(
+  verdicts: VerdictSink,
   world: World,
   node: SimNode,
-  { from, reason }: Unreachable,
+  { from, reason }: RefusedConnection,
 ): void {
   if (world.nodeNamed(from).role === 'client') verdicts.violated('reachable-servers', reason, node)
   else if (!verdicts.undecided.includes(reason)) verdicts.undecided.push(reason)
 }
 
 /** Marks a run as undecided if a fault names messages that servers never send, because the fault has tested nothing. */
-export function judgeReliance(
+export function reportUnsentTypes(
   { violations, undecided }: { readonly violations: readonly Violation[]; readonly undecided: string[] },
   unsent: Iterable<string>,
 ): void {
@@ -127,7 +131,7 @@ export function judgeReliance(
 }
 
 /** The built-in checks, which apply without being listed in a scenario. */
-export const CHECKS_OF_ALL_RUNS: readonly string[] = [
+export const IMPLICIT_CHECKS: readonly string[] = [
   'no-uncaught-errors',
   'handlers-return',
   'determinism',
@@ -137,7 +141,7 @@ export const CHECKS_OF_ALL_RUNS: readonly string[] = [
 ]
 
 /** Marks the violation of a conformance rule. */
-export const withKind = (violation: Violation, checks: readonly Check[]): Violation =>
+export const markConformance = (violation: Violation, checks: readonly Check[]): Violation =>
   checks.some(({ name, kind }) => name === violation.check && kind === 'conformance')
     ? { ...violation, kind: 'conformance' }
     : violation

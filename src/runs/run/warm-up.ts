@@ -1,14 +1,14 @@
-import { truthOf } from '../../checks/check/answers.js'
+import { interpretAsBoolean } from '../../checks/check/return-values.js'
 import { type Check, PASS, type RunView } from '../../checks/check/index.js'
-import { membersIn, stateOf, vacuous } from '../../checks/check/members/members.js'
-import { sourcesOf } from '../../engine/faults/combine.js'
+import { selectMembers, getMemberState, createVacuousResult } from '../../checks/check/members/members.js'
+import { listFaultSources } from '../../engine/faults/combine.js'
 import type { Fault } from '../../engine/faults/index.js'
 import type { NemesisOptions } from '../../engine/faults/nemesis.js'
 import type { ScenarioOptions } from '../scenario/index.js'
 
-const NAME = 'nemesis.after'
+const WARM_UP_CHECK_NAME = 'nemesis.after'
 
-type Condition = NonNullable<NemesisOptions['after']>
+type WarmUpCondition = NonNullable<NemesisOptions['after']>
 
 /** The first part of a run, in which `nemesis({ after })` skips faults. Enforcing it here also covers the plans of searches and of shrinking. */
 export class WarmUp {
@@ -25,7 +25,7 @@ export class WarmUp {
 
   private constructor(
     private readonly parts: ScenarioOptions,
-    private readonly conditions: readonly Condition[],
+    private readonly conditions: readonly WarmUpCondition[],
   ) {
     this.earliestEnd = Math.max(0, ...conditions.filter((one) => typeof one === 'number'))
     this.formedAt = conditions.some((one) => typeof one === 'function') ? Infinity : 0
@@ -39,12 +39,14 @@ export class WarmUp {
   /** Commands and hand-written faults are never skipped. */
   skips({ fault, at }: Fault): boolean {
     if (at >= this.end || fault === 'operate') return false
-    return !sourcesOf(this.parts.faults).some((one) => 'fault' in one && one.fault === fault && one.at === at)
+    return !listFaultSources(this.parts.faults).some(
+      (one) => 'fault' in one && one.fault === fault && one.at === at,
+    )
   }
 
   /** Evaluates the conditions after each event. A run in which they never hold has tested no fault, and must not pass. */
   readonly check: Check = {
-    name: NAME,
+    name: WARM_UP_CHECK_NAME,
     monitor: (run) => ({
       changed: () => {
         if (this.formedAt === Infinity && run.fairPhase === undefined && this.holdsIn(run))
@@ -53,23 +55,28 @@ export class WarmUp {
       end: () =>
         this.end < (this.parts.story ? Infinity : this.parts.duration)
           ? PASS
-          : vacuous(NAME, 'it did not hold within the duration, so no fault was injected'),
+          : createVacuousResult(
+              WARM_UP_CHECK_NAME,
+              'it did not hold within the duration, so no fault was injected',
+            ),
     }),
   }
 
   private holdsIn(run: RunView): boolean {
-    const states = membersIn(run, {})
+    const states = selectMembers(run, {})
       .filter(({ isAbsent }) => !isAbsent)
-      .map(stateOf)
+      .map(getMemberState)
     return (
       !states.includes(undefined) &&
-      this.conditions.every((one) => typeof one === 'number' || truthOf(one(states)))
+      this.conditions.every((one) => typeof one === 'number' || interpretAsBoolean(one(states)))
     )
   }
 }
 
 /** Combines fault filters: a fault is skipped if any filter skips it. */
-export function skipsOf(...all: readonly (Pick<WarmUp, 'skips'> | undefined)[]): (fault: Fault) => boolean {
+export function combineSkips(
+  ...all: readonly (Pick<WarmUp, 'skips'> | undefined)[]
+): (fault: Fault) => boolean {
   const skips = (fault: Fault): boolean => all.some((one) => one?.skips(fault))
   return skips
 }

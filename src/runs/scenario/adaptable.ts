@@ -1,13 +1,13 @@
 import { InputError, invalidArgument, invalidValue, unknownWord } from '../../engine/input/index.js'
 import { createProcess, type Env, type ProcessFactory } from '../../engine/kernel/index.js'
 
-type Make = (options?: any, classes?: any) => ProcessFactory
+type FactoryBuilder = (options?: any, classes?: any) => ProcessFactory
 
 /**
  * A function that creates process factories, such as `raft(options, Class)`. Its method `with` modifies a scenario's processes:
  * `raft.with(Class)`. @public
  */
-export type Adaptable<F extends Make> = F & {
+export type Adaptable<F extends FactoryBuilder> = F & {
   /**
    * Replaces classes of a scenario's own processes. The processes keep the options of the scenario, including its parameters, except those
    * given here. Pass the result to `variant` or to a mutant.
@@ -24,14 +24,14 @@ export type Adaptable<F extends Make> = F & {
  * The origin of a factory: the function that created it, and its arguments. It is stored under fixed names, so that two copies of the
  * library can use it.
  */
-interface Made {
+interface FactoryOrigin {
   readonly madeBy: string
   readonly options: object | undefined
   readonly classes: unknown
 }
 
 /** A factory from `with`, which modifies the scenario's own factory instead of replacing it. */
-export interface Change {
+export interface FactoryModifier {
   readonly applyTo: (own: ProcessFactory) => ProcessFactory
 }
 
@@ -65,18 +65,18 @@ export interface AdaptableOptions<O> {
  * ```
  * @public
  */
-export function adaptable<F extends Make>(
+export function adaptable<F extends FactoryBuilder>(
   name: string,
   make: F,
   { usual, classes: names }: AdaptableOptions<NonNullable<Parameters<F>[0]>> = {},
 ): Adaptable<F> {
   const made = (options?: object, classes?: unknown): ProcessFactory =>
-    Object.assign(make(options, classes), { madeBy: name, options, classes } satisfies Made)
+    Object.assign(make(options, classes), { madeBy: name, options, classes } satisfies FactoryOrigin)
   const change = (classes: unknown, options: object = {}): ProcessFactory => {
     checkClasses(name, classes, names)
     const applyTo = (own: ProcessFactory): ProcessFactory => {
-      const { madeBy, options: given, classes: present } = own as Partial<Made>
-      if (madeBy === name) return made({ ...given, ...options }, together(present, classes))
+      const { madeBy, options: given, classes: present } = own as Partial<FactoryOrigin>
+      if (madeBy === name) return made({ ...given, ...options }, mergeClasses(present, classes))
       if (madeBy === undefined) return alone
       throw new InputError(
         '',
@@ -84,7 +84,7 @@ export function adaptable<F extends Make>(
       )
     }
     const alone = (env: Env) => createProcess(made({ ...usual, ...options }, classes), env)
-    return Object.assign(alone, { applyTo } satisfies Change)
+    return Object.assign(alone, { applyTo } satisfies FactoryModifier)
   }
   return Object.assign(made, { with: change }) as unknown as Adaptable<F>
 }
@@ -92,12 +92,12 @@ export function adaptable<F extends Make>(
 /** Returns the process that replaces a scenario's own: `given`, or the changed `own` if `given` was created by `with`. @public */
 export function adapted<F extends ProcessFactory>(own: F, given: ProcessFactory | undefined): F {
   if (given === undefined) return own
-  const applyTo = (given as Partial<Change> | null)?.applyTo
+  const applyTo = (given as Partial<FactoryModifier> | null)?.applyTo
   return (applyTo === undefined ? given : applyTo(own)) as F
 }
 
 /** Combines the classes: with several named classes, only the given names are replaced. */
-function together(present: unknown, classes: unknown): unknown {
+function mergeClasses(present: unknown, classes: unknown): unknown {
   return typeof classes === 'function'
     ? classes
     : { ...(present as object | undefined), ...(classes as object) }

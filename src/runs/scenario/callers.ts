@@ -1,5 +1,5 @@
 import { WITHOUT_STATE } from '../../checks/check/invariant.js'
-import { InputError, invalidArgument, invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
+import { InputError, invalidArgument, invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import {
   CallTimeoutError,
   RemoteError,
@@ -9,10 +9,10 @@ import {
   type ProcessFactory,
   seal,
 } from '../../engine/kernel/index.js'
-import { PREPARES } from '../../engine/kernel/process.js'
-import { idOfOperation } from '../../engine/kernel/request-id.js'
+import { PREPARE_INPUT } from '../../engine/kernel/process.js'
+import { formatOperationId } from '../../engine/kernel/request-id.js'
 import type { Clients } from './options.js'
-import { checkedWorkload, type Load, type RequestSite } from './requests.js'
+import { createRequestWorkload, type Load, type RequestSite } from './requests.js'
 import type { Makes, ProcessOf } from './types.js'
 import type { Workload } from './workload.js'
 
@@ -41,26 +41,26 @@ export interface CallersOptions<I = any> {
    * Returns the request that a client really sends, when it is about to send one. `earlier` has its last 100 operations, the latest last. For
    * example, it adds the version that the client has read. The history shows the returned request. Default: the request is sent unchanged.
    */
-  readonly prepare?: (request: I, earlier: readonly Ended<I>[]) => I
+  readonly prepare?: (request: I, earlier: readonly CompletedOperation<I>[]) => I
 }
 
 /** An operation that has ended. `output` is the response, or the reason for `fail` and `info`. */
-interface Ended<I = unknown> {
+interface CompletedOperation<I = unknown> {
   readonly input: I
   readonly outcome: 'ok' | 'fail' | 'info'
   readonly output: any
 }
 
-const MOST_EARLIER = 100
+const MAX_EARLIER_OPERATIONS = 100
 
-type Target = NodeId | readonly NodeId[] | ProcessFactory
+type CallTarget = NodeId | readonly NodeId[] | ProcessFactory
 
 /** The options of `callers` with a workload, such as `kvWorkload()`, instead of the options that generate requests. */
-export type WithWorkload = Omit<CallersOptions, 'request' | 'requests' | 'load' | 'keepsTimes'> & {
+export type CallersWorkloadOptions = Omit<CallersOptions, 'request' | 'requests' | 'load' | 'keepsTimes'> & {
   readonly workload: Workload
 }
 
-const known: Record<keyof CallersOptions | 'workload', true> = {
+const CALLERS_OPTION_KEYS: Record<keyof CallersOptions | 'workload', true> = {
   request: true,
   count: true,
   requests: true,
@@ -102,17 +102,17 @@ const known: Record<keyof CallersOptions | 'workload', true> = {
  * ```
  * @public
  */
-export function callers<I = any, const To extends Target = Target>(
+export function callers<I = any, const To extends CallTarget = CallTarget>(
   server: To,
-  options: CallersOptions<I> | WithWorkload,
+  options: CallersOptions<I> | CallersWorkloadOptions,
 ): Clients<
   ProcessFactory &
     Makes<
       To extends ProcessFactory ? ProcessOf<To> : { '~calls': To extends readonly (infer One)[] ? One : To }
     >
 >
-export function callers(server: Target, options: CallersOptions | WithWorkload): Clients {
-  refuseUnknownFields('callers', options, known)
+export function callers(server: CallTarget, options: CallersOptions | CallersWorkloadOptions): Clients {
+  rejectUnknownFields('callers', options, CALLERS_OPTION_KEYS)
   const { count = 3, timeout = 1000, pauseAfterError = 0, retries = 0, prepare } = options
   const servers = typeof server === 'function' ? [] : [server].flat()
   if (
@@ -125,7 +125,7 @@ export function callers(server: Target, options: CallersOptions | WithWorkload):
       'a server name, an array of server names, or a client process',
       server,
     )
-  const workload = workloadIn(options)
+  const workload = resolveWorkload(options)
   if (!(timeout > 0 && timeout < Infinity))
     throw invalidValue('callers.timeout', 'a positive number of milliseconds', timeout)
   if (!(pauseAfterError >= 0 && pauseAfterError < Infinity))
@@ -147,9 +147,9 @@ export function callers(server: Target, options: CallersOptions | WithWorkload):
   return { count, process: typeof server === 'function' ? server : caller, workload }
 }
 
-function workloadIn(options: Partial<CallersOptions & WithWorkload>): Workload {
+function resolveWorkload(options: Partial<CallersOptions & CallersWorkloadOptions>): Workload {
   const { workload, request, requests, load, keepsTimes } = options
-  if (workload === undefined) return checkedWorkload('callers', request!, options)
+  if (workload === undefined) return createRequestWorkload('callers', request!, options)
   const other = Object.entries({ request, requests, load, keepsTimes }).find(
     ([, value]) => value !== undefined,
   )
@@ -158,7 +158,7 @@ function workloadIn(options: Partial<CallersOptions & WithWorkload>): Workload {
 }
 
 /** The field in which a client has its `ServerChoice`. The copies of seedbed for ESM and CommonJS share it. */
-export const SERVERS = Symbol.for('seedbed.servers')
+export const SERVER_CHOICE_KEY = Symbol.for('seedbed.servers')
 
 /** The servers of a client, and the one that it calls next. */
 export class ServerChoice {
@@ -196,26 +196,26 @@ export class ServerChoice {
   }
 }
 
-type Settings = Required<Pick<CallersOptions, 'timeout' | 'pauseAfterError' | 'retries'>>
+type CallerSettings = Required<Pick<CallersOptions, 'timeout' | 'pauseAfterError' | 'retries'>>
 
 class Caller implements ClientProcess {
   readonly [WITHOUT_STATE] = true
-  readonly [SERVERS]: ServerChoice
+  readonly [SERVER_CHOICE_KEY]: ServerChoice
 
   constructor(
     private readonly env: ClientEnv,
     servers: readonly NodeId[],
-    private readonly options: Settings,
+    private readonly options: CallerSettings,
   ) {
     // In a real environment, `env.nodes('client')` may not include this client.
     const first = servers.length === 1 ? 0 : Math.max(0, env.nodes('client').indexOf(env.id)) % servers.length
-    this[SERVERS] = new ServerChoice(servers, first)
+    this[SERVER_CHOICE_KEY] = new ServerChoice(servers, first)
   }
 
   async invoke(request: unknown, serial: number): Promise<void> {
-    const { env, options, [SERVERS]: servers } = this
+    const { env, options, [SERVER_CHOICE_KEY]: servers } = this
     const { timeout, pauseAfterError } = options
-    const id = idOfOperation(env.id, serial)
+    const id = formatOperationId(env.id, serial)
     let left = options.retries
     let hadNoEffect = true
     // Each attempt tries servers until one does not throw a `Refusal`, or all have thrown one.
@@ -235,27 +235,27 @@ class Caller implements ClientProcess {
       }
   }
 
-  protected end(_input: unknown, outcome: Ended['outcome'], output: unknown): void {
+  protected end(_input: unknown, outcome: CompletedOperation['outcome'], output: unknown): void {
     this.env[outcome](output)
   }
 }
 
 /** A client whose requests depend on its earlier responses. */
 class PreparingCaller extends Caller {
-  private earlier: readonly Ended[] = []
+  private earlier: readonly CompletedOperation[] = []
   private failure: { readonly error: unknown } | undefined
 
   constructor(
     env: ClientEnv,
     servers: readonly NodeId[],
-    settings: Settings,
+    settings: CallerSettings,
     private readonly prepare: NonNullable<CallersOptions['prepare']>,
   ) {
     super(env, servers, settings)
   }
 
   /** Calls the user's `prepare`. This runs outside a handler, so an error is stored for `invoke` to throw. */
-  [PREPARES](request: unknown): unknown {
+  [PREPARE_INPUT](request: unknown): unknown {
     try {
       const prepared: unknown = this.prepare(request, [...this.earlier])
       if (prepared === undefined && request !== undefined)
@@ -273,8 +273,8 @@ class PreparingCaller extends Caller {
     return super.invoke(request, serial)
   }
 
-  protected override end(input: unknown, outcome: Ended['outcome'], output: unknown): void {
-    this.earlier = [...this.earlier.slice(1 - MOST_EARLIER), { input, outcome, output }]
+  protected override end(input: unknown, outcome: CompletedOperation['outcome'], output: unknown): void {
+    this.earlier = [...this.earlier.slice(1 - MAX_EARLIER_OPERATIONS), { input, outcome, output }]
     super.end(input, outcome, output)
   }
 }

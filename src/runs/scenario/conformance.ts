@@ -1,10 +1,10 @@
 import type { Check, Sometimes } from '../../checks/check/index.js'
-import { InputError, invalidValue, shown, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidValue, formatValue, unknownWord } from '../../engine/input/index.js'
 import type { ScenarioOptions } from './options.js'
-import { READS } from './other-layout.js'
+import { SKIPPED_FILE_SEPARATOR } from './disk-layout-filter.js'
 
 /** Returns whether a check or `sometimes` state is a conformance rule, which is specific to one implementation. */
-export const isRule = ({ kind }: Check | Sometimes): boolean => kind === 'conformance'
+export const isConformanceRule = ({ kind }: Check | Sometimes): boolean => kind === 'conformance'
 
 /**
  * Selects the conformance rules that apply to a scenario's processes. The other rules move from `checks` to `skippedRules`, and their
@@ -15,71 +15,76 @@ export const isRule = ({ kind }: Check | Sometimes): boolean => kind === 'confor
  * @param field - the name of the option, for errors
  * @throws InputError if the option is invalid, or names a check that is not a conformance rule of the scenario
  */
-export function withChosenRules({ conformance, ...parts }: ScenarioOptions, field: string): ScenarioOptions {
+export function selectConformanceRules(
+  { conformance, ...parts }: ScenarioOptions,
+  field: string,
+): ScenarioOptions {
   const all = [...parts.checks, ...(parts.skippedRules ?? [])]
-  validateChoice(field, conformance, all)
-  if (![...all, ...(parts.sometimes ?? [])].some(isRule)) return parts
+  validateConformance(field, conformance, all)
+  if (![...all, ...(parts.sometimes ?? [])].some(isConformanceRule)) return parts
   const processes = [parts.servers.process, parts.clients?.process]
   const fits = ({ writtenFor = processes }: Check | Sometimes): boolean =>
     processes.every((process, i) => process === writtenFor[i])
   const judges = (rule: Check): boolean =>
     typeof conformance === 'boolean' ? conformance : (conformance?.includes(rule.name) ?? fits(rule))
   const stateOf = (state: Sometimes): Sometimes => {
-    if (!isRule(state)) return state
+    if (!isConformanceRule(state)) return state
     // Enabling rules does not make their `sometimes` states required: correct processes can follow every rule and still avoid a state.
-    return fits(state) ? changed(state, { writtenFor: processes }) : changed(state, { isOptional: true })
+    return fits(state) ? copyCheck(state, { writtenFor: processes }) : copyCheck(state, { isOptional: true })
   }
   const tied = (rule: Check): Check => {
-    const reaches = rule.reaches?.map((state) => stateOf(changed(state, { kind: 'conformance' })))
-    return changed(rule, { writtenFor: processes, ...(reaches && { reaches }) })
+    const reaches = rule.reaches?.map((state) => stateOf(copyCheck(state, { kind: 'conformance' })))
+    return copyCheck(rule, { writtenFor: processes, ...(reaches && { reaches }) })
   }
-  const checks = all.filter((check) => !isRule(check) || judges(check))
+  const checks = all.filter((check) => !isConformanceRule(check) || judges(check))
   const skipped = all.filter(({ name }) => !checks.some((check) => check.name === name))
   return {
     ...parts,
-    checks: withFairPhaseOf(skipped, checks).map((check) => (isRule(check) ? tied(check) : check)),
-    skippedRules: skipped.map((rule) => changed(rule, { writtenFor: [] })),
+    checks: keepRecoveryDuration(skipped, checks).map((check) =>
+      isConformanceRule(check) ? tied(check) : check,
+    ),
+    skippedRules: skipped.map((rule) => copyCheck(rule, { writtenFor: [] })),
     ...(parts.sometimes && { sometimes: parts.sometimes.map(stateOf) }),
   }
 }
 
 /** Keeps the length of the recovery phase when rules are skipped, so that a stored plan gives the same events with and without them. */
-function withFairPhaseOf(skipped: readonly Check[], checks: readonly Check[]): readonly Check[] {
+function keepRecoveryDuration(skipped: readonly Check[], checks: readonly Check[]): readonly Check[] {
   const longest = (some: readonly Check[]): number =>
     Math.max(0, ...some.map(({ fairPhase = 0 }) => fairPhase))
   const before = longest(skipped)
   const now = longest(checks)
   if (before <= now) return checks
-  return checks.map((check) => (check.fairPhase === now ? changed(check, { fairPhase: before }) : check))
+  return checks.map((check) => (check.fairPhase === now ? copyCheck(check, { fairPhase: before }) : check))
 }
 
 /** Copies a check, and overrides some fields. A check may be a class instance, whose methods a spread would lose. */
-export function changed<T extends Check | Sometimes>(original: T, fields: Partial<Check & Sometimes>): T {
+export function copyCheck<T extends Check | Sometimes>(original: T, fields: Partial<Check & Sometimes>): T {
   return { ...original, name: original.name, monitor: original.monitor.bind(original), ...fields }
 }
 
-function validateChoice(field: string, choice: unknown, checks: readonly Check[]): void {
+function validateConformance(field: string, choice: unknown, checks: readonly Check[]): void {
   if (choice === undefined || typeof choice === 'boolean') return
   if (!Array.isArray(choice))
     throw invalidValue(field, 'true, false or an array of conformance rule names', choice)
-  const rules = checks.filter(isRule).map(({ name }) => name)
+  const rules = checks.filter(isConformanceRule).map(({ name }) => name)
   for (const name of choice as string[]) {
     if (rules.includes(name)) continue
     if (checks.some((check) => check.name === name))
       throw new InputError(
         field,
-        `${shown(name)} is a guarantee, which is always checked. List only conformance rules here.`,
+        `${formatValue(name)} is a guarantee, which is always checked. List only conformance rules here.`,
       )
     if (rules.length === 0)
-      throw new InputError(field, `found ${shown(name)}, but the scenario has no conformance rules`)
+      throw new InputError(field, `found ${formatValue(name)}, but the scenario has no conformance rules`)
     throw unknownWord(field, name, rules, 'a conformance rule of the scenario')
   }
 }
 
 /** Returns a line that names the skipped checks, and says how to enable them. */
 export function describeSkipped(skipped: readonly string[]): string {
-  const rules = skipped.filter((entry) => !entry.includes(READS))
-  const guarantees = skipped.filter((entry) => entry.includes(READS))
+  const rules = skipped.filter((entry) => !entry.includes(SKIPPED_FILE_SEPARATOR))
+  const guarantees = skipped.filter((entry) => entry.includes(SKIPPED_FILE_SEPARATOR))
   if (guarantees.length === 0) return describeRules(rules)
   const count = guarantees.length === 1 ? '1 guarantee' : `${guarantees.length} guarantees`
   const line = `${count}, because the servers use other files: ${guarantees.join(', ')}`

@@ -5,62 +5,62 @@ import {
   type RunEnd,
   type Sometimes,
 } from '../../checks/check/index.js'
-import { recoversWithin } from '../../checks/check/recovers.js'
+import { createRecoveryCheck } from '../../checks/check/recovers.js'
 import { GOROUTINE_DELAYS } from '../../engine/faults/kinds/settings.js'
-import { changed } from './conformance.js'
+import { copyCheck } from './conformance.js'
 import type { ScenarioOptions } from './options.js'
 
 /** The longest time for recovery if a scenario has no limit of its own, ms. Protocols that recover at all need much less. */
 const DEFAULT_RECOVERY_MS = 30_000
 
-const BY_DEFAULT =
+const DEFAULT_RECOVERS_HINT =
   '.\nrecovers is a default check of scenarios with clients. `defaultChecks: false` turns it off, and `recovers({ within })` in `checks` sets another time'
 
 /** The counters of goroutine delays. They are scheduling decisions, so they do not count as effective faults. */
-const DELAYS = Object.values(GOROUTINE_DELAYS).map((name) => `setting:${name}`)
+const GOROUTINE_DELAY_COUNTERS = Object.values(GOROUTINE_DELAYS).map((name) => `setting:${name}`)
 
 /** Returns the number of faults that have had an effect. */
-export const effectiveFaults = (faults: RunEnd['faults']): number =>
+export const countEffectiveFaults = (faults: RunEnd['faults']): number =>
   Object.entries(faults).reduce(
-    (sum, [kind, { effective }]) => sum + (DELAYS.includes(kind) ? 0 : effective),
+    (sum, [kind, { effective }]) => sum + (GOROUTINE_DELAY_COUNTERS.includes(kind) ? 0 : effective),
     0,
   )
 
-const touched = sometimes('a fault that touched something', () => ({
-  end: ({ faults }) => effectiveFaults(faults) > 0,
+const effectiveFaultState = sometimes('a fault that touched something', () => ({
+  end: ({ faults }) => countEffectiveFaults(faults) > 0,
 }))
 
-const answered = sometimes('a client that was answered', () => ({
+const clientResponseState = sometimes('a client that was answered', () => ({
   end: ({ history }) => history.some(({ outcome }) => outcome === 'ok'),
 }))
 
 /** Returns one `sometimes` state per custom fault kind, which requires that the kind has an effect. */
-export function customFaultStates({ customFaults = [] }: ScenarioOptions): readonly Sometimes[] {
+export function createCustomFaultStates({ customFaults = [] }: ScenarioOptions): readonly Sometimes[] {
   return customFaults.map(({ kind }) => sometimesFault(`a fault "${kind}" that had an effect`, kind))
 }
 
 /** The names of the `sometimes` states that scenarios get by default. */
-export const DEFAULT_STATES: readonly string[] = [touched.name, answered.name]
+export const DEFAULT_STATES: readonly string[] = [effectiveFaultState.name, clientResponseState.name]
 
 /**
  * Adds the default checks to a scenario, unless it opts out. The system must recover when the faults end. In a campaign, some fault must
  * take effect, some client must get a response, and no check may pass vacuously. A scenario that opts out needs a response only if one of
  * its checks reads client operations. The result may be passed to this function again, after parts of it were replaced.
  */
-export function withDefaultChecks(options: ScenarioOptions): ScenarioOptions {
+export function addDefaultChecks(options: ScenarioOptions): ScenarioOptions {
   const listed = (options.sometimes ?? []).filter(({ isDefault }) => !isDefault)
-  const added = statesOf(options).map((state) => changed(state, { isDefault: true }))
+  const added = listDefaultStates(options).map((state) => copyCheck(state, { isDefault: true }))
   const states = [...listed, ...added]
   if (options.defaultChecks === false) return { ...options, sometimes: states }
   const ofModel = (options.faultModel?.defaultChecks?.(options) ?? []) as readonly Check[]
-  return { ...options, checks: [...checksOf(options), ...ofModel], sometimes: states }
+  return { ...options, checks: [...addRecoversCheck(options), ...ofModel], sometimes: states }
 }
 
-const judgesLiveness = ({ fairPhase, keepsRecovers }: Check): boolean =>
+const isLivenessCheck = ({ fairPhase, keepsRecovers }: Check): boolean =>
   fairPhase !== undefined && !keepsRecovers
 
 /** Returns the liveness check that replaces the default check `recovers` in a scenario, if there is one. */
-export function replacingRecovers({
+export function findRecoversReplacement({
   clients,
   checks,
   defaultChecks,
@@ -68,22 +68,27 @@ export function replacingRecovers({
 }: ScenarioOptions): Check | undefined {
   const hasRecovers = checks.some(({ recoversWithin }) => recoversWithin !== undefined)
   const isWanted = clients !== undefined && defaultChecks !== false && story === undefined
-  return isWanted && !hasRecovers ? checks.find(judgesLiveness) : undefined
+  return isWanted && !hasRecovers ? checks.find(isLivenessCheck) : undefined
 }
 
-function checksOf({ clients, checks }: ScenarioOptions): readonly Check[] {
-  return clients === undefined || checks.some(judgesLiveness)
+function addRecoversCheck({ clients, checks }: ScenarioOptions): readonly Check[] {
+  return clients === undefined || checks.some(isLivenessCheck)
     ? checks
-    : [...checks, recoversWithin(DEFAULT_RECOVERY_MS, BY_DEFAULT)]
+    : [...checks, createRecoveryCheck(DEFAULT_RECOVERY_MS, DEFAULT_RECOVERS_HINT)]
 }
 
-function statesOf(options: ScenarioOptions): readonly Sometimes[] {
+function listDefaultStates(options: ScenarioOptions): readonly Sometimes[] {
   const { clients, checks, faults = [], story, defaultChecks } = options
   // Without `handOver`, a story's script decides everything that happens, so no default states are required.
   if (story?.handsOver === false) return []
-  const answers = clients === undefined ? [] : [answered]
+  const answers = clients === undefined ? [] : [clientResponseState]
   if (defaultChecks === false) return checks.some(({ needsClients }) => needsClients) ? answers : []
   const ofChecks = checks.flatMap(({ reaches = [] }) => reaches)
   const hasFaults = !Array.isArray(faults) || faults.length > 0
-  return [...ofChecks, ...(hasFaults ? [touched] : []), ...answers, ...customFaultStates(options)]
+  return [
+    ...ofChecks,
+    ...(hasFaults ? [effectiveFaultState] : []),
+    ...answers,
+    ...createCustomFaultStates(options),
+  ]
 }

@@ -1,23 +1,23 @@
 import { withCode } from '../../engine/input/index.js'
-import { sourcesOf } from '../../engine/faults/combine.js'
-import { ignoredByNemesis } from '../../engine/faults/ignored-options.js'
+import { listFaultSources } from '../../engine/faults/combine.js'
+import { listNemesisWarnings } from '../../engine/faults/ignored-options.js'
 import { defaultFaultModel } from '../../engine/faults/index.js'
-import { faultNames } from './node-ids.js'
+import { getNamesForFaults } from './node-ids.js'
 import type { ScenarioOptions } from './options.js'
 
 /** Returns a warning for each scenario option that cannot take effect as written. */
-export function ignoredOptions(parts: ScenarioOptions): string[] {
+export function listOptionWarnings(parts: ScenarioOptions): string[] {
   const { faults, faultModel: model = defaultFaultModel } = parts
   const nemeses = typeof faults === 'function' ? (faults.builtIn ?? []) : []
-  const site = { ...faultNames(parts), model }
-  const ofNemeses = nemeses.flatMap((options) => ignoredByNemesis(options, site))
-  return [...new Set([...ofNemeses, ...ignoredQuorum(parts), ...ignoredByStory(parts)])]
+  const site = { ...getNamesForFaults(parts), model }
+  const ofNemeses = nemeses.flatMap((options) => listNemesisWarnings(options, site))
+  return [...new Set([...ofNemeses, ...listQuorumWarnings(parts), ...listStoryWarnings(parts)])]
 }
 
 /** Warns about hand-written faults that a story (scripted test) ignores. A story keeps only the `setting` entries. */
-function ignoredByStory({ story }: ScenarioOptions): string[] {
+function listStoryWarnings({ story }: ScenarioOptions): string[] {
   if (story?.handsOver !== false) return []
-  const kinds = sourcesOf(story.replaced?.faults).flatMap((one) =>
+  const kinds = listFaultSources(story.replaced?.faults).flatMap((one) =>
     'fault' in one && one.fault !== 'setting' ? `"${one.fault}"` : [],
   )
   if (kinds.length === 0) return []
@@ -30,7 +30,7 @@ function ignoredByStory({ story }: ScenarioOptions): string[] {
 }
 
 /** Warns if the quorum exceeds the number of servers. This is not an error, because a parameter or shrinking may reduce that number. */
-function ignoredQuorum({ servers: { quorum = 0, count } }: ScenarioOptions): string[] {
+function listQuorumWarnings({ servers: { quorum = 0, count } }: ScenarioOptions): string[] {
   if (quorum <= count) return []
   return [
     withCode(

@@ -1,7 +1,7 @@
-import { refuseUnknownFields } from '../../engine/input/index.js'
+import { rejectUnknownFields } from '../../engine/input/index.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
-import { simplerKvOperations } from './simpler-kv-operations.js'
-import { onDemand, withFurtherRequests, type Workload, type WorkloadSite } from './workload.js'
+import { shrinkKvOperations } from './simpler-kv-operations.js'
+import { onDemand, attachExtraRequests, type Workload, type WorkloadSite } from './workload.js'
 
 /** Options of `kvWorkload`. @public */
 export interface KvWorkloadOptions {
@@ -14,14 +14,14 @@ export interface KvWorkloadOptions {
 }
 
 const defaultMix = { get: 5, put: 4, append: 0, cas: 2, delete: 1 }
-const operationsKnown: Record<keyof typeof defaultMix, true> = {
+const KV_OPERATION_KEYS: Record<keyof typeof defaultMix, true> = {
   get: true,
   put: true,
   append: true,
   cas: true,
   delete: true,
 }
-const known: Record<keyof KvWorkloadOptions, true> = { keys: true, operations: true, mix: true }
+const KV_OPTION_KEYS: Record<keyof KvWorkloadOptions, true> = { keys: true, operations: true, mix: true }
 
 /**
  * Creates a workload of operations on a key-value store. Written values are unique, so that each read identifies its write. Times are
@@ -37,9 +37,9 @@ const known: Record<keyof KvWorkloadOptions, true> = { keys: true, operations: t
  * @public
  */
 export function kvWorkload(options: KvWorkloadOptions = {}): Workload {
-  refuseUnknownFields('kvWorkload', options, known)
+  rejectUnknownFields('kvWorkload', options, KV_OPTION_KEYS)
   const { keys = 3, operations = 50 } = options
-  refuseUnknownFields('kvWorkload.mix', options.mix ?? {}, operationsKnown)
+  rejectUnknownFields('kvWorkload.mix', options.mix ?? {}, KV_OPERATION_KEYS)
   const mix = { ...defaultMix, ...options.mix }
   const total = Object.values(mix).reduce((sum, weight) => sum + weight, 0)
   const draw = (value: string, random: RandomStream, recent: Map<string, string>): unknown => {
@@ -56,7 +56,7 @@ export function kvWorkload(options: KvWorkloadOptions = {}): Workload {
     draw: onDemand((site) => {
       const recent = new Map<string, string>()
       return {
-        times: uniformTimes(operations, site),
+        times: drawUniformTimes(operations, site),
         input: (n) => draw(`${site.client}.${n}`, site.random, recent),
       }
     }),
@@ -65,16 +65,16 @@ export function kvWorkload(options: KvWorkloadOptions = {}): Workload {
       key: `k${random.int(0, keys - 1)}`,
       value: `${client}.probe`,
     }),
-    simpler: simplerKvOperations,
+    simpler: shrinkKvOperations,
   }
-  return withFurtherRequests(workload, {
+  return attachExtraRequests(workload, {
     count: operations,
     request: ({ client, random, asked = 0 }) => draw(`${client}.${operations + asked}`, random, new Map()),
   })
 }
 
 /** Draws uniformly distributed times in whole ms, and sorts them. */
-function uniformTimes(count: number, { random, duration }: WorkloadSite): Float64Array {
+function drawUniformTimes(count: number, { random, duration }: WorkloadSite): Float64Array {
   const times = new Float64Array(Math.max(0, count))
   const draw = (): number => Math.round(duration * random.next())
   if (times.length <= duration) return times.map(draw).sort()

@@ -1,5 +1,5 @@
 import type { FaultDefinition, NamedNodes, PlanBounds } from '../../engine/faults/index.js'
-import { withNodeIds } from '../../engine/faults/custom/custom-fault.js'
+import { resolveDefinitionNodes } from '../../engine/faults/custom/custom-fault.js'
 import { InputError, invalidValue } from '../../engine/input/index.js'
 import type { ScenarioOptions } from './options.js'
 
@@ -15,20 +15,20 @@ export function clientIds({ clients }: ScenarioOptions): string[] {
   return Array.from({ length: clients?.count ?? 0 }, (_, i) => `c${i + 1}`)
 }
 
-export const MOST_IN_CROWD = 220
+export const MAX_EXTRA_CLIENTS = 220
 
 /** Adds a plan's additional clients (`plan.crowd`) to a scenario's options. @throws InputError for an invalid number */
-export function withCrowd(parts: ScenarioOptions, crowd = 0): ScenarioOptions {
+export function addExtraClients(parts: ScenarioOptions, crowd = 0): ScenarioOptions {
   if (crowd === 0) return parts
   const { clients } = parts
   if (clients === undefined) throw new InputError('plan.crowd', 'the scenario has no clients')
-  if (!(Number.isInteger(crowd) && crowd > 0 && crowd <= MOST_IN_CROWD))
-    throw invalidValue('plan.crowd', `an integer from 0 to ${MOST_IN_CROWD}`, crowd)
+  if (!(Number.isInteger(crowd) && crowd > 0 && crowd <= MAX_EXTRA_CLIENTS))
+    throw invalidValue('plan.crowd', `an integer from 0 to ${MAX_EXTRA_CLIENTS}`, crowd)
   return { ...parts, clients: { ...clients, count: clients.count + crowd } }
 }
 
 /** Returns the names that faults may use: those of nodes, groups and custom kinds. */
-export function faultNames(
+export function getNamesForFaults(
   parts: ScenarioOptions,
 ): NamedNodes & { readonly customFaults: readonly FaultDefinition[] } {
   const { servers, customFaults = [] } = parts
@@ -37,20 +37,20 @@ export function faultNames(
 }
 
 /** Returns the number of servers that recovery needs; undefined if the scenario has no liveness check. */
-export function quorumOf({ servers, checks }: ScenarioOptions): number | undefined {
+export function getRecoveryQuorum({ servers, checks }: ScenarioOptions): number | undefined {
   if (!checks.some(({ fairPhase = 0 }) => fairPhase > 0)) return undefined
   return servers.quorum ?? Math.floor(servers.count / 2) + 1
 }
 
 /** Returns the nodes, duration and custom faults against which the scenario's plans are validated. */
-export function planBounds(parts: ScenarioOptions): PlanBounds {
-  const names = faultNames(parts)
-  const customFaults = withNodeIds(names.customFaults, names)
+export function getPlanBounds(parts: ScenarioOptions): PlanBounds {
+  const names = getNamesForFaults(parts)
+  const customFaults = resolveDefinitionNodes(names.customFaults, names)
   return { nodes: [...names.servers, ...names.clients], duration: parts.duration, customFaults }
 }
 
 /** Returns the largest number of servers that may be down at once. */
-export function mostDownOf({ faults, faultModel }: ScenarioOptions): number {
+export function getMaxServersDown({ faults, faultModel }: ScenarioOptions): number {
   const ofNemesis = typeof faults === 'function' ? faults.mostDown : undefined
   return Math.min(ofNemesis ?? Infinity, faultModel?.mostDown ?? Infinity)
 }

@@ -4,7 +4,7 @@ import type { ClientFactory, Limits, NodeId, ProcessFactory } from '../../engine
 import type { Latency, NetworkOptions } from '../../engine/network/index.js'
 import type { Workload } from './workload.js'
 import type { SetUp } from './set-up.js'
-import type { Origin } from '../../checks/check/origin.js'
+import type { DefinitionSite } from '../../checks/check/definition-site.js'
 
 /** Values that `--set key=value` can change. @public */
 export type Parameters = Readonly<Record<string, number | string | boolean>>
@@ -100,7 +100,7 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   /** The nodes that belong to a lab's grader. Diagrams show only their messages to and from the other nodes. @internal */
   readonly grader?: readonly NodeId[]
   /** The source location that defines `checks`, for error messages. @internal */
-  readonly origin?: Origin
+  readonly origin?: DefinitionSite
   /** The script and options of a scripted test. Set by `story`. @internal */
   readonly story?: StoryParts | undefined
   /** Coverage goals: states that at least one run of a campaign must reach. */
@@ -114,7 +114,7 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   /** Functions that change each request of `seedbed races`, in this order, such as a login or `signedWebhook`. Default: none. */
   readonly beforeRequest?: RequestHook | readonly RequestHook[]
   /** What the scenario's faults and `sometimes` states assume about the servers. Read this before you run the scenario with your own servers. */
-  readonly reliesOn?: Reliance
+  readonly reliesOn?: ServerAssumptions
 }
 
 /** @internal */
@@ -127,7 +127,7 @@ export interface StoryParts {
 }
 
 /** The requirements of a scenario for its servers, in addition to correct behaviour. */
-export interface Reliance {
+export interface ServerAssumptions {
   /**
    * The message types that faults refer to. A run is undecided if one of these types was never sent, because the fault could have no effect.
    */

@@ -1,7 +1,7 @@
 /** Makes a workload from a function that returns one request. */
-import { invalidValue, refuseUnknownFields, unknownWord } from '../../engine/input/index.js'
+import { invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
-import { withFurtherRequests, type Workload } from './workload.js'
+import { attachExtraRequests, type Workload } from './workload.js'
 
 /** The client and the number of a request. @public */
 export interface RequestSite {
@@ -16,7 +16,7 @@ export interface RequestSite {
 export type Load = 'steady' | 'bursts' | 'peak'
 
 /** For each load shape, a function that draws a request's time as a fraction of the run. */
-const loads: Readonly<Record<Load, (random: RandomStream) => number>> = {
+const LOAD_SHAPES: Readonly<Record<Load, (random: RandomStream) => number>> = {
   steady: (random) => random.next(),
   // Three quarters of the requests are sent within a hundredth of the run.
   bursts: (random) =>
@@ -41,12 +41,12 @@ export function workloadOf(
   request: (site: RequestSite) => unknown,
   options: { readonly requests?: number; readonly load?: Load; readonly keepsTimes?: boolean } = {},
 ): Workload {
-  refuseUnknownFields('workloadOf', options, { requests: true, load: true, keepsTimes: true })
-  return checkedWorkload('workloadOf', request, options)
+  rejectUnknownFields('workloadOf', options, { requests: true, load: true, keepsTimes: true })
+  return createRequestWorkload('workloadOf', request, options)
 }
 
 /** Validates the options, and creates the workload. @param field - the name of the calling function, for error messages */
-export function checkedWorkload(
+export function createRequestWorkload(
   field: string,
   ...[request, { requests = 20, load = 'steady', keepsTimes = false } = {}]: Parameters<typeof workloadOf>
 ): Workload {
@@ -54,7 +54,8 @@ export function checkedWorkload(
     throw invalidValue(`${field}.request`, 'a function that returns a request', request)
   if (!Number.isInteger(requests) || requests < 0)
     throw invalidValue(`${field}.requests`, 'a non-negative integer', requests)
-  if (!Object.hasOwn(loads, load)) throw unknownWord(`${field}.load`, load, Object.keys(loads), 'a load')
+  if (!Object.hasOwn(LOAD_SHAPES, load))
+    throw unknownWord(`${field}.load`, load, Object.keys(LOAD_SHAPES), 'a load')
   if (typeof keepsTimes !== 'boolean') throw invalidValue(`${field}.keepsTimes`, 'true or false', keepsTimes)
   // Each recovery probe gets a new request number. Otherwise the client would send the same request twice.
   const probe: Workload['probe'] = ({ client, random, asked = 0 }) =>
@@ -62,12 +63,12 @@ export function checkedWorkload(
   const workload: Workload = {
     ...(keepsTimes && { keepsTimes }),
     draw({ client, random, duration }) {
-      const times = Array.from({ length: requests }, () => Math.round(duration * loads[load](random)))
+      const times = Array.from({ length: requests }, () => Math.round(duration * LOAD_SHAPES[load](random)))
       return times
         .sort((a, b) => a - b)
         .map((at, i) => ({ at, input: request({ client, n: i + 1, random }) }))
     },
     probe,
   }
-  return withFurtherRequests(workload, { count: requests, request: probe })
+  return attachExtraRequests(workload, { count: requests, request: probe })
 }

@@ -1,22 +1,22 @@
-import { withOrigin } from './origin.js'
-import { assertFunction } from '../../checks/check/answers.js'
+import { recordCreationStack } from './origin.js'
+import { assertFunction } from '../../checks/check/return-values.js'
 import {
   InputError,
   invalidArgument,
   invalidValue,
   isObject,
-  refuseUnknownFields,
-  shown,
+  rejectUnknownFields,
+  formatValue,
   unknownWord,
 } from '../../engine/input/index.js'
-import { withChosenRules } from './conformance.js'
-import { withDefaultChecks } from './default-checks.js'
-import { withSettledFaults } from './settled-faults.js'
-import { validateParts } from './validate-parts.js'
+import { selectConformanceRules } from './conformance.js'
+import { addDefaultChecks } from './default-checks.js'
+import { normalizeFaultOptions } from './fault-options.js'
+import { validateScenarioOptions } from './validate-parts.js'
 import type { Parameters, ScenarioOptions } from './options.js'
-import type { Built, Exchange, NodesOf, ProcessOf, Values } from './types.js'
+import type { BuildParameters, ClientProtocol, NodesOf, ProcessOf, ParameterValues } from './types.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
-import { Origin } from '../../checks/check/origin.js'
+import { DefinitionSite } from '../../checks/check/definition-site.js'
 
 /**
  * A scenario: its processes, workload, faults and checks. `scenario` infers its type arguments.
@@ -35,13 +35,13 @@ export interface Scenario<_P = Parameters, _N = Record<string, any>, _C = { requ
   /** Parameters that shrinking may reduce, each with its smallest value. */
   readonly shrinks?: Readonly<Record<string, number>>
   /** The allowed values of parameters that take only some values. */
-  readonly choices?: Choices
+  readonly choices?: ParameterChoices
   /** Returns the scenario with these parameters instead of their defaults. Use `configure` for unchecked input. */
   options(parameters: Parameters): ScenarioOptions
 }
 
 /** The allowed values of parameters, by name. */
-type Choices = Readonly<Record<string, readonly Parameters[string][]>>
+type ParameterChoices = Readonly<Record<string, readonly Parameters[string][]>>
 
 /** A scenario without parameters. @public */
 export interface PlainScenario<
@@ -66,12 +66,12 @@ export interface ParametricScenario<P extends Parameters> {
 }
 
 /** `ParametricScenario` with inferred types. `build` is a method, so that it may declare narrower parameters. */
-interface Inferred<P extends Parameters, C, Parts> extends Omit<ParametricScenario<P>, 'build'> {
+interface InferredScenario<P extends Parameters, C, Parts> extends Omit<ParametricScenario<P>, 'build'> {
   readonly choices?: C & NoInfer<ParametricScenario<P>['choices']>
-  build(parameters: NoInfer<Built<P, C>>): Parts
+  build(parameters: NoInfer<BuildParameters<P, C>>): Parts
 }
 
-const fieldsOfParametric: Record<keyof ParametricScenario<Parameters>, true> = {
+const PARAMETRIC_KEYS: Record<keyof ParametricScenario<Parameters>, true> = {
   name: true,
   summary: true,
   parameters: true,
@@ -102,8 +102,8 @@ export function scenario<
   G extends ProcessFactory = ProcessFactory,
   Name extends string = `n${number}`,
 >(
-  definition: PlainScenario<F, G, Name> | Inferred<P, C, ScenarioOptions<F, G, Name>>,
-): Scenario<Values<P, C>, NodesOf<F, Name>, Exchange<ProcessOf<G>, NodesOf<F, Name>>>
+  definition: PlainScenario<F, G, Name> | InferredScenario<P, C, ScenarioOptions<F, G, Name>>,
+): Scenario<ParameterValues<P, C>, NodesOf<F, Name>, ClientProtocol<ProcessOf<G>, NodesOf<F, Name>>>
 /** Defines a scenario from a definition whose parameters have a generic or an explicit type. @public */
 export function scenario<const P extends Parameters>(
   definition: PlainScenario | ParametricScenario<P>,
@@ -117,28 +117,28 @@ export function scenario(definition: PlainScenario | ParametricScenario<Paramete
       definition,
     )
   const { name, summary = '' } = definition
-  const origin = new Origin()
-  checkName(name)
+  const origin = new DefinitionSite()
+  checkScenarioName(name)
   if ('build' in definition) {
     const { parameters = {}, build, shrinks, choices } = definition
     const constraints = prefixErrors(name, () => {
-      refuseUnknownFields(name, definition, fieldsOfParametric)
+      rejectUnknownFields(name, definition, PARAMETRIC_KEYS)
       assertFunction(`${name}.build`, build, '(parameters) => ({ servers, duration, checks })')
       return {
-        ...(shrinks && { shrinks: leastValues(shrinks, parameters, name) }),
-        ...(choices && { choices: checkedChoices(choices, parameters, name) }),
+        ...(shrinks && { shrinks: validateShrinks(shrinks, parameters, name) }),
+        ...(choices && { choices: validateChoices(choices, parameters, name) }),
       }
     })
-    return withOrigin<Scenario>({
+    return recordCreationStack<Scenario>({
       name,
       summary,
       parameters,
       ...constraints,
-      options: (given) => checked({ ...build({ ...parameters, ...given }), origin }, name),
+      options: (given) => prepareOptions({ ...build({ ...parameters, ...given }), origin }, name),
     })
   }
-  const options = checked({ ...definition, origin }, name, { name: true, summary: true })
-  return withOrigin({ name, summary, parameters: {}, options: () => options })
+  const options = prepareOptions({ ...definition, origin }, name, { name: true, summary: true })
+  return recordCreationStack({ name, summary, parameters: {}, options: () => options })
 }
 
 /** @throws InputError if the value is not a scenario */
@@ -157,7 +157,7 @@ export function isScenario(value: unknown): value is Scenario {
 }
 
 /** @throws InputError unless `name` is a valid scenario name */
-export function checkName(name: unknown): void {
+export function checkScenarioName(name: unknown): void {
   if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9-]*$/.test(name)) {
     throw invalidValue(
       'name',
@@ -177,12 +177,12 @@ export function configure(of: Scenario, given: Readonly<Record<string, unknown>>
       if (names.length === 0) throw new InputError(key, `the scenario "${of.name}" has no parameters to set`)
       throw unknownWord(key, key, names, `a parameter of "${of.name}"`)
     }
-    configured[key] = oneOf(of.choices?.[key], key, converted(key, value, byDefault))
+    configured[key] = requireChoice(of.choices?.[key], key, convertParameter(key, value, byDefault))
   }
   return configured
 }
 
-function oneOf(
+function requireChoice(
   choices: readonly Parameters[string][] | undefined,
   key: string,
   value: Parameters[string],
@@ -191,7 +191,7 @@ function oneOf(
   throw unknownWord(key, String(value), choices.map(String), 'one of its values')
 }
 
-function converted(
+function convertParameter(
   key: string,
   value: unknown,
   byDefault: number | string | boolean,
@@ -206,10 +206,10 @@ function converted(
     return Number(value)
   }
   if (typeof byDefault === 'boolean' && (value === 'true' || value === 'false')) return value === 'true'
-  throw invalidValue(key, `a ${typeof byDefault}`, value, `Its default is ${shown(byDefault)}.`)
+  throw invalidValue(key, `a ${typeof byDefault}`, value, `Its default is ${formatValue(byDefault)}.`)
 }
 
-function leastValues(
+function validateShrinks(
   shrinks: Readonly<Record<string, number | undefined>>,
   parameters: Parameters,
   name: string,
@@ -227,30 +227,30 @@ function leastValues(
   return least
 }
 
-function checkedChoices(
+function validateChoices(
   choices: Readonly<Record<string, readonly Parameters[string][] | undefined>>,
   parameters: Parameters,
   name: string,
-): Choices {
+): ParameterChoices {
   const found: Record<string, readonly Parameters[string][]> = {}
   for (const [key, values] of Object.entries(choices)) {
     const field = `${name}.choices.${key}`
     if (!Object.hasOwn(parameters, key)) throw unknownWord(field, key, Object.keys(parameters), 'a parameter')
     if (!values?.includes(parameters[key]))
-      throw invalidValue(field, `an array that includes the default, ${shown(parameters[key])}`, values)
+      throw invalidValue(field, `an array that includes the default, ${formatValue(parameters[key])}`, values)
     found[key] = values
   }
   return found
 }
 
-function checked(
+function prepareOptions(
   parts: ScenarioOptions,
   name: string,
   named?: Readonly<Record<string, true>>,
 ): ScenarioOptions {
   return prefixErrors(name, () => {
-    validateParts(parts, name, named)
-    return withDefaultChecks(withChosenRules(withSettledFaults(parts), `${name}.conformance`))
+    validateScenarioOptions(parts, name, named)
+    return addDefaultChecks(selectConformanceRules(normalizeFaultOptions(parts), `${name}.conformance`))
   })
 }
 

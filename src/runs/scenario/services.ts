@@ -6,10 +6,10 @@ import {
   type Env,
   type ProcessFactory,
 } from '../../engine/kernel/index.js'
-import { adapted, type Change } from './adaptable.js'
+import { adapted, type FactoryModifier } from './adaptable.js'
 import type { Servers } from './options.js'
 import type { Makes, ProcessOf } from './types.js'
-import { plugInOf } from '../../engine/kernel/process.js'
+import { findHostingPlugIn } from '../../engine/kernel/process.js'
 
 /** Processes by the names of their nodes. */
 export type Services = Readonly<Record<string, ProcessFactory>>
@@ -56,12 +56,12 @@ export const services = Object.assign(
   ): Servers<ProcessFactory & Makes<{ '~nodes': { [K in keyof S]: ProcessOf<S[K]> } }>> => {
     const names = Object.keys(processes)
     // Services cannot replace each other, so recovery needs all of them.
-    return { count: names.length, names, quorum: names.length, process: byName(processes) }
+    return { count: names.length, names, quorum: names.length, process: combineFactories(processes) }
   },
   {
     with(changed: Services): ProcessFactory {
       const applyTo = (own: ProcessFactory): ProcessFactory => {
-        const { processes } = own as Partial<ByName>
+        const { processes } = own as Partial<NamedFactories>
         if (processes === undefined)
           throw new InputError('', 'services.with() changes servers made by services(), not others')
         for (const name of Object.keys(changed))
@@ -71,23 +71,23 @@ export const services = Object.assign(
           name,
           adapted(processes[name], process),
         ])
-        return byName({ ...processes, ...(Object.fromEntries(others) as Services) })
+        return combineFactories({ ...processes, ...(Object.fromEntries(others) as Services) })
       }
-      return Object.assign(byName(changed), { applyTo } satisfies Change)
+      return Object.assign(combineFactories(changed), { applyTo } satisfies FactoryModifier)
     },
   },
 )
 
-interface ByName {
+interface NamedFactories {
   readonly processes: Services
 }
 
-function byName(processes: Services): ProcessFactory & ByName {
+function combineFactories(processes: Services): ProcessFactory & NamedFactories {
   for (const [name, process] of Object.entries(processes))
     if (typeof process !== 'function')
       throw invalidValue(`services.${name}`, 'a class, or a function that creates a process', process)
   const process = Object.assign((env: Env) => createProcess(processes[env.id], env), { processes })
   const all = Object.values(processes)
-  if (all.some(isHosting)) hosting(process, plugInOf(all))
+  if (all.some(isHosting)) hosting(process, findHostingPlugIn(all))
   return process
 }

@@ -14,7 +14,7 @@ export interface SetUpStep {
 }
 
 /** The result of the set-up steps on one node. */
-export interface Prepared {
+export interface NodeSetUpResult {
   /** The records on the node's disk, by file. */
   readonly files: ReadonlyMap<string, readonly unknown[]>
   /** The saved state of a server that does not use the simulated disk. */
@@ -22,7 +22,7 @@ export interface Prepared {
 }
 
 /** The result of the set-up steps, by node. */
-export type Beginning = ReadonlyMap<NodeId, Prepared>
+export type SetUpResults = ReadonlyMap<NodeId, NodeSetUpResult>
 
 /** The setup steps, such as migrations, that produce the initial state of every run. */
 export interface SetUp {
@@ -34,7 +34,7 @@ export interface SetUp {
   /** Returns the simulated start date of the setup, given the start dates of the runs. */
   startBefore(dates: readonly string[]): string
   /** Runs the setup steps for a run's scenario and plan, and returns the resulting state. @throws InputError when a step fails */
-  run(subject: object, plan: object): Promise<Beginning>
+  run(subject: object, plan: object): Promise<SetUpResults>
 }
 
 /** The state of the set-up steps, for a server. @public */
@@ -46,13 +46,13 @@ export interface SetUpState {
 }
 
 /** The key of `SetUpState` in `SimNode.belongings`. */
-const SET_UP = 'seedbed/set-up'
+const SET_UP_STATE_KEY = 'seedbed/set-up'
 
-export function giveSetUpState({ belongings }: SimNode, state: SetUpState): void {
-  belongings.set(SET_UP, Object.assign({ release() {} }, state))
+export function storeSetUpState({ belongings }: SimNode, state: SetUpState): void {
+  belongings.set(SET_UP_STATE_KEY, Object.assign({ release() {} }, state))
 }
 
 /** Returns the `SetUpState` that is stored on a node. */
-export function setUpStateIn(belongings: SimNode['belongings']): SetUpState {
-  return (belongings.get(SET_UP) as SetUpState | undefined) ?? { isRunning: false }
+export function getSetUpState(belongings: SimNode['belongings']): SetUpState {
+  return (belongings.get(SET_UP_STATE_KEY) as SetUpState | undefined) ?? { isRunning: false }
 }

@@ -1,36 +1,39 @@
 import type { MessageView, NodeView, Note, RunEnd } from '../../checks/check/index.js'
-import type { Unspanned } from '../../engine/faults/at.js'
+import type { FaultParameters } from '../../engine/faults/at.js'
 import type { FaultDefinition, FaultValues } from '../../engine/faults/custom/definition.js'
 import type { FaultField } from '../../engine/faults/custom/fields.js'
 import type { FaultKind } from '../../engine/faults/index.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import type { Scenario } from './scenario.js'
-import type { Asked, At, Fitting, Known, NameOf, ReplyTo } from './types.js'
+import type { ServeRequest, ProcessAt, MatchingResults, KnownName, NameOf, ReplyTo } from './types.js'
 
-type Nodes<S> = S extends Scenario<any, infer N, any> ? (unknown extends N ? Record<string, any> : N) : never
-type OfClients<S, K extends string> =
+type ScenarioNodes<S> =
+  S extends Scenario<any, infer N, any> ? (unknown extends N ? Record<string, any> : N) : never
+type ClientField<S, K extends string> =
   S extends Scenario<any, any, infer C> ? (C extends Record<K, unknown> ? C[K] : any) : never
-type Called<S> = S extends Scenario<any, any, infer C> ? (C extends { server: infer P } ? P : never) : never
-type Request<S, Q> = [Called<S>] extends [never]
-  ? [Calls<S>] extends [never]
-    ? OfClients<S, 'request'>
+type CalledServer<S> =
+  S extends Scenario<any, any, infer C> ? (C extends { server: infer P } ? P : never) : never
+type ClientRequest<S, Q> = [CalledServer<S>] extends [never]
+  ? [ClientCalls<S>] extends [never]
+    ? ClientField<S, 'request'>
     : Q
-  : Asked<Called<S>, Q>
-type Calls<S> = S extends Scenario<any, any, infer C> ? (C extends { calls: infer All } ? All : never) : never
-type Reply<S, Q> = [Called<S>] extends [never]
-  ? [Calls<S>] extends [never]
-    ? OfClients<S, 'reply'>
-    : Fitting<Calls<S>, Q>
-  : ReplyTo<Called<S>, Q>
+  : ServeRequest<CalledServer<S>, Q>
+type ClientCalls<S> =
+  S extends Scenario<any, any, infer C> ? (C extends { calls: infer All } ? All : never) : never
+type ClientReply<S, Q> = [CalledServer<S>] extends [never]
+  ? [ClientCalls<S>] extends [never]
+    ? ClientField<S, 'reply'>
+    : MatchingResults<ClientCalls<S>, Q>
+  : ReplyTo<CalledServer<S>, Q>
 type ClientName = `c${number}`
-type Node<S, T extends string> = NodeView | Known<T, NameOf<Nodes<S>> | ClientName>
-type Client<T extends string> = NodeView | Known<T, ClientName>
-type Names = string | NodeView | readonly (string | NodeView)[]
-type AnyNode<S> = NodeView | NameOf<Nodes<S>> | ClientName
+type SimNodeRef<S, T extends string> = NodeView | KnownName<T, NameOf<ScenarioNodes<S>> | ClientName>
+type ClientRef<T extends string> = NodeView | KnownName<T, ClientName>
+type SimNodeRefs = string | NodeView | readonly (string | NodeView)[]
+type AnyNode<S> = NodeView | NameOf<ScenarioNodes<S>> | ClientName
 type NamesIn<T> = T extends readonly (infer One)[] ? NamesIn<One> : Extract<T, string>
 type AreKnown<S, T> = string extends NamesIn<T> ? true : NamesIn<T> extends AnyNode<S> ? true : false
-type Some<S, T> = AreKnown<S, T> extends true ? T : AnyNode<S> | readonly AnyNode<S>[]
-type OnNode<F, N> = F extends { readonly node: string } ? Omit<F, 'node'> & { readonly node: N } : F
+type CheckedNodeRefs<S, T> = AreKnown<S, T> extends true ? T : AnyNode<S> | readonly AnyNode<S>[]
+type WithNodeRef<F, N> = F extends { readonly node: string } ? Omit<F, 'node'> & { readonly node: N } : F
 
 export type Truthy<T> = Exclude<T, false | 0 | '' | null | undefined>
 
@@ -41,32 +44,36 @@ export interface SimMessage extends MessageView {
 }
 
 /** Selects messages: by a function, or by fields that must all match. A message selects itself. */
-export type MessageFilter<S = Scenario, F extends Names = Names, T extends Names = Names> =
+export type MessageFilter<
+  S = Scenario,
+  F extends SimNodeRefs = SimNodeRefs,
+  T extends SimNodeRefs = SimNodeRefs,
+> =
   | ((message: SimMessage) => boolean)
   | {
-      readonly from?: Some<S, F>
-      readonly to?: Some<S, T>
+      readonly from?: CheckedNodeRefs<S, F>
+      readonly to?: CheckedNodeRefs<S, T>
       readonly type?: string
       readonly kind?: MessageView['kind']
     }
 
-export interface Within {
+export interface SimWaitOptions {
   /** The longest wait, ms of virtual time. Default: 30,000. */
   readonly within?: number
 }
 
-interface Addressed<S, T extends string> {
+interface SimRequestOptions<S, T extends string> {
   /** The server that a `callers` client sends to. The client keeps using it until an error or a `Refusal`. Default: the server that it used last. */
-  readonly server?: NodeView | Known<T, NameOf<Nodes<S>>>
+  readonly server?: NodeView | KnownName<T, NameOf<ScenarioNodes<S>>>
 }
 
 /** A fault that is in effect. */
-export interface Lasting {
+export interface FaultHandle {
   end(): void
 }
 
 /** The state of a request. Its fields are set when it ends. */
-export type Answer<R = any> =
+export type RequestState<R = any> =
   | { readonly outcome: 'ok'; readonly output: R }
   | { readonly outcome: 'fail' | 'info' | undefined; readonly output: unknown }
 
@@ -81,7 +88,7 @@ export interface Sim<S = Scenario> {
   /** Virtual time, ms. */
   readonly now: number
   /** The servers. Each object always shows the current state of its node. */
-  readonly servers: readonly NodeView<Nodes<S>[keyof Nodes<S>]>[]
+  readonly servers: readonly NodeView<ScenarioNodes<S>[keyof ScenarioNodes<S>]>[]
   readonly clients: readonly NodeView[]
   /** The operations of all clients so far. */
   readonly history: RunEnd['history']
@@ -90,8 +97,8 @@ export interface Sim<S = Scenario> {
   /** Random numbers that the seed determines. */
   readonly random: RandomStream
   node<T extends string>(
-    name: Known<T, NameOf<Nodes<S>> | ClientName>,
-  ): NodeView<T extends ClientName ? any : At<Nodes<S>, T>>
+    name: KnownName<T, NameOf<ScenarioNodes<S>> | ClientName>,
+  ): NodeView<T extends ClientName ? any : ProcessAt<ScenarioNodes<S>, T>>
 
   /**
    * Returns a precondition if it is truthy, and otherwise discards this seed. A campaign continues with the next seed. The campaign is
@@ -102,80 +109,87 @@ export interface Sim<S = Scenario> {
   /** Lets `ms` of virtual time pass. */
   advance(ms: number): Promise<void>
   /** Runs the next event, or the next `count` events. Resolves to false if no event happens before the timeout. */
-  step(count?: number, options?: Within): Promise<boolean>
+  step(count?: number, options?: SimWaitOptions): Promise<boolean>
   /** Lets a timer of a node expire at once, as a fast clock would. Resolves to false if the timer is not set now. Programs do not support this. */
-  expire<T extends string>(node: Node<S, T>, timer: string): Promise<boolean>
+  expire<T extends string>(node: SimNodeRef<S, T>, timer: string): Promise<boolean>
   /** Evaluates a condition now and after every event. Resolves to its first truthy return value. A promise or an empty array is an error. */
-  until<T>(condition: () => T, options?: Within): Promise<Truthy<T>>
+  until<T>(condition: () => T, options?: SimWaitOptions): Promise<Truthy<T>>
   /** Runs until a node has handled its next timer, or the next one with this `name`. The end of a sleep and the time limit of a call count too. */
-  nextTimer<T extends string>(node: Node<S, T>, options?: Within & { readonly name?: string }): Promise<void>
+  nextTimer<T extends string>(
+    node: SimNodeRef<S, T>,
+    options?: SimWaitOptions & { readonly name?: string },
+  ): Promise<void>
 
   /** Sends a client's request, and resolves to its response. It is rejected if the request ends as `fail` or `info`. */
   ask<
     T extends string,
-    Q extends OfClients<S, 'request'> = OfClients<S, 'request'>,
+    Q extends ClientField<S, 'request'> = ClientField<S, 'request'>,
     U extends string = string,
   >(
-    client: Client<T>,
-    request: Request<S, Q>,
-    options?: Within & Addressed<S, U>,
-  ): Promise<Reply<S, Q>>
+    client: ClientRef<T>,
+    request: ClientRequest<S, Q>,
+    options?: SimWaitOptions & SimRequestOptions<S, U>,
+  ): Promise<ClientReply<S, Q>>
   /** Sends a client's request without waiting. The result gets its `outcome` and `output` when the request ends. */
   request<
     T extends string,
-    Q extends OfClients<S, 'request'> = OfClients<S, 'request'>,
+    Q extends ClientField<S, 'request'> = ClientField<S, 'request'>,
     U extends string = string,
   >(
-    client: Client<T>,
-    request: Request<S, Q>,
-    options?: Addressed<S, U>,
-  ): Answer<Reply<S, Q>>
+    client: ClientRef<T>,
+    request: ClientRequest<S, Q>,
+    options?: SimRequestOptions<S, U>,
+  ): RequestState<ClientReply<S, Q>>
   /** Gives an operator's command to a node. The method `operate(command, given)` of its process gets it. */
-  operate<T extends string>(node: Node<S, T>, command: string, given?: unknown): void
+  operate<T extends string>(node: SimNodeRef<S, T>, command: string, given?: unknown): void
 
   /** Crashes a node. It stays down until the fault ends. */
-  crash<T extends string>(node: Node<S, T>): Lasting
+  crash<T extends string>(node: SimNodeRef<S, T>): FaultHandle
   /** Starts a new process on a node. A running node crashes first. */
-  restart<T extends string>(node: Node<S, T>): void
+  restart<T extends string>(node: SimNodeRef<S, T>): void
   /** Pauses a node. Its events wait, and its clocks continue. */
-  pause<T extends string>(node: Node<S, T>): Lasting
+  pause<T extends string>(node: SimNodeRef<S, T>): FaultHandle
   /** Cuts these nodes off from all other servers. Clients that are not among them reach both sides. */
   isolate<const T extends readonly (string | NodeView)[]>(
     ...nodes: AreKnown<S, T> extends true ? T : readonly AnyNode<S>[]
-  ): Lasting
+  ): FaultHandle
   /** Cuts the links between groups. A node in no group reaches all others. */
   partition<const T extends readonly (readonly (string | NodeView)[])[]>(
     ...groups: AreKnown<S, T> extends true ? T : readonly (readonly AnyNode<S>[])[]
-  ): Lasting
+  ): FaultHandle
   /** Begins a fault of any kind, or one from `defineFault`, with the fields that it has in a plan. */
   inject<K extends FaultKind | FaultDefinition<any>, T extends string>(
     kind: K,
-    fields: OnNode<
+    fields: WithNodeRef<
       K extends FaultKind
-        ? Unspanned<K>
+        ? FaultParameters<K>
         : K extends FaultDefinition<infer F extends Readonly<Record<string, FaultField>>>
           ? FaultValues<F>
           : never,
-      Node<S, T>
+      SimNodeRef<S, T>
     >,
-  ): Lasting
+  ): FaultHandle
   /** Ends partitions, link faults, `hold` and `loseAll`. Node faults continue. */
   heal(): void
 
   /** Returns the messages that are in flight or held, in the order in which they were sent. */
-  messages<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): SimMessage[]
+  messages<const F extends SimNodeRefs, const T extends SimNodeRefs>(
+    filter?: MessageFilter<S, F, T>,
+  ): SimMessage[]
   /** Holds back matching messages, including those already in flight. They arrive when the returned fault ends. */
-  hold<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): Lasting
+  hold<const F extends SimNodeRefs, const T extends SimNodeRefs>(filter?: MessageFilter<S, F, T>): FaultHandle
   /** Drops the matching messages that are in flight or held, and all that are sent until the returned fault ends. */
-  loseAll<const F extends Names, const T extends Names>(filter?: MessageFilter<S, F, T>): Lasting
+  loseAll<const F extends SimNodeRefs, const T extends SimNodeRefs>(
+    filter?: MessageFilter<S, F, T>,
+  ): FaultHandle
   /** Lets a message arrive at once, even if it is held. With a filter, it waits for the first such message. */
-  deliver<const F extends Names, const T extends Names>(
+  deliver<const F extends SimNodeRefs, const T extends SimNodeRefs>(
     message: MessageFilter<S, F, T>,
-    options?: Within,
+    options?: SimWaitOptions,
   ): Promise<SimMessage>
   /** Loses a message. With a filter, it waits for the first such message. */
-  lose<const F extends Names, const T extends Names>(
+  lose<const F extends SimNodeRefs, const T extends SimNodeRefs>(
     message: MessageFilter<S, F, T>,
-    options?: Within,
+    options?: SimWaitOptions,
   ): Promise<SimMessage>
 }

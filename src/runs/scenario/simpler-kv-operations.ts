@@ -10,13 +10,13 @@ interface KvInput {
  * Returns simpler operations on a key-value store that can replace the given ones: gets and puts instead of other operations, fewer keys,
  * or short values. Different values stay different. Hand-written operations that do not belong to a key-value store stay unchanged.
  */
-export function simplerKvOperations(given: readonly unknown[]): readonly (readonly unknown[])[] {
+export function shrinkKvOperations(given: readonly unknown[]): readonly (readonly unknown[])[] {
   if (!given.every(isKvInput)) return []
   const inputs = given
   return [
-    ...inputs.flatMap((input, i) => simplerInput(input).map((simpler) => inputs.with(i, simpler))),
-    ...fewerKeys(inputs),
-    ...shortValues(inputs),
+    ...inputs.flatMap((input, i) => shrinkInput(input).map((simpler) => inputs.with(i, simpler))),
+    ...mergeKeys(inputs),
+    ...shortenValues(inputs),
   ]
 }
 
@@ -25,14 +25,14 @@ function isKvInput(input: unknown): input is KvInput {
   return typeof f === 'string' && typeof key === 'string'
 }
 
-function simplerInput({ f, key, value, to }: KvInput): KvInput[] {
+function shrinkInput({ f, key, value, to }: KvInput): KvInput[] {
   if (f === 'get') return []
   const get = { f: 'get', key }
   if (f === 'cas') return [get, { f: 'put', key, value: to! }]
   return f === 'append' ? [get, { f: 'put', key, value: value! }] : [get]
 }
 
-function fewerKeys(inputs: readonly KvInput[]): KvInput[][] {
+function mergeKeys(inputs: readonly KvInput[]): KvInput[][] {
   const keys = [...new Set(inputs.map(({ key }) => key))].sort()
   const least = keys[0] > 'k0' ? ['k0', ...keys] : keys
   return keys.flatMap((key) =>
@@ -43,10 +43,10 @@ function fewerKeys(inputs: readonly KvInput[]): KvInput[][] {
 }
 
 /** Replaces each value by a letter, in order of appearance. */
-function shortValues(inputs: readonly KvInput[]): KvInput[][] {
+function shortenValues(inputs: readonly KvInput[]): KvInput[][] {
   const values = new Set(inputs.flatMap(({ value, from, to }) => [value, from, to]))
   const letters = new Map(
-    [...values].filter((value) => typeof value === 'string').map((value, i) => [value, letter(i)]),
+    [...values].filter((value) => typeof value === 'string').map((value, i) => [value, toShortValue(i)]),
   )
   if ([...letters].every(([value, short]) => value === short)) return []
   const short = <T>(value: T): T => (letters.get(value as string) as T | undefined) ?? value
@@ -60,6 +60,6 @@ function shortValues(inputs: readonly KvInput[]): KvInput[][] {
   ]
 }
 
-function letter(i: number): string {
+function toShortValue(i: number): string {
   return i < 26 ? String.fromCharCode(97 + i) : `v${i}`
 }

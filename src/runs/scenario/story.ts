@@ -1,9 +1,9 @@
-import { assertFunction } from '../../checks/check/answers.js'
-import { settingsIn } from '../../engine/faults/combine.js'
-import { InputError, invalidValue, refuseUnknownFields } from '../../engine/input/index.js'
+import { assertFunction } from '../../checks/check/return-values.js'
+import { listSettingFaults } from '../../engine/faults/combine.js'
+import { InputError, invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import type { ScenarioOptions } from './options.js'
-import { withOrigin } from './origin.js'
-import { checkScenario, checkName, type Scenario } from './scenario.js'
+import { recordCreationStack } from './origin.js'
+import { checkScenario, checkScenarioName, type Scenario } from './scenario.js'
 import type { Sim } from './sim.js'
 
 /** Options of `story`. @public */
@@ -46,15 +46,15 @@ export function story<P, N, C>(
 ): Scenario<P, N, C> {
   checkScenario(scenario, 'story')
   assertFunction('story', script, 'async (sim) => { … }')
-  refuseUnknownFields('story', options, { name: true, handOver: true, furtherFaults: true })
+  rejectUnknownFields('story', options, { name: true, handOver: true, furtherFaults: true })
   const { name = scenario.name, handOver = false, furtherFaults = 0 } = options
-  if (name !== scenario.name) checkName(name)
+  if (name !== scenario.name) checkScenarioName(name)
   if (typeof handOver !== 'boolean' && !(typeof handOver === 'number' && handOver > 0 && handOver < Infinity))
     throw invalidValue('handOver', 'true, false or a positive number of milliseconds', handOver)
   if (![0, 1, 2].includes(furtherFaults)) throw invalidValue('furtherFaults', '0, 1 or 2', furtherFaults)
   // Do not shrink parameters: with fewer nodes, a story could fail at the same line for another reason.
   const { shrinks: _, ...rest } = scenario
-  return withOrigin<Scenario>({
+  return recordCreationStack<Scenario>({
     ...rest,
     name,
     options(parameters) {
@@ -64,7 +64,7 @@ export function story<P, N, C>(
           'story',
           `"${scenario.name}" already has a story; call both functions from one story`,
         )
-      const after = handOver === false ? withoutPlan(parts) : searched(parts, handOver)
+      const after = handOver === false ? removeFaultsAndWorkload(parts) : prepareHandOver(parts, handOver)
       const { faults, clients, duration } = parts
       const replaced = { faults, clients, duration }
       return { ...after, story: { script, handsOver: handOver !== false, furtherFaults, replaced } }
@@ -73,20 +73,25 @@ export function story<P, N, C>(
 }
 
 /** Removes the scenario's faults and workload, so that only the recovery phase follows the story. */
-function withoutPlan({ clients, faults, reliesOn: _, ...parts }: ScenarioOptions): ScenarioOptions {
+function removeFaultsAndWorkload({
+  clients,
+  faults,
+  reliesOn: _,
+  ...parts
+}: ScenarioOptions): ScenarioOptions {
   const workload =
     clients && (Object.create(clients.workload, { draw: { value: () => [] } }) as typeof clients.workload)
   return {
     ...parts,
     ...(workload && { clients: { ...clients, workload } }),
-    faults: settingsIn(faults),
+    faults: listSettingFaults(faults),
     duration: 1,
     sometimes: [],
   }
 }
 
 /** Returns the options for `handOver`. It keeps only the default `sometimes` states, because the others assume a fresh start and the full duration. */
-function searched(parts: ScenarioOptions, duration: true | number): ScenarioOptions {
+function prepareHandOver(parts: ScenarioOptions, duration: true | number): ScenarioOptions {
   const states = (parts.sometimes ?? []).filter(({ isDefault }) => isDefault)
   return { ...parts, ...(duration !== true && { duration }), sometimes: states }
 }

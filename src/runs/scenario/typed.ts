@@ -12,12 +12,21 @@ import {
   type Moment,
   type Predicate,
 } from '../../checks/check/index.js'
-import { Origin } from '../../checks/check/origin.js'
+import { DefinitionSite } from '../../checks/check/definition-site.js'
 import type { CallOptions, Env, ProcessFactory } from '../../engine/kernel/index.js'
-import { callers, type CallersOptions, type WithWorkload } from './callers.js'
+import { callers, type CallersOptions, type CallersWorkloadOptions } from './callers.js'
 import type { Clients, Servers } from './options.js'
 import { services } from './services.js'
-import type { Asked, At, Known, Makes, NameOf, NodesOf, ReplyTo, Taken } from './types.js'
+import type {
+  ServeRequest,
+  ProcessAt,
+  KnownName,
+  Makes,
+  NameOf,
+  NodesOf,
+  ReplyTo,
+  HandlerInput,
+} from './types.js'
 
 /**
  * An `Env` that is typed by the other nodes. `send` accepts only what the target's `receive` takes, and `call` has the types of the target's `serve`.
@@ -26,12 +35,18 @@ import type { Asked, At, Known, Makes, NameOf, NodesOf, ReplyTo, Taken } from '.
  * @public
  */
 export interface EnvOf<N> extends Omit<Env, 'send' | 'call'> {
-  send<To extends string>(to: Known<To, NameOf<N>>, message: Taken<At<N, To>, 'receive'>): void
-  call<To extends string, Q extends Taken<At<N, To>, 'serve'> = Taken<At<N, To>, 'serve'>>(
-    to: Known<To, NameOf<N>>,
-    request: Asked<At<N, To>, Q>,
+  send<To extends string>(
+    to: KnownName<To, NameOf<N>>,
+    message: HandlerInput<ProcessAt<N, To>, 'receive'>,
+  ): void
+  call<
+    To extends string,
+    Q extends HandlerInput<ProcessAt<N, To>, 'serve'> = HandlerInput<ProcessAt<N, To>, 'serve'>,
+  >(
+    to: KnownName<To, NameOf<N>>,
+    request: ServeRequest<ProcessAt<N, To>, Q>,
     options: CallOptions,
-  ): Promise<ReplyTo<At<N, To>, Q>>
+  ): Promise<ReplyTo<ProcessAt<N, To>, Q>>
 }
 
 /** `services`, `callers` and the check builders, typed for servers with the processes `N`. These checks see only servers. @public */
@@ -41,7 +56,7 @@ export interface Typed<N> {
   }) => Servers<ProcessFactory & Makes<{ '~nodes': N }>>
   readonly callers: <To extends NameOf<N>>(
     server: To | readonly To[],
-    options: CallersOptions<Taken<N[To], 'serve'>> | WithWorkload,
+    options: CallersOptions<HandlerInput<N[To], 'serve'>> | CallersWorkloadOptions,
   ) => Clients<ProcessFactory & Makes<{ '~calls': To }>>
   readonly ensure: <M = any>(
     name: string,
@@ -88,22 +103,22 @@ export function typed(): Record<keyof Typed<unknown>, unknown> {
         const holds = watch(run)
         return typeof holds === 'function' ? (node) => (isServer(node) ? holds(node) : undefined) : holds
       }),
-      origin: new Origin(watch),
+      origin: new DefinitionSite(watch),
     }),
-    always: forServers(always),
-    never: forServers(never),
-    eventually: forServers(eventually),
-    leadsTo: forServers(leadsTo),
+    always: restrictToServers(always),
+    never: restrictToServers(never),
+    eventually: restrictToServers(eventually),
+    leadsTo: restrictToServers(leadsTo),
   }
 }
 
 const isServer = ({ role }: NodeView): boolean => role === 'server'
 
 /** Wraps a check builder, so that its predicates see only the servers in `moment.nodes`. */
-function forServers(make: (...given: any[]) => Check): (...given: unknown[]) => Check {
+function restrictToServers(make: (...given: any[]) => Check): (...given: unknown[]) => Check {
   const narrowed = (given: unknown): unknown =>
     typeof given === 'function'
       ? (moment: Moment) => (given as Predicate)({ ...moment, nodes: moment.nodes.filter(isServer) })
       : given
-  return (...given) => ({ ...make(...given.map(narrowed)), origin: new Origin(...given) })
+  return (...given) => ({ ...make(...given.map(narrowed)), origin: new DefinitionSite(...given) })
 }

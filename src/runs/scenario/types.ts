@@ -15,7 +15,7 @@ export interface Makes<P> {
   readonly '~makes'?: Makes<P>
 }
 
-type Made<F> = '~makes' extends keyof F
+type FactoryResult<F> = '~makes' extends keyof F
   ? NonNullable<F['~makes']> extends Makes<infer P>
     ? P
     : never
@@ -29,11 +29,11 @@ type Made<F> = '~makes' extends keyof F
 export type ProcessOf<F> = 0 extends 1 & F
   ? any
   : F extends unknown
-    ? keyof Process extends keyof Made<F>
+    ? keyof Process extends keyof FactoryResult<F>
       ? any
-      : unknown extends Made<F>
+      : unknown extends FactoryResult<F>
         ? any
-        : Made<F>
+        : FactoryResult<F>
     : never
 
 /** The processes of servers, by name. */
@@ -46,13 +46,17 @@ export type NodesOf<F, Name extends string> = 0 extends 1 & ProcessOf<F>
 export type NameOf<N> = keyof N & string
 
 /** Accepts a name among `Names`. It also accepts any `string`, such as the sender of a message. */
-export type Known<T extends string, Names extends string> = string extends T ? T : T extends Names ? T : Names
+export type KnownName<T extends string, Names extends string> = string extends T
+  ? T
+  : T extends Names
+    ? T
+    : Names
 
 /** The process type of the node named `T`; the union of all process types if the name is unknown. */
-export type At<N, T> = T extends keyof N ? N[T] : N[keyof N]
+export type ProcessAt<N, T> = T extends keyof N ? N[T] : N[keyof N]
 
 /** The fallback for TypeScript 5.0, where a function with fewer overloads does not match the patterns below. The handler is then untyped. */
-type Unchecked<F, Result> = F extends (...given: any[]) => void ? Result : never
+type UntypedFallback<F, Result> = F extends (...given: any[]) => void ? Result : never
 
 /** The argument and return type of each overload of a function. With fewer than eight overloads, the first one is repeated. */
 type Signatures<F> = F extends {
@@ -66,7 +70,7 @@ type Signatures<F> = F extends {
   (first: infer I, ...rest: any[]): infer RI
 }
   ? [A, RA] | [B, RB] | [C, RC] | [D, RD] | [E, RE] | [G, RG] | [H, RH] | [I, RI]
-  : Unchecked<F, [any, any]>
+  : UntypedFallback<F, [any, any]>
 
 /** Like `Signatures`, without return types. These are not yet inferred while a handler calls a node of its own type. */
 type Arguments<F> = F extends {
@@ -80,19 +84,19 @@ type Arguments<F> = F extends {
   (first: infer I, ...rest: any[]): void
 }
   ? { any: A | B | C | D | E | G | H | I; last: I }
-  : Unchecked<F, { any: any; last: any }>
+  : UntypedFallback<F, { any: any; last: any }>
 
 /** The first argument of a handler; `never` if the process lacks the handler. */
-export type Taken<P, Handler extends string> = 0 extends 1 & P
+export type HandlerInput<P, Handler extends string> = 0 extends 1 & P
   ? any
   : P extends Record<Handler, infer F>
     ? Arguments<F>['any']
     : never
 
 /** The type of a request. It is `Q` only if `serve` is overloaded, because the compiler does not check inferred types for excess properties. */
-export type Asked<P, Q> = true extends HasSeveral<P> ? Q : Taken<P, 'serve'>
+export type ServeRequest<P, Q> = true extends HasOverloads<P> ? Q : HandlerInput<P, 'serve'>
 
-type HasSeveral<P> = 0 extends 1 & P
+type HasOverloads<P> = 0 extends 1 & P
   ? false
   : P extends { serve: infer F }
     ? [Arguments<F>['any']] extends [Arguments<F>['last']]
@@ -101,71 +105,78 @@ type HasSeveral<P> = 0 extends 1 & P
     : false
 
 /** The return types of the overloads that accept the request `Q`. */
-export type Fitting<S, Q> = S extends [infer A, infer R] ? (Q extends A ? Awaited<R> : never) : never
+export type MatchingResults<S, Q> = S extends [infer A, infer R] ? (Q extends A ? Awaited<R> : never) : never
 
 /** The reply of `serve` to the request `Q`. If `serve` has a signature for each kind of request, only the one that fits counts. */
-export type ReplyTo<P, Q = Taken<P, 'serve'>> = 0 extends 1 & P
+export type ReplyTo<P, Q = HandlerInput<P, 'serve'>> = 0 extends 1 & P
   ? any
   : P extends { serve: infer F }
-    ? [Fitting<Signatures<F>, Q>] extends [never]
+    ? [MatchingResults<Signatures<F>, Q>] extends [never]
       ? Awaited<Signatures<F>[1]>
-      : Fitting<Signatures<F>, Q>
+      : MatchingResults<Signatures<F>, Q>
     : never
 
 /** The request and reply types of each method of a cluster member. The request's field `f` holds the method name. */
 type MemberCalls<I> = I extends unknown
   ? {
       [K in keyof I]-?: I[K] extends (request: infer Q) => infer R
-        ? [request: { readonly f: K } & Q, reply: [Awaited<R>] extends [void] ? null : NullFor<Awaited<R>>]
+        ? [
+            request: { readonly f: K } & Q,
+            reply: [Awaited<R>] extends [void] ? null : UndefinedToNull<Awaited<R>>,
+          ]
         : never
     }[keyof I]
   : never
 
-type NullFor<R> = R extends undefined ? null : R
+type UndefinedToNull<R> = R extends undefined ? null : R
 
 /** The requests and replies of `memberClient`. The exports of a program in a file are unknown. */
-type WithMembers<I> = 0 extends 1 & I
+type MemberProtocol<I> = 0 extends 1 & I
   ? { request: any; reply: any }
   : [MemberCalls<I>] extends [never]
     ? { request: any; reply: any }
     : { request: MemberCalls<I>[0]; reply: MemberCalls<I>[1]; calls: MemberCalls<I> }
 
 /** The requests and replies of a client. */
-export type Exchange<C, N> = 0 extends 1 & C
+export type ClientProtocol<C, N> = 0 extends 1 & C
   ? { request: any; reply: any }
   : C extends { '~calls': infer To }
-    ? { request: Taken<At<N, To>, 'serve'>; reply: ReplyTo<At<N, To>>; server: At<N, To> }
+    ? {
+        request: HandlerInput<ProcessAt<N, To>, 'serve'>
+        reply: ReplyTo<ProcessAt<N, To>>
+        server: ProcessAt<N, To>
+      }
     : C extends { '~members': true }
-      ? WithMembers<Extract<N[keyof N], { exports: unknown }>['exports']>
-      : { request: Taken<C, 'invoke'>; reply: C extends { '~reply': infer R } ? R : any }
+      ? MemberProtocol<Extract<N[keyof N], { exports: unknown }>['exports']>
+      : { request: HandlerInput<C, 'invoke'>; reply: C extends { '~reply': infer R } ? R : any }
 
-type Wide<T> = T extends string ? string : T extends number ? number : boolean
+type PrimitiveOf<T> = T extends string ? string : T extends number ? number : boolean
 
 /** Widens a single literal type. A default such as `'fast' as Mode` keeps its union type. */
-type Widened<T, All = T> = T extends unknown ? ([All] extends [T] ? Wide<T> : T) : never
+type Widened<T, All = T> = T extends unknown ? ([All] extends [T] ? PrimitiveOf<T> : T) : never
 
 /** The types of a scenario's parameters, derived from `choices` or else from the defaults. */
-export type Values<P, C> = P extends unknown
+export type ParameterValues<P, C> = P extends unknown
   ? {
       readonly [K in keyof P]: C extends Record<K, readonly (infer V)[]>
-        ? Extract<V, Wide<P[K]>>
+        ? Extract<V, PrimitiveOf<P[K]>>
         : Widened<P[K]>
     }
   : never
 
 /** The parameter types that `build` receives. A string without known choices keeps its default's literal type, because user code indexes objects with it. */
-export type Built<P, C> = {
+export type BuildParameters<P, C> = {
   readonly [K in keyof P]: C extends Record<K, readonly (infer V)[]>
-    ? Wide<P[K]> extends V
-      ? OfDefault<P[K]>
-      : Extract<V, Wide<P[K]>>
-    : OfDefault<P[K]>
+    ? PrimitiveOf<P[K]> extends V
+      ? TypeFromDefault<P[K]>
+      : Extract<V, PrimitiveOf<P[K]>>
+    : TypeFromDefault<P[K]>
 }
 
-type OfDefault<T> = [T] extends [string] ? T : Widened<T>
+type TypeFromDefault<T> = [T] extends [string] ? T : Widened<T>
 
 /** The keys of `G` that are unknown parameters or have a wrong type. Strings such as `'5'` are converted, so any `string` is accepted. */
-type Misfits<P, G> = {
+type InvalidParameterKeys<P, G> = {
   [K in keyof G]-?: string extends K
     ? never
     : K extends keyof P
@@ -175,13 +186,13 @@ type Misfits<P, G> = {
       : K
 }[keyof G]
 
-type Fits<P, G> = unknown extends P
+type AreValidParameters<P, G> = unknown extends P
   ? true
   : string extends keyof P
     ? true
-    : [Misfits<P, G>] extends [never]
+    : [InvalidParameterKeys<P, G>] extends [never]
       ? true
       : false
 
 /** Accepts the parameters `G` unless they are certainly wrong for a scenario with `P`. */
-export type Given<P, G> = Fits<P, G> extends true ? G | Parameters : Partial<P>
+export type ParameterOverrides<P, G> = AreValidParameters<P, G> extends true ? G | Parameters : Partial<P>

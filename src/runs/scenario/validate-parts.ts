@@ -1,23 +1,23 @@
-import { JUDGING_HOOKS } from '../../checks/check/hooks.js'
+import { REPORTING_HOOKS } from '../../checks/check/hooks.js'
 import type { Check, Sometimes } from '../../checks/check/index.js'
 import { validateFaultModel } from '../../engine/faults/index.js'
-import { withNodeIds } from '../../engine/faults/custom/custom-fault.js'
-import { isDefinition, validateDefinitions } from '../../engine/faults/custom/definition.js'
+import { resolveDefinitionNodes } from '../../engine/faults/custom/custom-fault.js'
+import { isFaultDefinition, validateDefinitions } from '../../engine/faults/custom/definition.js'
 import {
   InputError,
   invalidValue,
   isObject,
-  refuseUnknownFields,
-  shown,
+  rejectUnknownFields,
+  formatValue,
   unknownWord,
 } from '../../engine/input/index.js'
 import type { Limits } from '../../engine/kernel/index.js'
 import { validateGroups } from './groups.js'
-import { faultNames } from './node-ids.js'
+import { getNamesForFaults } from './node-ids.js'
 import type { Clients, ScenarioOptions, Servers } from './options.js'
 import type { Workload } from './workload.js'
 
-const fields: Record<keyof ScenarioOptions, true> = {
+const SCENARIO_KEYS: Record<keyof ScenarioOptions, true> = {
   servers: true,
   clients: true,
   network: true,
@@ -42,7 +42,7 @@ const fields: Record<keyof ScenarioOptions, true> = {
   beforeRequest: true,
   reliesOn: true,
 }
-const fieldsOfServers: Record<keyof Servers, true> = {
+const SERVERS_KEYS: Record<keyof Servers, true> = {
   count: true,
   process: true,
   names: true,
@@ -52,8 +52,8 @@ const fieldsOfServers: Record<keyof Servers, true> = {
   replicas: true,
   sameFile: true,
 }
-const fieldsOfClients: Record<keyof Clients, true> = { count: true, process: true, workload: true }
-const fieldsOfNetwork: Record<keyof NonNullable<ScenarioOptions['network']>, true> = {
+const CLIENTS_KEYS: Record<keyof Clients, true> = { count: true, process: true, workload: true }
+const NETWORK_KEYS: Record<keyof NonNullable<ScenarioOptions['network']>, true> = {
   latency: true,
   links: true,
   fifo: true,
@@ -70,24 +70,24 @@ const fieldsOfNetwork: Record<keyof NonNullable<ScenarioOptions['network']>, tru
  * @param named - other allowed fields
  * @throws InputError naming the field
  */
-export function validateParts(
+export function validateScenarioOptions(
   parts: ScenarioOptions,
   name: string,
   named: Readonly<Record<string, true>> = {},
 ): void {
   const field = (path: string): string => `${name}.${path}`
-  refuseUnknownFields(name, parts, { ...fields, ...named })
+  rejectUnknownFields(name, parts, { ...SCENARIO_KEYS, ...named })
   const { servers, clients, network, duration, checks, sometimes = [], faultModel, limits } = parts
   if (typeof servers !== 'object' || servers === null)
     throw invalidValue(field('servers'), 'an object with { count, process }', servers)
-  refuseUnknownFields(field('servers'), servers, fieldsOfServers)
-  count(field('servers.count'), servers.count)
-  factory(field('servers.process'), servers.process)
-  if (servers.names !== undefined) names(field('servers.names'), servers.names, servers.count)
+  rejectUnknownFields(field('servers'), servers, SERVERS_KEYS)
+  validateNodeCount(field('servers.count'), servers.count)
+  validateFactory(field('servers.process'), servers.process)
+  if (servers.names !== undefined) validateServerNames(field('servers.names'), servers.names, servers.count)
   if (clients !== undefined) {
-    refuseUnknownFields(field('clients'), clients, fieldsOfClients)
-    count(field('clients.count'), clients.count)
-    factory(field('clients.process'), clients.process)
+    rejectUnknownFields(field('clients'), clients, CLIENTS_KEYS)
+    validateNodeCount(field('clients.count'), clients.count)
+    validateFactory(field('clients.process'), clients.process)
     validateWorkload(field('clients.workload'), clients.workload)
   }
   validateSwitches(name, parts)
@@ -101,8 +101,8 @@ export function validateParts(
   if (parts.startDate?.length === 0)
     throw invalidValue(field('startDate'), 'a date or a non-empty array of dates', parts.startDate)
   for (const date of [parts.startDate ?? []].flat()) validateDate(field('startDate'), date)
-  watchers(field('checks'), checks, 'check')
-  watchers(field('sometimes'), sometimes, 'state')
+  validateCheckArray(field('checks'), checks, 'check')
+  validateCheckArray(field('sometimes'), sometimes, 'state')
   const [needing] = clients === undefined ? checks.filter(({ needsClients }) => needsClients) : []
   if (needing !== undefined)
     throw new InputError(
@@ -145,7 +145,7 @@ function validateSwitches(name: string, parts: ScenarioOptions): void {
   const { quorum = 1 } = servers
   if (!(Number.isInteger(quorum) && quorum >= 1))
     throw invalidValue(`${name}.servers.quorum`, 'a positive integer', quorum)
-  if (disk !== undefined) refuseUnknownFields(`${name}.disk`, disk, { flush: true })
+  if (disk !== undefined) rejectUnknownFields(`${name}.disk`, disk, { flush: true })
   if (
     faults !== undefined &&
     typeof faults !== 'function' &&
@@ -156,7 +156,7 @@ function validateSwitches(name: string, parts: ScenarioOptions): void {
 }
 
 function validateNetwork(field: string, network: NonNullable<ScenarioOptions['network']>): void {
-  refuseUnknownFields(field, network, fieldsOfNetwork)
+  rejectUnknownFields(field, network, NETWORK_KEYS)
   const { splitWrites = true, decode, maxMessageBytes: bytes = 1 } = network
   if (!(Number.isInteger(bytes) && bytes >= 1))
     throw invalidValue(`${field}.maxMessageBytes`, 'a positive integer', bytes)
@@ -169,64 +169,66 @@ function validateNetwork(field: string, network: NonNullable<ScenarioOptions['ne
 /** @throws InputError if a definition of a fault is invalid, names an unknown node, or is listed in `faults` */
 function validateCustomFaults(name: string, parts: ScenarioOptions): void {
   const { faults, customFaults } = parts
-  const misplaced = ([faults].flat() as unknown[]).find((one) => isDefinition(one) && !('fault' in one))
-  if (isDefinition(misplaced))
+  const misplaced = ([faults].flat() as unknown[]).find((one) => isFaultDefinition(one) && !('fault' in one))
+  if (isFaultDefinition(misplaced))
     throw new InputError(
       `${name}.faults`,
       `"${misplaced.kind}" is a kind of fault: list it in customFaults, and a nemesis() in faults draws it`,
     )
   if (customFaults === undefined) return
   validateDefinitions(`${name}.customFaults`, customFaults)
-  withNodeIds(customFaults, faultNames(parts), `${name}.customFaults`)
+  resolveDefinitionNodes(customFaults, getNamesForFaults(parts), `${name}.customFaults`)
 }
 
 /** @throws InputError if a value is not a date */
 export function validateDate(field: string, date: unknown): void {
-  if (typeof date !== 'string' || !DATE.test(date))
+  if (typeof date !== 'string' || !ISO_DATE_PATTERN.test(date))
     throw invalidValue(field, 'an ISO 8601 date, such as "2030-03-31T00:30Z"', date)
 }
 
 /** An ISO 8601 date, perhaps with a time. */
-const DATE =
+const ISO_DATE_PATTERN =
   /^\d{4}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])(T([01]\d|2[0-3]):[0-5]\d(:[0-5]\d)?(Z|[+-]\d\d:\d\d))?$/
 
 /** @throws InputError for an unknown limit, or a value that is not a number above 0 */
 function validateLimits(field: string, limits: Partial<Limits>): void {
-  refuseUnknownFields(field, limits, { events: true, pending: true, virtualMs: true, steps: true })
+  rejectUnknownFields(field, limits, { events: true, pending: true, virtualMs: true, steps: true })
   for (const [name, most] of Object.entries(limits))
     if (most !== undefined && !(typeof most === 'number' && most > 0))
       throw invalidValue(`${field}.${name}`, 'a positive number', most)
 }
 
-function count(field: string, value: unknown): void {
+function validateNodeCount(field: string, value: unknown): void {
   if (!(Number.isInteger(value) && (value as number) >= 1 && (value as number) <= 1000))
     throw invalidValue(field, 'an integer from 1 to 1000', value)
 }
 
 /** Checks names of servers. Plans and the command line use `>` and `/` as separators, and clients are named c1, c2, … */
-function names(field: string, given: readonly unknown[], count: number): void {
+function validateServerNames(field: string, given: readonly unknown[], count: number): void {
   if (!Array.isArray(given) || given.length !== count)
     throw invalidValue(field, `an array of ${count} names, one for each server`, given)
   for (const [i, name] of given.entries()) {
     if (typeof name !== 'string' || !/^[A-Za-z][\w.-]*$/.test(name))
       throw invalidValue(`${field}[${i}]`, 'a letter followed by letters, digits, "-", "_" or "."', name)
-    if (/^c\d+$/.test(name)) throw new InputError(`${field}[${i}]`, `${shown(name)} is the name of a client`)
-    if (given.indexOf(name) < i) throw new InputError(`${field}[${i}]`, `${shown(name)} is listed twice`)
+    if (/^c\d+$/.test(name))
+      throw new InputError(`${field}[${i}]`, `${formatValue(name)} is the name of a client`)
+    if (given.indexOf(name) < i)
+      throw new InputError(`${field}[${i}]`, `${formatValue(name)} is listed twice`)
   }
 }
 
-function factory(field: string, value: unknown): void {
+function validateFactory(field: string, value: unknown): void {
   if (typeof value !== 'function')
     throw invalidValue(field, 'a class, or a function that creates a process', value)
 }
 
-const made = {
+const EXPECTED_ENTRIES = {
   check: 'a check, such as invariant(…), never(…) or linearizable(…)',
   state: 'the return value of sometimes(…)',
 }
 
 /** @throws InputError for a value that is not a check, usually a function that was not called or an array that was not spread */
-function watchers(field: string, list: unknown, what: keyof typeof made): void {
+function validateCheckArray(field: string, list: unknown, what: keyof typeof EXPECTED_ENTRIES): void {
   if (list === undefined)
     throw new InputError(field, `${field} is required. Pass an array, or [] for the default checks.`, '')
   if (!Array.isArray(list)) throw invalidValue(field, `an array of ${what}s`, list)
@@ -237,13 +239,18 @@ function watchers(field: string, list: unknown, what: keyof typeof made): void {
       throw new InputError(place, `${place} is a nested array. Spread it: [...${what}s].`, '')
     if (typeof one === 'function' && typeof monitor !== 'function')
       throw createPlainFunctionError(place, one.name, what)
-    if (typeof name !== 'string' || typeof monitor !== 'function') throw invalidValue(place, made[what], one)
-    validateFields(place, one as Check & Sometimes, what)
+    if (typeof name !== 'string' || typeof monitor !== 'function')
+      throw invalidValue(place, EXPECTED_ENTRIES[what], one)
+    validateCheckFields(place, one as Check & Sometimes, what)
   }
 }
 
 /** A named function may also be a factory, such as `linearizable`, that the user forgot to call. */
-function createPlainFunctionError(field: string, name: string, what: keyof typeof made): InputError {
+function createPlainFunctionError(
+  field: string,
+  name: string,
+  what: keyof typeof EXPECTED_ENTRIES,
+): InputError {
   const wrapped = `${what === 'check' ? 'ensure' : 'sometimes'}('name', ${name || 'fn'})`
   const remedy =
     name === ''
@@ -252,10 +259,14 @@ function createPlainFunctionError(field: string, name: string, what: keyof typeo
   return new InputError(field, `${field} is a plain function. ${remedy}`, '')
 }
 
-const KINDS = ['guarantee', 'conformance']
+const CHECK_KINDS = ['guarantee', 'conformance']
 
 /** @throws InputError for a field that would be ignored, or a `sometimes` state in `checks` */
-function validateFields(place: string, one: Check & Sometimes, what: keyof typeof made): void {
+function validateCheckFields(
+  place: string,
+  one: Check & Sometimes,
+  what: keyof typeof EXPECTED_ENTRIES,
+): void {
   const { name, kind, fairPhase = 0, reaches, isState, readsNodes, alteredData = true } = one
   if (what === 'check' ? isState : readsNodes)
     throw new InputError(
@@ -264,13 +275,13 @@ function validateFields(place: string, one: Check & Sometimes, what: keyof typeo
     )
   if (typeof alteredData !== 'boolean')
     throw invalidValue(`${place}.alteredData`, 'true or false', alteredData)
-  if (kind !== undefined && !KINDS.includes(kind))
-    throw unknownWord(`${place}.kind`, kind, KINDS, 'a kind of check')
+  if (kind !== undefined && !CHECK_KINDS.includes(kind))
+    throw unknownWord(`${place}.kind`, kind, CHECK_KINDS, 'a kind of check')
   if (!(typeof fairPhase === 'number' && fairPhase >= 0))
     throw invalidValue(`${place}.fairPhase`, 'a non-negative number of milliseconds', fairPhase)
-  if (reaches !== undefined) watchers(`${place}.reaches`, reaches, 'state')
+  if (reaches !== undefined) validateCheckArray(`${place}.reaches`, reaches, 'state')
   // A check may have hooks itself if its `monitor` returns `this`.
-  const misplaced = JUDGING_HOOKS.find((hook) => typeof Reflect.get(one, hook) === 'function')
+  const misplaced = REPORTING_HOOKS.find((hook) => typeof Reflect.get(one, hook) === 'function')
   if (misplaced !== undefined && !/\bthis\b/.test(String(one.monitor)))
     throw new InputError(
       `${place}.${misplaced}`,

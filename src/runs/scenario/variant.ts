@@ -1,17 +1,17 @@
-import { withOrigin } from './origin.js'
+import { recordCreationStack } from './origin.js'
 import type { Sometimes } from '../../checks/check/index.js'
-import { InputError, refuseUnknownFields } from '../../engine/input/index.js'
+import { InputError, rejectUnknownFields } from '../../engine/input/index.js'
 import type { ClientFactory, ProcessFactory } from '../../engine/kernel/index.js'
 import { adapted } from './adaptable.js'
-import { changed, isRule, withChosenRules } from './conformance.js'
-import { customFaultStates, DEFAULT_STATES, withDefaultChecks } from './default-checks.js'
+import { copyCheck, isConformanceRule, selectConformanceRules } from './conformance.js'
+import { createCustomFaultStates, DEFAULT_STATES, addDefaultChecks } from './default-checks.js'
 import type { Parameters, ScenarioOptions } from './options.js'
-import { checkScenario, checkName, configure, type Scenario } from './scenario.js'
-import { withOtherFaults, withSettledFaults } from './settled-faults.js'
-import type { Exchange, Given, NameOf, NodesOf, ProcessOf } from './types.js'
-import { validateParts } from './validate-parts.js'
+import { checkScenario, checkScenarioName, configure, type Scenario } from './scenario.js'
+import { replaceFaults, normalizeFaultOptions } from './fault-options.js'
+import type { ClientProtocol, ParameterOverrides, NameOf, NodesOf, ProcessOf } from './types.js'
+import { validateScenarioOptions } from './validate-parts.js'
 import type { Workload } from './workload.js'
-import { Origin } from '../../checks/check/origin.js'
+import { DefinitionSite } from '../../checks/check/definition-site.js'
 
 /** The parts that a variant replaces. @public */
 export interface Replacement {
@@ -41,7 +41,7 @@ export interface Replacement {
   readonly parameters?: Parameters
 }
 
-const known: Record<keyof Replacement, true> = {
+const VARIANT_KEYS: Record<keyof Replacement, true> = {
   name: true,
   server: true,
   client: true,
@@ -83,48 +83,49 @@ export function variant<
 >(
   scenario: Scenario<P, N, C>,
   replacement: Omit<Replacement, 'parameters' | 'server' | 'client'> & {
-    readonly parameters?: Given<P, G>
+    readonly parameters?: ParameterOverrides<P, G>
     readonly server?: F | ProcessFactory | undefined
     readonly client?: H | ProcessFactory | ClientFactory | undefined
   },
 ): Scenario<
   P,
   [F] extends [never] ? N : NodesOf<F, NameOf<N>>,
-  [H] extends [never] ? C : Exchange<ProcessOf<H>, N>
+  [H] extends [never] ? C : ClientProtocol<ProcessOf<H>, N>
 >
 export function variant(scenario: Scenario, replacement: Replacement): Scenario {
   checkScenario(scenario, 'variant')
-  refuseUnknownFields('variant', replacement, known)
+  rejectUnknownFields('variant', replacement, VARIANT_KEYS)
   const { name = scenario.name } = replacement
   // The name is used in file names, so it must not contain slashes.
-  if (typeof name !== 'string' || !/^[^/\\]+$/.test(name)) checkName(name)
+  if (typeof name !== 'string' || !/^[^/\\]+$/.test(name)) checkScenarioName(name)
   const parameters = configure(scenario, replacement.parameters ?? {})
-  const origin = new Origin()
+  const origin = new DefinitionSite()
   const options: Scenario['options'] = (given) => {
     const own = scenario.options({ ...parameters, ...given })
     const { server, checks, customFaults, sometimes } = replacement
-    const conformance = replacement.conformance ?? rulesOfNewChecks(own, replacement)
+    const conformance = replacement.conformance ?? inheritConformance(own, replacement)
     const parts = {
-      ...replaced(own, replacement),
+      ...applyReplacement(own, replacement),
       ...(checks !== undefined && { origin }),
       ...(customFaults !== undefined && { customFaults }),
       ...(server && own.ownFiles && { hasOtherServers: true as const }),
       ...(conformance !== undefined && { conformance }),
     }
-    validateParts(parts, 'variant', { name: true, summary: true })
-    const listed = sometimes && { sometimes: sometimes.map(required) }
-    const whole = withDefaultChecks(
-      withChosenRules(withSettledFaults({ ...parts, ...listed }), 'variant.conformance'),
+    validateScenarioOptions(parts, 'variant', { name: true, summary: true })
+    const listed = sometimes && { sometimes: sometimes.map(makeRequired) }
+    const whole = addDefaultChecks(
+      selectConformanceRules(normalizeFaultOptions({ ...parts, ...listed }), 'variant.conformance'),
     )
-    return { ...whole, sometimes: statesOfVariant(own, whole, replacement) }
+    return { ...whole, sometimes: resolveVariantStates(own, whole, replacement) }
   }
-  return withOrigin<Scenario>({ ...scenario, name, parameters, options })
+  return recordCreationStack<Scenario>({ ...scenario, name, parameters, options })
 }
 
 /** Returns a variant's `sometimes` states: those of an equivalent scenario, but some are optional or omitted if processes or faults were replaced. */
-function statesOfVariant(own: ScenarioOptions, whole: ScenarioOptions, given: Replacement): Sometimes[] {
+function resolveVariantStates(own: ScenarioOptions, whole: ScenarioOptions, given: Replacement): Sometimes[] {
   const before = new Map(own.sometimes?.map((state) => [state.name, state]))
-  const custom = given.customFaults === undefined ? customFaultStates(whole).map(({ name }) => name) : []
+  const custom =
+    given.customFaults === undefined ? createCustomFaultStates(whole).map(({ name }) => name) : []
   const hasOthers = (given.server ?? given.client) !== undefined
   return whole.sometimes!.flatMap((state) => {
     const { name, isDefault } = state
@@ -133,22 +134,24 @@ function statesOfVariant(own: ScenarioOptions, whole: ScenarioOptions, given: Re
     if (given.sometimes === undefined || isDefault) {
       // With replaced processes, an explicit `sometimes` array makes the checks' own states optional, since they may be unreachable.
       const isOptional = hasOthers && given.sometimes !== undefined && !DEFAULT_STATES.includes(name)
-      if (isOptional || before.get(name)?.isOptional) return changed(state, { isOptional: true })
-      if (hasOthers || before.get(name)?.notesMayLack) return changed(state, { notesMayLack: true })
+      if (isOptional || before.get(name)?.isOptional) return copyCheck(state, { isOptional: true })
+      if (hasOthers || before.get(name)?.notesMayLack) return copyCheck(state, { notesMayLack: true })
     }
     return state
   })
 }
 
 /** Returns true if a variant replaces the checks but not the processes, and all of the scenario's conformance rules were active. */
-function rulesOfNewChecks(own: ScenarioOptions, { server, client, checks }: Replacement): true | undefined {
-  const areJudged = own.checks.some(isRule) && (own.skippedRules ?? []).length === 0
+function inheritConformance(own: ScenarioOptions, { server, client, checks }: Replacement): true | undefined {
+  const areJudged = own.checks.some(isConformanceRule) && (own.skippedRules ?? []).length === 0
   return checks !== undefined && (server ?? client) === undefined && areJudged ? true : undefined
 }
 
 /** Makes a `sometimes` state required, because the variant lists it explicitly. */
-function required(state: Sometimes): Sometimes {
-  return isRule(state) || state.isDefault ? { name: state.name, monitor: (run) => state.monitor(run) } : state
+function makeRequired(state: Sometimes): Sometimes {
+  return isConformanceRule(state) || state.isDefault
+    ? { name: state.name, monitor: (run) => state.monitor(run) }
+    : state
 }
 
 /**
@@ -157,7 +160,7 @@ function required(state: Sometimes): Sometimes {
  * @throws InputError if a process was created by `with` of another protocol, or if a client or workload is given for a scenario without
  * clients
  */
-export function replaced(
+export function applyReplacement(
   parts: ScenarioOptions,
   { server, client, workload, faults, checks, sometimes }: Replacement,
 ): ScenarioOptions {
@@ -165,7 +168,7 @@ export function replaced(
   if (clients === undefined && (client ?? workload) !== undefined)
     throw new InputError(client === undefined ? 'workload' : 'client', 'the scenario has no clients')
   return {
-    ...(faults === undefined ? parts : withOtherFaults(parts, faults)),
+    ...(faults === undefined ? parts : replaceFaults(parts, faults)),
     ...(checks !== undefined && { checks, skippedRules: [] }),
     ...(sometimes !== undefined && { sometimes }),
     servers: { ...servers, process: adapted(servers.process, server) },

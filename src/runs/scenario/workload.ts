@@ -35,7 +35,7 @@ export interface Timetable {
   readonly input: (n: number) => unknown
 }
 
-type Draw = Workload['draw'] & { readonly timetable?: (site: WorkloadSite) => Timetable }
+type DrawWithTimetable = Workload['draw'] & { readonly timetable?: (site: WorkloadSite) => Timetable }
 
 /**
  * Creates the method `draw` of a workload whose inputs are generated when clients need them. A run then needs no time or memory for the
@@ -61,30 +61,31 @@ export function onDemand(timetable: (site: WorkloadSite) => Timetable): Workload
 }
 
 /** Returns the function that was given to `onDemand`; undefined for any other workload. */
-export function timetableOf(workload: Workload): Draw['timetable'] {
-  return (workload as { readonly draw: Draw }).draw.timetable
+export function getTimetable(workload: Workload): DrawWithTimetable['timetable'] {
+  return (workload as { readonly draw: DrawWithTimetable }).draw.timetable
 }
 
 /** Generates additional requests, so that a workload can continue after the faults have ended. */
-export interface FurtherRequests {
+export interface ExtraRequests {
   /** The number of requests that a client sends in the duration of a run. */
   readonly count: number
   /** Returns a new request. Its argument's `asked` is the number of additional requests so far. */
   readonly request: Workload['probe']
 }
 
-const FURTHER = Symbol.for('seedbed.further-requests')
+const EXTRA_REQUESTS_KEY = Symbol.for('seedbed.further-requests')
 
 /** Lets a workload continue after the faults. Other workloads have only `probe`, which may be a final request that must not be repeated. */
-export function withFurtherRequests(workload: Workload, further: FurtherRequests): Workload {
+export function attachExtraRequests(workload: Workload, further: ExtraRequests): Workload {
   // Attach the generator to both methods, so that a copy of the workload that replaces either one loses it.
   if (further.count > 0)
-    for (const name of ['draw', 'probe']) Reflect.set(Reflect.get(workload, name), FURTHER, further)
+    for (const name of ['draw', 'probe'])
+      Reflect.set(Reflect.get(workload, name), EXTRA_REQUESTS_KEY, further)
   return workload
 }
 
-export function furtherRequestsOf(workload: Workload): FurtherRequests | undefined {
+export function getExtraRequests(workload: Workload): ExtraRequests | undefined {
   const of = (name: 'draw' | 'probe'): unknown =>
-    Reflect.get(Object(Reflect.get(workload, name)) as object, FURTHER)
-  return of('draw') === of('probe') ? (of('draw') as FurtherRequests | undefined) : undefined
+    Reflect.get(Object(Reflect.get(workload, name)) as object, EXTRA_REQUESTS_KEY)
+  return of('draw') === of('probe') ? (of('draw') as ExtraRequests | undefined) : undefined
 }

@@ -1,15 +1,15 @@
 import type { FaultCounts } from '../../engine/faults/index.js'
 import { digestOf } from '../../engine/trace/index.js'
 import {
-  addThrown,
+  addThrownErrors,
   type RunSummary,
-  spoilsPass,
+  isBlockingPass,
   summarize,
   type ThrownError,
   type SmokeResult,
 } from '../run/run-result.js'
-import { sumOf, type Tally } from '../run/further/tally.js'
-import { addRequestKinds, type RequestKinds } from '../run/request-kinds.js'
+import { addExtraFaultCounts, type ExtraFaultCounts } from '../run/further/extra-fault-counts.js'
+import { addRequestKinds, type RequestKindCounts } from '../run/request-kinds.js'
 import { type Traffic, addTraffic } from '../run/traffic.js'
 
 /** The result of many runs. @public */
@@ -67,9 +67,9 @@ export interface CampaignResult {
   /** Warnings about checks that had nothing to evaluate in any run. @internal */
   idleChecks?: readonly string[]
   /** @internal */
-  requestKinds?: RequestKinds
+  requestKinds?: RequestKindCounts
   /** Counts of the additional faults with which a story passed, summed over its seeds. @internal */
-  tried?: Tally
+  tried?: ExtraFaultCounts
   /** Groups of database servers. Requests must reach at least one server in each group. @internal */
   databases?: readonly (readonly string[])[]
   /** The number of runs that each strategy planned, and the number of failures among them. */
@@ -89,12 +89,12 @@ export interface CampaignResult {
 export const ENOUGH_RUNS = 100
 
 /** Returns the number of runs that were not discarded. */
-export const keptRuns = ({ runs, discarded = 0 }: CampaignResult): number => runs - discarded
+export const countKeptRuns = ({ runs, discarded = 0 }: CampaignResult): number => runs - discarded
 
 /** Returns the states that a sufficiently large campaign should have reached, but did not. @public */
 export function unreached(result: CampaignResult): string[] {
   const { optionalStates = [] } = result
-  return keptRuns(result) < ENOUGH_RUNS
+  return countKeptRuns(result) < ENOUGH_RUNS
     ? []
     : neverReached(result).filter((name) => !optionalStates.includes(name))
 }
@@ -110,15 +110,15 @@ export function unjudged(result: CampaignResult): string[] {
 }
 
 /** Returns the databases that no request has reached. */
-export function unreachedDatabases({ databases = [], traffic, smokeTest }: CampaignResult): string[] {
+export function findUnreachedDatabases({ databases = [], traffic, smokeTest }: CampaignResult): string[] {
   // With faults, programs restart at any time. Only the smoke test can distinguish start-up queries from request traffic, and only for its own routes.
-  const known = servedRoutes(smokeTest?.traffic)
-  const isTypical = known.length > 0 && servedRoutes(traffic).every((route) => known.includes(route))
+  const known = listServedRoutes(smokeTest?.traffic)
+  const isTypical = known.length > 0 && listServedRoutes(traffic).every((route) => known.includes(route))
   const idle = [...(traffic?.unreached ?? []), ...((isTypical && smokeTest!.usedOnlyAtStart) || [])]
   return databases.filter((group) => group.every((node) => idle.includes(node))).flat()
 }
 
-const servedRoutes = (traffic: Traffic | undefined): string[] =>
+const listServedRoutes = (traffic: Traffic | undefined): string[] =>
   (traffic?.answers ?? []).flatMap(({ server, route, statuses }) =>
     Object.keys(statuses).some((status) => Number(status) < 400) ? `${server} ${route}` : [],
   )
@@ -129,7 +129,7 @@ export function neverReached({ reached }: CampaignResult): string[] {
 }
 
 /** Returns the result of a campaign before its first run. */
-export function emptyResult(scenario: string, from: number, states: readonly string[]): CampaignResult {
+export function createEmptyResult(scenario: string, from: number, states: readonly string[]): CampaignResult {
   return {
     scenario,
     from,
@@ -156,7 +156,7 @@ export function emptyResult(scenario: string, from: number, states: readonly str
 /** Adds a run to a campaign result. Floating-point sums and key order depend on the order of these calls. */
 export function addRun(result: CampaignResult, summary: RunSummary): void {
   const { strategy } = summary
-  const verdict = spoilsPass(summary) ? summary.verdict : 'pass'
+  const verdict = isBlockingPass(summary) ? summary.verdict : 'pass'
   result.runs++
   result.events += summary.events
   if (summary.discarded) return void (result.discarded = (result.discarded ?? 0) + 1)
@@ -173,13 +173,13 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
     sum.effective += effective
     if (notApplied !== undefined) sum.notApplied = (sum.notApplied ?? 0) + notApplied
   }
-  result.thrown = addThrown(result.thrown, summary.thrown ?? [])
+  result.thrown = addThrownErrors(result.thrown, summary.thrown ?? [])
   for (const list of ['optionalStates', 'skippedRules'] as const)
     if (summary[list]) result[list] = [...new Set([...(result[list] ?? []), ...summary[list]])]
-  keepCommon(result, 'idleRules', summary)
-  keepCommon(result, 'idleChecks', summary)
+  keepCommonMessages(result, 'idleRules', summary)
+  keepCommonMessages(result, 'idleChecks', summary)
   if (summary.doubts) result.doubts = [...new Set([...(result.doubts ?? []), ...summary.doubts])]
-  if (summary.tried) result.tried = sumOf(result.tried, summary.tried)
+  if (summary.tried) result.tried = addExtraFaultCounts(result.tried, summary.tried)
   if (summary.requestKinds) result.requestKinds = addRequestKinds(result.requestKinds, summary.requestKinds)
   if (summary.silenced) result.silenced++
   if (summary.software) result.software = { ...result.software, ...summary.software }
@@ -193,9 +193,13 @@ export function addRun(result: CampaignResult, summary: RunSummary): void {
 }
 
 /** Keeps only those messages in `result[list]` that all runs so far have reported. */
-export function keepCommon(result: CampaignResult, list: 'idleRules' | 'idleChecks', run: RunSummary): void {
+export function keepCommonMessages(
+  result: CampaignResult,
+  list: 'idleRules' | 'idleChecks',
+  run: RunSummary,
+): void {
   if (run.discarded) return
-  const before = keptRuns(result) === 1 ? run[list] : result[list]
+  const before = countKeptRuns(result) === 1 ? run[list] : result[list]
   if (before !== undefined) result[list] = before.filter((line) => run[list]?.includes(line))
 }
 

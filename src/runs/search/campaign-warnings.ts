@@ -5,8 +5,8 @@ import type { Traffic } from '../run/traffic.js'
 import { DEFAULT_STATES } from '../scenario/default-checks.js'
 import { describeSkipped } from '../scenario/index.js'
 import { type CampaignResult, ENOUGH_RUNS, neverReached } from './campaign-result.js'
-import { checkWarnings, ONE_ROUND } from './check-warnings.js'
-import { gapsOf, type Reason } from './verdict.js'
+import { collectCheckWarnings, PORTFOLIO_CYCLE_SEEDS } from './check-warnings.js'
+import { findCoverageGaps, type Reason } from './verdict.js'
 
 /**
  * Returns the warnings that both `seedbed run` and tests print for a campaign.
@@ -15,8 +15,8 @@ import { gapsOf, type Reason } from './verdict.js'
  */
 export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = false): string[] {
   return [
-    ...trafficWarnings(result.traffic),
-    ...(isMaelstrom ? [] : [...smokeWarnings(result.smokeTest), ...checkWarnings(result)]),
+    ...collectTrafficWarnings(result.traffic),
+    ...(isMaelstrom ? [] : [...collectSmokeWarnings(result.smokeTest), ...collectCheckWarnings(result)]),
   ]
 }
 
@@ -26,7 +26,11 @@ export function collectCampaignWarnings(result: CampaignResult, isMaelstrom = fa
  * @param name - the name of the test or scenario, with which each warning begins
  * @param ofSource - warnings from loading the scenario. Each continues the sentence that begins with `name`
  */
-export function warningsOf(name: string, result: CampaignResult, ofSource: Iterable<string>): string[] {
+export function collectTestWarnings(
+  name: string,
+  result: CampaignResult,
+  ofSource: Iterable<string>,
+): string[] {
   const { skippedRules } = result
   const skipped = skippedRules ? [withCode('skipped-rules', `skips ${describeSkipped(skippedRules)}`)] : []
   return [
@@ -57,8 +61,8 @@ export function collectTrialWarnings(
   return [
     ...(run.doubts ?? []),
     ...(examined ? [...examined.unknownFields, ...examined.doubts] : []),
-    ...(result.runs === ONE_ROUND ? checkWarnings(result) : []),
-    ...(result.runs === ENOUGH_RUNS ? gapsOf(result).map(formatGapWarning) : []),
+    ...(result.runs === PORTFOLIO_CYCLE_SEEDS ? collectCheckWarnings(result) : []),
+    ...(result.runs === ENOUGH_RUNS ? findCoverageGaps(result).map(formatGapWarning) : []),
   ]
 }
 
@@ -71,7 +75,7 @@ function formatGapWarning({ kind, message }: Reason): string {
 }
 
 /** Returns warnings about servers that received no request, and about runs that ended with server errors. */
-export function trafficWarnings(traffic: Traffic | undefined): string[] {
+export function collectTrafficWarnings(traffic: Traffic | undefined): string[] {
   const { unreached = [], endedInErrors = 0 } = traffic ?? {}
   const runs = `${endedInErrors} ${endedInErrors === 1 ? 'run' : 'runs'}`
   const inErrors = `${runs} ended with a 5xx status for every client. To require a recovery, set \`mustSucceed: true\` on the visitors`
@@ -84,7 +88,7 @@ export function trafficWarnings(traffic: Traffic | undefined): string[] {
 }
 
 /** Returns the smoke test's warnings, or a warning that the smoke test was skipped. */
-export function smokeWarnings(smokeTest: SmokeResult | undefined): string[] {
+export function collectSmokeWarnings(smokeTest: SmokeResult | undefined): string[] {
   if (smokeTest?.verdict === 'skipped')
     return [withCode('smoke-test-skipped', 'the smoke test is skipped, so programs that do nothing may pass')]
   return (smokeTest?.warnings ?? []).map((text) => withCode('smoke-test', `without faults, ${text}`))

@@ -1,33 +1,33 @@
-import { keepingTraps } from '../../engine/kernel/guard/guard.js'
+import { runWithTrapsKept } from '../../engine/kernel/guard/guard.js'
 import { invalidValue } from '../../engine/input/index.js'
 import {
-  anything,
-  callback,
-  checkedOptions,
-  CODE,
-  flag,
+  anyValueRule,
+  functionRule,
+  applyOptionRules,
+  VARIANT_OPTION_RULES,
+  booleanRule,
   hasMethod,
-  optional,
-  type Rule,
-  runsFrom,
-  signal,
-  whole,
-} from '../run/check-options.js'
-import { customFaultStates, replacingRecovers } from '../scenario/default-checks.js'
-import { ignoredOptions } from '../scenario/ignored-options.js'
+  optionalRule,
+  type OptionValidator,
+  runCountRule,
+  signalRule,
+  integerRule,
+} from '../run/option-rules.js'
+import { createCustomFaultStates, findRecoversReplacement } from '../scenario/default-checks.js'
+import { listOptionWarnings } from '../scenario/ignored-options.js'
 import { checkScenario } from '../scenario/scenario.js'
 import type { Mutant, Parameters, Scenario, ScenarioOptions } from '../scenario/index.js'
-import { addRun, addSmokeTest, emptyResult, type CampaignResult } from './campaign-result.js'
+import { addRun, addSmokeTest, createEmptyResult, type CampaignResult } from './campaign-result.js'
 import { OrderedRuns } from './ordered-runs.js'
-import { type RunSummary, type SmokeResult, spoilsPass } from '../run/run-result.js'
+import { type RunSummary, type SmokeResult, isBlockingPass } from '../run/run-result.js'
 import { run, seedRunner } from '../run/run.js'
 import type { Strategy } from '../run/strategies/index.js'
-import { confirmed, runFrom } from './verify/confirm.js'
-import { OuterState } from './verify/outer-state.js'
+import { confirmFailures, runFromSnapshot } from './verify/confirm.js'
+import { OuterStateSnapshot } from './verify/outer-state.js'
 import { Repetition, withFailure } from './verify/repeat.js'
-import { subjectOf } from '../run/subject.js'
+import { instantiateScenario } from '../run/scenario-instance.js'
 import { runSmokeTest } from './smoke-test.js'
-import { hostingOf } from '../run/hosting.js'
+import { getHosting } from '../run/hosting.js'
 
 /** Ends a campaign after the current runs if `aborted` is true. @public */
 export interface Signal {
@@ -83,24 +83,24 @@ export interface CampaignOptions {
   readonly more?: ((result: CampaignResult) => number) | undefined
 }
 
-const rules: Record<keyof CampaignOptions, Rule> = {
-  seeds: runsFrom(0),
-  from: whole(0),
-  ...CODE,
-  runner: callback,
-  concurrency: whole(1),
-  known: optional('an array of run summaries', (found) => hasMethod(found, Symbol.iterator)),
-  onRun: callback,
-  confirm: callback,
-  signal,
-  bail: flag,
-  tolerates: callback,
-  smokeTest: anything,
-  more: callback,
+const CAMPAIGN_OPTION_RULES: Record<keyof CampaignOptions, OptionValidator> = {
+  seeds: runCountRule(0),
+  from: integerRule(0),
+  ...VARIANT_OPTION_RULES,
+  runner: functionRule,
+  concurrency: integerRule(1),
+  known: optionalRule('an array of run summaries', (found) => hasMethod(found, Symbol.iterator)),
+  onRun: functionRule,
+  confirm: functionRule,
+  signal: signalRule,
+  bail: booleanRule,
+  tolerates: functionRule,
+  smokeTest: anyValueRule,
+  more: functionRule,
 }
 
 /** The number of consecutive seeds per task. Coverage-guided seeds depend only on seeds of the same batch, so no seed has to run twice. */
-const STRETCH = 10
+const SEEDS_PER_BATCH = 10
 
 /**
  * Runs a scenario with many seeds. The result does not depend on the number of concurrent runs.
@@ -123,10 +123,10 @@ const STRETCH = 10
  */
 export async function campaign(scenario: Scenario, given: CampaignOptions): Promise<CampaignResult> {
   checkScenario(scenario)
-  const options = checkedOptions('campaign', given, rules)
+  const options = applyOptionRules('campaign', given, CAMPAIGN_OPTION_RULES)
   const { seeds, from = 0, parameters, mutant, strategy, signal, runner } = options
   const known = [...(options.known ?? [])]
-  const outer = runner === undefined ? OuterState.take(scenario, parameters) : undefined
+  const outer = runner === undefined ? OuterStateSnapshot.take(scenario, parameters) : undefined
   const repetition = new Repetition(scenario, from, { parameters, mutant, strategy, signal, outer })
   for (const one of known)
     if (one.seed >= from && one.seed < from + seeds) repetition.look(one, 'any-version')
@@ -145,19 +145,19 @@ export async function campaign(scenario: Scenario, given: CampaignOptions): Prom
 /** Runs a campaign's smoke test and seeds with validated options. It does not rerun passing seeds to test determinism. @internal */
 export async function campaignRuns(scenario: Scenario, options: CampaignOptions): Promise<CampaignResult> {
   const { seeds, from = 0, concurrency = 1, onRun, signal = { aborted: false }, bail = false } = options
-  const subject = subjectOf(scenario, options)
-  const runner = options.runner ?? inThisThread(scenario, options)
-  const confirm = options.confirm ?? confirmation(scenario, options, subject.parameters)
+  const subject = instantiateScenario(scenario, options)
+  const runner = options.runner ?? createLocalRunner(scenario, options)
+  const confirm = options.confirm ?? createFailureConfirmer(scenario, options, subject.parameters)
   const states = (subject.parts.sometimes ?? []).map(({ name }) => name)
-  const result = emptyResult(scenario.name, from, states)
+  const result = createEmptyResult(scenario.name, from, states)
   const smokeTest = options.smokeTest ?? (await runSmokeTest(scenario, options))
   if (smokeTest?.endsCampaign) {
     addSmokeTest(result, smokeTest)
     return result
   }
   const ends = (summary: RunSummary): boolean =>
-    bail && spoilsPass(summary) && options.tolerates?.(summary) !== true
-  const ordered = new OrderedRuns(emptyResult(scenario.name, from, states), ends)
+    bail && isBlockingPass(summary) && options.tolerates?.(summary) !== true
+  const ordered = new OrderedRuns(createEmptyResult(scenario.name, from, states), ends)
   // An interrupted command prints the result so far.
   Object.defineProperty(result, 'digests', { enumerable: true, get: () => ordered.digests() })
   /** The last seed of the campaign. With `bail`, this is the first seed that is known not to pass. */
@@ -193,54 +193,57 @@ export async function campaignRuns(scenario: Scenario, options: CampaignOptions)
     const begin = end
     end += count
     for (const one of earlier) if (one.seed >= begin && one.seed < end && !ordered.has(one.seed)) ended(one)
-    const stretches = stretchesOf(begin, count, (seed) => ordered.has(seed))
+    const stretches = batchSeeds(begin, count, (seed) => ordered.has(seed))
     const lanes = (): Promise<unknown> =>
       Promise.all(Array.from({ length: concurrency }, () => lane(stretches)))
     // Hosted programs change built-in objects, so each of their runs reinstalls the determinism guard's patches.
-    await (hostingOf(subject.parts).isIsolated ? lanes() : keepingTraps(lanes))
+    await (getHosting(subject.parts).isIsolated ? lanes() : runWithTrapsKept(lanes))
     count = result.runs < end - from || last < Infinity ? 0 : (options.more?.(result) ?? 0)
   }
   const final = await ordered.result(confirm)
   final.interrupted = final.runs < end - from
   if (smokeTest !== undefined) addSmokeTest(final, smokeTest)
   const { parts } = subject
-  addFactsOfScenario(final, parts)
-  const hosting = hostingOf(parts)
+  addScenarioInfo(final, parts)
+  const hosting = getHosting(parts)
   if (hosting.conclude === undefined || (smokeTest === undefined && !parts.story?.handsOver)) return final
   final.statesOfChecks = parts.checks.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))
   return Object.assign(final, hosting.conclude(parts, Object.keys(final.strategies)))
 }
 
 /** Adds what the warnings of a campaign need to know about its scenario. */
-function addFactsOfScenario(result: CampaignResult, parts: ScenarioOptions): void {
-  const ignored = ignoredOptions(parts)
+function addScenarioInfo(result: CampaignResult, parts: ScenarioOptions): void {
+  const ignored = listOptionWarnings(parts)
   if (ignored.length > 0) result.doubts = [...ignored, ...(result.doubts ?? [])]
-  const replacing = replacingRecovers(parts)
+  const replacing = findRecoversReplacement(parts)
   if (replacing !== undefined) result.replacesRecovers = replacing.name
-  const ofFaults = customFaultStates(parts).map(({ name }) => name)
+  const ofFaults = createCustomFaultStates(parts).map(({ name }) => name)
   if (ofFaults.length > 0) result.statesOfFaults = ofFaults
 }
 
 /** Returns the default of `confirm`, which runs failures again in this thread. If a runner is given, the runner is responsible for this. */
-function confirmation(
+function createFailureConfirmer(
   scenario: Scenario,
   { runner, strategy, mutant }: CampaignOptions,
   parameters: Parameters,
 ): NonNullable<CampaignOptions['confirm']> {
   if (runner !== undefined) return (failures) => Promise.resolve(failures)
-  const outer = OuterState.latest(scenario, parameters)
+  const outer = OuterStateSnapshot.latest(scenario, parameters)
   const chosen = { parameters, ...(mutant && { mutant }) }
   return (failures) =>
-    confirmed(failures, outer, async (seed) => {
+    confirmFailures(failures, outer, async (seed) => {
       // A strategy may run other seeds to make its plan.
       const planned = () =>
         run(scenario, { ...chosen, seed, quiet: true, ...(strategy !== undefined && { strategy }) })
-      const { plan } = await outer!.asAtFirst(planned)
-      return runFrom(outer, scenario, { ...chosen, seed, plan, quiet: true })
+      const { plan } = await outer!.withOriginalState(planned)
+      return runFromSnapshot(outer, scenario, { ...chosen, seed, plan, quiet: true })
     })
 }
 
-function inThisThread(scenario: Scenario, { parameters, mutant, strategy }: CampaignOptions): SeedsRunner {
+function createLocalRunner(
+  scenario: Scenario,
+  { parameters, mutant, strategy }: CampaignOptions,
+): SeedsRunner {
   const runSeed = seedRunner(scenario, { parameters, mutant, strategy })
   return async (seeds, onRun, signal) => {
     for (const seed of seeds) {
@@ -251,14 +254,14 @@ function inThisThread(scenario: Scenario, { parameters, mutant, strategy }: Camp
 }
 
 /** Returns the remaining seeds in groups, in order. */
-function* stretchesOf(
+function* batchSeeds(
   from: number,
   seeds: number,
   known: (seed: number) => boolean,
 ): Generator<number[], void> {
   const end = from + seeds
   for (let begin = from; begin < end;) {
-    const next = Math.min(end, begin - (begin % STRETCH) + STRETCH)
+    const next = Math.min(end, begin - (begin % SEEDS_PER_BATCH) + SEEDS_PER_BATCH)
     const stretch: number[] = []
     for (let seed = begin; seed < next; seed++) if (!known(seed)) stretch.push(seed)
     if (stretch.length > 0) yield stretch

@@ -1,43 +1,43 @@
 /** Collects warnings that a campaign's checks may have tested less than intended. Warnings never change the verdict. */
 import { withCode } from '../../engine/input/index.js'
-import { counted, grouped } from '../run/further/tally.js'
+import { formatCount, formatThousands } from '../run/further/extra-fault-counts.js'
 import type { CampaignResult } from './campaign-result.js'
 
 /** The number of seeds in which the portfolio uses each of its strategies. */
-export const ONE_ROUND = 20
+export const PORTFOLIO_CYCLE_SEEDS = 20
 
 /** The fraction of operations that must succeed to avoid a warning. History checks learn little from failed operations. */
-const ENOUGH_SUCCESS = 0.25
+const MIN_SUCCESS_RATIO = 0.25
 
-export function checkWarnings(result: CampaignResult): string[] {
+export function collectCheckWarnings(result: CampaignResult): string[] {
   const { unknownFields = [], doubts = [], idleChecks = [] } = result
-  return [...unknownFields, ...doubts, ...idleChecks, ...successWarnings(result)]
+  return [...unknownFields, ...doubts, ...idleChecks, ...getSuccessWarnings(result)]
 }
 
-const allOperations = ({ operations: { ok, fail, info, open } }: CampaignResult): number =>
+const countOperations = ({ operations: { ok, fail, info, open } }: CampaignResult): number =>
   ok + fail + info + open
 
 /** Returns the percentage of operations that have succeeded, if there were any. It is rounded down, so that 100 means all. */
-export function successPercent(result: CampaignResult): number | undefined {
-  const all = allOperations(result)
+export function getSuccessPercent(result: CampaignResult): number | undefined {
+  const all = countOperations(result)
   return all === 0 ? undefined : Math.floor((100 * result.operations.ok) / all)
 }
 
 /** Returns warnings if few operations succeeded, or none of one kind. If none succeeded at all, a default `sometimes` state reports that instead. */
-function successWarnings(result: CampaignResult): string[] {
+function getSuccessWarnings(result: CampaignResult): string[] {
   const { ok } = result.operations
-  if (result.failures.length > 0 || result.runs < ONE_ROUND || ok === 0) return []
+  if (result.failures.length > 0 || result.runs < PORTFOLIO_CYCLE_SEEDS || ok === 0) return []
   const few = withCode(
     'few-successes',
-    `only ${successPercent(result)} % of ${counted(allOperations(result), 'operation')} succeeded, so the checks had little to evaluate. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`,
+    `only ${getSuccessPercent(result)} % of ${formatCount(countOperations(result), 'operation')} succeeded, so the checks had little to evaluate. \`seedbed run --stats\` lists the errors; clients may need retries or a longer timeout`,
   )
   return [
-    ...(ok < ENOUGH_SUCCESS * allOperations(result) ? [few] : []),
+    ...(ok < MIN_SUCCESS_RATIO * countOperations(result) ? [few] : []),
     ...Object.entries(result.requestKinds ?? {}).flatMap(([kind, [succeeded, sent]]) =>
-      succeeded === 0 && sent >= ONE_ROUND
+      succeeded === 0 && sent >= PORTFOLIO_CYCLE_SEEDS
         ? withCode(
             'operation-never-succeeds',
-            `none of ${grouped(sent)} operations "${kind}" succeeded, so no check has seen a response to one`,
+            `none of ${formatThousands(sent)} operations "${kind}" succeeded, so no check has seen a response to one`,
           )
         : [],
     ),

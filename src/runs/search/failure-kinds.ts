@@ -1,6 +1,6 @@
 import type { Violation } from '../../checks/check/index.js'
 import type { RunSummary } from '../run/run-result.js'
-import { sameViolation } from './shrink/same-violation.js'
+import { createViolationMatcher } from './shrink/same-violation.js'
 
 /** Failed runs that show the same bug, as far as their violations tell. @public */
 export interface FailureKind {
@@ -10,32 +10,32 @@ export interface FailureKind {
   readonly seeds: readonly number[]
 }
 
-interface GrowingKind extends FailureKind {
+interface MutableFailureKind extends FailureKind {
   readonly seeds: number[]
   readonly includes: (other: Violation) => boolean
 }
 
 /** The maximum number of failure groups per check and source line. Without a limit, each message that contains a name would form its own group. */
-const MOST_WORDINGS = 4
+const MAX_KINDS_PER_CHECK = 4
 
 /** Sorts failed runs into kinds, one run at a time. @internal */
 export class FailureKinds {
   /** The kinds, in the order in which they first occurred. */
   readonly all: FailureKind[] = []
-  private readonly bySource = new Map<string, GrowingKind[]>()
+  private readonly bySource = new Map<string, MutableFailureKind[]>()
 
   /** Adds a failed run. Returns whether it is the first of its kind. */
   add({ seed, violations: [violation] }: Pick<RunSummary, 'seed' | 'violations'>): boolean {
     const { check, place } = violation
     const source = JSON.stringify([check, place])
     const kinds = this.bySource.get(source) ?? []
-    const short = { check, message: firstStatement(violation.message) }
-    const known = kinds.find((kind) => kind.includes(short)) ?? kinds[MOST_WORDINGS - 1]
+    const short = { check, message: getFirstStatement(violation.message) }
+    const known = kinds.find((kind) => kind.includes(short)) ?? kinds[MAX_KINDS_PER_CHECK - 1]
     if (known !== undefined) {
       known.seeds.push(seed)
       return false
     }
-    const kind = { violation, seeds: [seed], includes: sameViolation(short) }
+    const kind = { violation, seeds: [seed], includes: createViolationMatcher(short) }
     this.bySource.set(source, [...kinds, kind])
     this.all.push({ violation, seeds: kind.seeds })
     return true
@@ -43,7 +43,7 @@ export class FailureKinds {
 }
 
 /** Returns the beginning of a message that says what is wrong, without the evidence after a colon or in later sentences. */
-export function firstStatement(message: string): string {
+export function getFirstStatement(message: string): string {
   const [line] = message.slice(0, 1_000).split('\n', 1)
   // Errors and names of nodes are followed by a colon too, so a statement has at least four words.
   return /^(?:\S+ ){3,}?\S+?(?=[:;.] )/.exec(line)?.[0] ?? line

@@ -1,16 +1,22 @@
-import { situationOf, situationSchema } from './nearby/situation.js'
+import { extractFailurePattern, failurePatternSchema } from './nearby/failure-pattern.js'
 import * as v from 'valibot'
 import type { Violation } from '../../checks/check/index.js'
 import { validateFaults } from '../../engine/faults/index.js'
-import { refuseTooMany } from '../../engine/faults/plan-limits.js'
-import { InputError, invalidValue, parseJson, schemaError, withLine } from '../../engine/input/index.js'
+import { assertPlanSize } from '../../engine/faults/plan-limits.js'
+import {
+  InputError,
+  invalidValue,
+  parseJson,
+  toSchemaError,
+  addLineNumber,
+} from '../../engine/input/index.js'
 import { validateOperations, type Plan, type RunResult } from '../run/index.js'
 import { clientIds, configure, type Mutant, type Scenario, serverIds } from '../scenario/index.js'
-import { planBounds, withCrowd } from '../scenario/node-ids.js'
-import { PARTS_OF_PLANS, planSchema, validateAskedServers, validateDecisions } from '../run/plan.js'
-import { withDurationOf } from '../run/simulate.js'
-import { fromEndOfStory, furtherFaultsOf } from '../run/story/plan-times.js'
-import { type FoundBy, foundBySchema } from './found-by.js'
+import { getPlanBounds, addExtraClients } from '../scenario/node-ids.js'
+import { PLAN_FIELD_LABELS, planSchema, validateTargetServers, validateDecisions } from '../run/plan.js'
+import { withPlanDuration } from '../run/simulate.js'
+import { toStoryRelativeTimes, readFurtherFaults } from '../run/story/plan-times.js'
+import { type FailingTestInfo, failingTestSchema } from './failing-test.js'
 import { run } from '../run/run.js'
 
 /** The version of the failure file. Files of other versions are rejected. @public */
@@ -40,12 +46,12 @@ export interface Failure {
     readonly waits: Readonly<Record<string, number>>
   }
   /** The test that found the failure. The test's path is relative to the failure file. */
-  readonly test?: FoundBy
+  readonly test?: FailingTestInfo
   /** Two hexadecimal digits for each of the first ten million events. They show where another run first differs from this one. */
   readonly trail: string
 }
 
-const seed = v.pipe(
+const seedSchema = v.pipe(
   v.number('an integer'),
   v.safeInteger('an integer'),
   v.minValue(0, 'a non-negative integer'),
@@ -61,7 +67,7 @@ const failureSchema = v.strictObject({
     v.union([v.number(), v.string(), v.boolean()], 'a number, a string or a boolean'),
   ),
   mutant: v.optional(v.string('the name of a mutant')),
-  seed,
+  seed: seedSchema,
   strategy: v.optional(v.string('the name of a strategy')),
   verdict: v.optional(v.literal('undecided', '"undecided", or no verdict at all')),
   digest: v.pipe(v.string('16 hexadecimal digits'), v.regex(/^[0-9a-f]{16}$/, '16 hexadecimal digits')),
@@ -76,8 +82,8 @@ const failureSchema = v.strictObject({
     waiting: v.optional(v.array(v.string('a line of text'), 'an array of lines')),
   }),
   plan: planSchema,
-  situation: v.optional(situationSchema),
-  test: v.optional(foundBySchema),
+  situation: v.optional(failurePatternSchema),
+  test: v.optional(failingTestSchema),
   trail: v.pipe(
     v.string('hexadecimal digits'),
     // A regular expression with a repeated group would overflow the stack for long runs.
@@ -92,12 +98,12 @@ const failureSchema = v.strictObject({
  */
 export function failureOf(result: RunResult, scenario: string): Failure {
   const { parameters, mutant, seed, strategy, digest, plan, trace } = result
-  const violation = violationOf(result)
+  const violation = getMainViolation(result)
   if (violation === undefined || trace === null)
     throw new RangeError(`the run of seed ${seed} was not traced, or passed`)
   const { software = {}, nodeDefaults = {}, ...others } = plan
   const { check, kind, message, at, node, place, stack, waiting } = violation
-  const situation = result.verdict === 'fail' && situationOf(trace, violation)
+  const situation = result.verdict === 'fail' && extractFailurePattern(trace, violation)
   return {
     seedbed: 'failure',
     version: FAILURE_VERSION,
@@ -139,7 +145,7 @@ export const storedPlan = ({ plan }: Pick<Failure, 'plan'>): Plan => ({
 })
 
 /** Returns the violation that describes a run that did not pass. */
-function violationOf({ verdict, violations, undecided }: RunResult): Violation | undefined {
+function getMainViolation({ verdict, violations, undecided }: RunResult): Violation | undefined {
   if (verdict === 'undecided') return { check: 'undecided', message: undecided[0] }
   return violations[0]
 }
@@ -154,20 +160,20 @@ export function parseFailure(text: string): Failure {
   if (!/^\uFEFF?\s*[{[/#]/.test(text.slice(0, 1_000)))
     throw new InputError('', 'this is not a failure file: it is not valid JSON that begins with {')
   const data = parseJson(text)
-  const failure = namingLines(text, () => failureIn(data))
-  texts.set(failure.plan.faults, text)
+  const failure = withLineNumbers(text, () => failureIn(data))
+  failureFileTexts.set(failure.plan.faults, text)
   return failure
 }
 
 /** The source text of each parsed failure. The key is the faults array, which copies of the failure share. */
-const texts = new WeakMap<object, string>()
+const failureFileTexts = new WeakMap<object, string>()
 
 /** Calls `check`, and adds the line number in the file to any InputError that it throws. */
-function namingLines<T>(text: string | undefined, check: () => T): T {
+function withLineNumbers<T>(text: string | undefined, check: () => T): T {
   try {
     return check()
   } catch (error) {
-    throw error instanceof InputError && text !== undefined ? withLine(error, text) : error
+    throw error instanceof InputError && text !== undefined ? addLineNumber(error, text) : error
   }
 }
 
@@ -187,13 +193,13 @@ export function failureIn(data: unknown): Failure {
       version,
       'This release of seedbed reads no other failure file format.',
     )
-  if (Array.isArray(plan?.faults)) refuseTooMany(plan.faults, 'plan.faults')
+  if (Array.isArray(plan?.faults)) assertPlanSize(plan.faults, 'plan.faults')
   const result = v.safeParse(failureSchema, data, { abortEarly: true })
   if (result.success) return result.output as Failure
-  throw schemaError(failureSchema, result.issues[0], {
+  throw toSchemaError(failureSchema, result.issues[0], {
     field: '',
     whole: 'a failure file',
-    parts: PARTS_OF_PLANS,
+    parts: PLAN_FIELD_LABELS,
   })
 }
 
@@ -204,19 +210,19 @@ export function failureIn(data: unknown): Failure {
  * @public
  */
 export function validateFailure(failure: Failure, scenario: Scenario): void {
-  namingLines(texts.get(failure.plan.faults), () => validateAgainst(failure, scenario))
+  withLineNumbers(failureFileTexts.get(failure.plan.faults), () => validateAgainstScenario(failure, scenario))
 }
 
-function validateAgainst(failure: Failure, scenario: Scenario): void {
+function validateAgainstScenario(failure: Failure, scenario: Scenario): void {
   const whole = scenario.options(configure(scenario, failure.parameters))
-  const plan = fromEndOfStory(failure.plan, whole)
-  const parts = withDurationOf(withCrowd(whole, plan.crowd), plan, 'plan.duration')
+  const plan = toStoryRelativeTimes(failure.plan, whole)
+  const parts = withPlanDuration(addExtraClients(whole, plan.crowd), plan, 'plan.duration')
   const clients = clientIds(parts)
-  const bounds = planBounds(parts)
+  const bounds = getPlanBounds(parts)
   validateFaults(plan.faults, bounds, 'plan.faults')
-  furtherFaultsOf(plan, parts)
+  readFurtherFaults(plan, parts)
   validateOperations(plan.operations, clients, 'plan.operations')
-  validateAskedServers(plan.operations, serverIds(parts), 'plan.operations')
+  validateTargetServers(plan.operations, serverIds(parts), 'plan.operations')
   validateDecisions(plan, bounds.nodes, 'plan')
 }
 

@@ -1,19 +1,19 @@
 import type { RunResult } from '../run/index.js'
 import type { Mutant, Scenario } from '../scenario/index.js'
 import {
-  callback,
-  checkedOptions,
-  CODE,
-  requiredMutant,
-  type Rule,
-  runsFrom,
-  signal,
-  whole,
-} from '../run/check-options.js'
+  functionRule,
+  applyOptionRules,
+  VARIANT_OPTION_RULES,
+  mutantRule,
+  type OptionValidator,
+  runCountRule,
+  signalRule,
+  integerRule,
+} from '../run/option-rules.js'
 import { checkScenario } from '../scenario/scenario.js'
-import { Runner } from '../run/run.js'
+import { StrategyRunner } from '../run/run.js'
 import { chosen, type Strategy } from '../run/strategies/index.js'
-import { subjectOf } from '../run/subject.js'
+import { instantiateScenario } from '../run/scenario-instance.js'
 
 /** The result of the search for a mutant. @public */
 export interface Hunt {
@@ -38,12 +38,12 @@ export interface HuntOptions {
   readonly signal?: { readonly aborted: boolean }
 }
 
-const rules: Record<keyof HuntOptions, Rule> = {
-  runs: runsFrom(1),
-  from: whole(0),
-  strategy: CODE.strategy,
-  onRun: callback,
-  signal,
+const HUNT_OPTION_RULES: Record<keyof HuntOptions, OptionValidator> = {
+  runs: runCountRule(1),
+  from: integerRule(0),
+  strategy: VARIANT_OPTION_RULES.strategy,
+  onRun: functionRule,
+  signal: signalRule,
 }
 
 /**
@@ -54,10 +54,16 @@ const rules: Record<keyof HuntOptions, Rule> = {
  */
 export async function hunt(scenario: Scenario, mutant: Mutant, options: HuntOptions): Promise<Hunt> {
   checkScenario(scenario)
-  requiredMutant(mutant, 'mutant')
-  const { runs: most, from = 0, strategy, onRun, signal } = checkedOptions('hunt', options, rules)
+  mutantRule(mutant, 'mutant')
+  const {
+    runs: most,
+    from = 0,
+    strategy,
+    onRun,
+    signal,
+  } = applyOptionRules('hunt', options, HUNT_OPTION_RULES)
   const others: Record<string, number> = {}
-  const runner = new Runner(() => subjectOf(scenario, { mutant }), chosen(strategy), true)
+  const runner = new StrategyRunner(() => instantiateScenario(scenario, { mutant }), chosen(strategy), true)
   let runs = 0
   while (runs < most && !signal?.aborted) {
     const result = await runner.run(from + runs, { quiet: true })

@@ -4,8 +4,8 @@ import type { RunResult } from '../run/run-result.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 import { type Failure, failureOf } from './failure.js'
 import type { Shard } from './shard.js'
-import { subjectOf } from '../run/subject.js'
-import { hostingOf } from '../run/hosting.js'
+import { instantiateScenario } from '../run/scenario-instance.js'
+import { getHosting } from '../run/hosting.js'
 
 /** The result of an outage of one node. @public */
 export interface OutageResult {
@@ -47,10 +47,10 @@ export async function runOutages(
   } = {},
 ): Promise<readonly OutageResult[]> {
   const { mutant, signal, onRun, onFailed, shard = { index: 1, count: 1 } } = options
-  const subject = subjectOf(scenario, options)
+  const subject = instantiateScenario(scenario, options)
   const { parameters, parts } = subject
   const results: OutageResult[] = []
-  const all = (await hostingOf(parts).outages?.(subject)) ?? []
+  const all = (await getHosting(parts).outages?.(subject)) ?? []
   for (const { outage, node, plan } of all.filter((_, i) => i % shard.count === shard.index - 1)) {
     if (signal?.aborted) break
     onRun?.({ outage, node })

@@ -6,7 +6,7 @@ import type { Mutant, Scenario, ScenarioOptions } from '../scenario/index.js'
 import { run, type RunOptions } from '../run/run.js'
 import { partingOf, type TraceEvent } from '../../engine/trace/index.js'
 import { storedPlan, validateFailure, type Failure } from './failure.js'
-import { subjectOf } from '../run/subject.js'
+import { instantiateScenario } from '../run/scenario-instance.js'
 import type { OnStep } from '../run/simulation-options.js'
 
 /** The result of running a failure again. @public */
@@ -65,7 +65,7 @@ export const runInSteps = (
   input: Pick<Failure, 'seed' | 'parameters' | 'plan'> & { readonly mutant?: Mutant },
   onStep: OnStep,
 ): Promise<RunResult> =>
-  simulate(subjectOf(scenario, input), input.plan, input.seed, {
+  simulate(instantiateScenario(scenario, input), input.plan, input.seed, {
     outsideModel: true,
     quiet: true,
     trace: true,
@@ -88,7 +88,7 @@ export async function replayOnce(
     outsideModel: true,
     ...(mutant && { mutant }),
   }
-  const result = await simulate(subjectOf(scenario, options), options.plan, seed, {
+  const result = await simulate(instantiateScenario(scenario, options), options.plan, seed, {
     outsideModel: true,
     trace: true,
     onStep,
@@ -100,7 +100,7 @@ export async function replayOnce(
       ? result.verdict === 'undecided'
       : result.violations.some(({ check }) => check === violation.check)
   const later =
-    isSame || onStep ? undefined : await hiddenViolation(violation.check, result, scenario, options)
+    isSame || onStep ? undefined : await findMaskedViolation(violation.check, result, scenario, options)
   const replayed = {
     result,
     reproduced: isSame || later !== undefined,
@@ -113,7 +113,7 @@ export async function replayOnce(
 }
 
 /** Repeats a run that another check has ended, with only the recorded check, and returns its violation. A newer check may report a bug earlier. */
-async function hiddenViolation(
+async function findMaskedViolation(
   recorded: string,
   { violations, parameters }: RunResult,
   scenario: Scenario,

@@ -6,7 +6,7 @@ export interface Shard {
   readonly count: number
 }
 
-const MOST = 100_000
+const MAX_SHARDS = 100_000
 
 /**
  * Reads a shard from text such as `2/5`.
@@ -22,7 +22,7 @@ const MOST = 100_000
  */
 export function parseShard(text: string, field = 'shard'): Shard {
   const [, index, count] = (/^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? []).map(Number)
-  if (index >= 1 && index <= count && count <= MOST) return { index, count }
+  if (index >= 1 && index <= count && count <= MAX_SHARDS) return { index, count }
   throw invalidValue(field, 'INDEX/COUNT, such as 2/5 for the second of five shards', text)
 }
 

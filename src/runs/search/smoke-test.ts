@@ -1,7 +1,7 @@
 /** The run without faults with which a campaign of programs begins. Scenarios without programs have none. */
-import { hostingOf } from '../run/hosting.js'
+import { getHosting } from '../run/hosting.js'
 import type { RunResult, SmokeResult } from '../run/run-result.js'
-import { subjectOf } from '../run/subject.js'
+import { instantiateScenario } from '../run/scenario-instance.js'
 import type { Mutant, Parameters, Scenario } from '../scenario/index.js'
 
 /** Runs the smoke test. @throws InputError for an invalid parameter @internal */
@@ -9,14 +9,14 @@ export async function runSmokeTest(
   scenario: Scenario,
   options: { readonly parameters?: Parameters; readonly mutant?: Mutant } = {},
 ): Promise<SmokeResult | undefined> {
-  const subject = subjectOf(scenario, options)
-  return hostingOf(subject.parts).smokeTest?.run(subject)
+  const subject = instantiateScenario(scenario, options)
+  return getHosting(subject.parts).smokeTest?.run(subject)
 }
 
 /** Returns whether the programs of a run seem to have done nothing. @internal */
 export function looksEmpty(scenario: Scenario, result: RunResult): 'wholly' | 'partly' | undefined {
   return (
-    result.traffic && hostingOf(scenario.options(result.parameters)).smokeTest?.looksEmpty(scenario, result)
+    result.traffic && getHosting(scenario.options(result.parameters)).smokeTest?.looksEmpty(scenario, result)
   )
 }
 
@@ -25,6 +25,6 @@ export async function worksAsScripted(
   code: { readonly scenario: Scenario; readonly mutant?: Mutant | undefined },
   result: RunResult,
 ): Promise<boolean> {
-  const { smokeTest } = hostingOf(code.scenario.options(result.parameters))
+  const { smokeTest } = getHosting(code.scenario.options(result.parameters))
   return smokeTest?.worksAsScripted(code, result) ?? false
 }

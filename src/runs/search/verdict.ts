@@ -1,6 +1,12 @@
 /** The rules for the verdict of a campaign. Exit codes, tests and reports only display their result. */
 import type { RunSummary, RunVerdict } from '../run/run-result.js'
-import { type CampaignResult, keptRuns, unjudged, unreached, unreachedDatabases } from './campaign-result.js'
+import {
+  type CampaignResult,
+  countKeptRuns,
+  unjudged,
+  unreached,
+  findUnreachedDatabases,
+} from './campaign-result.js'
 
 /** A reason why a campaign has not passed. @public */
 export interface Reason {
@@ -20,7 +26,7 @@ export interface Reason {
 }
 
 /** The facts about a campaign that its runs do not show. */
-export interface Circumstances {
+export interface VerdictContext {
   /** The standard outages that failed for a cause that the user has not accepted, each like `db is cut off`. */
   readonly outages?: readonly string[]
   /** The reason why requested seeds have not run. */
@@ -30,33 +36,34 @@ export interface Circumstances {
 }
 
 /** Returns the reasons why a campaign has not passed, those for a failure first. */
-export function reasonsOf(
+export function getVerdictReasons(
   result: CampaignResult,
-  { outages = [], cutShort, coverage }: Circumstances = result.interrupted
+  { outages = [], cutShort, coverage }: VerdictContext = result.interrupted
     ? { cutShort: 'the campaign ended before all its seeds had run' }
     : { coverage: result },
 ): Reason[] {
   const failures = [
-    ...reasonsOfRuns(result.failures),
-    ...outages.map((outage) => failed('outage', `the service fails when ${outage}`)),
+    ...getRunReasons(result.failures),
+    ...outages.map((outage) => createFailReason('outage', `the service fails when ${outage}`)),
   ]
   const all = [
     ...failures,
     // Failed runs end early, so they may lack states for that reason alone.
-    ...(coverage === undefined || verdictOf(failures) === 'fail' ? [] : gapsOf(coverage)),
-    ...(cutShort === undefined ? [] : [undecided('cut-short', cutShort)]),
+    ...(coverage === undefined || deriveVerdict(failures) === 'fail' ? [] : findCoverageGaps(coverage)),
+    ...(cutShort === undefined ? [] : [createUndecidedReason('cut-short', cutShort)]),
   ]
-  if (all.length === 0 && result.runs === 0) return [undecided('cut-short', 'the campaign has made no run')]
+  if (all.length === 0 && result.runs === 0)
+    return [createUndecidedReason('cut-short', 'the campaign has made no run')]
   return all.sort((a, b) => Number(b.verdict === 'fail') - Number(a.verdict === 'fail'))
 }
 
-export function verdictOf(reasons: readonly Reason[]): RunVerdict {
+export function deriveVerdict(reasons: readonly Reason[]): RunVerdict {
   if (reasons.length === 0) return 'pass'
   return reasons.some(({ verdict }) => verdict === 'fail') ? 'fail' : 'undecided'
 }
 
 /** Returns a reason for the first run that violates each check, and for the first undecided run. */
-export function reasonsOfRuns(
+export function getRunReasons(
   runs: readonly Pick<RunSummary, 'seed' | 'verdict' | 'violations' | 'undecided'>[],
 ): Reason[] {
   const byCheck = new Map<string | undefined, Reason>()
@@ -71,28 +78,30 @@ export function reasonsOfRuns(
     byCheck.set(
       violation?.check,
       violation === undefined
-        ? undecided('undecided-run', `seed ${seed}: ${why}`)
-        : failed('violation', `seed ${seed} violates ${violation.check}: ${violation.message}`),
+        ? createUndecidedReason('undecided-run', `seed ${seed}: ${why}`)
+        : createFailReason('violation', `seed ${seed} violates ${violation.check}: ${violation.message}`),
     )
   }
   return [...byCheck.values()]
 }
 
 /** Returns what the runs have left untested. */
-export function gapsOf(result: CampaignResult): Reason[] {
+export function findCoverageGaps(result: CampaignResult): Reason[] {
   const states = unreached(result)
   const never = (state: string): string => `none of ${result.runs} runs reached ${state}`
   const idle = unjudged(result).filter((state) => !states.includes(state))
   return [
     ...states.map((state) =>
-      failed('unreached-state', `${never(state)}: the campaign does not test what it claims to`),
+      createFailReason('unreached-state', `${never(state)}: the campaign does not test what it claims to`),
     ),
-    ...idle.map((state) => undecided('idle-check', `${never(state)}: a check had nothing to judge`)),
-    ...[...(result.idleRules ?? []), ...tooManyDiscarded(result)].map((text) =>
-      undecided('idle-story', text),
+    ...idle.map((state) =>
+      createUndecidedReason('idle-check', `${never(state)}: a check had nothing to judge`),
     ),
-    ...unreachedDatabases(result).map((node) =>
-      undecided(
+    ...[...(result.idleRules ?? []), ...describeExcessDiscards(result)].map((text) =>
+      createUndecidedReason('idle-story', text),
+    ),
+    ...findUnreachedDatabases(result).map((node) =>
+      createUndecidedReason(
         'unreached-database',
         `no request reached ${node}, so its faults tested nothing. Send requests that use it, with a login if they need one. ` +
           `If this is expected, add smokeTest({ optional: ['${node}'] }) to the checks, or use seedbed node --optional ${node}`,
@@ -102,14 +111,22 @@ export function gapsOf(result: CampaignResult): Reason[] {
 }
 
 /** At least one in this many seeds must not be discarded by `sim.assume`. */
-const KEPT_ONE_IN = 10
+const MAX_SEEDS_PER_KEPT_RUN = 10
 
-const tooManyDiscarded = (result: CampaignResult): string[] =>
-  keptRuns(result) * KEPT_ONE_IN < result.runs
+const describeExcessDiscards = (result: CampaignResult): string[] =>
+  countKeptRuns(result) * MAX_SEEDS_PER_KEPT_RUN < result.runs
     ? [
-        `sim.assume has discarded ${result.discarded} of ${result.runs} seeds, and at least one in ${KEPT_ONE_IN} must be left. Let the story bring about its premise, for example with sim.until`,
+        `sim.assume has discarded ${result.discarded} of ${result.runs} seeds, and at least one in ${MAX_SEEDS_PER_KEPT_RUN} must be left. Let the story bring about its premise, for example with sim.until`,
       ]
     : []
 
-const failed = (kind: Reason['kind'], message: string): Reason => ({ kind, verdict: 'fail', message })
-const undecided = (kind: Reason['kind'], message: string): Reason => ({ kind, verdict: 'undecided', message })
+const createFailReason = (kind: Reason['kind'], message: string): Reason => ({
+  kind,
+  verdict: 'fail',
+  message,
+})
+const createUndecidedReason = (kind: Reason['kind'], message: string): Reason => ({
+  kind,
+  verdict: 'undecided',
+  message,
+})

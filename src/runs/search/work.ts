@@ -1,27 +1,27 @@
-import { START } from '../run/work.js'
+import { RUN_OVERHEAD_WORK } from '../run/work.js'
 import type { CampaignResult } from './campaign-result.js'
 
 /** The work budget (estimated CPU time) of a campaign with the default seed count. */
-export const DEFAULT_WORK = 6_000_000
+export const DEFAULT_CAMPAIGN_WORK = 6_000_000
 
 /** The number of seeds to which the size of the default campaign is rounded. */
-const STEP = 20
+const SEED_COUNT_STEP = 20
 
 /**
  * Returns the number of seeds to add to a default-sized campaign: none after a run that did not pass, or when the budget is spent. The count at most doubles,
  * because few runs give a poor estimate of the work of a run.
  */
-export function furtherSeeds(
+export function countAdditionalSeeds(
   result: Pick<CampaignResult, 'runs' | 'passed' | 'discarded' | 'events'>,
 ): number {
   const { passed, discarded = 0 } = result
   return passed === 0 || passed + discarded < result.runs
     ? 0
-    : Math.min(result.runs, defaultSeeds(result) - result.runs)
+    : Math.min(result.runs, estimateDefaultSeeds(result) - result.runs)
 }
 
 /** Estimates the number of seeds of the default campaign from its first runs. */
-export function defaultSeeds({ runs, events }: Pick<CampaignResult, 'runs' | 'events'>): number {
-  const possible = (runs * DEFAULT_WORK) / (events + START * runs)
-  return runs + Math.max(0, STEP * Math.floor((possible - runs) / STEP))
+export function estimateDefaultSeeds({ runs, events }: Pick<CampaignResult, 'runs' | 'events'>): number {
+  const possible = (runs * DEFAULT_CAMPAIGN_WORK) / (events + RUN_OVERHEAD_WORK * runs)
+  return runs + Math.max(0, SEED_COUNT_STEP * Math.floor((possible - runs) / SEED_COUNT_STEP))
 }

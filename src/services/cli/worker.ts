@@ -1,5 +1,5 @@
 /** The tasks of the worker threads of `races` and `go test`, by name. */
-import { serve } from '../../tools/campaign/threads/thread.js'
+import { serveTasks } from '../../tools/campaign/threads/thread.js'
 import { shrink } from '../../tools/cli/threads/tasks.js'
 import { runGoTest } from './go/worker-tasks.js'
 import { confirmRace, searchBatch } from './races/worker-tasks.js'
@@ -7,4 +7,4 @@ import { confirmRace, searchBatch } from './races/worker-tasks.js'
 const tasks = { shrink, confirmRace, searchBatch, runGoTest }
 export type ServiceTasks = typeof tasks
 
-serve(tasks)
+serveTasks(tasks)

@@ -1,5 +1,5 @@
 import { type Document, isAlias, isNode, isScalar, parseDocument, visit } from 'yaml'
-import { interpolated, isObject } from '../../engine/input/index.js'
+import { interpolateVariables, isObject } from '../../engine/input/index.js'
 import { invalid, lineAt, readText } from './files.js'
 
 export type Fields = Readonly<Record<string, unknown>>
@@ -55,7 +55,7 @@ export class ComposeDocument {
           typeof node.value === 'string' || typeof node.value === 'boolean' || isNumber
             ? `${node.value as string}`
             : node.source!)
-        if (key !== 'key' && interpolated(written, () => undefined) === undefined)
+        if (key !== 'key' && interpolateVariables(written, () => undefined) === undefined)
           refuse(node.range![0], 'expected ${NAME} or ${NAME:-default}; write $$ for a dollar sign')
       },
     })

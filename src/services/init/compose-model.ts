@@ -1,7 +1,7 @@
 /** Combines compose files by the rules of the Compose Specification: `include`, `extends`, and later files that override earlier ones. */
 import { homedir } from 'node:os'
 import { basename, dirname, posix, resolve } from 'node:path'
-import { interpolated, isObject, shown } from '../../engine/input/index.js'
+import { interpolateVariables, isObject, formatValue } from '../../engine/input/index.js'
 import { mapValues } from '../requests/index.js'
 import { ComposeDocument, type Fields } from './compose-document.js'
 import type { Variables } from './env-files.js'
@@ -77,7 +77,7 @@ interface Project {
 function combined(files: readonly string[], project: Project): Fields {
   const documents = files.map((file) => new ComposeDocument(file))
   const given = documents.flatMap(({ top }) => stringsIn(top.name)).at(-1) ?? basename(project.folder)
-  const name = interpolated(given, (one) => project.variables.get(one))!
+  const name = interpolateVariables(given, (one) => project.variables.get(one))!
     .toLowerCase()
     .replace(/[^\w-]/g, '')
   const variables = new Map([['COMPOSE_PROJECT_NAME', name], ...project.variables])
@@ -141,9 +141,12 @@ class Part {
     const given = fieldsOf(document.top.services)[name]
     const id = `${document.file} ${name}`
     if (!isObject(given) && (given !== null || extending.length > 0))
-      document.refuse(['services', name], `expected the service ${shown(name)} with an image or a build`)
+      document.refuse(
+        ['services', name],
+        `expected the service ${formatValue(name)} with an image or a build`,
+      )
     if (extending.includes(id))
-      document.refuse(['services', name, 'extends'], `${shown(name)} extends itself`)
+      document.refuse(['services', name, 'extends'], `${formatValue(name)} extends itself`)
     const { extends: parent, ...own } = this.normalised(name, fieldsOf(given))
     const base = textOf(fieldsOf(parent).service ?? parent)
     if (base === undefined) return own
@@ -230,14 +233,15 @@ class Part {
     const { variables, environment } = this.project
     const lookUp = (name: string): string | undefined =>
       variables.get(name) && environment.published(name, variables.get(name)!)
-    return new Assigned(this.filled(text) as string, interpolated(text, lookUp)!)
+    return new Assigned(this.filled(text) as string, interpolateVariables(text, lookUp)!)
   }
 
   /** Returns a value in which all references are replaced. */
   private filled(value: unknown): unknown {
     const { variables, environment } = this.project
     const lookUp = (name: string): string | undefined => (this.uses.push(name), variables.get(name))
-    if (typeof value === 'string') return interpolated(value, lookUp, (name) => environment.unset.add(name))
+    if (typeof value === 'string')
+      return interpolateVariables(value, lookUp, (name) => environment.unset.add(name))
     if (Array.isArray(value)) return value.map((one) => this.filled(one))
     return isObject(value) ? mapValues(value, (one) => this.filled(one)) : value
   }

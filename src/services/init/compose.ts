@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from 'node:path'
 import { quote } from 'shell-quote'
-import { composeVariablesIn, isObject } from '../../engine/input/index.js'
+import { parseComposeEnv, isObject } from '../../engine/input/index.js'
 import type { Fields } from './compose-document.js'
 import { Assigned, type Environment, modelOf } from './compose-model.js'
 import type { Build, Mount } from './dockerfile.js'
@@ -42,7 +42,7 @@ const OVERRIDES = ['compose', 'docker-compose'].flatMap((name) => [
 
 /** Returns the compose files that apply by default: those of `COMPOSE_FILE` in `.env`, the standard one and its override, or else one for development. */
 export function composeFilesIn(root: string): string[] {
-  const own = composeVariablesIn(isFile(join(root, '.env')) ? readText(join(root, '.env')) : '')
+  const own = parseComposeEnv(isFile(join(root, '.env')) ? readText(join(root, '.env')) : '')
   const named =
     own
       .get('COMPOSE_FILE')
@@ -134,14 +134,14 @@ function buildOf(build: Fields): Service['build'] {
 }
 
 /** The largest number of ports that are taken from a range. */
-const MOST_PORTS = 1000
+const MAX_PORTS = 1000
 
 function portsOf(given: unknown): Service['ports'] {
   const { published = '', target } = fieldsOf(given)
   const [inner = '', outer = ''] =
     typeof given === 'string' ? given.split(':').reverse() : stringsIn([target, published ?? ''])
   const [first, last = first] = inner.split('-').map((part) => Number.parseInt(part))
-  const length = first > 0 ? Math.min(MOST_PORTS, last - first + 1) : 0
+  const length = first > 0 ? Math.min(MAX_PORTS, last - first + 1) : 0
   return Array.from({ length }, (_, i) => ({
     published: (Number.parseInt(outer) || first) + i,
     target: first + i,

@@ -1,5 +1,5 @@
 /** Splits a Dockerfile into instructions, and their text into words. */
-import { substituted } from '../../engine/input/index.js'
+import { substituteVariable } from '../../engine/input/index.js'
 import type { Variables } from './env-files.js'
 
 export interface Instruction {
@@ -97,7 +97,7 @@ export class Words {
     const other = this.closed(this.until(/\}/))
     return /^[#%/]/.test(operator)
       ? edited(value ?? '', operator, other)
-      : substituted(operator, value, other)
+      : substituteVariable(operator, value, other)
   }
 
   /** Skips one character, and returns a text. */

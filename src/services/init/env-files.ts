@@ -1,6 +1,6 @@
 import { basename, extname, join } from 'node:path'
 import { parse } from 'dotenv'
-import { interpolated } from '../../engine/input/index.js'
+import { interpolateVariables } from '../../engine/input/index.js'
 import { invalid, isFile, lineAt, namesIn, readText } from './files.js'
 import { hasWord, isAmong, type Listing, listOf, wordsIn } from './rules.js'
 import { isSecret } from './variable-names.js'
@@ -98,7 +98,7 @@ function expanded(value: string, lookUp: (name: string) => string | undefined): 
   const escaped = value.replace(/\\\$|\$(?!\{)(\w*)/g, (text, name?: string) =>
     name !== undefined && lookUp(name) !== undefined ? text : `$$${name ?? ''}`,
   )
-  return interpolated(escaped, lookUp) ?? value
+  return interpolateVariables(escaped, lookUp) ?? value
 }
 
 /** Returns a value of a private file without anything that may be secret. Ports, flags, and the kinds of servers remain. */

@@ -119,23 +119,19 @@ export const SKIPPED: readonly Listing[] = [
   },
 ]
 /** The largest number of files that are listed for one folder. */
-const MOST_FILES = 5000
+const MAX_FILES = 5000
 
 /** Returns the files in a folder and below it, nearest first, without tests, builds and installed packages. */
 function filesBelow(folder: string): string[] {
   const files: string[] = []
-  for (
-    let level = [folder], depth = 0;
-    level.length > 0 && depth < 10 && files.length < MOST_FILES;
-    depth++
-  ) {
+  for (let level = [folder], depth = 0; level.length > 0 && depth < 10 && files.length < MAX_FILES; depth++) {
     const paths = level.flatMap((one) =>
       namesIn(one).flatMap((name) => (isAmong(name, listOf(SKIPPED)) ? [] : [join(one, name)])),
     )
     files.push(...paths.filter(isFile))
-    level = paths.filter(isFolder).slice(0, MOST_FILES)
+    level = paths.filter(isFolder).slice(0, MAX_FILES)
   }
-  return files.slice(0, MOST_FILES)
+  return files.slice(0, MAX_FILES)
 }
 
 /** The files of a package, from which variables, addresses and routes are guessed. */

@@ -33,7 +33,7 @@ const DISCOVERY = /\/\.well-known\/(?:openid-configuration|oauth-authorization-s
 /** The paths of keys at common providers. A service may fetch them before it has seen a token. */
 const KEYS = /\/(?:jwks|certs)(?:\.json)?$/
 /** The largest numbers of values that are tried. All audiences are in one token, which must fit into a header. */
-const [MOST_ISSUERS, MOST_AUDIENCES] = [12, 80]
+const [MAX_ISSUERS, MAX_AUDIENCES] = [12, 80]
 
 const inBase64 = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url')
 const isStated = ({ pathname }: URL): boolean => DISCOVERY.test(pathname) || KEYS.test(pathname)
@@ -164,8 +164,8 @@ function candidatesIn({ programs, hints }: Project, url: URL): Pick<Trial, 'issu
     ...bases.flatMap((base) => [base, `${base}/`]),
   ]
   return {
-    issuers: [...new Set([...issuers.slice(0, MOST_ISSUERS), ...values.slice(0, MOST_AUDIENCES)])],
-    audiences: [...new Set([...values, ...issuers])].slice(0, MOST_AUDIENCES),
+    issuers: [...new Set([...issuers.slice(0, MAX_ISSUERS), ...values.slice(0, MAX_AUDIENCES)])],
+    audiences: [...new Set([...values, ...issuers])].slice(0, MAX_AUDIENCES),
   }
 }
 

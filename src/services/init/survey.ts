@@ -64,7 +64,7 @@ const NO_TABLE = /C42P01\W|#42S02/
 /** The time that programs have to open their ports, ms. */
 const PATIENCE = seconds(60)
 /** The number of failed starts after which a program is given up. Each may cost seconds. */
-const MOST_STARTS = 10
+const MAX_STARTS = 10
 /** The same before a repair, for a program that has called no server, and so does not wait for one. */
 const FEW_STARTS = 2
 
@@ -90,7 +90,7 @@ export async function survey(
   let opened = 0
   // A program that calls another one may be waiting for it.
   const isGivenUp = (id: string): boolean =>
-    (failures.get(id) ?? 0) >= (!isForRepair || callers.has(id) ? MOST_STARTS : FEW_STARTS) &&
+    (failures.get(id) ?? 0) >= (!isForRepair || callers.has(id) ? MAX_STARTS : FEW_STARTS) &&
     (names.length === 1 || !callers.has(id))
   const isReady = (id: string): boolean =>
     names.includes(id) ? finished.has(id) || (records.get(id)?.ports.size ?? 0) > 0 : contacted.has(id)

@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from 'node:path'
 import { parse } from 'dotenv'
-import { composeVariablesIn } from '../../engine/input/index.js'
+import { parseComposeEnv } from '../../engine/input/index.js'
 import type { Service } from './compose.js'
 import type { Environment } from './compose-model.js'
 import {
@@ -150,7 +150,7 @@ export class VariableFiles implements Environment {
     this.read.add(file)
     // This refuses invalid lines.
     const ofDotenv = variablesIn(file, new Map([...earlier, ...outer]))
-    return isExample(file) ? ofDotenv : composeVariablesIn(readText(file), (name) => outer.get(name), earlier)
+    return isExample(file) ? ofDotenv : parseComposeEnv(readText(file), (name) => outer.get(name), earlier)
   }
 
   private filesIn(folder: string): string[] {

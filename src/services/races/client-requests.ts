@@ -7,7 +7,7 @@ import { readHttp } from '../../engine/trace/http-format.js'
 import { jsonIn, when } from '../requests/index.js'
 
 /** The largest number of operations that run in order to see their requests. */
-const MOST_OPERATIONS = 50
+const MAX_OPERATIONS = 50
 /** Matches the headers that a client adds by itself. */
 const AUTOMATIC = /^(host|connection|content-length|accept-(encoding|language)|sec-fetch-.*|user-agent)$/
 
@@ -34,7 +34,7 @@ export async function requestsOfClients(scenario: Scenario, parameters: Paramete
     ...scenario,
     options: (given) => ({ ...scenario.options(given), checks: [recorder], sometimes: [] }),
   }
-  const plan = { faults: [], operations: operations.slice(0, MOST_OPERATIONS) }
+  const plan = { faults: [], operations: operations.slice(0, MAX_OPERATIONS) }
   await run(recording, { seed: 0, parameters, plan, quiet: true })
   return [...connections.values()].flatMap((segments) => {
     const bytes = segments.join('')

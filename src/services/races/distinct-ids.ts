@@ -3,7 +3,7 @@ import { withoutValues } from '../../hosting/node/waits/places.js'
 import { compared } from './report/compared.js'
 import type { RaceFinding } from './result.js'
 
-const MOST_COLUMNS = 3
+const MAX_COLUMNS = 3
 
 /** Returns the ids of a finding, each more specific than the one before: its own, with the columns that differ, with its statement, and with its line. */
 export function longerIdsOf(finding: Omit<RaceFinding, 'isAccepted' | 'also'>): string[] {
@@ -16,7 +16,7 @@ export function longerIdsOf(finding: Omit<RaceFinding, 'isAccepted' | 'also'>): 
   const hashOf = (cause: string): string => (hashString(cause) >>> 0).toString(36)
   const statement = withoutValues(death?.reason ?? text)
   const marks = [
-    columns.slice(0, MOST_COLUMNS).join(', '),
+    columns.slice(0, MAX_COLUMNS).join(', '),
     hashOf(statement),
     hashOf(statement + place.join()),
   ]

@@ -1,8 +1,8 @@
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
 import type { Parameters } from '../../runs/scenario/index.js'
 import type { RequestOptions } from '../requests/index.js'
 import type { RacesProgress } from './result.js'
-import { checkSeed } from '../../runs/run/check-options.js'
+import { checkSeed } from '../../runs/run/option-rules.js'
 
 /** Options of `findRaces`. @public */
 export interface RacesOptions extends RequestOptions {
@@ -44,11 +44,11 @@ const FIELDS: Record<keyof RacesOptions, true> = {
 
 /** @throws InputError */
 export function checkOptions(options: RacesOptions): void {
-  refuseUnknownFields('findRaces', options, FIELDS)
+  rejectUnknownFields('findRaces', options, FIELDS)
   checkSeed(options.seed ?? 0)
   const expect = (field: keyof RacesOptions, expected: string, holds: (value: unknown) => boolean): void => {
     if (options[field] !== undefined && !holds(options[field]))
-      throw new InputError(field, `found ${shown(options[field])}; expected ${expected}`)
+      throw new InputError(field, `found ${formatValue(options[field])}; expected ${expected}`)
   }
   const isTexts = (value: unknown): boolean =>
     Array.isArray(value) && value.every((one) => typeof one === 'string')

@@ -53,7 +53,7 @@ export interface Confirmed {
 }
 
 /** The largest number of runs that try a finding with substitutes. */
-const MOST_SUBSTITUTIONS = 5
+const MAX_SUBSTITUTIONS = 5
 
 export const REFUTED = 'a new run ends like a serial order'
 
@@ -149,7 +149,7 @@ export class RaceRunner implements Runners {
     let { finding } = confirmed
     const names = referencesIn(attempt)
     const groups = names.size === 0 ? [] : [values.filter(({ name }) => names.has(name))]
-    for (let n = 0; n < Math.min(groups.length, MOST_SUBSTITUTIONS); n++) {
+    for (let n = 0; n < Math.min(groups.length, MAX_SUBSTITUTIONS); n++) {
       const group = groups[n]
       const substitutes = new Map(group.map(({ name, value }) => [name, substituteFor(value, name)]))
       const next = mapTexts(attempt, (text) => withValues(text, (name) => substitutes.get(name)))

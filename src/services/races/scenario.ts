@@ -1,6 +1,6 @@
 import * as v from 'valibot'
 import { type Check, PASS } from '../../checks/check/index.js'
-import { InputError, schemaError } from '../../engine/input/index.js'
+import { InputError, toSchemaError } from '../../engine/input/index.js'
 import { type ClientEnv, createProcess, type HostEnv } from '../../engine/kernel/index.js'
 import { constant } from '../../engine/network/index.js'
 import { Program } from '../../hosting/machine/program.js'
@@ -131,5 +131,5 @@ function parsed<S extends typeof setUpSchema | typeof testSchema>(
 ): v.InferOutput<S> {
   const result = v.safeParse(schema, input, { abortEarly: true })
   if (result.success) return result.output
-  throw schemaError(schema, result.issues[0], { field: 'input', whole: 'an operation', parts: {} })
+  throw toSchemaError(schema, result.issues[0], { field: 'input', whole: 'an operation', parts: {} })
 }

@@ -7,11 +7,11 @@ import { InputError } from '../../engine/input/index.js'
 /** The sizes of the largest documents, in bytes. YAML is much slower to parse than JSON. */
 const LARGEST = 10_000_000
 const LARGEST_YAML = 5_000_000
-const MOST_ROUTES = 2000
+const MAX_ROUTES = 2000
 const DEEPEST = 100
 /** The largest number of values in a document, with its aliases expanded. */
-const MOST_VALUES = 1_000_000
-const MOST_ALIASES = 2000
+const MAX_VALUES = 1_000_000
+const MAX_ALIASES = 2000
 
 /** Returns the name of a file in messages. */
 export const nameOf = (path: string): string => relative(process.cwd(), path).split(sep).join('/') || '.'
@@ -75,8 +75,8 @@ function refuseSize(name: string, size: number, limit: number, what: string): vo
 }
 
 export function refuseManyRoutes(name: string, count: number): void {
-  if (count > MOST_ROUTES)
-    throw new InputError(name, `it has ${count} requests; a document may have ${MOST_ROUTES}. Split it`)
+  if (count > MAX_ROUTES)
+    throw new InputError(name, `it has ${count} requests; a document may have ${MAX_ROUTES}. Split it`)
 }
 
 export const atLine = (name: string, line: number, cause: string): InputError =>
@@ -148,10 +148,9 @@ function refuseAliases(document: Document, at: (position: number, cause: string)
         if (target === undefined) throw refuse('has no anchor before it')
         if (parents.includes(target as never))
           throw refuse('is inside its own anchor; use $ref for recursion')
-        if (++aliases > MOST_ALIASES) throw refuse(`is one too many; a document may have ${MOST_ALIASES}`)
+        if (++aliases > MAX_ALIASES) throw refuse(`is one too many; a document may have ${MAX_ALIASES}`)
         size = sizes.get(target)!
-        if (total + size > MOST_VALUES)
-          throw refuse(`expands the document to more than ${MOST_VALUES} values`)
+        if (total + size > MAX_VALUES) throw refuse(`expands the document to more than ${MAX_VALUES} values`)
       } else if (node.anchor !== undefined) {
         anchors.set(node.anchor, node)
         sizes.set(node, 1)

@@ -27,7 +27,7 @@ const FORMATS = new Map([
 ])
 
 /** The largest number of schemas with which one value is compared. After that, it counts as fitting. */
-const MOST_STEPS = 20_000
+const MAX_STEPS = 20_000
 
 /** @param trusted - scalars that fit any schema, because the user or the service has given them */
 export const fits = (schema: unknown, value: unknown, trusted?: ReadonlySet<unknown>): boolean =>
@@ -61,7 +61,7 @@ class Comparison {
   fits(schema: unknown, value: unknown, above: readonly unknown[] = []): boolean {
     if (!isObject(schema)) return schema !== false
     const isAccepted = value instanceof Upload || this.trusted?.has(value) === true
-    if (isAccepted || above.includes(schema) || ++this.steps > MOST_STEPS) return true
+    if (isAccepted || above.includes(schema) || ++this.steps > MAX_STEPS) return true
     if (value === null && schema.nullable === true) return true
     return (
       isAllowed(schema, value) &&

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, formatValue } from '../../engine/input/index.js'
 import { envelopeOf } from './calls/written-graphql.js'
 import { atLine, bytesOf, nameOf, textOf } from './documents.js'
 import { append } from './operation.js'
@@ -185,7 +185,7 @@ class HttpFile {
       throw atLine(
         this.name,
         number,
-        `expected a request such as "POST /orders", found ${shown(text.slice(0, 60))}`,
+        `expected a request such as "POST /orders", found ${formatValue(text.slice(0, 60))}`,
       )
     const more = takeWhile(lines, (line) => MORE_URL.test(line.text)).map((line) => line.text.trim())
     return { method: verb.toUpperCase(), url: target + more.join('') }
@@ -200,7 +200,7 @@ class HttpFile {
         throw atLine(
           this.name,
           number,
-          `expected a header, or an empty line before the body, found ${shown(text.slice(0, 60))}`,
+          `expected a header, or an empty line before the body, found ${formatValue(text.slice(0, 60))}`,
         )
     }
     return headers
@@ -236,7 +236,7 @@ class HttpFile {
     throw atLine(
       this.name,
       number,
-      `there is no file ${shown(name)} in the folder of this file or of the service`,
+      `there is no file ${formatValue(name)} in the folder of this file or of the service`,
     )
   }
 }

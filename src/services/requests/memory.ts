@@ -6,7 +6,7 @@ import { NO_RESOURCE } from './words/routes.js'
 
 /** The weights of the places from which values come: earlier rows, reading answers, the rows of a request, and its answer. */
 const WEIGHTS = { seeded: 0, read: 12, stored: 16, written: 24 }
-const MOST_OF_A_KIND = 6
+const MAX_OF_A_KIND = 6
 /** Added to the score of a value that the same user has received. */
 const OWN_BONUS = 5
 
@@ -101,7 +101,7 @@ export class Memory {
     // Reading a value again does not make it less reliable, or another user's.
     if (same !== undefined && same.weight >= fact.weight) return
     const all = [fact, ...before.filter((one) => one !== same)].sort((a, b) => b.weight - a.weight)
-    this.facts.set(index, all.slice(0, MOST_OF_A_KIND))
+    this.facts.set(index, all.slice(0, MAX_OF_A_KIND))
   }
 
   /** Returns the values that a name may stand for, the most likely first. `context` is from `contextOf`. */

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { InputError, isObject, shown } from '../../engine/input/index.js'
+import { InputError, isObject, formatValue } from '../../engine/input/index.js'
 import { refuseManyRoutes } from './documents.js'
 import {
   type Credential,
@@ -115,7 +115,7 @@ const described = (value: unknown): string =>
       ? 'a list'
       : isObject(value)
         ? 'an object'
-        : shown(value)
+        : formatValue(value)
 
 /** @param base - the URL of the document, if the service has served it */
 function serversOf(servers: unknown, api: Fields, base: string): string[] {

@@ -6,7 +6,7 @@ import type { Exchange, Progress, Sender } from './sender.js'
 import { User } from './user.js'
 
 /** The largest number of routes that are tried as its login. */
-const MOST_LOGINS = 3
+const MAX_LOGINS = 3
 
 /** Adds a user for a request that has added a row, if its answer or a route that repeats its fields gives credentials. */
 export async function adoptAccount(sender: Sender, route: Progress, exchange: Exchange): Promise<void> {
@@ -27,7 +27,7 @@ export async function adoptAccount(sender: Sender, route: Progress, exchange: Ex
   const logins = sender.routes
     .filter(({ operation: one }) => one !== operation && one.method === 'POST' && repeats(fieldNames(one)))
     .sort((a, b) => shared(b) - shared(a))
-  for (const login of logins.slice(0, MOST_LOGINS))
+  for (const login of logins.slice(0, MAX_LOGINS))
     if (!user.isLoggedIn) await logsIn(sender, user, login, sent)
   if (user.isLoggedIn) sender.users.push(user)
 }

@@ -1,5 +1,5 @@
 import { basename, dirname, resolve } from 'node:path'
-import { InputError, isObject, shown } from '../../engine/input/index.js'
+import { InputError, isObject, formatValue } from '../../engine/input/index.js'
 import { isInside, nameOf, parsed, sizeOf, textOf } from './documents.js'
 import { keysIn, unescaped } from './json.js'
 import { type Fields, fieldsOf, textIn } from './operation.js'
@@ -24,7 +24,7 @@ interface Place {
 
 /** Keywords in which a broken reference spoils no request. */
 const UNUSED = ['responses', SUBTYPES]
-const MOST_FILES = 2000
+const MAX_FILES = 2000
 /** Keywords whose values are data, in which `$ref` has no meaning. */
 const DATA = /^(example|default|enum|const|value|x-.*)$/
 /** Keywords that change the values of a schema. */
@@ -86,7 +86,7 @@ export class References {
     let at = start
     while (isObject(at.value) && typeof at.value.$ref === 'string') {
       if (chain.has(at.value)) {
-        const loop = [...chain.values()].slice(0, 5).map((one) => shown(one))
+        const loop = [...chain.values()].slice(0, 5).map((one) => formatValue(one))
         throw errorAt(start, `$ref leads in a circle and never to a value: ${loop.join(' → ')}`)
       }
       chain.set(at.value, at.value.$ref)
@@ -98,7 +98,10 @@ export class References {
 
   private step(from: Place, reference: string): Place {
     const broken = (cause: string): Place => {
-      this.broken.push({ error: errorAt(from, `$ref ${shown(reference)} ${cause}`), isNeeded: this.isNeeded })
+      this.broken.push({
+        error: errorAt(from, `$ref ${formatValue(reference)} ${cause}`),
+        isNeeded: this.isNeeded,
+      })
       return { ...from, value: {} }
     }
     const [path, pointer = ''] = reference.split('#').map(unescaped)
@@ -110,7 +113,7 @@ export class References {
     let { value } = document
     for (const key of keys) {
       if (typeof value !== 'object' || value === null || !Object.hasOwn(value, key))
-        return broken(`leads nowhere: there is no ${shown(key)}`)
+        return broken(`leads nowhere: there is no ${formatValue(key)}`)
       value = (value as Fields)[key]
     }
     if (isObject(value))
@@ -127,8 +130,8 @@ export class References {
     if (!isInside(file, this.folders))
       return 'names a file outside the folders of the document and of the service'
     if (sizeOf(file) === undefined) return `leads nowhere: there is no file ${nameOf(file)}`
-    if (this.files.size >= MOST_FILES)
-      throw new InputError(this.root.name, `it refers to more than ${MOST_FILES} files`)
+    if (this.files.size >= MAX_FILES)
+      throw new InputError(this.root.name, `it refers to more than ${MAX_FILES} files`)
     const document = { name: nameOf(file), file, value: parsed(nameOf(file), textOf(file)) }
     this.files.set(file, document)
     return document

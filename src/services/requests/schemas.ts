@@ -33,7 +33,7 @@ const PARTIAL = [
   'dependencies',
   'contains',
 ]
-const MOST_PARTS = 100
+const MAX_PARTS = 100
 
 /** Returns a schema without `allOf`, `oneOf` and `anyOf`. Of alternatives, it takes the first that is not null. */
 export const flattened = (given: unknown): Schema => variantOf(given, 0).schema
@@ -59,7 +59,7 @@ export function variantOf(given: unknown, number: number, earlier?: unknown): Va
     return chosen
   }
   const add = (one: unknown): void => {
-    if (!isObject(one) || seen.has(one) || seen.size > MOST_PARTS) return
+    if (!isObject(one) || seen.has(one) || seen.size > MAX_PARTS) return
     seen.add(one)
     names.push(...[nameIn(one) ?? []].flat())
     itemsOf(one.allOf).forEach(add)

@@ -8,7 +8,7 @@ import type { RequestOptions, Session } from './source.js'
 import { DOCUMENT_MARK, DOCUMENT_PATH, SKIPPED } from './words/files.js'
 
 /** The largest numbers of files that are listed, of files of each kind that are read, and of paths that are tried at one origin. */
-const [MOST_LISTED, MOST_READ, MOST_PATHS] = [20_000, 2000, 40]
+const [MAX_LISTED, MAX_READ, MAX_PATHS] = [20_000, 2000, 40]
 const USUAL = ['/openapi.json', '/swagger.json', '/api-docs.json', '/docs/json', '/swagger/json']
 /** swagger-ui-express serves its document in this script. */
 const SCRIPT = '/swagger-ui-init.js'
@@ -33,7 +33,7 @@ export function filesIn(folder: string): string[] {
   const folders = [folder]
   const files = [] as string[]
   for (const one of folders)
-    for (const entry of files.length + folders.length < MOST_LISTED ? entriesOf(one) : [])
+    for (const entry of files.length + folders.length < MAX_LISTED ? entriesOf(one) : [])
       if (!SKIPPED.test(entry.name)) (entry.isDirectory() ? folders : files).push(join(one, entry.name))
   return files
 }
@@ -54,7 +54,7 @@ export const isFlow = (file: string): boolean =>
 
 /** Returns the files that look like OpenAPI documents, Postman collections or environments, or `.http` files. */
 export function documentsAmong(files: readonly string[]): string[] {
-  const settings = files.filter((file) => DATA_FILE.test(file)).slice(0, MOST_READ)
+  const settings = files.filter((file) => DATA_FILE.test(file)).slice(0, MAX_READ)
   const isHuge = (file: string): boolean => NAMED_AS_DOCUMENT.test(file) && (sizeOf(file) ?? 0) > 1e7
   return [
     ...settings.filter((file) => isHuge(file) || DOCUMENT_MARK.test(textOrNothing(file, 1e7))),
@@ -66,7 +66,7 @@ export function documentsAmong(files: readonly string[]): string[] {
 export const codeAmong = (files: readonly string[]): string[] =>
   files
     .filter((file) => SOURCE_FILE.test(file))
-    .slice(0, MOST_READ)
+    .slice(0, MAX_READ)
     .map((file) => textOrNothing(file, 200_000))
 
 /** Returns the paths at which a service may serve its OpenAPI document: those among its routes, the usual ones, and those in its code. */
@@ -80,7 +80,7 @@ export function documentPaths(
   const inCode = named(code.flatMap((text) => text.match(/(?<=['"`])\/[\w./-]+(?=['"`])/g) ?? []))
   const pages = code.some((text) => /swagger-?ui/i.test(text)) ? [...named(mounts), ...mounts, ''] : []
   const all = [...named(routes), ...pages.map((path) => path + SCRIPT), ...USUAL, ...inCode]
-  return [...new Set(all)].slice(0, MOST_PATHS)
+  return [...new Set(all)].slice(0, MAX_PATHS)
 }
 
 /** The text of a document that the service has served. */

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, formatValue } from '../../engine/input/index.js'
 import { type GraphqlFiles, isGraphqlFile, readGraphqlFiles } from './calls/graphql-files.js'
 import { nameOf } from './documents.js'
 import { isReading } from './operation.js'
@@ -36,7 +36,7 @@ export interface Site {
 }
 
 /** The largest number of documents that are used if none is named. */
-const MOST_FOUND = 10
+const MAX_FOUND = 10
 
 /**
  * Reads the documents that the options name, or searches for some.
@@ -49,12 +49,12 @@ export async function sourcesOf(given: RequestOptions, site: Site): Promise<Sour
   )
   const options = { ...given, headers: Object.fromEntries(headers) }
   if (options.url !== undefined && !isUrl(options.url))
-    throw new InputError('url', `${shown(options.url)} is not an address such as http://api:3000/v1`)
+    throw new InputError('url', `${formatValue(options.url)} is not an address such as http://api:3000/v1`)
   const named = [options.requests ?? []].flat()
   if (named.length === 0) return searched(options, site)
   const urls = named.filter((one) => /^https?:/i.test(one))
   const wrong = urls.find((url) => !isUrl(url))
-  if (wrong !== undefined) throw new InputError('requests', `${shown(wrong)} is not a URL`)
+  if (wrong !== undefined) throw new InputError('requests', `${formatValue(wrong)} is not a URL`)
   const reader = new Reader(options, site.folder, true)
   const files = named.filter((one) => !urls.includes(one)).map((file) => resolve(file))
   const schemas = files.filter(isGraphqlFile)
@@ -112,7 +112,7 @@ async function searched(options: RequestOptions, site: Site): Promise<Source[]> 
   const files = filesIn(site.folder)
   const written = reader.files([
     ...documentsAmong(files),
-    ...files.filter(isRecordingFile).slice(0, MOST_FOUND),
+    ...files.filter(isRecordingFile).slice(0, MAX_FOUND),
   ])
   const hasOpenApi = written.some((one) => reader.forms.get(one) === 'openapi')
   const code = hasOpenApi ? [] : codeAmong(files)
@@ -189,5 +189,5 @@ function distinct(sources: readonly Source[]): Source[] {
       if (isNew) for (const route of routes) known.add(routeKey(route))
       return isNew
     })
-    .slice(0, MOST_FOUND)
+    .slice(0, MAX_FOUND)
 }

@@ -10,9 +10,9 @@ import { CHOICES, isLink, OMISSIONS } from './value-rules.js'
 import { BLANK, FLAG, HIDING, NUMERIC, RENAMED, SCARCE } from './words/fields.js'
 
 /** The limits for one value: the levels of optional fields and of all fields, the numbers of its parts with and without optional ones, and the length of a list. */
-const [DEEPEST_OPTIONAL, DEEPEST, MOST_OPTIONAL, MOST_PARTS, LONGEST] = [3, 12, 500, 3000, 200]
+const [DEEPEST_OPTIONAL, DEEPEST, MAX_OPTIONAL, MAX_PARTS, LONGEST] = [3, 12, 500, 3000, 200]
 /** The numbers of values that are discarded because they do not fit: for one schema, and for the whole value. */
-const [MOST_VARIANTS, MOST_DISCARDED] = [12, 200]
+const [MAX_VARIANTS, MAX_DISCARDED] = [12, 200]
 
 /** Postman writes the type in place of an example. */
 const TYPE_AS_EXAMPLE = /^<(integer|number|boolean)>$/
@@ -84,7 +84,7 @@ export class Values {
     }
     const [first, isGood] = attempt(context.turn, false)
     if (isGood) return first
-    for (let i = 0, earlier = first; i < 3 * MOST_VARIANTS && this.discarded++ < MOST_DISCARDED; i++) {
+    for (let i = 0, earlier = first; i < 3 * MAX_VARIANTS && this.discarded++ < MAX_DISCARDED; i++) {
       // Each variant is tried with the conditional parts that its first value has met, and then without optional fields.
       const number = context.turn + Math.floor((i + 1) / 3)
       const step = (i + 1) % 3
@@ -112,9 +112,9 @@ export class Values {
   }
 
   private isBeyondLimits({ isRequired }: Field, above: readonly unknown[], shape: unknown): boolean {
-    if (++this.parts > MOST_PARTS || above.length > DEEPEST) return true
+    if (++this.parts > MAX_PARTS || above.length > DEEPEST) return true
     const isDeep = above.length > DEEPEST_OPTIONAL || (isObject(shape) && above.includes(shape))
-    return !isRequired && (isDeep || this.parts > MOST_OPTIONAL)
+    return !isRequired && (isDeep || this.parts > MAX_OPTIONAL)
   }
 
   /** Returns a file, or a text that holds one. */
@@ -183,10 +183,10 @@ export class Values {
   /** Returns an item that differs from the others, if there is one. */
   private item(field: Field, context: Context, others: readonly unknown[]): unknown {
     const inner = { ...context, above: [...context.above, undefined] }
-    for (let i = 0; i <= others.length + MOST_VARIANTS; i++) {
+    for (let i = 0; i <= others.length + MAX_VARIANTS; i++) {
       const choices = i < 2 ? context.choices : { ...context.choices, known: () => undefined }
       // The earlier turns have given the other items.
-      const turn = context.turn + (i === 0 ? 0 : (i - 1 + others.length) % (others.length + MOST_VARIANTS))
+      const turn = context.turn + (i === 0 ? 0 : (i - 1 + others.length) % (others.length + MAX_VARIANTS))
       const value = this.make(field, { ...inner, choices, turn })
       if (!others.some((one) => isSame(one, value))) return value
     }

@@ -6,7 +6,7 @@ import type { HttpRequest, RequestOptions, Source } from './source.js'
 
 /** Matches what `visitors` puts in place of `{id}`. */
 const ID = /\bc\d+-\d+\b/g
-const MOST_ROUTES = 200
+const MAX_ROUTES = 200
 
 /** Returns the requests of `visitors` among the inputs of clients; undefined if there are none. */
 export function visitorsSource(inputs: readonly unknown[], options: RequestOptions): Source | undefined {
@@ -36,7 +36,7 @@ export function visitorsSource(inputs: readonly unknown[], options: RequestOptio
       ...(body !== undefined && { body: JSON.stringify(body) }),
     }
     const known = routes.get(route) ?? new Map<string, HttpRequest>()
-    if (routes.size < MOST_ROUTES)
+    if (routes.size < MAX_ROUTES)
       routes.set(route, known.set(JSON.stringify(request).replace(ID, '{id}'), request))
   }
   if (routes.size === 0) return undefined

@@ -1,18 +1,26 @@
 /** Declares the type, validation rule and CLI flag of each campaign option. The library, the test adapters and the CLI share them. */
 import type { Mutant, Parameters, RunOptions, ScenarioOptions } from 'seedbed'
 import type { Shard, Signal } from 'seedbed/search'
-import { CODE, fieldOf, flag, optional, type Rule, seedsIn, whole } from '../../runs/run/check-options.js'
-import type { Home } from './home.js'
-import { MOST_WORKERS } from './threads/engine-settings.js'
+import {
+  VARIANT_OPTION_RULES,
+  getField,
+  booleanRule,
+  optionalRule,
+  type OptionValidator,
+  parseSeedCount,
+  integerRule,
+} from '../../runs/run/option-rules.js'
+import type { Home } from './scenario-module.js'
+import { MAX_WORKERS } from './threads/engine-settings.js'
 
 /** The options that are copied to a `CampaignJob` unchanged. To add one, add a field here and a row to `SETTINGS`, and read it from the job. */
-export interface Settings {
+export interface CampaignSettings {
   /** The time limit for shrinking, in milliseconds. When it expires, the smallest plan so far is used. Default: none. */
   readonly shrinkFor?: number
 }
 
 /** Options of `judgeCampaign`. @public */
-export interface JudgeOptions<G = Parameters> extends Settings {
+export interface JudgeOptions<G = Parameters> extends CampaignSettings {
   /** The number of seeds. `'auto'` runs as many as `seedbed run` does by default. Default: `'auto'`. */
   readonly seeds?: number | 'auto'
   /** The first seed. Default: 0. */
@@ -46,65 +54,66 @@ export interface JudgeOptions<G = Parameters> extends Settings {
 export const DEFAULT_SEEDS = 100
 
 /** Returns a scenario's default number of seeds. A scripted test with `furtherFaults` gets only 3, because each seed takes hundreds of runs. */
-export const usualSeedsOf = ({ story }: ScenarioOptions): number => (story?.furtherFaults ? 3 : DEFAULT_SEEDS)
+export const getDefaultSeedCount = ({ story }: ScenarioOptions): number =>
+  story?.furtherFaults ? 3 : DEFAULT_SEEDS
 
-export interface Declared {
+export interface OptionDeclaration {
   /** Validates the option's value. */
-  readonly rule: Rule
+  readonly rule: OptionValidator
   /** The CLI flag. `<time>` is parsed as a duration such as `30s`, and `<n>` is validated with `rule`. */
   readonly flag: string
   readonly help: string
 }
 
-export const SETTINGS: Readonly<Record<keyof Settings, Declared>> = {
+export const SETTINGS: Readonly<Record<keyof CampaignSettings, OptionDeclaration>> = {
   shrinkFor: {
-    rule: whole(1, 1e9),
+    rule: integerRule(1, 1e9),
     flag: '--shrink-for <time>',
     help: 'time limit for shrinking failures, such as 30s or 5m (default: a fixed amount of work, the same on every machine)',
   },
 }
 
 /** All options that tests and commands share. Those outside `SETTINGS` have defaults that depend on other options. */
-export const DECLARED = {
+export const CAMPAIGN_OPTIONS = {
   seeds: {
-    rule: (found, field) => (found === undefined ? undefined : seedsIn(field, found)),
+    rule: (found, field) => (found === undefined ? undefined : parseSeedCount(field, found)),
     flag: '--seeds <n>',
     help: `number of seeds, or auto: a fixed amount of work (default: auto; ${DEFAULT_SEEDS} with --shard; as many as --budget allows)`,
   },
-  from: { rule: whole(0), flag: '--from <n>', help: 'the first seed (default: 0)' },
-  workers: { rule: whole(1, MOST_WORKERS), flag: '--workers <n>', help: 'number of threads' },
+  from: { rule: integerRule(0), flag: '--from <n>', help: 'the first seed (default: 0)' },
+  workers: { rule: integerRule(1, MAX_WORKERS), flag: '--workers <n>', help: 'number of threads' },
   outages: {
-    rule: flag,
+    rule: booleanRule,
     flag: '--no-outages',
     help: 'skip the standard outages, which campaigns of programs run before seed 0',
   },
   accepted: {
-    rule: optional('a file path or an array of ids', (found) =>
+    rule: optionalRule('a file path or an array of ids', (found) =>
       [found].flat().every((text) => typeof text === 'string'),
     ),
     flag: '--accepted <file>',
     help: 'the file with accepted failures (default: <name>.accepted-causes.txt beside the scenario)',
   },
-  shrink: { rule: whole(0, 1e9), flag: '--no-shrink', help: 'do not shrink failures' },
+  shrink: { rule: integerRule(0, 1e9), flag: '--no-shrink', help: 'do not shrink failures' },
   ...SETTINGS,
-} satisfies Record<string, Declared>
+} satisfies Record<string, OptionDeclaration>
 
 const { seeds, from, ...others } = Object.fromEntries(
-  Object.entries(DECLARED).map(([name, { rule }]) => [name, rule]),
-) as Record<keyof typeof DECLARED, Rule>
+  Object.entries(CAMPAIGN_OPTIONS).map(([name, { rule }]) => [name, rule]),
+) as Record<keyof typeof CAMPAIGN_OPTIONS, OptionValidator>
 
 /** The validation rules for the options that `judgeCampaign` and the test adapters share. */
-export const OPTIONS_OF_TESTS = {
-  ...{ seeds, from, ...CODE },
-  module: optional(
+export const SHARED_OPTION_RULES = {
+  ...{ seeds, from, ...VARIANT_OPTION_RULES },
+  module: optionalRule(
     'a file path or { file, export }',
-    (found) => typeof found === 'string' || typeof fieldOf(found, 'file') === 'string',
+    (found) => typeof found === 'string' || typeof getField(found, 'file') === 'string',
   ),
   ...others,
 }
 
 /** Returns only the options that are listed in `SETTINGS` and have a value. */
-export const settingsIn = (options: Settings): Settings =>
+export const pickSettings = (options: CampaignSettings): CampaignSettings =>
   Object.fromEntries(
     Object.entries(options).filter(([name, value]) => Object.hasOwn(SETTINGS, name) && value !== undefined),
   )

@@ -2,11 +2,16 @@ import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import type { Failure, Signal } from 'seedbed/search'
 import { cannotRun } from '../files/bad-input.js'
-import { type NotedSummary, runSeeds, type SeedsTask } from './runs.js'
-import { type LimitedShrunk, type ShrinkLimits, type ShrinkWatch, shrinkWithin } from './shrink-within.js'
-import type { Ask, Source } from './source.js'
-import { Slots } from './threads/slots.js'
-import type { Code } from './code.js'
+import { type AnnotatedRunSummary, runSeeds, type SeedsTask } from './runs.js'
+import {
+  type LimitedShrinkResult,
+  type ShrinkLimits,
+  type ShrinkCallbacks,
+  shrinkWithinLimits,
+} from './shrink-within.js'
+import type { CallWorker, ScenarioSource } from './source.js'
+import { SlotPool } from './threads/slots.js'
+import type { CodeUnderTest } from './code-under-test.js'
 
 export interface ShrinkTask {
   readonly failure: Omit<Failure, 'scenario'>
@@ -15,7 +20,7 @@ export interface ShrinkTask {
 
 export type RunSeeds = (
   task: SeedsTask,
-  onRun: (summary: NotedSummary) => void,
+  onRun: (summary: AnnotatedRunSummary) => void,
   signal: Signal,
 ) => Promise<void>
 
@@ -27,49 +32,52 @@ export interface Executor {
   readonly remote?: true
   readonly runSeeds: RunSeeds
   /** Returns null if the same violation does not occur any more. */
-  shrinkFailure(task: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null>
+  shrinkFailure(task: ShrinkTask, watch: ShrinkCallbacks): Promise<LimitedShrinkResult | null>
 }
 
 /** Returns the default number of threads for a large campaign. */
-export const defaultWorkers = (): number => Math.min(availableParallelism(), 4)
+export const getDefaultWorkerCount = (): number => Math.min(availableParallelism(), 4)
 
 /** The delay before worker threads start, ms. Until then, V8 uses the other cores to compile this thread's code. */
-const ALONE_MS = 1_500
+const WORKER_START_DELAY_MS = 1_500
 /** A shrink candidate must take this long to be worth sending to a worker, ms. Three times as long justifies starting new workers. */
-const SLOW_MS = 8
+const MIN_OFFLOAD_MS = 8
 
 /** Runs tasks in this thread, and also in worker threads once they are ready. */
-export class ThisMachine implements Executor {
-  private readonly runners: Slots<RunSeeds>
+export class LocalExecutor implements Executor {
+  private readonly runners: SlotPool<RunSeeds>
   /** The workers that have no task. */
-  private readonly idle = new Set<Ask>()
-  private startAt = performance.now() + ALONE_MS
+  private readonly idle = new Set<CallWorker>()
+  private startAt = performance.now() + WORKER_START_DELAY_MS
 
   /** @param watched - wraps each thread's `runSeeds` function, so that the caller can monitor it */
   constructor(
-    private readonly code: Code,
-    private readonly source: Source,
+    private readonly code: CodeUnderTest,
+    private readonly source: ScenarioSource,
     readonly size: number,
     private readonly watched = (work: RunSeeds, _isHere: boolean): RunSeeds => work,
   ) {
-    this.runners = new Slots([watched((...given) => runSeeds(code, ...given), true)])
+    this.runners = new SlotPool([watched((...given) => runSeeds(code, ...given), true)])
   }
 
   readonly runSeeds: RunSeeds = (task, onRun, signal) => {
-    const ran = (summary: NotedSummary): void => {
+    const ran = (summary: AnnotatedRunSummary): void => {
       onRun(summary)
       if (!signal.aborted) this.startWorkers()
     }
     return this.runners.use(async (runner) => (signal.aborted ? undefined : runner(task, ran, signal)))
   }
 
-  shrinkFailure({ failure, limits = {} }: ShrinkTask, watch: ShrinkWatch): Promise<LimitedShrunk | null> {
+  shrinkFailure(
+    { failure, limits = {} }: ShrinkTask,
+    watch: ShrinkCallbacks,
+  ): Promise<LimitedShrinkResult | null> {
     const { scenario, mutant } = this.code
     const others = {
       hasIdle: this.idleIfSlow(),
       run: (candidate: unknown) => [...this.idle][0]('candidate', { candidate }),
     }
-    return shrinkWithin(failure, scenario, mutant, limits, watch, others).catch(cannotRun(failure.seed))
+    return shrinkWithinLimits(failure, scenario, mutant, limits, watch, others).catch(cannotRun(failure.seed))
   }
 
   /** Returns a predicate that is true while a worker is idle and shrink candidates are slow enough to offload. */
@@ -79,10 +87,10 @@ export class ThisMachine implements Executor {
     return () => {
       const now = performance.now()
       // Calls within 1 ms of each other belong to the same shrink candidate.
-      if (now - last > 1) usual += (Math.min(now - last, 4 * SLOW_MS) - usual) / 16
+      if (now - last > 1) usual += (Math.min(now - last, 4 * MIN_OFFLOAD_MS) - usual) / 16
       last = now
-      if (usual >= 3 * SLOW_MS) this.startWorkers()
-      return usual >= SLOW_MS && this.idle.size > 0
+      if (usual >= 3 * MIN_OFFLOAD_MS) this.startWorkers()
+      return usual >= MIN_OFFLOAD_MS && this.idle.size > 0
     }
   }
 
@@ -96,7 +104,7 @@ export class ThisMachine implements Executor {
   private async addWorker(): Promise<void> {
     const worker = await this.source.startWorker()
     if (worker === undefined) return
-    const ask: Ask = async (name, task, options) => {
+    const ask: CallWorker = async (name, task, options) => {
       this.idle.delete(ask)
       try {
         return await worker(name, task, options)

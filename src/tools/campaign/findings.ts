@@ -1,7 +1,7 @@
 /** Plain data types for the causes of failures. Only campaigns of hosted programs group failures by cause. */
 import type { Violation } from 'seedbed'
 import type { OutageResult } from 'seedbed/search'
-import type { Recorded } from './story.js'
+import type { FailureRecord } from './failure-record.js'
 import type { Frequency } from '../files/accepted.js'
 
 /** A cause of a failed run. It is plain data, which threads send and journals store. */
@@ -20,18 +20,18 @@ export interface RunCause {
 }
 
 /** The violations of a failed run, and their causes. */
-export interface Explained {
+export interface ViolationsWithCauses {
   readonly violations: readonly Violation[]
   /** Absent if the run was repeated in a new thread. */
   readonly causes?: readonly RunCause[]
 }
 
-export type FailedSeed = Explained & { readonly seed: number }
+export type FailedSeed = ViolationsWithCauses & { readonly seed: number }
 
-export type FailedOutage = Explained & { readonly node: string; readonly outage: string }
+export type FailedOutage = ViolationsWithCauses & { readonly node: string; readonly outage: string }
 
 /** A distinct cause of failures, with the runs in which it occurred. */
-export interface Finding {
+export interface CauseFinding {
   readonly group: string
   /** One id for each symptom. Each id must be accepted separately, because it may be a different bug. */
   readonly ids: Set<string>
@@ -47,8 +47,8 @@ export interface Finding {
 }
 
 /** All causes of failures that a campaign has found. */
-export interface Findings {
-  readonly all: readonly Finding[]
+export interface CauseFindings {
+  readonly all: readonly CauseFinding[]
   /** The number of failed seeds whose causes are all accepted. */
   readonly acceptedRuns: number
   /** The accepted ids that occurred in no run. */
@@ -60,7 +60,7 @@ export interface Findings {
 }
 
 /** The known failures that the user tolerates, and the file that lists them. */
-export interface Accepted {
+export interface AcceptedFailures {
   readonly file: string
   readonly ids: readonly string[]
   /** How often each id occurred when it was accepted. Absent for ids written by 1.2.0 or earlier. */
@@ -68,17 +68,17 @@ export interface Accepted {
 }
 
 /** A standard outage, and its failure file if the service did not survive it. */
-export interface KeptOutage extends OutageResult {
+export interface SavedOutage extends OutageResult {
   readonly file?: string
   /** The causes and the recorded run, if the outage test failed and counts for the verdict. */
-  readonly failed?: FailedOutage & { readonly recorded: Recorded }
+  readonly failed?: FailedOutage & { readonly recorded: FailureRecord }
 }
 
-export const runsOf = ({ seeds, outages }: Finding): number => seeds.size + outages.size
+export const countFailedRuns = ({ seeds, outages }: CauseFinding): number => seeds.size + outages.size
 
 /** Returns the failed outages that count for the verdict. */
-export const failedOutages = (results: readonly KeptOutage[] = []): FailedOutage[] =>
+export const listFailedOutages = (results: readonly SavedOutage[] = []): FailedOutage[] =>
   results.flatMap(({ failed }) => failed ?? [])
 
-export const newFindings = (findings: Findings | undefined): Finding[] =>
+export const listNewFindings = (findings: CauseFindings | undefined): CauseFinding[] =>
   findings?.all.filter(({ isAccepted }) => !isAccepted) ?? []

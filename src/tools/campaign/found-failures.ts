@@ -10,28 +10,39 @@ import {
   type Signal,
 } from 'seedbed/search'
 import { shrunkPath } from '../files/failure-files.js'
-import { explained } from './explain-kept.js'
-import type { Examination } from './job.js'
-import { type Kept, notYetShrunk } from './kept.js'
-import { type FirstRun, type NotedSummary, again, isSame, recordSeed } from './runs.js'
-import { explainsEarly, type LimitedShrunk, type ShrinkLimits, timeToShrink } from './shrink-within.js'
-import { traceWidth } from './story-layout.js'
-import type { Recorded } from './story.js'
-import { type Finding, type KeptOutage, failedOutages } from './findings.js'
-import { type CampaignHooks, hooksOf } from './hooks.js'
+import { explainFailure } from './explain-failure.js'
+import type { CampaignContext } from './job.js'
+import { type SavedFailure, createUnshrunkResult } from './saved-failure.js'
+import {
+  type IsolatedRun,
+  type AnnotatedRunSummary,
+  createRerunTask,
+  isSameFailure,
+  recordSeed,
+} from './runs.js'
+import {
+  shouldExplainEarly,
+  type LimitedShrinkResult,
+  type ShrinkLimits,
+  computeShrinkTime,
+} from './shrink-within.js'
+import { getTraceWidth } from './explanation-layout.js'
+import type { FailureRecord } from './failure-record.js'
+import { type CauseFinding, type SavedOutage, listFailedOutages } from './findings.js'
+import { type CampaignHooks, getCampaignHooks } from './hooks.js'
 import { hasOnlyAccepted, type KnownFailures } from './known-failures.js'
 
 /** The number of failures that get a file. After them, only the first failure of each kind does. */
-export const MOST_FILES = 20
+export const MAX_FAILURE_FILES = 20
 /** The maximum number of failure kinds whose first failure is stored and shrunk. */
-export const MOST_KINDS = 20
+export const MAX_FAILURE_KINDS = 20
 /** The maximum number of runs per verdict that `--causes` repeats. */
-const MOST_REPEATED = { fail: 3_000, pass: 1_000, undecided: 0 }
+const MAX_SAMPLED_RUNS = { fail: 3_000, pass: 1_000, undecided: 0 }
 
 /** Identifies a stored failure: the seed for a run's first violation, or a string for an outage or a later violation. */
-type Key = number | string
+type FailureKey = number | string
 
-function keyOf({ example, violation }: Finding): Key {
+function getFailureKey({ example, violation }: CauseFinding): FailureKey {
   const run = 'seed' in example ? example.seed : `${example.node} ${example.outage}`
   return violation.check === example.violations[0].check ? run : `${run} ${violation.check}`
 }
@@ -41,18 +52,18 @@ function keyOf({ example, violation }: Finding): Key {
  * Runs are processed in seed order, so the set of files does not depend on the order in which runs finish.
  */
 export class FoundFailures {
-  readonly kept = new Map<Key, Kept>()
+  readonly kept = new Map<FailureKey, SavedFailure>()
   /** Whether state from earlier runs has been found to affect later runs. */
   areDependent = false
   /** The first runs with each verdict. */
   private readonly sample: Record<RunSummary['verdict'], RunSummary[]> = { fail: [], pass: [], undecided: [] }
   /** The failures that represent a failure kind or a cause. Only these are shrunk. */
-  private readonly examples = new Set<Key>()
+  private readonly examples = new Set<FailureKey>()
   /** Maps each example failure to the other cause groups that violate the same check. */
-  private readonly rivals = new Map<Key, string[]>()
+  private readonly rivals = new Map<FailureKey, string[]>()
   private readonly ended = new Map<number, RunSummary>()
   /** The recorded failures that the executor sent along with its run summaries, by seed. */
-  private readonly records = new Map<number, Recorded>()
+  private readonly records = new Map<number, FailureRecord>()
   /** One promise per failure, which resolves when the failure file is written. */
   private readonly writing: Promise<unknown>[] = []
   /** One promise per failure, which resolves when the failure is written and shrunk. */
@@ -60,7 +71,7 @@ export class FoundFailures {
   /** The time from the start of this thread to the end of the first run, ms. */
   private untilFirstRun = 0
   /** The failure to print in full: the first failure, or for hosted programs the example of the worst cause. */
-  private first: Key | undefined
+  private first: FailureKey | undefined
   private readonly kinds = new FailureKinds()
   /** Resolves when all failures queued so far have been shrunk. */
   private shrinking: Promise<unknown> = Promise.resolve()
@@ -76,11 +87,11 @@ export class FoundFailures {
 
   /** @param next - the first seed of the campaign */
   constructor(
-    private readonly job: Examination,
+    private readonly job: CampaignContext,
     private next: number,
     private readonly known?: KnownFailures,
   ) {
-    this.causes = job.accepted && hooksOf(job.code)
+    this.causes = job.accepted && getCampaignHooks(job.code)
   }
 
   /** The time after which the command must end, ms; undefined while no time limit applies. */
@@ -96,7 +107,8 @@ export class FoundFailures {
   }
 
   /** Returns the stored example failure of a cause. */
-  readonly exampleOf = (finding: Finding): Kept | undefined => this.kept.get(keyOf(finding))
+  readonly exampleOf = (finding: CauseFinding): SavedFailure | undefined =>
+    this.kept.get(getFailureKey(finding))
 
   /** Returns whether a run has failed, and all its causes are accepted. */
   private isTolerated(summary: RunSummary): boolean {
@@ -117,8 +129,8 @@ export class FoundFailures {
     onRun: (summary: RunSummary) => void,
     signal: Signal,
   ): Promise<void> {
-    const records = this.working.length < MOST_FILES && { records: { width: traceWidth() } }
-    const received = ({ recorded, ...summary }: NotedSummary): void => {
+    const records = this.working.length < MAX_FAILURE_FILES && { records: { width: getTraceWidth() } }
+    const received = ({ recorded, ...summary }: AnnotatedRunSummary): void => {
       if (recorded !== undefined) this.records.set(summary.seed, recorded)
       onRun(summary)
     }
@@ -126,7 +138,7 @@ export class FoundFailures {
     const task = { seeds, notesCauses: this.causes !== undefined, ...records }
     if (known?.isActive !== true) return job.executor.runSeeds(task, received, signal)
     let queue = Promise.resolve()
-    const enqueue = (summary: NotedSummary): void => {
+    const enqueue = (summary: AnnotatedRunSummary): void => {
       queue = queue.then(() => known.continueRun(summary)).then(received)
       queue.catch(() => undefined)
     }
@@ -134,47 +146,50 @@ export class FoundFailures {
     await queue
   }
 
-  look(summary: RunSummary, recorded?: Recorded): void {
+  addRun(summary: RunSummary, recorded?: FailureRecord): void {
     if (recorded !== undefined) this.records.set(summary.seed, recorded)
     this.untilFirstRun ||= performance.now()
     if (!this.isTolerated(summary)) this.report(summary)
     this.ended.set(summary.seed, summary)
     for (let due = this.ended.get(this.next); due !== undefined; due = this.ended.get(++this.next))
-      this.due(due)
+      this.processRun(due)
   }
 
   /** Reports a failure as soon as its run has ended: its file may have to wait for other runs. */
   private report({ verdict, seed, violations }: RunSummary): void {
-    if (verdict !== 'fail' || this.reported === MOST_FILES || this.isOver) return
+    if (verdict !== 'fail' || this.reported === MAX_FAILURE_FILES || this.isOver) return
     this.reported++
     this.job.listener.onFound?.({ scenario: this.job.code.scenario.name, seed, violation: violations[0] })
   }
 
   /** Resolves when all failures found so far are on disk. Does not wait for unfinished seeds. */
   private async written(): Promise<void> {
-    for (const summary of [...this.ended.values()].sort((a, b) => a.seed - b.seed)) this.due(summary)
+    for (const summary of [...this.ended.values()].sort((a, b) => a.seed - b.seed)) this.processRun(summary)
     await Promise.all(this.writing)
   }
 
-  private takeRecord(seed: number): Recorded | undefined {
+  private takeRecord(seed: number): FailureRecord | undefined {
     const recorded = this.records.get(seed)
     // Retain the record of a run with ignored checks: rerunning its seed would stop at the earlier, accepted failure.
     if (recorded?.failure.plan.ignoredChecks === undefined) this.records.delete(seed)
     return recorded
   }
 
-  private due(summary: RunSummary): void {
+  private processRun(summary: RunSummary): void {
     const recorded = this.takeRecord(summary.seed)
     this.ended.delete(summary.seed)
     if (this.isOver || summary.discarded || summary.vacuousChecks || this.isTolerated(summary)) return
     this.isOver = this.endsCampaign(summary)
     const alike = this.sample[summary.verdict]
-    if (alike.length < MOST_REPEATED[summary.verdict]) alike.push(summary)
+    if (alike.length < MAX_SAMPLED_RUNS[summary.verdict]) alike.push(summary)
     if (summary.verdict === 'pass') return
     const failed = summary.verdict === 'fail'
     const isNewKind =
-      failed && this.causes === undefined && this.kinds.add(summary) && this.kinds.all.length <= MOST_KINDS
-    if (!isNewKind && this.working.length >= MOST_FILES) return
+      failed &&
+      this.causes === undefined &&
+      this.kinds.add(summary) &&
+      this.kinds.all.length <= MAX_FAILURE_KINDS
+    if (!isNewKind && this.working.length >= MAX_FAILURE_FILES) return
     if (failed && this.first === undefined) {
       this.first = summary.seed
       this.job.source.prepareFirst()
@@ -183,16 +198,16 @@ export class FoundFailures {
   }
 
   /** Stores and shrinks one example for each unaccepted cause in hosted programs, worst first. Call it after all runs have ended. */
-  async keepExamples(found: readonly RunSummary[], outages: readonly KeptOutage[] = []): Promise<void> {
+  async keepExamples(found: readonly RunSummary[], outages: readonly SavedOutage[] = []): Promise<void> {
     const { accepted, shrink } = this.job
     if (accepted === undefined || this.causes === undefined) return
     await this.written()
-    const all = this.causes.findingsOf(found, failedOutages(outages), accepted.ids)
-    const keys = new Set<Key>()
-    for (const finding of all.filter((one) => !one.isAccepted).slice(0, MOST_KINDS)) {
+    const all = this.causes.findingsOf(found, listFailedOutages(outages), accepted.ids)
+    const keys = new Set<FailureKey>()
+    for (const finding of all.filter((one) => !one.isAccepted).slice(0, MAX_FAILURE_KINDS)) {
       await this.keepExample(finding, outages)
-      const key = keyOf(finding)
-      const own = all.filter((one) => !one.isAccepted && keyOf(one) === key).map(({ group }) => group)
+      const key = getFailureKey(finding)
+      const own = all.filter((one) => !one.isAccepted && getFailureKey(one) === key).map(({ group }) => group)
       const alike = all.filter(({ violation }) => violation.check === finding.violation.check)
       this.rivals.set(
         key,
@@ -207,7 +222,7 @@ export class FoundFailures {
     }
   }
 
-  private async keepExample(finding: Finding, outages: readonly KeptOutage[]): Promise<void> {
+  private async keepExample(finding: CauseFinding, outages: readonly SavedOutage[]): Promise<void> {
     const { example, violation } = finding
     const { file, failure, failed } = outages.find((one) => one.failed === example) ?? {}
     const run =
@@ -215,13 +230,14 @@ export class FoundFailures {
         ? (this.kept.get(example.seed) ?? (await this.keep(example)))
         : { ...failed!.recorded, failure: failure!, file }
     if (run === undefined) return
-    if (violation.check === run.failure.violation.check) return void this.kept.set(keyOf(finding), run)
+    if (violation.check === run.failure.violation.check)
+      return void this.kept.set(getFailureKey(finding), run)
     // A failure file names one violation, and shrinking keeps that one.
     const { details: _, ...stored } = violation
     const own = { ...run.failure, violation: stored }
     const path = run.file?.replace(/\.json$/, () => `-${violation.check.replace(/[^\w-]+/g, '-')}.json`)
     const written = path && this.job.files?.keepAs(path, own)
-    this.kept.set(keyOf(finding), { ...run, failure: own, file: written })
+    this.kept.set(getFailureKey(finding), { ...run, failure: own, file: written })
   }
 
   /** Waits for shrinking, then returns a sample of failed and passed runs. Call it after all runs have ended. */
@@ -236,12 +252,12 @@ export class FoundFailures {
     if (!failures.some(({ seed }) => this.examples.has(seed))) this.store(failures[0], true)
   }
 
-  private store(summary: RunSummary, isExample: boolean, recorded?: Recorded): void {
+  private store(summary: RunSummary, isExample: boolean, recorded?: FailureRecord): void {
     if (isExample) this.examples.add(summary.seed)
     const { code, shrink, shrinkFor, explainsAll = false } = this.job
     const isShrunk = isExample && shrink !== 0
     const isShown = !isShrunk && (isExample || explainsAll)
-    const kept = this.keep(summary, recorded, isShown || explainsEarly(code, shrinkFor))
+    const kept = this.keep(summary, recorded, isShown || shouldExplainEarly(code, shrinkFor))
     const keeping = isShrunk ? this.shrinkInTurn(kept, summary.seed) : kept
     this.writing.push(kept)
     this.await(keeping)
@@ -255,9 +271,9 @@ export class FoundFailures {
 
   private async keep(
     { seed }: Pick<RunSummary, 'seed'>,
-    given?: Recorded,
+    given?: FailureRecord,
     explains = true,
-  ): Promise<Kept | undefined> {
+  ): Promise<SavedFailure | undefined> {
     const recorded = given ?? this.records.get(seed) ?? (await recordSeed(this.job.code, seed, explains))
     if (recorded === undefined) return undefined
     const kept = this.keepFile(recorded)
@@ -267,23 +283,23 @@ export class FoundFailures {
   }
 
   /** Queues an example for shrinking. Local shrinking is sequential, so that the first failure gets all the time it needs. */
-  private shrinkInTurn(keeping: Promise<Kept | undefined>, key: Key): Promise<unknown> {
+  private shrinkInTurn(keeping: Promise<SavedFailure | undefined>, key: FailureKey): Promise<unknown> {
     const rank = this.examples.size
     const turn = this.job.executor.remote ? undefined : this.shrinking
     this.shrinking = Promise.all([keeping, turn]).then(([kept]) => kept && this.shrink(key, kept, rank))
     return this.shrinking
   }
 
-  private async shrink(key: Key, kept: Kept, rank: number): Promise<void> {
+  private async shrink(key: FailureKey, kept: SavedFailure, rank: number): Promise<void> {
     const { failure, file } = kept
-    const keepSmall = (shrunk: LimitedShrunk): void => {
+    const keepSmall = (shrunk: LimitedShrinkResult): void => {
       const written = file && this.job.files?.keepAs(shrunkPath(file), shrunk.failure)
       this.kept.set(key, { ...kept, shrunk: { ...shrunk, ...(written !== undefined && { file: written }) } })
       this.job.listener.onKept?.(this.kept.get(key))
     }
     const limits = this.limitsOf(rank)
     if (rank > 1 && (limits.time === 0 || this.job.signal.aborted)) return
-    keepSmall(notYetShrunk(kept))
+    keepSmall(createUnshrunkResult(kept))
     if (this.job.signal.aborted) return
     const watch = { interrupt: this.job.signal, onRun: this.job.listener.onShrinking, onSmaller: keepSmall }
     const shrunk = await this.job.executor.shrinkFailure({ failure, limits }, watch)
@@ -293,7 +309,7 @@ export class FoundFailures {
     if (file !== undefined) rmSync(shrunkPath(file), { force: true })
   }
 
-  private async showsRival(key: Key, failure: LimitedShrunk['failure']): Promise<boolean> {
+  private async showsRival(key: FailureKey, failure: LimitedShrinkResult['failure']): Promise<boolean> {
     const rivals = this.rivals.get(key) ?? []
     if (rivals.length === 0 || this.job.signal.aborted) return false
     return this.causes!.showsOthers(failure, rivals, this.job.code)
@@ -302,15 +318,15 @@ export class FoundFailures {
   /** Returns the limits for shrinking. By default, the second failure gets half of the work of the first one, the third a third, and so on. */
   private limitsOf(rank: number): ShrinkLimits {
     const { shrinkFor, shrink: runs } = this.job
-    const always = { width: traceWidth(), ...(runs !== undefined && { runs }) }
+    const always = { width: getTraceWidth(), ...(runs !== undefined && { runs }) }
     if (shrinkFor === undefined) return { share: 1 / rank, ...always }
     if (this.job.executor.remote) return { time: shrinkFor, ...always }
     // In local shrinking, all failure kinds share one time limit once the runs have ended.
     const used = rank === 1 ? 0 : Math.max(0, performance.now() - this.allRun)
-    return { time: Math.max(0, timeToShrink(shrinkFor, this.untilFirstRun) - used), ...always }
+    return { time: Math.max(0, computeShrinkTime(shrinkFor, this.untilFirstRun) - used), ...always }
   }
 
-  private keepFile(recorded: Recorded): Kept {
+  private keepFile(recorded: FailureRecord): SavedFailure {
     const failure: Failure = { ...recorded.failure, scenario: this.job.code.scenario.name }
     return { ...recorded, failure, file: this.job.files?.keep(failure) }
   }
@@ -321,7 +337,7 @@ export class FoundFailures {
    *
    * @param found - all runs that did not pass, sorted by seed
    */
-  async confirmed(found: readonly RunSummary[]): Promise<readonly RunSummary[]> {
+  async confirm(found: readonly RunSummary[]): Promise<readonly RunSummary[]> {
     await this.written()
     this.allRun = performance.now()
     this.job.listener.onKept?.()
@@ -332,40 +348,42 @@ export class FoundFailures {
     const { source } = this.job
     if (shown !== undefined) {
       const failure = shown.shrunk?.failure ?? shown.failure
-      const [alone] = await source.runFirst([again(failure)])
-      const same = isSame(failure, alone)
+      const [alone] = await source.runFirst([createRerunTask(failure)])
+      const same = isSameFailure(failure, alone)
       if (same && alone!.outliving.length === 0) return found
       // The other shrunk plans may depend on earlier runs too.
       for (const [key, kept] of this.kept)
         if (kept.shrunk !== undefined && (kept !== shown || !same))
-          this.keepWhole(key, kept, alone?.outliving ?? source.outliving())
+          this.discardShrunk(key, kept, alone?.outliving ?? source.outliving())
     }
     this.areDependent = true
-    const judged = await this.judgedAlone(found)
+    const judged = await this.rerunInIsolation(found)
     const left = judged.find(({ seed, verdict }) => verdict === 'fail' && this.kept.has(seed))
     await this.explain([...this.examples, ...(left ? [left.seed] : [])])
     return judged
   }
 
   /** Adds an explanation to each of these failures that lacks one. */
-  private async explain(keys: readonly Key[]): Promise<void> {
+  private async explain(keys: readonly FailureKey[]): Promise<void> {
     for (const key of keys) {
       const kept = this.kept.get(key)
       if (kept === undefined || (kept.shrunk ?? kept).story !== undefined) continue
-      this.kept.set(key, await explained(kept, this.job))
+      this.kept.set(key, await explainFailure(kept, this.job))
       this.job.listener.onKept?.(this.kept.get(key))
     }
   }
 
   /** Reruns failures in isolation, and returns the summaries with the resulting verdicts. */
-  private async judgedAlone(found: readonly RunSummary[]): Promise<readonly RunSummary[]> {
+  private async rerunInIsolation(found: readonly RunSummary[]): Promise<readonly RunSummary[]> {
     const { source } = this.job
     const failed = found.filter((one) => one.verdict === 'fail' && !this.isTolerated(one))
-    const tried = failed.slice(0, this.job.signal.aborted ? 1 : MOST_FILES)
+    const tried = failed.slice(0, this.job.signal.aborted ? 1 : MAX_FAILURE_FILES)
     const runs = await source.runFirst(
       tried.map(({ seed }) => {
         const kept = this.kept.get(seed)
-        return kept === undefined ? { seed, width: traceWidth() } : again(kept.failure, traceWidth())
+        return kept === undefined
+          ? { seed, width: getTraceWidth() }
+          : createRerunTask(kept.failure, getTraceWidth())
       }),
     )
     const outliving = runs.find((run) => run?.outliving.length)?.outliving ?? source.outliving()
@@ -380,9 +398,9 @@ export class FoundFailures {
   }
 
   /** Replaces a seed's stored failure with the result of its isolated rerun. */
-  private keepFirst({ seed, strategy }: RunSummary, first: FirstRun | undefined): void {
+  private keepFirst({ seed, strategy }: RunSummary, first: IsolatedRun | undefined): void {
     const kept = this.kept.get(seed)
-    if (kept !== undefined && isSame(kept.failure, first)) return
+    if (kept !== undefined && isSameFailure(kept.failure, first)) return
     if (kept?.file !== undefined) rmSync(kept.file, { force: true })
     this.kept.delete(seed)
     const recorded = first?.recorded
@@ -395,7 +413,11 @@ export class FoundFailures {
   }
 
   /** Discards the shrunk plan, because it fails only after other runs. */
-  private keepWhole(key: Key, { shrunk: _, ...whole }: Kept, outliving: readonly Outliving[]): void {
+  private discardShrunk(
+    key: FailureKey,
+    { shrunk: _, ...whole }: SavedFailure,
+    outliving: readonly Outliving[],
+  ): void {
     if (whole.file !== undefined) rmSync(shrunkPath(whole.file), { force: true })
     this.kept.set(key, { ...whole, unshrunk: outlives(outliving) })
   }

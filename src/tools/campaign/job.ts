@@ -1,13 +1,13 @@
 import type { CampaignResult, Failure, RunSummary, Shard, ShrinkProgress, Signal } from 'seedbed/search'
 import type { Executor } from './executor.js'
-import type { FailureFiles, Kept } from './kept.js'
-import type { Source } from './source.js'
-import type { Accepted } from './findings.js'
-import type { Code } from './code.js'
-import { DEFAULT_SEEDS, type Settings } from './declared-options.js'
+import type { FailureFiles, SavedFailure } from './saved-failure.js'
+import type { ScenarioSource } from './source.js'
+import type { AcceptedFailures } from './findings.js'
+import type { CodeUnderTest } from './code-under-test.js'
+import { DEFAULT_SEEDS, type CampaignSettings } from './declared-options.js'
 
 /** Callbacks for the progress of a campaign. */
-export interface Listener {
+export interface CampaignListener {
   /** Called with the seed when the smoke test starts, and with null when it ends. */
   readonly onSmokeTest?: (seed: number | null) => void
   readonly onOutage?: (of: { readonly outage: string; readonly node: string }) => void
@@ -15,21 +15,21 @@ export interface Listener {
   /** Called as soon as a run fails, before the failure is recorded. */
   readonly onFound?: (found: Pick<Failure, 'scenario' | 'seed' | 'violation'>) => void
   /** Called when a failure is recorded or gets smaller. Called without an argument when the time limit for shrinking starts. */
-  readonly onKept?: (kept?: Kept) => void
+  readonly onKept?: (kept?: SavedFailure) => void
   readonly onShrinking?: (partial: ShrinkProgress) => void
   /** Called after all seeds have run, before the failures are confirmed. */
   readonly afterRuns?: () => Promise<void>
 }
 
 /** The code under test, its executor, and the settings for storing and shrinking failures. */
-export interface Examination extends Settings {
-  readonly code: Code
-  readonly source: Source
+export interface CampaignContext extends CampaignSettings {
+  readonly code: CodeUnderTest
+  readonly source: ScenarioSource
   readonly executor: Executor
   /** Writes the failure files. Default: no files are written. */
   readonly files?: FailureFiles
   /** The known failures to tolerate. Always set for hosted programs, whose failures are grouped by cause. */
-  readonly accepted?: Accepted | undefined
+  readonly accepted?: AcceptedFailures | undefined
   /** When to stop early: at the first unaccepted failure, or at any run that does not pass. Default: all seeds run. */
   readonly stopsAt?: 'failure' | 'any' | undefined
   /** The maximum number of runs for shrinking a failure. 0 disables shrinking. Default: a fixed amount of work. */
@@ -38,13 +38,13 @@ export interface Examination extends Settings {
   readonly explainsAll?: boolean
   /** Ends the runs, and ends shrinking with the smallest plan so far. */
   readonly signal: Signal
-  readonly listener: Listener
+  readonly listener: CampaignListener
   /** Whether the scenario is one of seedbed's built-in scenarios. */
   readonly isListed?: boolean
 }
 
 /** A campaign with validated options. */
-export interface CampaignJob extends Examination {
+export interface CampaignJob extends CampaignContext {
   /** The total number of seeds across all shards. Default: as many as the time budget allows. */
   readonly seeds?: number | 'auto' | undefined
   readonly from: number
@@ -58,9 +58,11 @@ export interface CampaignJob extends Examination {
   /** Whether this seedbed version produced the runs in `known`. Otherwise their digests may differ from current ones. */
   readonly knownAreCurrent?: boolean | undefined
   /** Adds failure ids to the accepted-causes file. Returns whether the file was written. */
-  readonly accept?: ((ids: readonly string[], frequencies: Accepted['frequencies']) => boolean) | undefined
+  readonly accept?:
+    | ((ids: readonly string[], frequencies: AcceptedFailures['frequencies']) => boolean)
+    | undefined
 }
 
 /** Returns whether a campaign runs the standard outages by default. Short campaigns skip them, as do those that continue from a later seed. */
-export const hasOutages = ({ seeds, from }: Pick<CampaignJob, 'seeds' | 'from'>): boolean =>
+export const hasOutagesByDefault = ({ seeds, from }: Pick<CampaignJob, 'seeds' | 'from'>): boolean =>
   from === 0 && (typeof seeds !== 'number' || seeds >= DEFAULT_SEEDS)

@@ -1,15 +1,20 @@
 import type { RunVerdict, Scenario, Violation } from 'seedbed'
 import { type CampaignResult, type Failure, groupFailures, parseShard, type Shard } from 'seedbed/search'
-import { isObject, shown } from '../../engine/input/index.js'
-import { checkedOptions, flag, type Rule, signal } from '../../runs/run/check-options.js'
+import { isObject, formatValue } from '../../engine/input/index.js'
+import {
+  applyOptionRules,
+  booleanRule,
+  type OptionValidator,
+  signalRule,
+} from '../../runs/run/option-rules.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import type { Reason } from '../../runs/search/verdict.js'
-import { callingFile } from './home.js'
-import { Judge, type Judgement } from './judge.js'
-import type { Kept } from './kept.js'
-import { jobOf } from './options.js'
-import { warningsOf } from '../../runs/search/campaign-warnings.js'
-import { type JudgeOptions, OPTIONS_OF_TESTS } from './declared-options.js'
+import { findCallingFile } from './scenario-module.js'
+import { CampaignRunner, type CampaignOutcome } from './judge.js'
+import type { SavedFailure } from './saved-failure.js'
+import { createCampaignJob } from './options.js'
+import { collectTestWarnings } from '../../runs/search/campaign-warnings.js'
+import { type JudgeOptions, SHARED_OPTION_RULES } from './declared-options.js'
 
 /** A group of similar failures: one failure kind of a protocol, or one failure cause in hosted programs. @public */
 export interface CampaignFinding {
@@ -38,18 +43,23 @@ export interface JudgedCampaign {
   readonly result: CampaignResult
 }
 
-function shard(found: unknown): Shard | undefined {
+function parseShardOption(found: unknown): Shard | undefined {
   if (found === undefined || found === null) return undefined
   return parseShard(
     isObject(found)
       ? `${String(found.index)}/${String(found.count)}`
       : typeof found === 'string'
         ? found
-        : shown(found),
+        : formatValue(found),
   )
 }
 
-const rules: Record<keyof JudgeOptions, Rule> = { ...OPTIONS_OF_TESTS, shard, bail: flag, signal }
+const OPTION_RULES: Record<keyof JudgeOptions, OptionValidator> = {
+  ...SHARED_OPTION_RULES,
+  shard: parseShardOption,
+  bail: booleanRule,
+  signal: signalRule,
+}
 
 /**
  * Runs a scenario with many seeds (a campaign), as `seedbed run` does, and returns the verdict. This includes the smoke test, the standard outages,
@@ -68,17 +78,17 @@ const rules: Record<keyof JudgeOptions, Rule> = { ...OPTIONS_OF_TESTS, shard, ba
  */
 export async function judgeCampaign(scenario: Scenario, options: JudgeOptions = {}): Promise<JudgedCampaign> {
   checkScenario(scenario)
-  const checked = checkedOptions('judgeCampaign', options, rules)
-  const job = await jobOf(scenario, checked, callingFile(judgeCampaign))
+  const checked = applyOptionRules('judgeCampaign', options, OPTION_RULES)
+  const job = await createCampaignJob(scenario, checked, findCallingFile(judgeCampaign))
   try {
-    const judgement = await (await Judge.of(job)).run()
+    const judgement = await (await CampaignRunner.of(job)).run()
     await job.source.compareImports()
     const { verdict, reasons, result } = judgement
     return {
       verdict,
       reasons,
-      findings: findingsIn(judgement),
-      warnings: warningsOf(scenario.name, result, job.source.warnings),
+      findings: listFindings(judgement),
+      warnings: collectTestWarnings(scenario.name, result, job.source.warnings),
       result,
     }
   } finally {
@@ -86,18 +96,18 @@ export async function judgeCampaign(scenario: Scenario, options: JudgeOptions = 
   }
 }
 
-function findingsIn({ findings, result, found, smoke }: Judgement): CampaignFinding[] {
+function listFindings({ findings, result, found, smoke }: CampaignOutcome): CampaignFinding[] {
   const plain = { outages: [], ids: [], accepted: false }
   if (findings === undefined)
     return groupFailures(result.failures).map(({ violation, seeds }) => ({
       ...plain,
       violation,
       seeds,
-      ...exampleIn(found.kept.get(seeds[0])),
+      ...getExampleFields(found.kept.get(seeds[0])),
     }))
   const causes = findings.all.map((finding) => {
     const { violation, seeds, outages, ids, isAccepted: accepted } = finding
-    const example = exampleIn(accepted ? undefined : found.exampleOf(finding))
+    const example = getExampleFields(accepted ? undefined : found.exampleOf(finding))
     return { violation, seeds: [...seeds], outages: [...outages], ids: [...ids], accepted, ...example }
   })
   // Nondeterministic runs have no cause that could be accepted, so list them separately.
@@ -107,10 +117,13 @@ function findingsIn({ findings, result, found, smoke }: Judgement): CampaignFind
       ...causes,
     ]
   if (smoke?.verdict !== 'fail') return causes
-  return [{ ...plain, violation: smoke.run!.violations[0], seeds: [], ...exampleIn(smoke.kept) }, ...causes]
+  return [
+    { ...plain, violation: smoke.run!.violations[0], seeds: [], ...getExampleFields(smoke.kept) },
+    ...causes,
+  ]
 }
 
-function exampleIn(kept: Kept | undefined): Pick<CampaignFinding, 'failure' | 'happened'> {
+function getExampleFields(kept: SavedFailure | undefined): Pick<CampaignFinding, 'failure' | 'happened'> {
   const example = kept?.shrunk ?? kept
   return example === undefined ? {} : { failure: example.failure, happened: example.story?.happened }
 }

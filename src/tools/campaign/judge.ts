@@ -9,26 +9,26 @@ import {
   seedsOfShard,
 } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
-import { keptRuns } from '../../runs/search/campaign-result.js'
-import { type Reason, reasonsOf, verdictOf } from '../../runs/search/verdict.js'
+import { countKeptRuns } from '../../runs/search/campaign-result.js'
+import { type Reason, getVerdictReasons, deriveVerdict } from '../../runs/search/verdict.js'
 import { withFailure } from '../../runs/search/verify/repeat.js'
-import { SHARED_STATE } from '../../runs/search/verify/sharing.js'
-import { furtherSeeds } from '../../runs/search/work.js'
+import { SHARED_STATE_CHECK } from '../../runs/search/verify/sharing.js'
+import { countAdditionalSeeds } from '../../runs/search/work.js'
 import { FoundFailures } from './found-failures.js'
 import type { CampaignJob } from './job.js'
-import type { Kept } from './kept.js'
-import { repetitionOf } from './repetition.js'
-import { coverageOfAllShards, seedsOfAllShards } from './shards.js'
-import { afterSharing, failedBySharing, MOST_COMPARED } from './shared-state.js'
-import { keepSmokeTest, type KeptSmokeTest } from './smoke-test.js'
-import { hostingOf } from '../../runs/run/hosting.js'
-import { type Findings, newFindings, type KeptOutage, failedOutages } from './findings.js'
-import { type CampaignHooks, hooksOf } from './hooks.js'
-import { DEFAULT_SEEDS, usualSeedsOf } from './declared-options.js'
+import type { SavedFailure } from './saved-failure.js'
+import { createDeterminismCheck } from './repetition.js'
+import { measureTotalCoverage, estimateTotalSeeds } from './shards.js'
+import { markUndecidedBySharing, findSharedStateFailure, MAX_SHARED_STATE_SEEDS } from './shared-state.js'
+import { runAndSaveSmokeTest, type SavedSmokeTest } from './smoke-test.js'
+import { getHosting } from '../../runs/run/hosting.js'
+import { type CauseFindings, listNewFindings, type SavedOutage, listFailedOutages } from './findings.js'
+import { type CampaignHooks, getCampaignHooks } from './hooks.js'
+import { DEFAULT_SEEDS, getDefaultSeedCount } from './declared-options.js'
 import { hasOnlyAccepted, KnownFailures } from './known-failures.js'
 
 /** The complete outcome of a campaign, which the CLI, the test adapters and reports display. */
-export interface Judgement {
+export interface CampaignOutcome {
   readonly verdict: RunVerdict
   readonly reasons: readonly Reason[]
   /** The runs, without the failures that are accepted. */
@@ -38,28 +38,28 @@ export interface Judgement {
   readonly seeds: number | undefined
   /** The runs that were taken from a resumed journal. */
   readonly known: readonly RunSummary[]
-  readonly outages: readonly KeptOutage[]
+  readonly outages: readonly SavedOutage[]
   /** The causes of the failures, if the scenario hosts programs. */
-  readonly findings: Findings | undefined
+  readonly findings: CauseFindings | undefined
   /** The number of runs per accepted failure id, if the scenario hosts no programs. */
   readonly acceptedCounts?: Readonly<Record<string, number>> | undefined
   /** The subset of `reasons` about accepted failures that have become worse. */
   readonly regressions?: readonly Reason[] | undefined
   /** The smoke test, if it is among the failures. */
-  readonly smoke: KeptSmokeTest | undefined
+  readonly smoke: SavedSmokeTest | undefined
   /** The failure to print in full: the example of the worst cause, or else the failure with the lowest seed. */
-  readonly worst: Kept | undefined
+  readonly worst: SavedFailure | undefined
   readonly found: Pick<FoundFailures, 'kept' | 'exampleOf'>
   readonly wallMs: number
 }
 
 /** The number of seeds when only the time budget ends the campaign. No budget reaches it. */
-const ENDLESS = 1e9
+const UNLIMITED_SEEDS = 1e9
 
-const isUnrepeatable = ({ violations }: RunSummary): boolean => violations[0]?.check === 'determinism'
+const isNondeterministic = ({ violations }: RunSummary): boolean => violations[0]?.check === 'determinism'
 
 /** Runs all steps of a campaign, and gives its verdict. It prints nothing. */
-export class Judge {
+export class CampaignRunner {
   readonly found: FoundFailures
   private readonly begun = performance.now()
   private readonly programs: CampaignHooks | undefined
@@ -75,20 +75,21 @@ export class Judge {
   private readonly repetition: Repetition
   /** A run that passed, but gave a different result when it was repeated. */
   private unrepeated: RunSummary | undefined
-  private outages: readonly KeptOutage[] = []
+  private outages: readonly SavedOutage[] = []
   private partial: CampaignResult | undefined
   private addedIds: readonly string[] = []
   private isOver = false
 
-  static async of(job: CampaignJob): Promise<Judge> {
-    const { seeds = ENDLESS, shard, code } = job
-    if (seeds !== 'auto') return new Judge(job, seeds)
+  static async of(job: CampaignJob): Promise<CampaignRunner> {
+    const { seeds = UNLIMITED_SEEDS, shard, code } = job
+    if (seeds !== 'auto') return new CampaignRunner(job, seeds)
     const parts = code.scenario.options(code.parameters)
     // Use a fixed number: event counts do not predict the cost of hosted programs or of `furtherFaults`.
-    if (hostingOf(parts).isCostly || parts.story?.furtherFaults) return new Judge(job, usualSeedsOf(parts))
+    if (getHosting(parts).isCostly || parts.story?.furtherFaults)
+      return new CampaignRunner(job, getDefaultSeedCount(parts))
     return shard === undefined
-      ? new Judge(job, DEFAULT_SEEDS, true)
-      : new Judge(job, await seedsOfAllShards(job))
+      ? new CampaignRunner(job, DEFAULT_SEEDS, true)
+      : new CampaignRunner(job, await estimateTotalSeeds(job))
   }
 
   private constructor(
@@ -102,8 +103,8 @@ export class Judge {
         'shard',
         `${job.shard!.index}/${job.shard!.count} has none of the ${allSeeds} seeds; give more seeds or fewer shards`,
       )
-    this.programs = hooksOf(job.code)
-    this.repetition = repetitionOf(job, job.from)
+    this.programs = getCampaignHooks(job.code)
+    this.repetition = createDeterminismCheck(job, job.from)
     this.from = own.from
     this.seeds = own.seeds
     this.knownFailures = job.accepted && new KnownFailures(job, job.accepted)
@@ -127,9 +128,9 @@ export class Judge {
     return this.isOver || this.job.signal.aborted || this.elapsed >= (this.job.budget ?? Infinity)
   }
 
-  async run(): Promise<Judgement> {
+  async run(): Promise<CampaignOutcome> {
     const { job, programs } = this
-    const smokeTest = await keepSmokeTest(job)
+    const smokeTest = await runAndSaveSmokeTest(job)
     if (smokeTest?.endsCampaign) return this.judgement(await this.runSeeds(0, smokeTest), 'smoke-test')
     // Journals do not store outages, so a resumed campaign reruns them if they count for the verdict.
     if (job.outages && programs && (!job.known?.length || programs.countsOutages(job))) {
@@ -147,11 +148,14 @@ export class Judge {
     return this.unrepeated === undefined ? this.withCoverage(whole, ended) : this.judgement(whole, ended)
   }
 
-  private async withCoverage(whole: CampaignResult, ended: Judgement['ended']): Promise<Judgement> {
+  private async withCoverage(
+    whole: CampaignResult,
+    ended: CampaignOutcome['ended'],
+  ): Promise<CampaignOutcome> {
     const { job } = this
     if (job.signal.aborted) return this.judgement(whole, 'interrupt')
     if (job.shard === undefined || ended === 'budget') return this.judgement(whole, ended, whole)
-    const coverage = await coverageOfAllShards(job, whole, this.allSeeds)
+    const coverage = await measureTotalCoverage(job, whole, this.allSeeds)
     return job.signal.aborted ? this.judgement(whole, 'interrupt') : this.judgement(whole, ended, coverage)
   }
 
@@ -169,7 +173,7 @@ export class Judge {
   }
 
   /** Returns the outcome to report if the campaign were interrupted now, which is never a pass. Returns undefined before the first run. */
-  sofar(): Judgement | undefined {
+  getInterimOutcome(): CampaignOutcome | undefined {
     const { partial } = this
     if (partial === undefined) return undefined
     const hasAll = partial.runs >= this.seeds
@@ -178,7 +182,7 @@ export class Judge {
     return isFinal ? complete : this.judgement(partial, 'interrupt')
   }
 
-  private runSeeds(seeds: number, smokeTest: KeptSmokeTest | undefined): Promise<CampaignResult> {
+  private runSeeds(seeds: number, smokeTest: SavedSmokeTest | undefined): Promise<CampaignResult> {
     const { code, executor, listener } = this.job
     const { found, earlier: known } = this
     return campaignRuns(code.scenario, {
@@ -202,19 +206,19 @@ export class Judge {
       confirm: async (failures) => {
         await found.keepExamples(failures, this.outages)
         await listener.afterRuns?.()
-        return found.confirmed(failures)
+        return found.confirm(failures)
       },
       // After an error in one thread, the others must stop too.
     }).finally(() => (this.isOver = true))
   }
 
   private look(summary: RunSummary): void {
-    if (summary.seed < this.from + MOST_COMPARED) this.firstRuns.push(summary)
-    this.found.look(summary)
+    if (summary.seed < this.from + MAX_SHARED_STATE_SEEDS) this.firstRuns.push(summary)
+    this.found.addRun(summary)
   }
 
   private grow(result: CampaignResult): number {
-    const more = furtherSeeds(this.withCauses(result).result)
+    const more = countAdditionalSeeds(this.withCauses(result).result)
     this.seeds += more
     this.takeKnown(this.from + result.runs)
     return more
@@ -233,40 +237,40 @@ export class Judge {
   private async withSharing(whole: CampaignResult): Promise<CampaignResult> {
     if (this.job.signal.aborted) return whole
     const failed = whole.failures.find(({ verdict }) => verdict === 'fail')
-    const kept = failed && !isUnrepeatable(failed) ? this.found.kept.get(failed.seed) : undefined
+    const kept = failed && !isNondeterministic(failed) ? this.found.kept.get(failed.seed) : undefined
     const ofMembers = await this.repetition.$sharing(kept?.failure)
     if (ofMembers === undefined && (this.programs ? whole : this.withCauses(whole).result).failed > 0)
       return whole
     const runs = this.firstRuns
       .filter(({ seed }) => seed < this.from + whole.runs)
       .sort((a, b) => a.seed - b.seed)
-    const shared = ofMembers ?? (await failedBySharing(this.job.source, runs))
+    const shared = ofMembers ?? (await findSharedStateFailure(this.job.source, runs))
     if (shared === undefined) return whole
     this.found.kept.delete(shared.seed)
     // The shared variable may have caused the other failures.
     const others = whole.failures
       .filter(({ seed }) => seed !== shared.seed)
-      .map((run) => (run.verdict === 'fail' ? afterSharing(run) : run))
+      .map((run) => (run.verdict === 'fail' ? markUndecidedBySharing(run) : run))
     const failures = [shared, ...others].sort((a, b) => a.seed - b.seed)
     return {
       ...whole,
       failures,
       failed: 1,
       undecided: others.length,
-      passed: keptRuns(whole) - failures.length,
+      passed: countKeptRuns(whole) - failures.length,
     }
   }
 
   private async acceptOrCompare(whole: CampaignResult): Promise<void> {
     const { job, knownFailures } = this
     if (job.accept === undefined) return knownFailures?.compare(whole)
-    const ofCauses = newFindings(this.withCauses(whole).findings).flatMap(({ ids }) => [...ids])
+    const ofCauses = listNewFindings(this.withCauses(whole).findings).flatMap(({ ids }) => [...ids])
     const ids = [...new Set([...ofCauses, ...knownFailures!.seen])]
     if (ids.length > 0 && job.accept(ids, await knownFailures!.measure(whole)))
       this.addedIds = ids.filter((id) => !job.accepted!.ids.includes(id))
   }
 
-  private withCauses(whole: CampaignResult): Pick<Judgement, 'result' | 'findings'> {
+  private withCauses(whole: CampaignResult): Pick<CampaignOutcome, 'result' | 'findings'> {
     const {
       job: { accepted },
       addedIds,
@@ -278,7 +282,7 @@ export class Judge {
       const failed = whole.failed - (whole.failures.length - failures.length)
       return { result: { ...whole, failures, failed }, findings: undefined }
     }
-    const { result, findings } = this.programs.judged(whole, failedOutages(this.outages), {
+    const { result, findings } = this.programs.judged(whole, listFailedOutages(this.outages), {
       ...accepted,
       ids,
     })
@@ -289,14 +293,14 @@ export class Judge {
     }
   }
 
-  private endOf({ interrupted }: CampaignResult): Judgement['ended'] {
+  private endOf({ interrupted }: CampaignResult): CampaignOutcome['ended'] {
     if (interrupted && this.found.isOver) return 'bail'
     if (this.job.signal.aborted && (interrupted || this.found.kept.size === 0)) return 'interrupt'
     return interrupted ? 'budget' : 'seeds'
   }
 
   /** Returns a message if the campaign ended early, and might have passed with its remaining seeds. */
-  private cutShort({ runs, failures }: CampaignResult, ended: Judgement['ended']): string | undefined {
+  private cutShort({ runs, failures }: CampaignResult, ended: CampaignOutcome['ended']): string | undefined {
     const after = `after ${runs}${this.requested === undefined ? '' : ` of ${this.requested}`} runs`
     if (ended === 'interrupt') return `the campaign was interrupted ${after}`
     if (ended === 'budget' && (this.requested !== undefined || runs === 0))
@@ -308,20 +312,24 @@ export class Judge {
   /** Adds the warning about the modules that the members of a cluster share. */
   private withWarning(result: CampaignResult): CampaignResult {
     const { failures, unknownFields = [] } = result
-    if (failures.some(({ violations }) => violations[0]?.check === SHARED_STATE)) return result
-    const isStable = this.unrepeated === undefined && !failures.some(isUnrepeatable)
+    if (failures.some(({ violations }) => violations[0]?.check === SHARED_STATE_CHECK)) return result
+    const isStable = this.unrepeated === undefined && !failures.some(isNondeterministic)
     const message = this.repetition.$warning(isStable && !this.found.areDependent)
     return message === undefined ? result : { ...result, unknownFields: [...unknownFields, message] }
   }
 
-  private judgement(whole: CampaignResult, ended: Judgement['ended'], coverage?: CampaignResult): Judgement {
+  private judgement(
+    whole: CampaignResult,
+    ended: CampaignOutcome['ended'],
+    coverage?: CampaignResult,
+  ): CampaignOutcome {
     const { result: unaccepted, findings } = this.withCauses(whole)
     const result = this.withWarning(
       this.unrepeated === undefined ? unaccepted : withFailure(unaccepted, this.unrepeated),
     )
     const { found, known, outages, requested: seeds } = this
-    const fresh = newFindings(findings)
-    const reasons = reasonsOf(result, {
+    const fresh = listNewFindings(findings)
+    const reasons = getVerdictReasons(result, {
       outages: [...new Set(fresh.flatMap((one) => [...one.outages]))],
       cutShort: this.cutShort(result, ended),
       coverage,
@@ -340,7 +348,7 @@ export class Judge {
       found.kept.get(Math.min(...recorded.map(({ seed }) => seed)))
     return {
       ...{
-        verdict: verdictOf(reasons),
+        verdict: deriveVerdict(reasons),
         reasons,
         result,
         findings,

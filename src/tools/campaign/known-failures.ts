@@ -1,33 +1,33 @@
 /** Prevents accepted bugs from hiding new bugs: runs continue past an accepted violation, and its frequency is compared with the recorded frequency. */
 import { run, type RunResult, type Violation } from 'seedbed'
 import { type CampaignResult, type RunSummary, seedPlanner, summarize } from 'seedbed/search'
-import { drawPlan, fieldsOf, type Plan, planOf } from '../../runs/run/plan.js'
-import { subjectOf } from '../../runs/run/subject.js'
-import { messageOf } from '../../runs/search/shrink/origin-of.js'
-import { isError } from '../../runs/search/shrink/same-violation.js'
+import { drawPlan, getPlanFields, type Plan, createPlan } from '../../runs/run/plan.js'
+import { instantiateScenario } from '../../runs/run/scenario-instance.js'
+import { getEagerMessage } from '../../runs/search/shrink/error-origin.js'
+import { isThrownError } from '../../runs/search/shrink/same-violation.js'
 import type { Reason } from '../../runs/search/verdict.js'
 import type { Frequency } from '../files/accepted.js'
-import type { Accepted } from './findings.js'
-import { type CampaignHooks, hooksOf } from './hooks.js'
+import type { AcceptedFailures } from './findings.js'
+import { type CampaignHooks, getCampaignHooks } from './hooks.js'
 import type { CampaignJob } from './job.js'
-import { type NotedSummary, record } from './runs.js'
-import { traceWidth } from './story-layout.js'
+import { type AnnotatedRunSummary, recordUnlessPassed } from './runs.js'
+import { getTraceWidth } from './explanation-layout.js'
 
 /** Violations of these checks cannot be accepted, because they make every run unreliable. */
-const NEVER_ACCEPTED = ['determinism', 'shared-state']
+const NEVER_ACCEPTED_CHECKS = ['determinism', 'shared-state']
 
-/** A failure counts as more frequent if its rate has grown by `MIN_GROWTH`, with a p-value below `MAX_P_VALUE`. */
-const MIN_GROWTH = 1.5
+/** A failure counts as more frequent if its rate has grown by `MIN_RATE_GROWTH`, with a p-value below `MAX_P_VALUE`. */
+const MIN_RATE_GROWTH = 1.5
 const MAX_P_VALUE = 0.001
 
 /** The numbers of fault-free runs. When accepting, one failure counts. Later a majority must fail, so that a rare race does not look new after an edit. */
 const FAULT_FREE_RUNS = { accepting: 20, acceptingPrograms: 5, later: 5 }
 
 /** Returns a failure's id in a scenario without hosted programs. Only thrown errors contribute their message, because check messages vary too much. */
-export function failureIdOf(violation: Violation): string {
+export function getFailureId(violation: Violation): string {
   const { check, place } = violation
-  if (!isError(violation)) return `${check}: any violation`
-  const text = messageOf(violation).split('\n', 1)[0].replace(` at ${place}`, '')
+  if (!isThrownError(violation)) return `${check}: any violation`
+  const text = getEagerMessage(violation).split('\n', 1)[0].replace(` at ${place}`, '')
   return `${check}: ${text
     .replaceAll(/"[^"]*"|[\w-]*\d[\w-]*/g, '*')
     .slice(0, 200)
@@ -40,7 +40,7 @@ export const hasOnlyAccepted = (
   ids: readonly string[],
 ): boolean =>
   violations.length > 0 &&
-  violations.every((one) => !NEVER_ACCEPTED.includes(one.check) && ids.includes(failureIdOf(one)))
+  violations.every((one) => !NEVER_ACCEPTED_CHECKS.includes(one.check) && ids.includes(getFailureId(one)))
 
 export class KnownFailures {
   /** The seeds in which each accepted id has occurred. */
@@ -52,10 +52,10 @@ export class KnownFailures {
 
   constructor(
     private readonly job: CampaignJob,
-    private readonly accepted: Accepted,
+    private readonly accepted: AcceptedFailures,
   ) {
     const { scenario, ...options } = job.code
-    this.programs = hooksOf(job.code)
+    this.programs = getCampaignHooks(job.code)
     this.planOfSeed = seedPlanner(scenario, options)
   }
 
@@ -72,7 +72,7 @@ export class KnownFailures {
   }
 
   /** Reruns a seed that hit only accepted bugs, with the violated checks disabled. Returns the rerun if it reveals a new bug. */
-  async continueRun(first: NotedSummary): Promise<NotedSummary> {
+  async continueRun(first: AnnotatedRunSummary): Promise<AnnotatedRunSummary> {
     const { seed, strategy } = first
     const ignoredChecks: string[] = []
     let last = first
@@ -84,13 +84,16 @@ export class KnownFailures {
         .filter((check) => !ignoredChecks.includes(check))
       if (checks.length === 0 || this.job.signal.aborted) break
       ignoredChecks.push(...checks)
-      const plan = planOf({ ...fieldsOf(await this.planOfSeed(seed)), ignoredChecks: [...ignoredChecks] })
+      const plan = createPlan({
+        ...getPlanFields(await this.planOfSeed(seed)),
+        ignoredChecks: [...ignoredChecks],
+      })
       last = await this.summaryOf(await this.runPlan(seed, plan))
       if (last.verdict === 'fail' && !this.isContinued(last))
         return {
           ...last,
           strategy,
-          recorded: await record(await this.runPlan(seed, plan, true), traceWidth()),
+          recorded: await recordUnlessPassed(await this.runPlan(seed, plan, true), getTraceWidth()),
         }
     }
     return last === first ? first : { ...first, reached: [...new Set([...first.reached, ...last.reached])] }
@@ -153,11 +156,11 @@ export class KnownFailures {
     return [...(this.seeds.get(id) ?? [])].filter((seed) => seed < from + runs)
   }
 
-  private idsOf({ violations, causes = [] }: NotedSummary): string[] {
-    return this.programs ? causes.map(({ id }) => id) : violations.map(failureIdOf)
+  private idsOf({ violations, causes = [] }: AnnotatedRunSummary): string[] {
+    return this.programs ? causes.map(({ id }) => id) : violations.map(getFailureId)
   }
 
-  private isContinued(summary: NotedSummary): boolean {
+  private isContinued(summary: AnnotatedRunSummary): boolean {
     const { ids, frequencies } = this.accepted
     const own = this.idsOf(summary)
     if (this.programs === undefined) return hasOnlyAccepted(summary, this.job.accept ? own : ids)
@@ -170,7 +173,7 @@ export class KnownFailures {
     const { code, signal } = this.job
     const ids: string[] = []
     for (let seed = 0; seed < runs && this.seeds.size > 0 && !signal.aborted; seed++) {
-      const { operations } = drawPlan(subjectOf(code.scenario, code).parts, seed)
+      const { operations } = drawPlan(instantiateScenario(code.scenario, code).parts, seed)
       ids.push(
         ...new Set(this.idsOf(await this.summaryOf(await this.runPlan(seed, { faults: [], operations })))),
       )
@@ -183,18 +186,18 @@ export class KnownFailures {
     return run(scenario, { seed, plan, parameters, mutant, trace, outsideModel: true, quiet: true })
   }
 
-  private async summaryOf(result: RunResult): Promise<NotedSummary> {
+  private async summaryOf(result: RunResult): Promise<AnnotatedRunSummary> {
     const { scenario, mutant } = this.job.code
     const causes = result.verdict === 'fail' && (await this.programs?.causesIn(result, scenario, mutant))
     return { ...summarize(result), ...(causes && { causes }) }
   }
 }
 
-type Sample = Pick<Frequency, 'count' | 'runs'>
+type FrequencySample = Pick<Frequency, 'count' | 'runs'>
 
 /** Applies Fisher's exact test, one-sided. */
-export function isMoreFrequent(now: Sample, before: Sample): boolean {
-  if (now.count * before.runs < MIN_GROWTH * before.count * now.runs) return false
+export function isMoreFrequent(now: FrequencySample, before: FrequencySample): boolean {
+  if (now.count * before.runs < MIN_RATE_GROWTH * before.count * now.runs) return false
   const total = now.count + before.count
   let probability = Math.exp(
     logChoose(now.runs, now.count) +
@@ -216,7 +219,7 @@ function logChoose(n: number, k: number): number {
 }
 
 /** Returns one line per accepted failure, which says how often it occurred. */
-export const describeKnown = (counts: Readonly<Record<string, number>>, runs: number): string[] =>
+export const describeKnownFailures = (counts: Readonly<Record<string, number>>, runs: number): string[] =>
   Object.entries(counts).map(([id, count]) =>
     count > 0
       ? `"${id}" in ${count} of ${runs} runs`

@@ -5,19 +5,19 @@ import { chosen, strategies } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
 import { acceptedFileOf, addAccepted, readAcceptedCauses } from '../files/accepted.js'
 import { assertWritableFile, statOf } from '../files/write-whole.js'
-import { defaultWorkers, ThisMachine } from './executor.js'
-import { GivenSource } from './given-source.js'
-import { homeOf, plainPath } from './home.js'
-import { type CampaignJob, hasOutages, type Listener } from './job.js'
-import { WORKER } from './source.js'
+import { getDefaultWorkerCount, LocalExecutor } from './executor.js'
+import { InMemorySource } from './in-memory-source.js'
+import { findScenarioModule, toFilePath } from './scenario-module.js'
+import { type CampaignJob, hasOutagesByDefault, type CampaignListener } from './job.js'
+import { CAMPAIGN_WORKER_FILE } from './source.js'
 import { servedFile } from './threads/thread.js'
-import type { Accepted } from './findings.js'
-import type { Code } from './code.js'
-import { hooksOf } from './hooks.js'
-import { type JudgeOptions, settingsIn } from './declared-options.js'
+import type { AcceptedFailures } from './findings.js'
+import type { CodeUnderTest } from './code-under-test.js'
+import { getCampaignHooks } from './hooks.js'
+import { type JudgeOptions, pickSettings } from './declared-options.js'
 
 /** A campaign that was started through the API. The caller must close `source`. */
-export type GivenJob = CampaignJob & { readonly source: GivenSource }
+export type ApiCampaignJob = CampaignJob & { readonly source: InMemorySource }
 
 /**
  * Creates a campaign job from options that have already been validated individually.
@@ -26,29 +26,29 @@ export type GivenJob = CampaignJob & { readonly source: GivenSource }
  * @param accepts - whether the failures of the campaign are added to the accepted ones
  * @throws InputError
  */
-export async function jobOf(
+export async function createCampaignJob(
   scenario: Scenario,
   options: JudgeOptions,
   caller: string | undefined,
-  listener: Listener = {},
+  listener: CampaignListener = {},
   accepts = false,
-): Promise<GivenJob> {
-  if (servedFile === WORKER)
+): Promise<ApiCampaignJob> {
+  if (servedFile === CAMPAIGN_WORKER_FILE)
     throw new InputError(
       'module',
       'it starts a campaign when it is loaded; move the scenario into a module of its own',
     )
-  const { seeds, from, workers } = sizeOf(options)
+  const { seeds, from, workers } = resolveCampaignSize(options)
   const { shrink, shard } = options
-  const { bail = true, signal = { aborted: false }, outages = hasOutages({ seeds, from }) } = options
-  const code = codeOf(scenario, options)
-  const programs = hooksOf(code)
-  const source = new GivenSource(code, await homeOf(code, options.module, caller), workers > 1)
-  const job: Omit<GivenJob, 'outages'> = {
-    ...{ ...settingsIn(options), code, source, seeds, from, signal, shrink, shard },
-    executor: new ThisMachine(code, source, workers),
+  const { bail = true, signal = { aborted: false }, outages = hasOutagesByDefault({ seeds, from }) } = options
+  const code = resolveCodeUnderTest(scenario, options)
+  const programs = getCampaignHooks(code)
+  const source = new InMemorySource(code, await findScenarioModule(code, options.module, caller), workers > 1)
+  const job: Omit<ApiCampaignJob, 'outages'> = {
+    ...{ ...pickSettings(options), code, source, seeds, from, signal, shrink, shard },
+    executor: new LocalExecutor(code, source, workers),
     stopsAt: bail ? 'failure' : undefined,
-    ...(await acceptanceOf(code, options, source, caller, accepts)),
+    ...(await resolveAcceptOptions(code, options, source, caller, accepts)),
     listener: {
       ...listener,
       onRun(summary, sofar) {
@@ -66,13 +66,13 @@ export async function jobOf(
   return { ...job, outages: outages && countsOutages }
 }
 
-const sizeOf = ({ seeds = 'auto', from = 0, workers }: JudgeOptions) => ({
+const resolveCampaignSize = ({ seeds = 'auto', from = 0, workers }: JudgeOptions) => ({
   seeds,
   from,
-  workers: workers ?? (seeds === 'auto' ? defaultWorkers() : 1),
+  workers: workers ?? (seeds === 'auto' ? getDefaultWorkerCount() : 1),
 })
 
-function codeOf(scenario: Scenario, { mutant, ...options }: JudgeOptions): Code {
+function resolveCodeUnderTest(scenario: Scenario, { mutant, ...options }: JudgeOptions): CodeUnderTest {
   const strategy = chosen(options.strategy)
   return {
     scenario,
@@ -83,17 +83,19 @@ function codeOf(scenario: Scenario, { mutant, ...options }: JudgeOptions): Code 
 }
 
 /** Returns the fields of a job that concern accepted failures. */
-async function acceptanceOf(
-  code: Code,
+async function resolveAcceptOptions(
+  code: CodeUnderTest,
   options: JudgeOptions,
-  source: GivenSource,
+  source: InMemorySource,
   caller: string | undefined,
   accepts: boolean,
 ): Promise<Pick<CampaignJob, 'accepted' | 'accept' | 'stopsAt' | 'shrink'>> {
-  const accepted = await acceptedOf(options, source, { caller, name: code.scenario.name, accepts }).finally(
-    () => source.endThreads(),
-  )
-  if (!accepts) return hooksOf(code) !== undefined || accepted.ids.length > 0 ? { accepted } : {}
+  const accepted = await loadAcceptedFailures(options, source, {
+    caller,
+    name: code.scenario.name,
+    accepts,
+  }).finally(() => source.endThreads())
+  if (!accepts) return getCampaignHooks(code) !== undefined || accepted.ids.length > 0 ? { accepted } : {}
   if (accepted.file === '')
     throw new InputError(
       'SEEDBED_ACCEPT',
@@ -107,18 +109,18 @@ async function acceptanceOf(
   return { accepted, accept, stopsAt: undefined, shrink: 0 }
 }
 
-async function acceptedOf(
+async function loadAcceptedFailures(
   { accepted }: JudgeOptions,
-  source: GivenSource,
+  source: InMemorySource,
   {
     caller = '.',
     name,
     accepts,
   }: { readonly caller: string | undefined; readonly name: string; readonly accepts: boolean },
-): Promise<Accepted> {
+): Promise<AcceptedFailures> {
   if (typeof accepted === 'object') return { file: '', ids: accepted }
   if (accepted !== undefined) {
-    const file = resolve(dirname(caller), plainPath(accepted))
+    const file = resolve(dirname(caller), toFilePath(accepted))
     if (!accepts && statOf(file) === undefined) throw new InputError('accepted', `there is no file ${file}`)
     return readAcceptedCauses(file, 'accepted')
   }

@@ -10,14 +10,14 @@ import {
   summarize,
   tracingRunner,
 } from 'seedbed/search'
-import { macrotask } from '../../engine/kernel/macrotask.js'
+import { waitForMacrotask } from '../../engine/kernel/macrotask.js'
 import { cannotRun } from '../files/bad-input.js'
 import type { FileState } from '../load/file-states.js'
-import type { Recorded } from './story.js'
+import type { FailureRecord } from './failure-record.js'
 import type { RunCause } from './findings.js'
-import { type CostlyPackage, hooksOf } from './hooks.js'
-import type { Code } from './code.js'
-import { withAssignments } from './with-assignments.js'
+import { type CostlyPackage, getCampaignHooks } from './hooks.js'
+import type { CodeUnderTest } from './code-under-test.js'
+import { traceAssignments } from './trace-assignments.js'
 
 export interface SeedsTask {
   readonly seeds: readonly number[]
@@ -29,29 +29,30 @@ export interface SeedsTask {
   readonly records?: { readonly width: number }
 }
 
-export interface NotedSummary extends RunSummary {
+export interface AnnotatedRunSummary extends RunSummary {
   readonly files?: readonly FileState[]
-  readonly recorded?: Recorded
+  readonly recorded?: FailureRecord
   readonly costly?: CostlyPackage
   readonly causes?: readonly RunCause[]
 }
 
 /** Runs seeds one after the other. Reports each result immediately. */
 export async function runSeeds(
-  { scenario, ...options }: Code,
+  { scenario, ...options }: CodeUnderTest,
   { seeds, notesCauses, notesCostly, records }: SeedsTask,
-  onRun: (summary: NotedSummary) => void,
+  onRun: (summary: AnnotatedRunSummary) => void,
   signal: Signal,
 ): Promise<void> {
   const runSeed = tracingRunner(scenario, options)
-  const programs = hooksOf({ scenario, ...options })
+  const programs = getCampaignHooks({ scenario, ...options })
   for (const seed of seeds) {
     // Let signals and timers be handled between runs. A run with synchronous handlers never yields the thread.
-    await macrotask()
+    await waitForMacrotask()
     if (signal.aborted) return
     const runIt = (): Promise<RunResult> => runSeed(seed).catch(cannotRun(seed))
     const [result, costly] = notesCostly && programs ? await programs.sampledIfSlow(runIt) : [await runIt()]
-    const recorded = records && result.trace?.gaps.length === 0 && (await record(result, records.width))
+    const recorded =
+      records && result.trace?.gaps.length === 0 && (await recordUnlessPassed(result, records.width))
     const causes =
       notesCauses && result.verdict === 'fail' && (await programs?.causesIn(result, scenario, options.mutant))
     onRun({
@@ -64,50 +65,55 @@ export async function runSeeds(
 }
 
 /** Returns the failure and the explanation of a traced run, or undefined if the run passed. */
-export async function record(result: RunResult, width?: number): Promise<Recorded | undefined> {
+export async function recordUnlessPassed(
+  result: RunResult,
+  width?: number,
+): Promise<FailureRecord | undefined> {
   // Campaigns without a failure do not load the code that describes events.
-  return result.verdict === 'pass' ? undefined : (await import('./story.js')).recordOf(result, width)
+  return result.verdict === 'pass'
+    ? undefined
+    : (await import('./failure-record.js')).createFailureRecord(result, width)
 }
 
 /** Returns a run's failure record without the expensive explanation. The run needs only its events, not a full trace. */
-export function unexplained(result: RunResult): Recorded {
+export function recordWithoutExplanation(result: RunResult): FailureRecord {
   return { failure: failureOf(result, result.scenario), silenced: result.silenced === true }
 }
 
 /** Reruns a seed and returns its failure record, or undefined if it passes. @param explains - whether to include an explanation */
 export async function recordSeed(
-  { scenario, ...options }: Code,
+  { scenario, ...options }: CodeUnderTest,
   seed: number,
   explains: boolean,
-): Promise<Recorded | undefined> {
+): Promise<FailureRecord | undefined> {
   if (explains) {
     const traced = await run(scenario, { ...options, seed, trace: true, quiet: true }).catch(cannotRun(seed))
-    return record(await withAssignments({ scenario, mutant: options.mutant }, traced))
+    return recordUnlessPassed(await traceAssignments({ scenario, mutant: options.mutant }, traced))
   }
   const result = await tracingRunner(scenario, options, true)(seed).catch(cannotRun(seed))
-  return result.verdict === 'pass' ? undefined : unexplained(result)
+  return result.verdict === 'pass' ? undefined : recordWithoutExplanation(result)
 }
 
-type Known = Pick<Failure, 'digest' | 'violation'>
+type FailureIdentity = Pick<Failure, 'digest' | 'violation'>
 
-export interface FirstTask {
+export interface IsolatedRunTask {
   readonly seed: number
   /** Default: the campaign's parameters. */
   readonly parameters?: Parameters
   /** Default: the strategy generates a plan from the seed. */
   readonly plan?: Plan
   /** The failure that the caller has already recorded. An identical rerun is not recorded again. */
-  readonly known?: Known
+  readonly known?: FailureIdentity
   /** The width of the terminal, for the list of events. Without it, the run gets neither a trace nor a record. */
   readonly width?: number | undefined
 }
 
 /** The result of a run that no earlier run has affected. */
-export interface FirstRun {
+export interface IsolatedRun {
   readonly plan: Plan
   readonly summary: RunSummary
   /** The failure record. Absent if the run passed, or reproduced the task's `known` failure. */
-  readonly recorded?: Recorded
+  readonly recorded?: FailureRecord
   /** The outside variables that the run mutated, which affect later runs. */
   readonly outliving: readonly Outliving[]
   /** False if some changes of earlier runs could not be undone. */
@@ -115,27 +121,30 @@ export interface FirstRun {
 }
 
 /** Runs a seed or a plan in isolation from the side effects of earlier runs. */
-export async function runAsFirst(
-  { scenario, strategy, ...options }: Code,
-  { plan, width, known, ...task }: FirstTask,
+export async function runIsolatedTask(
+  { scenario, strategy, ...options }: CodeUnderTest,
+  { plan, width, known, ...task }: IsolatedRunTask,
   runOne: typeof runAlone = runAlone,
-): Promise<FirstRun> {
+): Promise<IsolatedRun> {
   const planned = plan === undefined ? { strategy } : { plan, outsideModel: true }
   const all = { ...options, ...planned, ...task, trace: width !== undefined, quiet: true }
   const { result, outliving, alone } = await runOne(scenario, all).catch(cannotRun(task.seed))
   const first = { plan: result.plan, summary: summarize(result), outliving, alone }
-  if (width === undefined || (known && isSame(known, first))) return first
-  return { ...first, recorded: await record(result, width) }
+  if (width === undefined || (known && isSameFailure(known, first))) return first
+  return { ...first, recorded: await recordUnlessPassed(result, width) }
 }
 
 /** Returns the task that reruns a failure. @param width - the terminal width. If given, a rerun that differs is recorded */
-export function again(failure: Omit<Failure, 'scenario'>, width?: number): FirstTask {
+export function createRerunTask(failure: Omit<Failure, 'scenario'>, width?: number): IsolatedRunTask {
   const { seed, parameters, plan, digest, violation } = failure
   return { seed, parameters, plan, known: { digest, violation }, width }
 }
 
 /** Returns whether an isolated rerun has reproduced a failure's digest and violated check. */
-export function isSame({ digest, violation }: Known, first: FirstRun | undefined): boolean {
+export function isSameFailure(
+  { digest, violation }: FailureIdentity,
+  first: IsolatedRun | undefined,
+): boolean {
   return (
     first?.summary.digest === digest &&
     first.summary.violations.some(({ check }) => check === violation.check)

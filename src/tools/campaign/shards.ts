@@ -1,21 +1,21 @@
 /** Lets shards agree on a campaign's verdict without communicating. A shard reruns other shards' seeds when it needs their results. */
 import { campaignRuns, type CampaignOptions, type CampaignResult, type RunSummary } from 'seedbed/search'
-import { keepCommon } from '../../runs/search/campaign-result.js'
-import { gapsOf } from '../../runs/search/verdict.js'
-import { defaultSeeds } from '../../runs/search/work.js'
+import { keepCommonMessages } from '../../runs/search/campaign-result.js'
+import { findCoverageGaps } from '../../runs/search/verdict.js'
+import { estimateDefaultSeeds } from '../../runs/search/work.js'
 import type { CampaignJob } from './job.js'
 import { addTraffic } from '../../runs/run/traffic.js'
 import { DEFAULT_SEEDS } from './declared-options.js'
 
 /** The maximum number of other shards' seeds that a shard runs to close its coverage gaps. */
-const MOST_BORROWED = 10_000
+const MAX_OTHER_SHARD_SEEDS = 10_000
 
 /** Returns the total number of seeds for a sharded campaign with `seeds: 'auto'`. Every shard estimates it from the same initial runs. */
-export async function seedsOfAllShards(job: CampaignJob): Promise<number> {
-  const sample = await unjudgedRuns(job, { from: job.from, seeds: DEFAULT_SEEDS, signal: job.signal })
+export async function estimateTotalSeeds(job: CampaignJob): Promise<number> {
+  const sample = await runWithoutVerdict(job, { from: job.from, seeds: DEFAULT_SEEDS, signal: job.signal })
   return sample.passed === 0 || sample.passed + (sample.discarded ?? 0) < DEFAULT_SEEDS
     ? DEFAULT_SEEDS
-    : defaultSeeds(sample)
+    : estimateDefaultSeeds(sample)
 }
 
 /**
@@ -24,15 +24,15 @@ export async function seedsOfAllShards(job: CampaignJob): Promise<number> {
  * @param own - the result of this shard
  * @param seeds - the number of seeds of all shards
  */
-export async function coverageOfAllShards(
+export async function measureTotalCoverage(
   job: CampaignJob,
   own: CampaignResult,
   seeds: number,
 ): Promise<CampaignResult> {
-  const all = { ...own, runs: Math.min(seeds, own.runs + MOST_BORROWED), reached: { ...own.reached } }
+  const all = { ...own, runs: Math.min(seeds, own.runs + MAX_OTHER_SHARD_SEEDS), reached: { ...own.reached } }
   const onRun = (run: RunSummary): void => {
     const { reached, traffic, optionalStates } = run
-    keepCommon(all, 'idleRules', run)
+    keepCommonMessages(all, 'idleRules', run)
     if (run.discarded) all.discarded = (all.discarded ?? 0) + 1
     for (const state of reached) all.reached[state]++
     if (traffic) all.traffic = addTraffic(all.traffic, traffic)
@@ -40,18 +40,21 @@ export async function coverageOfAllShards(
   }
   const signal = {
     get aborted() {
-      return job.signal.aborted || gapsOf(all).length === 0
+      return job.signal.aborted || findCoverageGaps(all).length === 0
     },
   }
-  const before = Math.min(own.from - job.from, MOST_BORROWED)
+  const before = Math.min(own.from - job.from, MAX_OTHER_SHARD_SEEDS)
   const same = { onRun, signal, smokeTest: own.smokeTest }
-  await unjudgedRuns(job, { ...same, from: job.from, seeds: before })
-  await unjudgedRuns(job, { ...same, from: own.from + own.runs, seeds: all.runs - own.runs - before })
+  await runWithoutVerdict(job, { ...same, from: job.from, seeds: before })
+  await runWithoutVerdict(job, { ...same, from: own.from + own.runs, seeds: all.runs - own.runs - before })
   return all
 }
 
 /** Runs seeds whose failures another shard reports. */
-function unjudgedRuns({ code, executor }: CampaignJob, options: CampaignOptions): Promise<CampaignResult> {
+function runWithoutVerdict(
+  { code, executor }: CampaignJob,
+  options: CampaignOptions,
+): Promise<CampaignResult> {
   return campaignRuns(code.scenario, {
     ...options,
     parameters: code.parameters,

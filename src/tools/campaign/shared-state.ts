@@ -1,22 +1,22 @@
 import { basename } from 'node:path'
 import type { Violation } from 'seedbed'
 import type { RunSummary, Sharing } from 'seedbed/search'
-import { SHARED_STATE } from '../../runs/search/verify/sharing.js'
-import type { Source } from './source.js'
+import { SHARED_STATE_CHECK } from '../../runs/search/verify/sharing.js'
+import type { ScenarioSource } from './source.js'
 
 /** The maximum number of seeds that the shared-state test compares. */
-export const MOST_COMPARED = 50
+export const MAX_SHARED_STATE_SEEDS = 50
 
 /** Detects servers that depend on shared variables, which real machines could not share. Returns the run that reveals this, marked as failed. */
-export async function failedBySharing<Run extends { readonly seed: number }>(
-  source: Source,
+export async function findSharedStateFailure<Run extends { readonly seed: number }>(
+  source: ScenarioSource,
   runs: readonly Run[],
 ): Promise<Run | undefined> {
   const sharing = runs.length === 0 ? undefined : await source.findSharing(runs.map(({ seed }) => seed))
   if (sharing === undefined) return undefined
   const { nodes, at, seed, sentence } = sharing
-  const message = `${sentenceOf(sharing)}\n${sentence}\nkeep state in fields of the process; nodes share nothing but messages`
-  const violation: Violation = { check: SHARED_STATE, message, at, node: nodes[0] }
+  const message = `${describeSharedState(sharing)}\n${sentence}\nkeep state in fields of the process; nodes share nothing but messages`
+  const violation: Violation = { check: SHARED_STATE_CHECK, message, at, node: nodes[0] }
   return {
     ...runs.find((run) => run.seed === seed)!,
     verdict: 'fail',
@@ -26,14 +26,14 @@ export async function failedBySharing<Run extends { readonly seed: number }>(
 }
 
 /** Marks a failed run as undecided, because a variable that its servers share may be the cause. */
-export const afterSharing = (run: RunSummary): RunSummary => ({
+export const markUndecidedBySharing = (run: RunSummary): RunSummary => ({
   ...run,
   verdict: 'undecided',
   violations: [],
   undecided: [`${run.violations[0].check} failed, but the members share a variable, which may be the cause`],
 })
 
-function sentenceOf({ nodes, variables }: Sharing): string {
+function describeSharedState({ nodes, variables }: Sharing): string {
   const byFile = new Map<string, string[]>()
   for (const { name, file } of variables) {
     const known = byFile.get(file ?? '') ?? []

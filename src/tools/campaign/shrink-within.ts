@@ -9,16 +9,16 @@ import {
   type Signal,
   type TracedShrunk,
 } from 'seedbed/search'
-import { macrotask } from '../../engine/kernel/macrotask.js'
-import { hostingOf } from '../../runs/run/hosting.js'
-import type { Story } from './story-layout.js'
-import { withAssignments } from './with-assignments.js'
+import { waitForMacrotask } from '../../engine/kernel/macrotask.js'
+import { getHosting } from '../../runs/run/hosting.js'
+import type { ExplanationLines } from './explanation-layout.js'
+import { traceAssignments } from './trace-assignments.js'
 
 /**
  * Returns the part of the time limit that shrinking may use, ms. The rest is reserved for confirming the shrunk plan in a new thread,
  * which takes about as long as this process took to finish its first run.
  */
-export function timeToShrink(all: number, untilFirstRun: number): number {
+export function computeShrinkTime(all: number, untilFirstRun: number): number {
   return all - Math.min(all / 2, untilFirstRun)
 }
 
@@ -26,28 +26,28 @@ export function timeToShrink(all: number, untilFirstRun: number): number {
  * Returns whether to explain every intermediate result of shrinking, and not only the final result. A time limit may leave no time at the end,
  * and rerunning hosted programs costs more than explaining them.
  */
-export const explainsEarly = (
+export const shouldExplainEarly = (
   { scenario, parameters }: { readonly scenario: Scenario; readonly parameters: Parameters },
   timeLimit: number | undefined,
-): boolean => timeLimit !== undefined || hostingOf(scenario.options(parameters)).isCostly
+): boolean => timeLimit !== undefined || getHosting(scenario.options(parameters)).isCostly
 
 /** Why and when shrinking was stopped before it was complete. */
-export interface Stopped {
+export interface ShrinkStopReason {
   readonly by: 'budget' | 'interrupt'
   readonly afterMs: number
 }
 
 /** The result of shrinking, and the reason if it was stopped early. */
-export interface LimitedShrunk extends Shrunk {
-  readonly stop?: Stopped
+export interface LimitedShrinkResult extends Shrunk {
+  readonly stop?: ShrinkStopReason
   /** The failure's explanation. Absent in most intermediate results. */
-  readonly story?: Story | undefined
+  readonly story?: ExplanationLines | undefined
   /** Whether the run suppressed console output from handlers. */
   readonly silenced?: boolean
 }
 
 /** Ends shrinking after a time limit or when the command is interrupted. */
-class ShrinkLimit implements Signal {
+class ShrinkDeadline implements Signal {
   private readonly begun = performance.now()
 
   constructor(
@@ -61,9 +61,9 @@ class ShrinkLimit implements Signal {
   }
 
   /** Adds the reason to a result if shrinking was stopped early. */
-  withStop(shrunk: LimitedShrunk): LimitedShrunk {
+  withStop(shrunk: LimitedShrinkResult): LimitedShrinkResult {
     if (!shrunk.stopped) return shrunk
-    const stop: Stopped =
+    const stop: ShrinkStopReason =
       this.interrupt?.aborted === true || this.time === Infinity
         ? { by: 'interrupt', afterMs: this.elapsed }
         : { by: 'budget', afterMs: this.time }
@@ -76,13 +76,13 @@ class ShrinkLimit implements Signal {
 }
 
 /** Callbacks for the progress of shrinking, and a signal that ends it. */
-export interface ShrinkWatch {
+export interface ShrinkCallbacks {
   /** Ends the work with the smallest plan so far. */
   readonly interrupt?: Signal
   /** Called after each run. */
   readonly onRun?: (partial: ShrinkProgress) => void
   /** Called at intervals with the result that shrinking would have if it ended now. */
-  readonly onSmaller?: (partial: LimitedShrunk) => void
+  readonly onSmaller?: (partial: LimitedShrinkResult) => void
 }
 
 /** The limits for shrinking. `runs` and `time` replace the default work budget. */
@@ -98,24 +98,24 @@ export interface ShrinkLimits {
 }
 
 /** The shortest time between two calls of `onSmaller`, ms: a call may cost a run. */
-const EVERY_MS = 1_000
+const MIN_PROGRESS_INTERVAL_MS = 1_000
 
 /** Shrinks a failure within limits. Returns null if the same violation does not occur any more. */
-export async function shrinkWithin(
+export async function shrinkWithinLimits(
   failure: Omit<Failure, 'scenario'>,
   scenario: Scenario,
   mutant: Mutant | undefined,
   { time, width, ...limits }: ShrinkLimits,
-  { interrupt, onRun, onSmaller }: ShrinkWatch,
+  { interrupt, onRun, onSmaller }: ShrinkCallbacks,
   others?: ShrinkOptions['others'],
-): Promise<LimitedShrunk | null> {
-  const limit = new ShrinkLimit(time, interrupt)
-  const { storyIn, withExperiments } = await import('./story.js')
-  const described = ({ shrunk, result }: TracedShrunk, story?: Story): LimitedShrunk =>
+): Promise<LimitedShrinkResult | null> {
+  const limit = new ShrinkDeadline(time, interrupt)
+  const { buildExplanation, addFaultRemovalEffects } = await import('./failure-record.js')
+  const described = ({ shrunk, result }: TracedShrunk, story?: ExplanationLines): LimitedShrinkResult =>
     limit.withStop({ ...shrunk, story, silenced: result.silenced === true })
-  const isEarly = explainsEarly({ scenario, parameters: failure.parameters }, time)
+  const isEarly = shouldExplainEarly({ scenario, parameters: failure.parameters }, time)
   let reported: Failure['plan'] | undefined
-  let due = performance.now() + EVERY_MS
+  let due = performance.now() + MIN_PROGRESS_INTERVAL_MS
   const traced = await shrinkTraced(failure, scenario, {
     ...limits,
     mutant,
@@ -126,21 +126,22 @@ export async function shrinkWithin(
     async onRun(partial, record) {
       onRun?.(partial)
       // Let signals and the rest of the campaign be handled between runs.
-      await macrotask()
+      await waitForMacrotask()
       const { plan } = partial.smallest!
       reported ??= plan
       if (onSmaller === undefined || plan === reported || performance.now() < due || limit.aborted) return
       reported = plan
       const begun = performance.now()
       const smaller = await record(isEarly ? 'trace' : 'events')
-      if (smaller) onSmaller(described(smaller, isEarly ? storyIn(smaller.result, width) : undefined))
+      if (smaller)
+        onSmaller(described(smaller, isEarly ? buildExplanation(smaller.result, width) : undefined))
       // Spend at most 2 % of the time on intermediate results.
-      due = begun + Math.max(EVERY_MS, 50 * (performance.now() - begun))
+      due = begun + Math.max(MIN_PROGRESS_INTERVAL_MS, 50 * (performance.now() - begun))
     },
   })
   if (traced === null) return null
-  if (!limit.aborted) await withAssignments({ scenario, mutant }, traced.result)
-  const story = storyIn(traced.result, width)
+  if (!limit.aborted) await traceAssignments({ scenario, mutant }, traced.result)
+  const story = buildExplanation(traced.result, width)
   if (limit.aborted) return described(traced, story)
-  return described(traced, await withExperiments(story, traced.result, { scenario, mutant }, width))
+  return described(traced, await addFaultRemovalEffects(story, traced.result, { scenario, mutant }, width))
 }

@@ -1,12 +1,12 @@
 import type { RunResult } from 'seedbed'
 import { failureOf, looksEmpty, runSmokeTest, type SmokeResult, worksAsScripted } from 'seedbed/search'
 import { refused } from '../files/bad-input.js'
-import type { Examination } from './job.js'
-import type { Kept } from './kept.js'
+import type { CampaignContext } from './job.js'
+import type { SavedFailure } from './saved-failure.js'
 
 /** The result of a smoke test, and its stored run if it did not pass. */
-export interface KeptSmokeTest extends SmokeResult {
-  readonly kept?: Kept
+export interface SavedSmokeTest extends SmokeResult {
+  readonly kept?: SavedFailure
 }
 
 /**
@@ -14,10 +14,10 @@ export interface KeptSmokeTest extends SmokeResult {
  *
  * @param isExcused - returns whether to ignore a failure. The function then returns undefined
  */
-export async function keepSmokeTest(
-  { code, files, listener }: Pick<Examination, 'code' | 'files' | 'listener'>,
+export async function runAndSaveSmokeTest(
+  { code, files, listener }: Pick<CampaignContext, 'code' | 'files' | 'listener'>,
   isExcused?: () => Promise<boolean>,
-): Promise<KeptSmokeTest | undefined> {
+): Promise<SavedSmokeTest | undefined> {
   const { scenario } = code
   listener.onSmokeTest?.(0)
   const result = await runSmokeTest(scenario, code)
@@ -29,22 +29,22 @@ export async function keepSmokeTest(
   if (result.verdict === 'fail' && (await isExcused?.())) return undefined
   const failure = failureOf(result.run, scenario.name)
   const file = files?.keep(failure, 'smoke-test')
-  const { recordOf } = await import('./story.js')
-  return { ...result, kept: { failure, file, story: recordOf(result.run).story } }
+  const { createFailureRecord } = await import('./failure-record.js')
+  return { ...result, kept: { failure, file, story: createFailureRecord(result.run).story } }
 }
 
 /**
  * Guards a single passing seed against a vacuous pass. If its programs seem to have done nothing, the smoke test decides the verdict. A
  * seed in which no request succeeded is undecided at best.
  */
-export async function unlessEmpty(
-  job: Examination,
+export async function checkForVacuousPass(
+  job: CampaignContext,
   result: RunResult,
-): Promise<{ readonly result: RunResult; readonly kept?: Kept }> {
+): Promise<{ readonly result: RunResult; readonly kept?: SavedFailure }> {
   const emptiness = looksEmpty(job.code.scenario, result)
   if (emptiness === undefined) return { result }
   const { run, kept, endsCampaign } =
-    (await keepSmokeTest(job, () => worksAsScripted(job.code, result))) ?? {}
+    (await runAndSaveSmokeTest(job, () => worksAsScripted(job.code, result))) ?? {}
   if (run !== undefined && endsCampaign) {
     const { verdict, violations, undecided } = run
     return { result: { ...result, verdict, violations, undecided }, kept: kept! }

@@ -1,27 +1,27 @@
 import type { Outliving, runAlone, Sharing } from 'seedbed/search'
-import type { OuterState } from '../../runs/search/verify/outer-state.js'
+import type { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
 import type { Subject } from '../load/subject.js'
-import type { FirstRun, FirstTask } from './runs.js'
-import { type AskOptions, Thread } from './threads/thread.js'
+import type { IsolatedRun, IsolatedRunTask } from './runs.js'
+import { type WorkerCallOptions, TaskThread } from './threads/thread.js'
 
 /** The built file of `threads/worker.ts`. */
-export const WORKER = 'cli/campaign-worker.js'
+export const CAMPAIGN_WORKER_FILE = 'cli/campaign-worker.js'
 
 /** Calls a task from `threads/tasks.ts` in a thread that has loaded the scenario. */
-export type Ask = <Result, News = never>(
+export type CallWorker = <Result, News = never>(
   name: string,
   task: object,
-  options?: AskOptions<News>,
+  options?: WorkerCallOptions<News>,
 ) => Promise<Result>
 
 /** Provides fresh instances of a scenario, which no earlier run has affected. */
-export interface Source {
+export interface ScenarioSource {
   /** A snapshot of the outside variables from the campaign's start. Present if isolated runs happen in this thread. */
-  readonly outer?: OuterState | undefined
+  readonly outer?: OuterStateSnapshot | undefined
   /** Performs a run that starts from the snapshot in `outer`. */
   readonly runAlone?: typeof runAlone
   /** Starts a worker thread that runs seeds. Returns undefined if workers cannot be used. */
-  startWorker(): Promise<Ask | undefined>
+  startWorker(): Promise<CallWorker | undefined>
   /** Starts the thread for `runFirst` ahead of time. */
   prepareFirst(): void
   /**
@@ -29,7 +29,7 @@ export interface Source {
    *
    * @returns undefined for a task that cannot be run in this way
    */
-  runFirst(tasks: readonly FirstTask[]): Promise<readonly (FirstRun | undefined)[]>
+  runFirst(tasks: readonly IsolatedRunTask[]): Promise<readonly (IsolatedRun | undefined)[]>
   /** Returns the mutated outside variables that prevent `runFirst` from isolating a run. */
   outliving(): readonly Outliving[]
   /** Looks for servers that depend on shared variables. */
@@ -39,14 +39,14 @@ export interface Source {
 }
 
 /** A scenario that new threads load by its module path or built-in name. */
-export class ModuleSource implements Source {
-  private readonly threads: Thread[] = []
+export class ModuleSource implements ScenarioSource {
+  private readonly threads: TaskThread[] = []
   /** A thread that has not run the scenario yet. */
-  private unused: Thread | undefined
+  private unused: TaskThread | undefined
 
   constructor(public subject: Subject) {}
 
-  async startWorker(): Promise<Ask> {
+  async startWorker(): Promise<CallWorker> {
     const thread = this.take()
     await thread.ask('load', this.subject)
     return (name, task, options) => thread.ask(name, { ...this.subject, ...task }, options)
@@ -63,7 +63,7 @@ export class ModuleSource implements Source {
     return this.unused.ask(name, { ...this.subject, ...task })
   }
 
-  async runFirst(tasks: readonly FirstTask[]): Promise<FirstRun[]> {
+  async runFirst(tasks: readonly IsolatedRunTask[]): Promise<IsolatedRun[]> {
     // A strategy may run other seeds to make a plan. So the plan runs again in another new thread.
     const unplanned = await this.inNewThreads(tasks.filter(({ plan }) => plan === undefined))
     const plans = new Map(unplanned.map(({ summary, plan }) => [summary.seed, plan]))
@@ -84,10 +84,10 @@ export class ModuleSource implements Source {
   }
 
   /** Runs tasks in a new thread, and starts another thread whenever a run leaves irreversible side effects. */
-  private async inNewThreads(tasks: readonly FirstTask[]): Promise<FirstRun[]> {
-    const runs: FirstRun[] = []
+  private async inNewThreads(tasks: readonly IsolatedRunTask[]): Promise<IsolatedRun[]> {
+    const runs: IsolatedRun[] = []
     while (runs.length < tasks.length)
-      runs.push(...(await this.inNewThread<FirstRun[]>('first', { tasks: tasks.slice(runs.length) })))
+      runs.push(...(await this.inNewThread<IsolatedRun[]>('first', { tasks: tasks.slice(runs.length) })))
     return runs
   }
 
@@ -96,8 +96,8 @@ export class ModuleSource implements Source {
     return thread.ask<Result>(name, { ...this.subject, ...task }).finally(() => thread.end())
   }
 
-  private take(): Thread {
-    const thread = this.unused ?? new Thread(WORKER)
+  private take(): TaskThread {
+    const thread = this.unused ?? new TaskThread(CAMPAIGN_WORKER_FILE)
     if (thread !== this.unused) this.threads.push(thread)
     this.unused = undefined
     return thread

@@ -1,13 +1,19 @@
 /** The options that the commands with a campaign share. */
 import { type Command, Option } from 'commander'
-import { DECLARED, type Declared, type Settings, SETTINGS, settingsIn } from '../campaign/declared-options.js'
+import {
+  CAMPAIGN_OPTIONS,
+  type OptionDeclaration,
+  type CampaignSettings,
+  SETTINGS,
+  pickSettings,
+} from '../campaign/declared-options.js'
 import { budget, exclude } from './options.js'
 
-const longOf = ({ flag }: Declared): string => flag.split(' ')[0]
+const longOf = ({ flag }: OptionDeclaration): string => flag.split(' ')[0]
 
 /** Returns the flag of a declared option. @param help - replaces its usual description */
-export function campaignOption(name: keyof typeof DECLARED, help?: string): Option {
-  const declared: Declared = DECLARED[name]
+export function campaignOption(name: keyof typeof CAMPAIGN_OPTIONS, help?: string): Option {
+  const declared: OptionDeclaration = CAMPAIGN_OPTIONS[name]
   const option = new Option(declared.flag, help ?? declared.help)
   const long = longOf(declared)
   if (declared.flag.endsWith('<time>')) return option.argParser(budget(long))
@@ -16,7 +22,7 @@ export function campaignOption(name: keyof typeof DECLARED, help?: string): Opti
 
 /** Adds `--no-shrink` and the flags of all settings. */
 export function withSettings(command: Command): Command {
-  for (const name of ['shrink', ...Object.keys(SETTINGS)] as (keyof typeof DECLARED)[])
+  for (const name of ['shrink', ...Object.keys(SETTINGS)] as (keyof typeof CAMPAIGN_OPTIONS)[])
     command.addOption(campaignOption(name))
   return command
 }
@@ -26,16 +32,19 @@ export const isSetting = (long: string): boolean =>
   Object.values(SETTINGS).some((one) => longOf(one) === long)
 
 /** Returns the given settings by the names of their flags, for `exclude`. */
-export const settingsByFlag = (options: Settings): Record<string, unknown> =>
+export const settingsByFlag = (options: CampaignSettings): Record<string, unknown> =>
   Object.fromEntries(
-    Object.entries(settingsIn(options)).map(([name, value]) => [
-      longOf(SETTINGS[name as keyof Settings]).slice(2),
+    Object.entries(pickSettings(options)).map(([name, value]) => [
+      longOf(SETTINGS[name as keyof CampaignSettings]).slice(2),
       value,
     ]),
   )
 
 /** @throws InputError if shrinking is both turned off and limited */
-export const refuseIdleLimit = ({ shrink, shrinkFor }: Settings & { readonly shrink: boolean }): void =>
+export const refuseIdleLimit = ({
+  shrink,
+  shrinkFor,
+}: CampaignSettings & { readonly shrink: boolean }): void =>
   exclude(!shrink, '--no-shrink', { 'shrink-for': shrinkFor })
 
 export const junitOption = (): Option =>

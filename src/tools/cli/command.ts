@@ -1,13 +1,13 @@
 /** Runs one command: in a thread that `main.ts` supervises, or in the main thread for `list`, `check`, `real` and a process that is debugged. */
 import { existsSync } from 'node:fs'
-import { thrownAt, withPlace } from '../../engine/input/index.js'
+import { findThrowLocation, appendLocation } from '../../engine/input/index.js'
 import { errorText } from '../files/error-text.js'
 import type { Exit } from './exit-code.js'
 import { leftOpen } from '../load/left-open.js'
 import { superviseLoading } from '../load/supervised.js'
 import { publicMessage } from '../files/private-text.js'
 import { safeText } from '../report/text/safe-text.js'
-import { sharePulse } from '../campaign/threads/pulse.js'
+import { shareHeartbeat } from '../campaign/threads/heartbeat.js'
 import { supervision } from './supervised/supervision.js'
 import { filterOutput, writeAtOnce } from './supervised/output-streams.js'
 
@@ -17,7 +17,7 @@ else void run().then((exit) => supervision!.report({ exit, open: leftOpen() }))
 
 async function run(): Promise<Exit> {
   if (supervision !== undefined) {
-    sharePulse()
+    shareHeartbeat()
     superviseLoading(supervision)
     writeAtOnce(supervision.columns)
     process.on('uncaughtException', (error: unknown) => supervision!.report({ thrown: thrownText(error) }))
@@ -35,6 +35,9 @@ async function run(): Promise<Exit> {
 /** Reports an uncaught error, such as a rejected promise of the scenario file. */
 function thrownText(error: unknown): string {
   return safeText(
-    withPlace(`an error was thrown outside of all runs: ${publicMessage(errorText(error))}`, thrownAt(error)),
+    appendLocation(
+      `an error was thrown outside of all runs: ${publicMessage(errorText(error))}`,
+      findThrowLocation(error),
+    ),
   )
 }

@@ -2,12 +2,12 @@
 import type { Command } from 'commander'
 import type { Parameters } from 'seedbed'
 import type { Traffic } from 'seedbed/search'
-import type { Finding, Findings, KeptOutage } from '../campaign/findings.js'
-import type { Kept } from '../campaign/kept.js'
+import type { CauseFinding, CauseFindings, SavedOutage } from '../campaign/findings.js'
+import type { SavedFailure } from '../campaign/saved-failure.js'
 import type { Exit } from './exit-code.js'
 
 /** Returns the stored example of a cause. */
-export type ExampleOf = (finding: Finding) => Kept | undefined
+export type ExampleOf = (finding: CauseFinding) => SavedFailure | undefined
 
 export interface Extension {
   /** Returns its commands, by their group in the help. */
@@ -19,10 +19,10 @@ export interface Extension {
 
   /** These describe the parts of a result that only programs have. */
   answerLines(traffic: Traffic | undefined): string[]
-  outageLines(outages: readonly KeptOutage[]): string[]
-  findingLines(findings: Findings, exampleOf: ExampleOf, full: Kept | undefined): string[]
-  findingsJson(findings: Findings, exampleOf: ExampleOf): object
-  findingsVerdict(findings: Findings | undefined): string[]
+  outageLines(outages: readonly SavedOutage[]): string[]
+  findingLines(findings: CauseFindings, exampleOf: ExampleOf, full: SavedFailure | undefined): string[]
+  findingsJson(findings: CauseFindings, exampleOf: ExampleOf): object
+  findingsVerdict(findings: CauseFindings | undefined): string[]
 }
 
 let installed: Extension | undefined

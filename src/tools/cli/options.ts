@@ -1,5 +1,5 @@
 import { InputError, invalidValue } from '../../engine/input/index.js'
-import { wholeNumber as checked } from '../../runs/run/check-options.js'
+import { parseInteger as checked } from '../../runs/run/option-rules.js'
 
 /** Parses an option that is a whole number within these bounds. */
 export function wholeNumber(option: string, least: number, most: number): (text: string) => number {

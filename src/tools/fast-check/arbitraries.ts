@@ -1,18 +1,23 @@
 import { integer, noShrink } from 'fast-check'
 import { InputError } from '../../engine/input/index.js'
-import { checkedOptions, CODE, hasMethod, optional } from '../../runs/run/check-options.js'
+import {
+  applyOptionRules,
+  VARIANT_OPTION_RULES,
+  hasMethod,
+  optionalRule,
+} from '../../runs/run/option-rules.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 import { drawPlan } from '../../runs/run/index.js'
 import { clientIds, configure, type Parameters, type Scenario } from '../../runs/scenario/index.js'
 import { pct, pos, swarm } from '../../runs/search/index.js'
-import { OuterState } from '../../runs/search/verify/outer-state.js'
-import type { GivenArbitrary, SharedArbitrary } from './either-version.js'
+import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
+import type { AnyVersionArbitrary, SharedArbitrary } from './either-version.js'
 import type { Trial } from './holds.js'
-import { LARGEST_SEED, type Source, TrialArbitrary } from './trial-arbitrary.js'
+import { MAX_SEED, type TrialPlanSource, TrialArbitrary } from './trial-arbitrary.js'
 
 interface TrialOptions {
   /** An arbitrary for the array of client inputs. Only this arbitrary shrinks the inputs. Default: the scenario's workload. */
-  readonly workload?: GivenArbitrary<readonly unknown[]>
+  readonly workload?: AnyVersionArbitrary<readonly unknown[]>
 }
 
 /**
@@ -37,7 +42,7 @@ export function planFor(
   parameters: Parameters = {},
   options: TrialOptions = {},
 ): SharedArbitrary<Trial> {
-  return trials(scenario, parameters, options, { draw: drawPlan, searches: true })
+  return createTrialArbitrary(scenario, parameters, options, { draw: drawPlan, searches: true })
 }
 
 /**
@@ -59,7 +64,7 @@ export function workloadFor(
   parameters: Parameters = {},
   options: TrialOptions = {},
 ): SharedArbitrary<Trial> {
-  return trials(scenario, parameters, options, {
+  return createTrialArbitrary(scenario, parameters, options, {
     draw: (parts, seed) => ({ ...drawPlan(parts, seed), faults: [] }),
     searches: false,
   })
@@ -86,11 +91,11 @@ export function runOf(
   parameters: Parameters = {},
   options: TrialOptions = {},
 ): SharedArbitrary<Trial> {
-  const draw: Source['draw'] = (parts, seed) => {
+  const draw: TrialPlanSource['draw'] = (parts, seed) => {
     const strategy = [swarm, pct, pos][seed % 3]
     return strategy.plan(seed, { parts, draw: (of, evenly) => drawPlan(parts, of, evenly), lessons: [] })
   }
-  return trials(scenario, parameters, options, { draw, searches: true })
+  return createTrialArbitrary(scenario, parameters, options, { draw, searches: true })
 }
 
 /**
@@ -105,30 +110,32 @@ export function runOf(
  * @public
  */
 export function seeds(): SharedArbitrary<number> {
-  return noShrink(integer({ min: 0, max: LARGEST_SEED }))
+  return noShrink(integer({ min: 0, max: MAX_SEED }))
 }
 
-const rules = {
-  workload: optional('a fast-check arbitrary, such as fc.array(…)', (found) => hasMethod(found, 'generate')),
+const OPTION_RULES = {
+  workload: optionalRule('a fast-check arbitrary, such as fc.array(…)', (found) =>
+    hasMethod(found, 'generate'),
+  ),
 }
 
-function trials(
+function createTrialArbitrary(
   scenario: Scenario,
   given: Parameters,
   options: TrialOptions,
-  source: Source,
+  source: TrialPlanSource,
 ): SharedArbitrary<Trial> {
   checkScenario(scenario)
-  CODE.parameters(given, 'parameters')
+  VARIANT_OPTION_RULES.parameters(given, 'parameters')
   const parameters = configure(scenario, given)
   const parts = scenario.options(parameters)
-  const { workload } = checkedOptions('options', options, rules)
+  const { workload } = applyOptionRules('options', options, OPTION_RULES)
   if (workload !== undefined && clientIds(parts).length === 0)
     throw new InputError(
       'workload',
       `"${scenario.name}" has no clients to send the inputs. Add clients to the scenario, or remove this option`,
     )
   // Snapshot the outside variables before the first run can mutate them.
-  OuterState.take(scenario, parameters)
+  OuterStateSnapshot.take(scenario, parameters)
   return new TrialArbitrary(scenario, parameters, parts, source, workload)
 }

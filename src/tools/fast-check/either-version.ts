@@ -5,7 +5,7 @@
 import type { Arbitrary, Stream, Value } from 'fast-check'
 
 /** An arbitrary from fast-check 4 or 5. */
-export interface GivenArbitrary<T> extends Pick<Arbitrary<T>, 'generate' | 'canShrinkWithoutContext'> {
+export interface AnyVersionArbitrary<T> extends Pick<Arbitrary<T>, 'generate' | 'canShrinkWithoutContext'> {
   shrink(value: T, context: unknown): Iterable<Value<T>>
 }
 
@@ -20,5 +20,5 @@ export interface SharedArbitrary<T> extends Arbitrary<T> {
   filter<U extends T>(refinement: (value: T) => value is U): SharedArbitrary<U>
   filter(predicate: (value: T) => boolean): SharedArbitrary<T>
   map<U>(mapper: (value: T) => U, unmapper?: (mapped: unknown) => T): SharedArbitrary<U>
-  chain<U>(chainer: (value: T) => GivenArbitrary<U>): SharedArbitrary<U>
+  chain<U>(chainer: (value: T) => AnyVersionArbitrary<U>): SharedArbitrary<U>
 }

@@ -9,9 +9,9 @@ import {
 } from '../../runs/search/index.js'
 import { pre, toStringMethod } from 'fast-check'
 import type { Plan, RunResult } from '../../runs/run/index.js'
-import { hasMethod, required } from '../../runs/run/check-options.js'
+import { hasMethod, requiredRule } from '../../runs/run/option-rules.js'
 import { run, type RunOptions } from '../../runs/run/run.js'
-import { warnAfter } from './warnings.js'
+import { warnAfterTrial } from './warnings.js'
 
 /**
  * Checks that all checks of a scenario pass. Use it as the property of `fc.asyncProperty`. Like a test, it warns of checks that cannot fail,
@@ -29,7 +29,7 @@ import { warnAfter } from './warnings.js'
  * @public
  */
 export async function holds(trial: Trial): Promise<void> {
-  const { verdict, violations, undecided } = await judged(trial)
+  const { verdict, violations, undecided } = await evaluateTrial(trial)
   if (verdict === 'pass') return
   const [violation] = violations
   throw new Error(
@@ -50,43 +50,50 @@ export async function holds(trial: Trial): Promise<void> {
  * @public
  */
 export async function passes(trial: Trial): Promise<boolean> {
-  return (await judged(trial)).verdict === 'pass'
+  return (await evaluateTrial(trial)).verdict === 'pass'
 }
 
 /** The scenarios whose runs mutate no outside variables. */
-const selfContained = new WeakSet<Scenario>()
+const sideEffectFreeScenarios = new WeakSet<Scenario>()
 
 /** The scenarios that have passed the determinism check at least once. */
-const repeating = new WeakSet<Scenario>()
+const deterministicScenarios = new WeakSet<Scenario>()
 /** After a scenario's first trial, one in this many trials is repeated to check determinism. */
-const REPEATED_ONE_IN = 53
+const DETERMINISM_CHECK_INTERVAL = 53
 
 /** Repeats a sample of the passing trials to check determinism, as a campaign does. */
-async function repeated({ scenario, parameters }: Trial, passed: RunResult): Promise<RunSummary | RunResult> {
+async function checkDeterminism(
+  { scenario, parameters }: Trial,
+  passed: RunResult,
+): Promise<RunSummary | RunResult> {
   const { seed, plan } = passed
-  if (repeating.has(scenario) && seed % REPEATED_ONE_IN !== 0) return passed
+  if (deterministicScenarios.has(scenario) && seed % DETERMINISM_CHECK_INTERVAL !== 0) return passed
   const repetition = new Repetition(scenario, seed, { parameters, plan })
   repetition.look(summarize(passed))
   const failure = await repetition.failure()
-  if (failure === undefined) repeating.add(scenario)
+  if (failure === undefined) deterministicScenarios.add(scenario)
   return failure ?? passed
 }
 
-const aTrial = required('a trial from planFor, workloadFor or runOf', (found) => hasMethod(found, 'run'))
+const requireTrial = requiredRule('a trial from planFor, workloadFor or runOf', (found) =>
+  hasMethod(found, 'run'),
+)
 
 /** Runs a trial. A failure is rerun with the side effects of earlier runs undone, because those could be its only cause. */
-async function judged(trial: Trial): Promise<Pick<RunSummary, 'verdict' | 'violations' | 'undecided'>> {
-  aTrial(trial, 'trial')
+async function evaluateTrial(
+  trial: Trial,
+): Promise<Pick<RunSummary, 'verdict' | 'violations' | 'undecided'>> {
+  requireTrial(trial, 'trial')
   const found = await trial.run()
   pre(found.discarded === undefined)
-  await warnAfter(trial.scenario, found)
-  if (found.verdict === 'pass') return repeated(trial, found)
+  await warnAfterTrial(trial.scenario, found)
+  if (found.verdict === 'pass') return checkDeterminism(trial, found)
   const { scenario, seed, parameters, plan } = trial
-  if (found.verdict !== 'fail' || selfContained.has(scenario)) return found
+  if (found.verdict !== 'fail' || sideEffectFreeScenarios.has(scenario)) return found
   const { result, outliving, alone } = await runAlone(scenario, { seed, parameters, plan })
   if (outliving.length > 0 || !alone)
     return afresh(summarize(found), alone ? summarize(result) : undefined, outliving)
-  selfContained.add(scenario)
+  sideEffectFreeScenarios.add(scenario)
   return found
 }
 

@@ -1,38 +1,38 @@
 import { toStringMethod } from 'fast-check'
 import type { Plan, RunResult } from '../../runs/run/index.js'
-import { checkedOptions } from '../../runs/run/check-options.js'
-import { OPTIONS_OF_RUNS } from '../../runs/run/run.js'
+import { applyOptionRules } from '../../runs/run/option-rules.js'
+import { RUN_OPTION_RULES } from '../../runs/run/run.js'
 import { Trial } from './holds.js'
-import type { Stage } from './smaller.js'
+import type { PlanShrinkStage } from './shrink-steps.js'
 import { warnOfEarlyRead } from './warnings.js'
 
 /** A shrink stage that may need asynchronous runs. fast-check generates and shrinks synchronously, so the stage is resolved when the property runs the trial or reads its plan. */
-export class LazyStage {
+export class LazyShrinkStage {
   /** The resolved stage. Once set, it never changes. */
-  known: Stage | undefined
+  known: PlanShrinkStage | undefined
 
   constructor(
-    private readonly withoutRuns: () => Stage,
-    private readonly withRuns: () => Stage | Promise<Stage> = withoutRuns,
+    private readonly withoutRuns: () => PlanShrinkStage,
+    private readonly withRuns: () => PlanShrinkStage | Promise<PlanShrinkStage> = withoutRuns,
   ) {}
 
-  static of(known: Stage): LazyStage {
-    return Object.assign(new LazyStage(() => known), { known })
+  static of(known: PlanShrinkStage): LazyShrinkStage {
+    return Object.assign(new LazyShrinkStage(() => known), { known })
   }
 
-  read(): Stage {
+  read(): PlanShrinkStage {
     return (this.known ??= this.withoutRuns())
   }
 
-  async decide(): Promise<Stage> {
+  async decide(): Promise<PlanShrinkStage> {
     const stage = this.known ?? (await this.withRuns())
     return (this.known ??= stage)
   }
 
   /** Returns the lazy stage that follows a shrink step. Resolving it also resolves this stage, in the same mode. */
-  after(step: (stage: Stage) => LazyStage): LazyStage {
+  after(step: (stage: PlanShrinkStage) => LazyShrinkStage): LazyShrinkStage {
     if (this.known !== undefined) return step(this.known)
-    return new LazyStage(
+    return new LazyShrinkStage(
       () => step(this.read()).read(),
       async () => step(await this.decide()).decide(),
     )
@@ -40,19 +40,22 @@ export class LazyStage {
 }
 
 /** The fields of a trial that shrinking never changes. */
-export type Origin = Pick<Trial, 'scenario' | 'seed' | 'parameters'>
+export type TrialIdentity = Pick<Trial, 'scenario' | 'seed' | 'parameters'>
 
-export const stageOf = ({ plan, violations }: RunResult): Stage => ({ plan, violation: violations.at(0) })
+export const toShrinkStage = ({ plan, violations }: RunResult): PlanShrinkStage => ({
+  plan,
+  violation: violations.at(0),
+})
 
 /** A trial whose plan is generated when it is first run or read. */
 export class LazyTrial extends Trial {
-  readonly #stage: LazyStage
+  readonly #stage: LazyShrinkStage
   readonly #search: Trial['run'] | undefined
   /** Whether `plan` was read before the run, which bypasses the search strategies. */
   #isReadEarly = false
 
   /** @param search - performs the run that generates the plan. Absent for shrunk trials */
-  constructor({ scenario, seed, parameters }: Origin, stage: LazyStage, search?: Trial['run']) {
+  constructor({ scenario, seed, parameters }: TrialIdentity, stage: LazyShrinkStage, search?: Trial['run']) {
     super(scenario, seed, parameters, { faults: [], operations: [] })
     this.#stage = stage
     this.#search = search
@@ -64,12 +67,12 @@ export class LazyTrial extends Trial {
   }
 
   override async run(options: Parameters<Trial['run']>[0] = {}): Promise<RunResult> {
-    checkedOptions('run', options, OPTIONS_OF_RUNS)
+    applyOptionRules('run', options, RUN_OPTION_RULES)
     const stage = this.#stage
     const result = stage.known === undefined ? await this.#search?.(options) : undefined
     // The plan may have been read during the run.
     if (result !== undefined && stage.known === undefined) {
-      stage.known = stageOf(result)
+      stage.known = toShrinkStage(result)
       return result
     }
     if (this.#isReadEarly) warnOfEarlyRead(this.scenario)

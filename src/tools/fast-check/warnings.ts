@@ -2,26 +2,29 @@
 import { warn, withCode } from '../../engine/input/index.js'
 import type { RunResult } from '../../runs/run/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
-import { addRun, type CampaignResult, emptyResult } from '../../runs/search/campaign-result.js'
+import { addRun, type CampaignResult, createEmptyResult } from '../../runs/search/campaign-result.js'
 import { collectTrialWarnings } from '../../runs/search/campaign-warnings.js'
 import { examineChecks, summarize } from '../../runs/search/index.js'
 
-interface Trials {
+interface TrialStatistics {
   readonly result: CampaignResult
   readonly said: Set<string>
 }
 
 /** The trial statistics per scenario. Null after a failure, because the trials from shrinking would distort the coverage. */
-const trialsOf = new WeakMap<Scenario, Trials | null>()
+const statisticsByScenario = new WeakMap<Scenario, TrialStatistics | null>()
 
 /** Counts a trial and prints new warnings: about the checks after trial 1, the statistics after trial 20, and unreached states after trial 100. */
-export async function warnAfter(scenario: Scenario, run: RunResult): Promise<void> {
-  if (run.verdict !== 'pass') return void trialsOf.set(scenario, null)
-  if (!trialsOf.has(scenario)) {
+export async function warnAfterTrial(scenario: Scenario, run: RunResult): Promise<void> {
+  if (run.verdict !== 'pass') return void statisticsByScenario.set(scenario, null)
+  if (!statisticsByScenario.has(scenario)) {
     const states = (scenario.options(run.parameters).sometimes ?? []).map(({ name }) => name)
-    trialsOf.set(scenario, { result: emptyResult(scenario.name, 0, states), said: new Set() })
+    statisticsByScenario.set(scenario, {
+      result: createEmptyResult(scenario.name, 0, states),
+      said: new Set(),
+    })
   }
-  const trials = trialsOf.get(scenario)
+  const trials = statisticsByScenario.get(scenario)
   if (!trials) return
   const { result, said } = trials
   addRun(result, summarize(run))
@@ -33,12 +36,12 @@ export async function warnAfter(scenario: Scenario, run: RunResult): Promise<voi
   }
 }
 
-const readEarly = new WeakSet<Scenario>()
+const warnedOfEarlyRead = new WeakSet<Scenario>()
 
 /** Warns that `trial.plan` was read before the run, once per scenario. */
 export function warnOfEarlyRead(scenario: Scenario): void {
-  if (readEarly.has(scenario)) return
-  readEarly.add(scenario)
+  if (warnedOfEarlyRead.has(scenario)) return
+  warnedOfEarlyRead.add(scenario)
   warn(
     withCode(
       'plan-read-early',

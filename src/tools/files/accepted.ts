@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { InputError, shown } from '../../engine/input/index.js'
+import { InputError, formatValue } from '../../engine/input/index.js'
 import { visible } from '../report/text/safe-text.js'
 import { refused } from './bad-input.js'
 import { assertWritableFile, statOf, writeWhole } from './write-whole.js'
@@ -108,7 +108,7 @@ export function readAcceptedCauses(
   if (invalid === undefined) return { file, ids, frequencies }
   throw new InputError(
     option,
-    `${file} has the line ${shown(invalid)}, which is not the id of a cause; an id begins with a check and a colon, as --accept writes it`,
+    `${file} has the line ${formatValue(invalid)}, which is not the id of a cause; an id begins with a check and a colon, as --accept writes it`,
   )
 }
 

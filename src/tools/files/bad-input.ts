@@ -1,4 +1,4 @@
-import { InputError, thrownAt, withPlace } from '../../engine/input/index.js'
+import { InputError, findThrowLocation, appendLocation } from '../../engine/input/index.js'
 import { errorText } from './error-text.js'
 
 /**
@@ -18,7 +18,10 @@ export function isInputError(error: unknown): error is Error {
  */
 export function refused(error: unknown, doing: string, place = ''): InputError {
   if (isInputError(error)) return place === '' ? (error as InputError) : new InputError(place, error.message)
-  const sentence = new InputError('', withPlace(`${doing}: ${errorText(error)}`, thrownAt(error)))
+  const sentence = new InputError(
+    '',
+    appendLocation(`${doing}: ${errorText(error)}`, findThrowLocation(error)),
+  )
   if (error instanceof Error && error.stack !== undefined) sentence.stack = error.stack
   return sentence
 }

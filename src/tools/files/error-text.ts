@@ -4,13 +4,13 @@ import { isError } from '../../engine/input/any-realm.js'
 /** Matches the place before the heading of lines that are printed as they are. */
 export const BLOCK = /(?=\n(?:last output|output of go|details):\n)/
 
-const MOST_LINES = 40
+const MAX_LINES = 40
 const DEEPEST = 5
 
 /** Returns the name and message of anything that was thrown. Further lines of the message, and its causes, follow under a heading. */
 export function errorText(error: unknown): string {
   const [first, ...others] = linesOf(error, 0)
-  const shown = others.length > MOST_LINES ? [...others.slice(0, MOST_LINES), '…'] : others
+  const shown = others.length > MAX_LINES ? [...others.slice(0, MAX_LINES), '…'] : others
   if (shown.length === 0) return first
   const hasHeading = BLOCK.test(`\n${shown[0]}\n`)
   return [first, ...(hasHeading ? others : ['details:', ...shown.map((line) => `  ${line}`)])].join('\n')

@@ -4,7 +4,7 @@ import { statOf } from './write-whole.js'
 
 const PAUSE_MS = 10
 /** A lock is held for a few ms. After so many pauses, its owner has been killed. Pauses are counted, because tests may replace the clock. */
-const MOST_PAUSES = 500
+const MAX_PAUSES = 500
 
 /** Does some work on a file while no other process or thread does. */
 export function withLock(file: string, work: () => void): void {
@@ -14,7 +14,7 @@ export function withLock(file: string, work: () => void): void {
   for (let pauses = 0; !take(lock); pauses++) {
     const taken = statOf(lock)?.mtimeMs
     if (taken !== since) [since, pauses] = [taken, 0]
-    if (pauses === MOST_PAUSES) rmSync(lock, { force: true })
+    if (pauses === MAX_PAUSES) rmSync(lock, { force: true })
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PAUSE_MS)
   }
   try {

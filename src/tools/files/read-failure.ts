@@ -4,7 +4,7 @@ import { TextDecoder } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
 import { type Failure, parseFailure } from 'seedbed/search'
 import { InputError } from '../../engine/input/index.js'
-import { lineAt } from '../../engine/input/json-text.js'
+import { getLineNumber } from '../../engine/input/json-text.js'
 import { refused } from './bad-input.js'
 import { statOf } from './write-whole.js'
 
@@ -64,7 +64,7 @@ export function decoded(bytes: Buffer): string {
   } catch {
     // A guessed encoding could change the values of operations.
     const text = bytes.toString()
-    const line = lineAt(text, text.indexOf('\uFFFD'))
+    const line = getLineNumber(text, text.indexOf('\uFFFD'))
     throw new InputError('', 'this is not UTF-8; save the file with that encoding', `line ${line}`)
   }
 }

@@ -4,20 +4,24 @@ import { existsSync, rmSync } from 'node:fs'
 import { relative } from 'node:path'
 import { type Failure, failureIn, parseFix } from 'seedbed/search'
 import * as v from 'valibot'
-import { InputError, isObject, parseJson, schemaError, withLine } from '../../engine/input/index.js'
-import { type FoundBy, MARKS, type Marks } from '../../runs/search/found-by.js'
-import type { Fix } from '../../runs/search/nearby/search.js'
+import { InputError, isObject, parseJson, toSchemaError, addLineNumber } from '../../engine/input/index.js'
+import {
+  type FailingTestInfo,
+  TEST_METADATA_SCHEMAS,
+  type StoredTestMetadata,
+} from '../../runs/search/failing-test.js'
+import type { TestedFix } from '../../runs/search/nearby/search.js'
 import { withLock } from './lock.js'
 import { readWith } from './read-failure.js'
 import { writeWhole } from './write-whole.js'
 
 /** A failure that a test found earlier. */
-export interface Regression extends Marks {
+export interface Regression extends StoredTestMetadata {
   /** The full name of the test. */
   readonly test: string
   readonly failure: Failure
   /** Present if a deep search has not found the bug again. */
-  readonly fixed?: Fix | undefined
+  readonly fixed?: TestedFix | undefined
   /** Present if the plan is outdated, and a deep search has not found its bug again. */
   readonly retired?: true | undefined
 }
@@ -32,7 +36,7 @@ export function regressionsFile(testFile: string): string {
 
 const lineSchema = v.object({
   test: v.string('the name of a test'),
-  ...MARKS,
+  ...TEST_METADATA_SCHEMAS,
   retired: v.optional(v.literal(true, 'true')),
   failure: v.unknown(),
   fixed: v.optional(v.unknown()),
@@ -59,8 +63,8 @@ function parseRegressions(text: string): Regression[] {
   const json = withCommasRepaired(text)
   const result = v.safeParse(fileSchema, parseJson(json), { abortEarly: true })
   if (!result.success)
-    throw withLine(
-      schemaError(fileSchema, result.issues[0], { field: '', whole: 'a file of stored failures' }),
+    throw addLineNumber(
+      toSchemaError(fileSchema, result.issues[0], { field: '', whole: 'a file of stored failures' }),
       json,
     )
   const lines = result.output.regressions.map(({ failure, fixed, ...others }, i) => {
@@ -71,7 +75,7 @@ function parseRegressions(text: string): Regression[] {
         ...(fixed !== undefined && { fixed: parseFix(fixed) }),
       }
     } catch (error) {
-      throw withLine(new InputError(`regressions.${i}`, (error as Error).message), json)
+      throw addLineNumber(new InputError(`regressions.${i}`, (error as Error).message), json)
     }
   })
   lastRead = { text, lines: merged(lines) }
@@ -114,7 +118,7 @@ export const isStored = (testFile: string, line: Regression): boolean =>
 /** Returns the line for a failure of a test. The test, `adopt` and `replay --nearby` all store this line. */
 export function lineOf(
   failure: Failure,
-  { name, scenario = failure.scenario, owner, shared, uses, runner }: FoundBy,
+  { name, scenario = failure.scenario, owner, shared, uses, runner }: FailingTestInfo,
 ): Regression {
   return { test: name, owner, shared, uses, runner, failure: { ...failure, scenario } }
 }

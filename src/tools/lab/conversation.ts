@@ -1,5 +1,5 @@
-import { assertFunction, dataOf } from '../../checks/check/answers.js'
-import { refuseUnknownFields } from '../../engine/input/index.js'
+import { assertFunction, requireData } from '../../checks/check/return-values.js'
+import { rejectUnknownFields } from '../../engine/input/index.js'
 import type { Check, MessageView } from '../../checks/check/index.js'
 import { at, type FaultSource } from '../../engine/faults/index.js'
 import {
@@ -11,7 +11,7 @@ import {
   type RandomStream,
 } from '../../engine/kernel/index.js'
 import { constant } from '../../engine/network/index.js'
-import { Watched } from '../../runs/run/story/call.js'
+import { AwaitTrackingPromise } from '../../runs/run/story/sim-call.js'
 import { scenario, type Scenario } from '../../runs/scenario/index.js'
 import { Names, shiftOf } from './names.js'
 import { type Order, Puppet, type Said } from './puppet.js'
@@ -178,7 +178,7 @@ export function conversation(
   options: ConversationOptions = {},
 ): (server: ProcessFactory) => Scenario {
   assertFunction('conversation', script, 'async ({ ask, broken }) => { … }')
-  refuseUnknownFields('conversation', options, { servers: true, crash: true, longest: true, anyName: true })
+  rejectUnknownFields('conversation', options, { servers: true, crash: true, longest: true, anyName: true })
   return (server) => talkTo(server, script, options)
 }
 
@@ -308,7 +308,8 @@ class Director implements Talk {
 
   /** A script may end like the condition of `ensure`, with false or a sentence. */
   private read(result: unknown): void {
-    if (dataOf(result, 'nothing, or a call of broken') === false) this.broken('the script returned false')
+    if (requireData(result, 'nothing, or a call of broken') === false)
+      this.broken('the script returned false')
     // A word that the server has said is the value of the script's last expression.
     if (
       typeof result === 'string' &&
@@ -330,7 +331,7 @@ class Director implements Talk {
       (found) => this.names.inScript(found) ?? undefined,
     )
     this.unawaited.add(said)
-    return new Watched(() => (this.unawaited.delete(said), said))
+    return new AwaitTrackingPromise(() => (this.unawaited.delete(said), said))
   }
 
   async forget(): Promise<void> {

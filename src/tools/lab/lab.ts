@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/index.js'
+import { InputError, rejectUnknownFields, formatValue } from '../../engine/input/index.js'
 import type { ProcessFactory } from '../../engine/kernel/index.js'
 import type { Scenario } from '../../runs/scenario/index.js'
 
@@ -103,13 +103,13 @@ const known: Record<keyof Lab, true> = {
  * @public
  */
 export function lab(definition: Lab): Lab {
-  refuseUnknownFields('lab', definition, known)
+  rejectUnknownFields('lab', definition, known)
   const { name, stages } = definition
   for (const field of ['name', 'summary', 'file', 'solution'] as const)
     if (typeof definition[field] !== 'string' || definition[field] === '')
-      throw new InputError(`lab.${field}`, `${shown(definition[field])} is not a text`)
+      throw new InputError(`lab.${field}`, `${formatValue(definition[field])} is not a text`)
   if (!Array.isArray(stages) || stages.length === 0)
-    throw new InputError('lab.stages', `${shown(stages)} is not a list of one or more stages`)
+    throw new InputError('lab.stages', `${formatValue(stages)} is not a list of one or more stages`)
   const names = new Set<string>()
   for (const property of propertiesOf(definition)) {
     if (names.has(property.name))
@@ -119,12 +119,12 @@ export function lab(definition: Lab): Lab {
     if (!Number.isInteger(property.points) || property.points <= 0)
       throw new InputError(
         `${property.name}.points`,
-        `${shown(property.points)} is not a whole number above 0`,
+        `${formatValue(property.points)} is not a whole number above 0`,
       )
   }
   const { fields } = definition
   if (fields === undefined) return definition
-  refuseUnknownFields('lab.fields', fields, { messages: true, answers: true, server: true })
+  rejectUnknownFields('lab.fields', fields, { messages: true, answers: true, server: true })
   const withFields = (stage: Stage): Stage => ({
     ...stage,
     properties: stage.properties.map((property) => ({ fields, ...property })),
@@ -150,15 +150,15 @@ export function checkProperty(
   property: Part & { readonly name?: string },
   field = property.name ?? 'property',
 ): void {
-  refuseUnknownFields(field, property, fieldsOfProperty)
+  rejectUnknownFields(field, property, fieldsOfProperty)
   const { test, seeds = 1 } = property
   if (!(Number.isInteger(seeds) && seeds > 0))
-    throw new InputError(`${field}.seeds`, `${shown(seeds)} is not a whole number above 0`)
+    throw new InputError(`${field}.seeds`, `${formatValue(seeds)} is not a whole number above 0`)
   if (typeof test === 'function') return
   if (!Array.isArray(test) || test.length === 0)
     throw new InputError(
       `${field}.test`,
-      `found ${shown(test)}; expected (server) => scenario(…), or a list of one or more parts`,
+      `found ${formatValue(test)}; expected (server) => scenario(…), or a list of one or more parts`,
     )
   for (const [i, part] of (test as readonly Part[]).entries()) checkProperty(part, `${field}.test[${i}]`)
 }

@@ -1,9 +1,9 @@
-import { assertFunction, asInputError, truthOf } from '../../checks/check/answers.js'
-import { InputError, refuseUnknownFields, shown, unknownWord } from '../../engine/input/index.js'
+import { assertFunction, asInputError, interpretAsBoolean } from '../../checks/check/return-values.js'
+import { InputError, rejectUnknownFields, formatValue, unknownWord } from '../../engine/input/index.js'
 import { clientIds, type Mutant, type Scenario, serverIds, type Sim } from '../../runs/scenario/index.js'
-import { subjectOf } from '../../runs/run/subject.js'
+import { instantiateScenario } from '../../runs/run/scenario-instance.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
-import { Origin } from '../../checks/check/origin.js'
+import { DefinitionSite } from '../../checks/check/definition-site.js'
 
 const VIEWS = ['state', 'logs', 'quorums', 'states', 'clocks', 'groups', 'history', 'events'] as const
 const COLOURS = ['grey', 'yellow', 'blue', 'green', 'red', 'purple'] as const
@@ -75,7 +75,7 @@ export function lesson<S extends Scenario>(
   options: LessonOptions<S>,
   script: (sim: Sim<S>, say: Say) => Promise<void>,
 ): Lesson {
-  refuseUnknownFields('lesson', options, {
+  rejectUnknownFields('lesson', options, {
     title: true,
     scenario: true,
     mutant: true,
@@ -88,7 +88,7 @@ export function lesson<S extends Scenario>(
     checks: true,
   })
   if (typeof options.title !== 'string')
-    throw new InputError('lesson.title', `found ${shown(options.title)}; expected a text`)
+    throw new InputError('lesson.title', `found ${formatValue(options.title)}; expected a text`)
   checkScenario(options.scenario, 'lesson.scenario')
   checkLook(options)
   checkDeadEnds(options.deadEnds)
@@ -98,7 +98,7 @@ export function lesson<S extends Scenario>(
       let said = 0
       const say: Say = async (caption, fact, question) => {
         checkStep(fact, question)
-        const origin = new Origin()
+        const origin = new DefinitionSite()
         const untrue = new Error(`step ${++said} is not true of the run: ${caption}`)
         // The faults and requests of this step take effect.
         await sim.step(0)
@@ -119,7 +119,7 @@ function checkDeadEnds(deadEnds: unknown = {}): void {
   if (typeof deadEnds !== 'object' || deadEnds === null || Array.isArray(deadEnds))
     throw new InputError(
       'lesson.deadEnds',
-      `found ${shown(deadEnds)}; expected a function for each reason, such as { 'It is too late.': (sim) => sim.now > 900 }`,
+      `found ${formatValue(deadEnds)}; expected a function for each reason, such as { 'It is too late.': (sim) => sim.now > 900 }`,
     )
   for (const [reason, applies] of Object.entries(deadEnds))
     assertFunction(`lesson.deadEnds.${reason}`, applies, '(sim) => sim.now > 900')
@@ -136,11 +136,14 @@ function checkLook({
     if (!all.includes(found as string)) throw unknownWord(`lesson.${field}`, String(found), all, what)
   }
   if (!Array.isArray(views))
-    throw new InputError('lesson.views', `found ${shown(views)}; expected a list of ${VIEWS.join(', ')}`)
+    throw new InputError(
+      'lesson.views',
+      `found ${formatValue(views)}; expected a list of ${VIEWS.join(', ')}`,
+    )
   for (const view of views) among('views', view, VIEWS, 'a view')
   for (const colour of Object.values(colours)) among('colours', colour, COLOURS, 'a colour')
   if (Object.keys({ ...places, ...checks }).length === 0) return
-  const { parts } = subjectOf(scenario, {})
+  const { parts } = instantiateScenario(scenario, {})
   for (const name of Object.keys(checks))
     among(
       'checks',
@@ -153,16 +156,16 @@ function checkLook({
     if (!(Array.isArray(place) && place.length === 2 && place.every((part) => part >= 0 && part <= 100)))
       throw new InputError(
         `lesson.places.${node}`,
-        `found ${shown(place)}; expected two numbers from 0 to 100, such as [50, 0]`,
+        `found ${formatValue(place)}; expected two numbers from 0 to 100, such as [50, 0]`,
       )
   }
 }
 
 /** Returns false unless the test of a step holds, and otherwise its answer. A text with a space is a sentence about what is wrong. */
-function answerOf(fact: () => unknown, step: number, origin: Origin): unknown {
+function answerOf(fact: () => unknown, step: number, origin: DefinitionSite): unknown {
   try {
     const answer = fact()
-    return typeof answer === 'string' && /\s/.test(answer) ? false : truthOf(answer) && answer
+    return typeof answer === 'string' && /\s/.test(answer) ? false : interpretAsBoolean(answer) && answer
   } catch (error) {
     throw asInputError(error, 'say', `the test of step ${step}`, origin)
   }
@@ -172,13 +175,13 @@ function checkStep(fact: unknown, question: Question | undefined): void {
   if (typeof fact !== 'function')
     throw new InputError(
       'say',
-      `found ${shown(fact)} after the caption; expected a function that tests it, such as () => node.up`,
+      `found ${formatValue(fact)} after the caption; expected a function that tests it, such as () => node.up`,
     )
   if (question === undefined) return
-  refuseUnknownFields('question', question, { text: true, choices: true, answer: true })
+  rejectUnknownFields('question', question, { text: true, choices: true, answer: true })
   const { choices, answer } = question
   if (!Array.isArray(choices))
-    throw new InputError('question.choices', `found ${shown(choices)}; expected a list of texts`)
+    throw new InputError('question.choices', `found ${formatValue(choices)}; expected a list of texts`)
   if (!choices.includes(answer))
     throw unknownWord('question.answer', answer, question.choices, 'one of the choices')
 }

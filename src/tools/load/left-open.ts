@@ -1,5 +1,5 @@
 import { createHook } from 'node:async_hooks'
-import { thrownAt } from '../../engine/input/index.js'
+import { findThrowLocation } from '../../engine/input/index.js'
 
 /** Types of resources that keep a process alive, as `async_hooks` names them, with their descriptions. */
 const kinds: readonly (readonly [RegExp, what: string])[] = [
@@ -33,7 +33,7 @@ export async function notingWhatStarts<T>(load: () => Promise<T>): Promise<T> {
       if (kind === undefined) return
       const { stackTraceLimit } = Error
       Error.stackTraceLimit = ENOUGH_FRAMES
-      const place = thrownAt(new Error())?.place
+      const place = findThrowLocation(new Error())?.place
       Error.stackTraceLimit = stackTraceLimit
       started.push({ what: place === undefined ? kind[1] : `${kind[1]} (${place})`, resource })
     },

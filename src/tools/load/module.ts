@@ -1,4 +1,4 @@
-import { InputError, thrownAt, unknownWord, withPlace } from '../../engine/input/index.js'
+import { InputError, findThrowLocation, unknownWord, appendLocation } from '../../engine/input/index.js'
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import Module, { createRequire } from 'node:module'
@@ -174,8 +174,8 @@ function reason(error: unknown): string {
   const [what, where = ''] = error.message.split('\n')
   // The compiler writes the position of a syntax error on a separate line.
   const place = what.startsWith('ParseError') ? /([^/\\]+:\d+):\d+$/.exec(where)?.[1] : undefined
-  if (place !== undefined) return withPlace(oneLine(`${error.name}: ${what}`), { place })
-  return withPlace(errorText(error).replace(/^(.*)\.(?=\n|$)/, '$1'), thrownAt(error))
+  if (place !== undefined) return appendLocation(oneLine(`${error.name}: ${what}`), { place })
+  return appendLocation(errorText(error).replace(/^(.*)\.(?=\n|$)/, '$1'), findThrowLocation(error))
 }
 
 /** Describes the kind of export to find in a file. */

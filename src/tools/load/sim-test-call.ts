@@ -1,6 +1,6 @@
 import { type Scenario, type Sim, story, type StoryOptions } from 'seedbed'
-import { InputError, shown } from '../../engine/input/index.js'
-import { record } from '../../runs/run/check-options.js'
+import { InputError, formatValue } from '../../engine/input/index.js'
+import { objectRule } from '../../runs/run/option-rules.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
 
 /** Reads the arguments of `simTest`. The runner and the command both need them. @throws InputError */
@@ -14,16 +14,16 @@ export function readSimTest<O>(given: readonly unknown[]): { name: string; scena
   if (second !== undefined)
     throw new InputError(
       'simTest',
-      `unexpected argument ${shown(second)}. Pass at most one options object and one script function`,
+      `unexpected argument ${formatValue(second)}. Pass at most one options object and one script function`,
     )
-  const { handOver, furtherFaults, ...options } = (record(first, 'simTest') ?? {}) as StoryOptions
+  const { handOver, furtherFaults, ...options } = (objectRule(first, 'simTest') ?? {}) as StoryOptions
   if (script !== undefined)
     return { name, scenario: story(scenario, script, { handOver, furtherFaults }), options: options as O }
   for (const [option, value] of Object.entries({ handOver, furtherFaults }))
     if (value !== undefined)
       throw new InputError(
         `simTest.${option}`,
-        `${shown(value)} applies only to a scripted test (story). Pass the script function as the last argument`,
+        `${formatValue(value)} applies only to a scripted test (story). Pass the script function as the last argument`,
       )
   return { name, scenario, options: options as O }
 }

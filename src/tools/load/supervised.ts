@@ -1,4 +1,4 @@
-import { shown } from '../../engine/input/index.js'
+import { formatValue } from '../../engine/input/index.js'
 
 /** The thread that watches this one, if this one runs a command. */
 interface Supervision {
@@ -39,5 +39,5 @@ export function refuseEndings(): void {
 }
 
 function refuse(name: string, given: readonly unknown[]): never {
-  throw new Error(`process.${name}(${given.map(shown).join(', ')}) was called, which would end seedbed`)
+  throw new Error(`process.${name}(${given.map(formatValue).join(', ')}) was called, which would end seedbed`)
 }

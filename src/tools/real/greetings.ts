@@ -17,7 +17,7 @@ import type { Identity } from './identity.js'
 const NEWLINE = 10
 const HEADER = /^([mg]) (~?[\da-f]{12}) (\d+) (\d+) ([\da-f]*)$/
 /** The most messages that wait for the greeting of their sender, and the most nodes whose greeting is kept. Others are asked again. */
-const [MOST_HELD, MOST_PEERS] = [1000, 4096]
+const [MAX_HELD, MAX_PEERS] = [1000, 4096]
 /** The pause between two questions for a greeting, and between two greetings of servers, ms. */
 const [ASK_EVERY, GREET_EVERY] = [100, 1000]
 
@@ -164,7 +164,7 @@ export class Greetings {
     const peer = this.peer(from)
     if (arrival.isGreeting) return this.greeted(peer, arrival as Greeted)
     if (peer.greeted?.start !== start || peer.greeted.version < version) {
-      if (peer.held.push(arrival) > MOST_HELD) peer.held.shift()
+      if (peer.held.push(arrival) > MAX_HELD) peer.held.shift()
       return this.ask(from, peer)
     }
     if (peer.objection !== undefined) return this.ask(from, peer)
@@ -254,7 +254,7 @@ export class Greetings {
   private peer(name: string): Peer {
     let peer = this.peers.get(name)
     if (peer !== undefined) return peer
-    if (this.peers.size >= MOST_PEERS)
+    if (this.peers.size >= MAX_PEERS)
       this.peers.delete([...this.peers.keys()].find((one) => one.includes('~'))!)
     this.peers.set(name, (peer = new Peer()))
     return peer

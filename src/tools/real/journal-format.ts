@@ -10,7 +10,7 @@
  * Version 1 has no mark and no numbers.
  */
 import { crc32 } from 'node:zlib'
-import { InputError, shown } from '../../engine/input/input-error.js'
+import { InputError, formatValue } from '../../engine/input/input-error.js'
 import { CorruptRecordError } from '../../engine/kernel/disk.js'
 
 const PREFIX = 18
@@ -129,6 +129,6 @@ function versionIn(heading: Buffer, path: string, id: string): number {
   if (version !== undefined) return version
   throw new InputError(
     'startNode.folder',
-    `${path} begins with ${shown(found.trim())}; expected ${shown(headingOf(id).trim())}`,
+    `${path} begins with ${formatValue(found.trim())}; expected ${formatValue(headingOf(id).trim())}`,
   )
 }

@@ -1,11 +1,11 @@
 import { randomInt } from 'node:crypto'
 import type { Disk } from '../../engine/kernel/disk.js'
-import { type ClientProcess, preparedBy } from '../../engine/kernel/process.js'
-import { handedOver, seal } from '../../engine/kernel/seal.js'
-import { MOST_CLIENTS } from './options.js'
+import { type ClientProcess, prepareInput } from '../../engine/kernel/process.js'
+import { copyIfHasBytes, seal } from '../../engine/kernel/seal.js'
+import { MAX_CLIENTS } from './options.js'
 import type { Outcome } from './real-env.js'
 
-const MOST_WAITING = 100_000
+const MAX_WAITING = 100_000
 /** The file that stores the highest reserved operation number. */
 const NUMBERS = 'seedbed/operations'
 /** The count of operation numbers that each flush reserves. */
@@ -37,16 +37,16 @@ export class Operations {
   ) {}
 
   async add(input: unknown): Promise<Result> {
-    if (this.waiting.length >= MOST_WAITING)
-      return { outcome: 'fail', output: `${MOST_WAITING} operations wait already` }
-    return new Promise((resolve) => this.waiting.push({ input: handedOver(input), resolve }))
+    if (this.waiting.length >= MAX_WAITING)
+      return { outcome: 'fail', output: `${MAX_WAITING} operations wait already` }
+    return new Promise((resolve) => this.waiting.push({ input: copyIfHasBytes(input), resolve }))
   }
 
   beginNext(process: ClientProcess): unknown {
     if (this.current !== undefined || this.waiting.length === 0) return undefined
     const id = this.nextId()
     this.current = this.waiting.shift()!
-    return process.invoke(preparedBy(process, this.current.input), id)
+    return process.invoke(prepareInput(process, this.current.input), id)
   }
 
   /** Returns whether another operation waits. */
@@ -54,7 +54,7 @@ export class Operations {
     if (this.current === undefined)
       throw new Error(`${this.name} ended an operation while it had none in progress`)
     seal(output)
-    this.current.resolve({ outcome, output: handedOver(output) })
+    this.current.resolve({ outcome, output: copyIfHasBytes(output) })
     this.current = undefined
     return this.waiting.length > 0
   }
@@ -73,6 +73,6 @@ export class Operations {
       this.disk.replace(NUMBERS, [this.number + RESERVED])
       this.disk.flush()
     }
-    return ++this.number * MOST_CLIENTS + this.position
+    return ++this.number * MAX_CLIENTS + this.position
   }
 }

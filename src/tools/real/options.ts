@@ -1,4 +1,4 @@
-import { InputError, refuseUnknownFields, shown } from '../../engine/input/input-error.js'
+import { InputError, rejectUnknownFields, formatValue } from '../../engine/input/input-error.js'
 import { DISK_ID } from './disk-id.js'
 
 /** Carries the messages of a node in place of TCP. It may lose, duplicate and reorder them, but must not change them. @public */
@@ -53,19 +53,20 @@ const known: Record<keyof RealNodeOptions, true> = {
   log: true,
 }
 
-export const MOST_CLIENTS = 1000
+export const MAX_CLIENTS = 1000
 export const NAME = /^[A-Za-z][\w.-]{0,99}$/
 
 /** The names of all nodes, by role. */
 export type Roles = Readonly<Record<'server' | 'client', readonly string[]>>
 
 function check(field: string, value: unknown, isValid: boolean, expected: string): void {
-  if (!isValid) throw new InputError(`startNode.${field}`, `found ${shown(value)}; expected ${expected}`)
+  if (!isValid)
+    throw new InputError(`startNode.${field}`, `found ${formatValue(value)}; expected ${expected}`)
 }
 
 /** Checks the options other than addresses. @throws InputError */
 export function rolesOf(options: RealNodeOptions): Roles {
-  refuseUnknownFields('startNode', options, known)
+  rejectUnknownFields('startNode', options, known)
   const { id, servers, clients = [], transport } = options
   const server = Array.isArray(servers) ? (servers as string[]) : Object.keys(Object(servers) as object)
   const hasAddresses = transport !== undefined || !Array.isArray(servers)
@@ -78,8 +79,8 @@ export function rolesOf(options: RealNodeOptions): Roles {
   check(
     'clients',
     clients,
-    Array.isArray(clients) && clients.length <= MOST_CLIENTS,
-    `a list of at most ${MOST_CLIENTS} names`,
+    Array.isArray(clients) && clients.length <= MAX_CLIENTS,
+    `a list of at most ${MAX_CLIENTS} names`,
   )
   const all = [...server, ...clients]
   for (const [i, name] of all.entries())

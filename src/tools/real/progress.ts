@@ -8,7 +8,7 @@ import type { RealDisk } from './real-disk.js'
 const SEEN = 'seedbed/seen'
 const STARTS = 'seedbed/starts'
 /** The number of starts that a folder lists. */
-const MOST_STARTS = 32
+const MAX_STARTS = 32
 
 /** The latest news of a disk. Version 1.1 does not list its starts. */
 export type Seen = readonly [start: string, flushes: number, isListed?: boolean]
@@ -39,7 +39,7 @@ export class Progress {
 
   load(): void {
     this.seen = { ...this.disk.read<Progress['seen']>(SEEN).at(0) }
-    const earlier = this.disk.read<Starts[number]>(STARTS).slice(1 - MOST_STARTS)
+    const earlier = this.disk.read<Starts[number]>(STARTS).slice(1 - MAX_STARTS)
     this.starts = [...earlier, [this.start, this.disk.flushes]]
   }
 

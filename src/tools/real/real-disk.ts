@@ -1,11 +1,11 @@
-import { checkLength, checkRecords, type Disk, DiskError } from '../../engine/kernel/disk.js'
+import { checkTruncateLength, checkRecords, type Disk, DiskError } from '../../engine/kernel/disk.js'
 import { decode, encode } from '../../engine/kernel/encoding.js'
-import { reasonOf } from '../../engine/kernel/reason-of.js'
+import { getErrorMessage } from '../../engine/kernel/error-message.js'
 import type { FolderLock } from './folder-lock.js'
 import { Journal } from './journal.js'
 
 /** The number of unflushed characters from which the disk flushes by itself. */
-const MOST_UNFLUSHED = 4 * 2 ** 20
+const MAX_UNFLUSHED = 4 * 2 ** 20
 /** The number of characters from which a compaction begins a new line. */
 const LONG_LINE = 2 ** 16
 
@@ -77,7 +77,7 @@ export class RealDisk implements Disk {
   }
 
   truncate(file: string, length: number): void {
-    checkLength(length)
+    checkTruncateLength(length)
     this.change(file, length, [])
   }
 
@@ -95,7 +95,7 @@ export class RealDisk implements Disk {
       this.unflushed = ''
     } catch (error) {
       const { path } = this.journal!
-      this.failure = new FailedDiskError(`cannot flush ${path}: ${reasonOf(error)}`, path)
+      this.failure = new FailedDiskError(`cannot flush ${path}: ${getErrorMessage(error)}`, path)
       throw this.failure
     } finally {
       this.onFlush(this.failure)
@@ -125,7 +125,7 @@ export class RealDisk implements Disk {
     const texts = Array.from(records, encode)
     this.apply(file, kept, texts)
     this.unflushed += (this.unflushed && ',') + changeOf(file, kept, texts)
-    if (this.unflushed.length > MOST_UNFLUSHED) this.flush()
+    if (this.unflushed.length > MAX_UNFLUSHED) this.flush()
   }
 
   private apply(file: string, kept: number, added: readonly string[]): void {

@@ -3,9 +3,14 @@ import { type Disk, DiskError } from '../../engine/kernel/disk.js'
 import { type CallOptions, CallTimeoutError, type ClientEnv } from '../../engine/kernel/env.js'
 import type { Process } from '../../engine/kernel/process.js'
 import { RandomStream } from '../../engine/kernel/random.js'
-import { isBug, reasonOf } from '../../engine/kernel/reason-of.js'
-import { type Failed, refusalIn, remoteError, type SurvivingEnv } from '../../engine/kernel/refusal.js'
-import { idOfCall, wrongIdIn } from '../../engine/kernel/request-id.js'
+import { isBug, getErrorMessage } from '../../engine/kernel/error-message.js'
+import {
+  type ErrorReplyFields,
+  refusalIn,
+  createRemoteError,
+  type ErrorTolerantEnv,
+} from '../../engine/kernel/refusal.js'
+import { formatCallId, describeInvalidId } from '../../engine/kernel/request-id.js'
 import { seal } from '../../engine/kernel/seal.js'
 import type { Alarm, Events } from './events.js'
 import type { RealNodeOptions, Roles } from './options.js'
@@ -33,7 +38,7 @@ interface Surroundings {
 }
 
 /** The fields of a call and of its reply, as in the simulator. */
-interface Envelope extends Failed {
+interface Envelope extends ErrorReplyFields {
   readonly type?: unknown
   readonly id: number
   readonly body?: unknown
@@ -43,7 +48,7 @@ interface Envelope extends Failed {
 const RANDOM_VALUES = 2 ** 47
 
 /** The environment of a process on a real machine. */
-export class RealEnv implements ClientEnv, SurvivingEnv {
+export class RealEnv implements ClientEnv, ErrorTolerantEnv {
   declare readonly peers: readonly string[]
   /** The process has its own lists, because it may sort them. */
   private readonly roles: Roles
@@ -137,7 +142,7 @@ export class RealEnv implements ClientEnv, SurvivingEnv {
   survives(bug: unknown): void {
     this.node.log(
       'goes on after a bug of its state machine',
-      bug instanceof Error ? bug.stack : reasonOf(bug),
+      bug instanceof Error ? bug.stack : getErrorMessage(bug),
     )
   }
 
@@ -149,7 +154,7 @@ export class RealEnv implements ClientEnv, SurvivingEnv {
 
   call<R>(to: string, request: unknown, options: CallOptions): Promise<R> {
     const { timeout, id: requestId } = options
-    const wrong = wrongIdIn(options)
+    const wrong = describeInvalidId(options)
     if (wrong !== undefined) throw this.mistake(new TypeError(wrong))
     const id = this.nextCall++
     this.send(to, {
@@ -166,7 +171,8 @@ export class RealEnv implements ClientEnv, SurvivingEnv {
         this.node.events.cancel(alarm)
         if (reply === undefined) reject(new CallTimeoutError(to, timeout))
         else if (reply.error === undefined) resolve(reply.body as R)
-        else reject(remoteError(to, { ...reply, error: reasonOf(reply.error) }, this.node.mayCopy))
+        else
+          reject(createRemoteError(to, { ...reply, error: getErrorMessage(reply.error) }, this.node.mayCopy))
       }
       this.calls.set(`${to} ${id}`, settle)
     })
@@ -188,7 +194,7 @@ export class RealEnv implements ClientEnv, SurvivingEnv {
   deliver(message: unknown, from: string): unknown {
     const envelope = message as Envelope | undefined
     if (envelope?.type === 'seedbed/reply')
-      return this.calls.get(`${from} ${reasonOf(envelope.id)}`)?.(envelope)
+      return this.calls.get(`${from} ${getErrorMessage(envelope.id)}`)?.(envelope)
     return envelope?.type === 'seedbed/request'
       ? this.serve(envelope, from)
       : this.node.process.receive?.(message, from)
@@ -198,11 +204,11 @@ export class RealEnv implements ClientEnv, SurvivingEnv {
     const { process } = this.node
     try {
       if (process.serve === undefined) throw new Error(`${this.id} serves no requests`)
-      const answer: unknown = await process.serve(body, from, requestId ?? idOfCall(from, id))
+      const answer: unknown = await process.serve(body, from, requestId ?? formatCallId(from, id))
       this.send(from, { type: 'seedbed/reply', id, body: answer })
     } catch (error) {
       if (error instanceof DiskError || isBug(error)) throw error
-      this.send(from, { type: 'seedbed/reply', id, error: reasonOf(error), ...refusalIn(error) })
+      this.send(from, { type: 'seedbed/reply', id, error: getErrorMessage(error), ...refusalIn(error) })
     }
   }
 

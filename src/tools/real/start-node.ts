@@ -1,14 +1,14 @@
-import { InputError, shown, unknownWord } from '../../engine/input/input-error.js'
+import { InputError, formatValue, unknownWord } from '../../engine/input/input-error.js'
 import type { CallOptions } from '../../engine/kernel/env.js'
 import {
   type ClientProcess,
   createProcess,
   type ProcessFactory,
-  refuseUnlessProcess,
+  assertProcess,
 } from '../../engine/kernel/process.js'
-import { reasonOf } from '../../engine/kernel/reason-of.js'
-import { wrongIdIn } from '../../engine/kernel/request-id.js'
-import { handedOver, seal } from '../../engine/kernel/seal.js'
+import { getErrorMessage } from '../../engine/kernel/error-message.js'
+import { describeInvalidId } from '../../engine/kernel/request-id.js'
+import { copyIfHasBytes, seal } from '../../engine/kernel/seal.js'
 import { LOSS } from './disk-id.js'
 import { Events } from './events.js'
 import { FolderLock } from './folder-lock.js'
@@ -46,7 +46,7 @@ export async function startNode<P extends object>(
   if (typeof process !== 'function')
     throw new InputError(
       'startNode',
-      `found ${shown(process)}; expected a class, or a function that creates a process`,
+      `found ${formatValue(process)}; expected a class, or a function that creates a process`,
     )
   const node = new RunningNode(options)
   await node.start(process)
@@ -56,7 +56,7 @@ export async function startNode<P extends object>(
 /** The time for the method `sigterm`, ms. */
 const GRACE = 5000
 /** The most messages that wait for the process. */
-const MOST_WAITING = 100_000
+const MAX_WAITING = 100_000
 
 class RunningNode implements RealNode {
   process!: Member
@@ -135,7 +135,7 @@ class RunningNode implements RealNode {
   private startProcess(factory: ProcessFactory): unknown {
     const { identity, greetings, transport, roles, options } = this
     const process: Member = (this.process = createProcess(factory, this.env))
-    refuseUnlessProcess(process)
+    assertProcess(process)
     const isGuest = this.env.id !== options.id
     // This is probably a server with a misspelt name.
     if (isGuest && options.folder !== undefined && !('invoke' in process))
@@ -173,10 +173,13 @@ class RunningNode implements RealNode {
     // A mistake of the application must not end the node.
     seal(request)
     if (!this.env.knows(to)) throw unknownWord('call', String(to), Object.values(this.roles).flat(), 'a node')
-    if (!(options?.timeout >= 0 && options.timeout < Infinity) || wrongIdIn(options) !== undefined)
-      throw new InputError('call', `found ${shown(options)}; expected options such as { timeout: 1000 }`)
+    if (!(options?.timeout >= 0 && options.timeout < Infinity) || describeInvalidId(options) !== undefined)
+      throw new InputError(
+        'call',
+        `found ${formatValue(options)}; expected options such as { timeout: 1000 }`,
+      )
     if (this.isStopping) throw new Error(`${this.env.id} has stopped`)
-    const copy = handedOver(request)
+    const copy = copyIfHasBytes(request)
     return new Promise((resolve, reject) => {
       this.callers.add(reject)
       this.events.add(() =>
@@ -192,7 +195,7 @@ class RunningNode implements RealNode {
     if (this.process.operate === undefined)
       throw new InputError('operate', `${this.env.id} has no method operate`)
     seal(given)
-    const copy = handedOver(given)
+    const copy = copyIfHasBytes(given)
     this.events.add(() => this.process.operate!(command, copy))
   }
 
@@ -245,7 +248,7 @@ class RunningNode implements RealNode {
   private transmit(to: string, bytes: Uint8Array, isGreeting: boolean): void {
     // A server is greeted although it may not run yet.
     const lost = (error: unknown): unknown =>
-      isGreeting || this.log(`loses a message for ${to}: ${reasonOf(error)}`)
+      isGreeting || this.log(`loses a message for ${to}: ${getErrorMessage(error)}`)
     try {
       // A transport of the user knows a guest by its option `id`.
       const sent = this.transport.send(this.options.transport ? withoutStart(to) : to, bytes)
@@ -256,7 +259,7 @@ class RunningNode implements RealNode {
   }
 
   private received(from: string, bytes: Uint8Array): boolean {
-    if (this.events.waiting + (this.early?.length ?? 0) >= MOST_WAITING) return true
+    if (this.events.waiting + (this.early?.length ?? 0) >= MAX_WAITING) return true
     try {
       const arrival = arrivalOf(from, bytes)
       if (this.early === undefined) this.events.add(() => this.greetings.handle(arrival))

@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import net from 'node:net'
 import tls from 'node:tls'
-import { shown } from '../../engine/input/input-error.js'
+import { formatValue } from '../../engine/input/input-error.js'
 import { LARGEST_MESSAGE } from '../../engine/kernel/encoding.js'
-import { reasonOf } from '../../engine/kernel/reason-of.js'
+import { getErrorMessage } from '../../engine/kernel/error-message.js'
 import { frameOf, FrameReader, LARGEST_FRAME } from './frames.js'
 import { withoutStart } from './greetings.js'
 import { type Address, addressOf, NAME, type RealNodeOptions, type RealTransport } from './options.js'
@@ -12,11 +12,11 @@ import { type Trust, trustOf, whyNotOf } from './trust.js'
 /** Messages for a node are lost while more bytes than this wait for it. */
 const LARGEST_QUEUE = 4 * 2 ** 20
 /** Each waiting message also takes memory besides its bytes. */
-const MOST_WAITING = 10_000
+const MAX_WAITING = 10_000
 const LARGEST_GREETING = 256
-const MOST_CONNECTIONS = 2048
+const MAX_CONNECTIONS = 2048
 /** The time between two signs of life, ms. After some silent ones a connection is replaced, because TCP would wait for minutes. */
-const [BEAT, MOST_SILENT] = [1000, 3]
+const [BEAT, MAX_SILENT] = [1000, 3]
 /** The pause before the next attempt to connect, ms. */
 const RETRY = 100
 
@@ -110,12 +110,12 @@ export class TcpTransport implements RealTransport {
     // A node that still waits for its folder must not disturb the one that has it.
     const accept = (socket: net.Socket): void =>
       void (this.heart ? this.attach(socket, undefined) : socket.destroy())
-    const secure = this.trust && { handshakeTimeout: BEAT * MOST_SILENT, ...this.trust.listening }
+    const secure = this.trust && { handshakeTimeout: BEAT * MAX_SILENT, ...this.trust.listening }
     const server: net.Server = (this.server = secure
       ? tls.createServer(secure, accept)
       : net.createServer(accept))
-    server.maxConnections = MOST_CONNECTIONS
-    server.on('drop', () => this.warn(`refuses a connection: it has ${MOST_CONNECTIONS} already`))
+    server.maxConnections = MAX_CONNECTIONS
+    server.on('drop', () => this.warn(`refuses a connection: it has ${MAX_CONNECTIONS} already`))
     server.on('connection', (socket) =>
       this.accepted.add(socket.on('close', () => this.accepted.delete(socket))),
     )
@@ -161,7 +161,7 @@ export class TcpTransport implements RealTransport {
         }
         if (link.peer !== undefined) link.silentBeats = 0
       } catch (error) {
-        this.warn(`closes the connection of ${link.peer ?? socket.remoteAddress}: ${reasonOf(error)}`)
+        this.warn(`closes the connection of ${link.peer ?? socket.remoteAddress}: ${getErrorMessage(error)}`)
         socket.destroy()
       }
     })
@@ -183,7 +183,9 @@ export class TcpTransport implements RealTransport {
     const name = withoutStart(from)
     const isClient = !this.addresses.has(from)
     if (to !== id || name === id || !NAME.test(name))
-      throw new Error(`it greets with ${shown(greeting)}; expected another server or a client, and ">${id}"`)
+      throw new Error(
+        `it greets with ${formatValue(greeting)}; expected another server or a client, and ">${id}"`,
+      )
     if (isClient && Object.hasOwn(servers, name))
       throw new Error(`${name} is a server that has left, or a client with its name`)
     const wrong = verifyNames && whyNotOf(name, (link.socket as tls.TLSSocket).getPeerCertificate())
@@ -200,7 +202,7 @@ export class TcpTransport implements RealTransport {
   private write(link: Link, content: Uint8Array): void {
     const { socket, peer, waiting } = link
     if (!socket.writable) return
-    if (socket.writableLength > LARGEST_QUEUE || waiting >= MOST_WAITING)
+    if (socket.writableLength > LARGEST_QUEUE || waiting >= MAX_WAITING)
       return this.warn(`loses messages for ${peer}: its queue is full`)
     // The messages of one turn of the event loop share a system call.
     if (socket.writableCorked === 0) {
@@ -213,7 +215,7 @@ export class TcpTransport implements RealTransport {
 
   private beat(): void {
     for (const link of this.links)
-      if (++link.silentBeats > MOST_SILENT) link.socket.destroy(new Error('it does not answer'))
+      if (++link.silentBeats > MAX_SILENT) link.socket.destroy(new Error('it does not answer'))
       else if (link.peer !== undefined) this.write(link, new Uint8Array())
   }
 }

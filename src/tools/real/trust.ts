@@ -1,7 +1,7 @@
 /** Decides which certificates a node trusts. Node's own defaults trust all public authorities. */
 import tls from 'node:tls'
 import { InputError } from '../../engine/input/input-error.js'
-import { reasonOf } from '../../engine/kernel/reason-of.js'
+import { getErrorMessage } from '../../engine/kernel/error-message.js'
 import type { RealNodeOptions } from './options.js'
 
 type TlsOptions = tls.TlsOptions & tls.ConnectionOptions
@@ -69,6 +69,9 @@ function contextOf(options: TlsOptions): tls.SecureContext {
   try {
     return tls.createSecureContext(options)
   } catch (error) {
-    throw new InputError('startNode.tls', `Node cannot use these keys and certificates: ${reasonOf(error)}`)
+    throw new InputError(
+      'startNode.tls',
+      `Node cannot use these keys and certificates: ${getErrorMessage(error)}`,
+    )
   }
 }

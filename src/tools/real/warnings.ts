@@ -1,5 +1,5 @@
 /** The same warning is repeated only after this time, ms. At most so many different ones are given in it. */
-const [QUIET, MOST_WARNINGS] = [30_000, 30]
+const [QUIET, MAX_WARNINGS] = [30_000, 30]
 
 /** Returns a function that logs warnings without flooding the log. */
 export function warningsTo(log: (text: string) => void): (text: string) => void {
@@ -10,7 +10,7 @@ export function warningsTo(log: (text: string) => void): (text: string) => void 
       since = performance.now()
       texts.clear()
     }
-    if (texts.has(text) || texts.size >= MOST_WARNINGS) return
+    if (texts.has(text) || texts.size >= MAX_WARNINGS) return
     texts.add(text)
     log(text)
   }

@@ -1,5 +1,5 @@
 import type { Trace, TraceEvent } from '../../engine/trace/index.js'
-import { httpName } from '../../engine/trace/http-format.js'
+import { formatStartLine } from '../../engine/trace/http-format.js'
 import { messageName } from './messages.js'
 
 /** An event of a trace, with its time. */
@@ -81,7 +81,7 @@ class HttpCalls {
     // This segment contains the rest of a request or of an answer.
     if (asks !== up) return undefined
     connection.pendingData += payload.data
-    const name = httpName(connection.pendingData)
+    const name = formatStartLine(connection.pendingData)
     if (name === undefined) return undefined
     connection.pendingData = ''
     if (!up) {

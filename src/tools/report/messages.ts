@@ -1,7 +1,7 @@
-import { httpName, transferred } from '../../engine/trace/http-format.js'
+import { formatStartLine, extractBodyText } from '../../engine/trace/http-format.js'
 import type { Trace, TraceEvent } from '../../engine/trace/index.js'
 
-export { withoutMarkup } from '../../engine/trace/http-format.js'
+export { stripHtml } from '../../engine/trace/http-format.js'
 
 interface Named {
   readonly type?: unknown
@@ -22,7 +22,7 @@ export function messageName(message: unknown, nameless = 'message'): string {
     return error === undefined ? 'reply' : 'error reply'
   if ((type === 'service/request' || type === 'member/call') && typeof method === 'string') return method
   if (type === 'service/cancel') return 'cancel'
-  if (type === 'tcp data' && typeof data === 'string') return httpName(data) ?? type
+  if (type === 'tcp data' && typeof data === 'string') return formatStartLine(data) ?? type
   return typeof type === 'string' ? type : nameless
 }
 
@@ -39,7 +39,7 @@ export function messageContent(message: unknown): unknown {
   }
   if (type === 'member/reply')
     return (rest.error as Error | undefined)?.message ?? rest.refused ?? rest.result
-  if (isOfConnection(message)) return typeof rest.data === 'string' ? transferred(rest.data) : undefined
+  if (isOfConnection(message)) return typeof rest.data === 'string' ? extractBodyText(rest.data) : undefined
   return rest
 }
 

@@ -2,9 +2,9 @@
  * Refuses all hosts except Node. The build makes this file the first import of the entries that need Node, because their other imports would
  * fail with errors of the host. Campaigns need Node's inspector to find shared state and saved clocks, and programs need its internals.
  */
-import { hostGlobals, otherRuntime } from '../../engine/kernel/guard/host.js'
+import { hostGlobals, nonNodeRuntime } from '../../engine/kernel/guard/host.js'
 
-const host = otherRuntime ?? (hostGlobals.process?.versions?.node === undefined ? 'a browser' : undefined)
+const host = nonNodeRuntime ?? (hostGlobals.process?.versions?.node === undefined ? 'a browser' : undefined)
 
 if (host !== undefined)
   throw new Error(

@@ -4,46 +4,52 @@ import { runInThisContext } from 'node:vm'
 import type { Parameters, Scenario } from 'seedbed'
 import type { CampaignResult } from 'seedbed/search'
 import { InputError, withCode } from '../../engine/input/index.js'
-import { anything, callback, checkedOptions, type Rule, text } from '../../runs/run/check-options.js'
+import {
+  anyValueRule,
+  functionRule,
+  applyOptionRules,
+  type OptionValidator,
+  stringRule,
+} from '../../runs/run/option-rules.js'
 import { checkScenario } from '../../runs/scenario/scenario.js'
-import type { Given } from '../../runs/scenario/types.js'
-import { callingFile, plainPath } from '../campaign/home.js'
-import { Judge } from '../campaign/judge.js'
-import { type GivenJob, jobOf } from '../campaign/options.js'
-import { otherImportIn } from '../campaign/other-imports.js'
-import { passLine } from '../campaign/pass-line.js'
-import { unreachedText } from '../campaign/plant/lines-text.js'
-import { unreachedLines } from '../campaign/plant/plant.js'
-import { Thread } from '../campaign/threads/thread.js'
-import { warningsOf } from '../../runs/search/campaign-warnings.js'
+import type { ParameterOverrides } from '../../runs/scenario/types.js'
+import { findCallingFile, toFilePath } from '../campaign/scenario-module.js'
+import { CampaignRunner } from '../campaign/judge.js'
+import { type ApiCampaignJob, createCampaignJob } from '../campaign/options.js'
+import { findImportMismatch } from '../campaign/import-mismatch.js'
+import { formatPassSummary } from '../campaign/pass-line.js'
+import { formatUnreachedLines } from '../campaign/plant/lines-text.js'
+import { findUnreachedLines } from '../campaign/plant/plant.js'
+import { TaskThread } from '../campaign/threads/thread.js'
+import { collectTestWarnings } from '../../runs/search/campaign-warnings.js'
 import { readStored, type StoredFailure } from '../files/stored-failures.js'
 import type { Subject } from '../load/subject.js'
-import { judgeStored } from './judge-stored.js'
+import { runRegressions } from './run-regressions.js'
 import {
   reportCampaign,
-  type Outcome,
-  type Printed,
+  type FailedTestOutcome,
+  type ForwardedConsoleCall,
   type TestContext,
   reportReplay,
 } from './report-failure.js'
-import { OPTIONS_OF_RUNNERS } from './options.js'
-import { Owner, type Position } from './owners.js'
+import { TEST_OPTION_RULES } from './options.js'
+import { RegressionOwner, type TestPosition } from './regression-owner.js'
 import { TestFiles } from './test-files.js'
 import { withoutTimeouts } from '../cli/runner/hold-timers.js'
-import { asAssertion } from './assertions.js'
-import { currentTest } from './current-test.js'
+import { runAsAssertion } from './assertions.js'
+import { getCurrentTest } from './current-test.js'
 import { describeRunner } from './describe-runner.js'
-import { testFileOf } from './test-file.js'
+import { findTestFile } from './test-file.js'
 import { TimeLimit } from './time-limit.js'
-import { asked, isEnabled } from './variables.js'
+import { applySeedEnvVariables, isEnvFlagSet } from './env-variables.js'
 import { startWatchdog } from './watchdog.js'
-import { subjectOf } from '../../runs/run/subject.js'
-import { hostingOf } from '../../runs/run/hosting.js'
-import { type JudgeOptions, usualSeedsOf } from '../campaign/declared-options.js'
-import { checkingMemberImports } from './member-imports.js'
-import { describeKnown } from '../campaign/known-failures.js'
+import { instantiateScenario } from '../../runs/run/scenario-instance.js'
+import { getHosting } from '../../runs/run/hosting.js'
+import { type JudgeOptions, getDefaultSeedCount } from '../campaign/declared-options.js'
+import { runWithImportCheck } from './member-imports.js'
+import { describeKnownFailures } from '../campaign/known-failures.js'
 import { TestProgress } from './progress.js'
-import type { Listener } from '../campaign/job.js'
+import type { CampaignListener } from '../campaign/job.js'
 
 /** Options of `assertPasses`. @public */
 export interface AssertPassesOptions<G = Parameters> extends Omit<
@@ -79,16 +85,16 @@ export interface AssertPassesOptions<G = Parameters> extends Omit<
   /** Called with the reason if `SEEDBED_REPLAY` names another scenario's failure, so that the runner can skip the test. Default: the test passes with a warning. */
   readonly skip?: (reason: string) => void
   /** @internal */
-  readonly position?: Position
+  readonly position?: TestPosition
 }
 
-const rules: Record<keyof AssertPassesOptions, Rule> = {
-  ...OPTIONS_OF_RUNNERS,
-  file: text,
-  name: text,
-  rerun: callback,
-  skip: callback,
-  position: anything,
+const OPTION_RULES: Record<keyof AssertPassesOptions, OptionValidator> = {
+  ...TEST_OPTION_RULES,
+  file: stringRule,
+  name: stringRule,
+  rerun: functionRule,
+  skip: functionRule,
+  position: anyValueRule,
 }
 
 /** The error that a failing test throws. Its message contains the violated check, the seed, the shrunk plan and the replay command. @public */
@@ -113,32 +119,36 @@ export class SimulationFailure extends Error {
  */
 export function assertPasses<P = Parameters, const G extends Parameters = Parameters>(
   scenario: Scenario<P>,
-  options?: AssertPassesOptions<Given<P, G>>,
+  options?: AssertPassesOptions<ParameterOverrides<P, G>>,
 ): Promise<void>
 export async function assertPasses(scenario: Scenario, given: AssertPassesOptions = {}): Promise<void> {
   checkScenario(scenario)
-  const options = checkedOptions('assertPasses', given, rules)
+  const options = applyOptionRules('assertPasses', given, OPTION_RULES)
   const call = { stack: '' }
   Error.captureStackTrace(call, assertPasses)
   const { name = scenario.name, position = { id: call.stack.split('\n')[1] } } = options
-  const current = position.current ?? currentTest(position.task)
-  const caller = callingFile(assertPasses)
-  const testFile = testFileOf(options.file, caller, current, name)
+  const current = position.current ?? getCurrentTest(position.task)
+  const caller = findCallingFile(assertPasses)
+  const testFile = findTestFile(options.file, caller, current, name)
   // The option `file` may name a file that no runner has started.
   const isStarted = options.file === undefined || relative(testFile, current.file ?? '') === ''
   const runner = () => position.runner ?? (isStarted ? describeRunner(current, testFile, name) : undefined)
-  const files = new TestFiles(new Owner(testFile, name, scenario, position), runner, options.store ?? true)
+  const files = new TestFiles(
+    new RegressionOwner(testFile, name, scenario, position),
+    runner,
+    options.store ?? true,
+  )
   const limit = new TimeLimit(current, options.timeout, position.task !== undefined)
   const outcome = await withoutTimeouts(() =>
-    asAssertion(current, () =>
-      checkingMemberImports(
-        subjectOf(scenario, { parameters: options.parameters }).parts,
+    runAsAssertion(current, () =>
+      runWithImportCheck(
+        instantiateScenario(scenario, { parameters: options.parameters }).parts,
         { ...current, file: testFile },
         () =>
-          judge(
+          runTest(
             scenario,
             {
-              ...(options.file === undefined ? withPathsFrom(caller ?? testFile, options) : options),
+              ...(options.file === undefined ? resolveOptionPaths(caller ?? testFile, options) : options),
               position,
             },
             files,
@@ -160,11 +170,11 @@ export async function assertPasses(scenario: Scenario, given: AssertPassesOption
 }
 
 /** Makes the paths of options absolute. They are relative to the calling file. */
-function withPathsFrom(
+function resolveOptionPaths(
   caller: string,
   { module, accepted, ...others }: AssertPassesOptions,
 ): AssertPassesOptions {
-  const absolute = (path: string): string => resolve(dirname(caller), plainPath(path))
+  const absolute = (path: string): string => resolve(dirname(caller), toFilePath(path))
   return {
     ...others,
     module:
@@ -174,39 +184,42 @@ function withPathsFrom(
 }
 
 /** Runs the stored failures and the campaign, or the failure file. Returns undefined if the test passes. */
-async function judge(
+async function runTest(
   scenario: Scenario,
   options: AssertPassesOptions,
   files: TestFiles,
   signal: TimeLimit,
-): Promise<Outcome | undefined> {
+): Promise<FailedTestOutcome | undefined> {
   const { testFile, owner } = files
   const { budget, report = true, rerun, parameters, workers = 1 } = options
   const {
-    seeds = budget === undefined ? usualSeedsOf(subjectOf(scenario, { parameters }).parts) : undefined,
+    seeds = budget === undefined
+      ? getDefaultSeedCount(instantiateScenario(scenario, { parameters }).parts)
+      : undefined,
   } = options
-  const { replay, ...selected } = asked({ seeds }, process.env)
-  const accepts = isEnabled('SEEDBED_ACCEPT')
-  const onKept: Listener['onKept'] = (kept) => {
+  const { replay, ...selected } = applySeedEnvVariables({ seeds }, process.env)
+  const accepts = isEnvFlagSet('SEEDBED_ACCEPT')
+  const onKept: CampaignListener['onKept'] = (kept) => {
     signal.isFailing ||= kept !== undefined
     if (kept?.shrunk !== undefined) files.keepForNow(kept.shrunk.failure, job.source.guess)
   }
   const listener = { ...new TestProgress(files.test).listener(), onKept }
-  const given = await jobOf(
+  const given = await createCampaignJob(
     scenario,
     { ...options, ...selected, signal, workers },
     testFile,
     listener,
     accepts,
   )
-  const job: GivenJob = { ...given, budget, seeds: selected.seeds }
+  const job: ApiCampaignJob = { ...given, budget, seeds: selected.seeds }
   const place: TestContext = { job, files, report, source: options.source, rerun }
   try {
     const subject =
       IS_SANDBOXED &&
-      hostingOf(scenario.options(job.code.parameters)).isIsolated &&
+      getHosting(scenario.options(job.code.parameters)).isIsolated &&
       (await job.source.subjectFor('a test of programs in jest'))
-    if (subject && typeof job.code.strategy === 'string') return await outsideSandbox(subject, options, place)
+    if (subject && typeof job.code.strategy === 'string')
+      return await runOutsideSandbox(subject, options, place)
     const { SEEDBED_REQUEST: request } = process.env
     if (request) {
       const { answerRequest } = await import('../cli/runner/answer-request.js')
@@ -227,7 +240,7 @@ async function judge(
     startWatchdog()
     if (replay !== undefined) return await replayFile(replay, place, options)
     owner.begin()
-    return await judgeAll(place, options)
+    return await runRegressionsAndCampaign(place, options)
   } finally {
     await job.source.close()
   }
@@ -236,11 +249,11 @@ async function judge(
 /** Whether the runner gives tests their own global object, as jest does. Hosted programs need the real one, which Node's built-in modules use. */
 const IS_SANDBOXED = runInThisContext('globalThis') !== globalThis
 
-function outsideSandbox(
+function runOutsideSandbox(
   subject: Subject,
   given: AssertPassesOptions,
   { files, job }: TestContext,
-): Promise<Outcome | undefined> {
+): Promise<FailedTestOutcome | undefined> {
   const position = { ...given.position!, task: undefined, definition: undefined, runner: files.runner() }
   const options = {
     ...given,
@@ -251,15 +264,15 @@ function outsideSandbox(
     rerun: undefined,
     skip: undefined,
   }
-  const thread = new Thread('cli/test-worker.js')
+  const thread = new TaskThread('cli/test-worker.js')
   return thread
-    .ask<Outcome | undefined, Printed>(
+    .ask<FailedTestOutcome | undefined, ForwardedConsoleCall>(
       'test',
       { ...subject, options },
       { onNews: ({ method, text }) => method && console[method](text), signal: job.signal },
     )
     .then(async (outcome) => {
-      const warning = await otherImportIn(await thread.ask('imports', subject))
+      const warning = await findImportMismatch(await thread.ask('imports', subject))
       if (warning !== undefined) console.warn(`seedbed: this test ${warning}`)
       return outcome
     })
@@ -270,7 +283,7 @@ const warnOfSkip = (reason: string): void =>
   console.warn(withCode('replay-skipped', `seedbed: a test ran no seeds, because ${reason}`))
 
 /** Returns whether a stored failure belongs to this test. If its test file has moved, only the scenario and test names are compared. */
-function isOfTest({ reference, test }: StoredFailure, { job, files }: TestContext): boolean {
+function isFailureOfTest({ reference, test }: StoredFailure, { job, files }: TestContext): boolean {
   const { name } = job.code.scenario
   if (
     test !== undefined &&
@@ -285,8 +298,8 @@ async function replayFile(
   file: string,
   place: TestContext,
   { skip }: AssertPassesOptions,
-): Promise<Outcome | undefined> {
-  const own = readStored(file).filter((one) => isOfTest(one, place))
+): Promise<FailedTestOutcome | undefined> {
+  const own = readStored(file).filter((one) => isFailureOfTest(one, place))
   if (own.length === 0) (skip ?? warnOfSkip)(`${file} belongs to another scenario`)
   for (const one of own) {
     const outcome = await reportReplay(one.failure, one.file, place)
@@ -296,20 +309,26 @@ async function replayFile(
 }
 
 /** Runs the stored failures, then the campaign. `SEEDBED_ACCEPT` skips the stored failures, which would end the test before their bugs are accepted. */
-async function judgeAll(place: TestContext, options: AssertPassesOptions): Promise<Outcome | undefined> {
-  const stored = place.job.accept ? undefined : await judgeStored(place, isEnabled('SEEDBED_NEARBY'))
-  return stored ?? search(place, options)
+async function runRegressionsAndCampaign(
+  place: TestContext,
+  options: AssertPassesOptions,
+): Promise<FailedTestOutcome | undefined> {
+  const stored = place.job.accept ? undefined : await runRegressions(place, isEnvFlagSet('SEEDBED_NEARBY'))
+  return stored ?? runCampaign(place, options)
 }
 
-async function search(place: TestContext, { lines }: AssertPassesOptions): Promise<Outcome | undefined> {
+async function runCampaign(
+  place: TestContext,
+  { lines }: AssertPassesOptions,
+): Promise<FailedTestOutcome | undefined> {
   const { job, files } = place
-  const judgement = await (await Judge.of(job)).run()
+  const judgement = await (await CampaignRunner.of(job)).run()
   await job.source.compareImports()
-  for (const warning of warningsOf(files.test, judgement.result, job.source.warnings))
+  for (const warning of collectTestWarnings(files.test, judgement.result, job.source.warnings))
     console.warn(`seedbed: ${warning}`)
-  const passes = judgement.verdict === 'pass' ? passLine(judgement.result) : undefined
-  const unreached = passes && lines ? await linesText(place, judgement.result) : undefined
-  const known = describeKnown(judgement.acceptedCounts ?? {}, judgement.result.runs).map(
+  const passes = judgement.verdict === 'pass' ? formatPassSummary(judgement.result) : undefined
+  const unreached = passes && lines ? await reportUnreachedLines(place, judgement.result) : undefined
+  const known = describeKnownFailures(judgement.acceptedCounts ?? {}, judgement.result.runs).map(
     (line) => `known failure ${line}`,
   )
   for (const text of [judgement.result.offer, passes, ...known, unreached])
@@ -321,7 +340,7 @@ async function search(place: TestContext, { lines }: AssertPassesOptions): Promi
 }
 
 /** Returns the output of the option `lines`. A scenario that no module exports is loaded from the test file. */
-async function linesText({ job, files }: TestContext, result: CampaignResult): Promise<string> {
+async function reportUnreachedLines({ job, files }: TestContext, result: CampaignResult): Promise<string> {
   const { parameters, strategy, mutant } = job.code
   if (typeof strategy !== 'string')
     throw new InputError('lines', 'cannot be used with a strategy that is an object')
@@ -331,10 +350,11 @@ async function linesText({ job, files }: TestContext, result: CampaignResult): P
     strategy,
     mutant: mutant?.name,
   }
-  const unreached = await unreachedLines((await job.source.subjectFor('`lines`')) ?? ofTest, result).catch(
-    (error: Error) => {
-      throw new InputError('lines', error.message)
-    },
-  )
-  return unreachedText(unreached).join('\n')
+  const unreached = await findUnreachedLines(
+    (await job.source.subjectFor('`lines`')) ?? ofTest,
+    result,
+  ).catch((error: Error) => {
+    throw new InputError('lines', error.message)
+  })
+  return formatUnreachedLines(unreached).join('\n')
 }

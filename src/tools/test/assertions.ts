@@ -1,8 +1,8 @@
 /** Adapts vitest's and jest's `expect` to a test with many runs. This uses private runner state, so any field may be missing. */
-import { actingStory } from '../../engine/kernel/guard/context.js'
+import { getActiveStory } from '../../engine/kernel/guard/context.js'
 import { currentCheck } from '../../runs/run/monitors.js'
 import type { CurrentTest } from './current-test.js'
-import { sameInEveryRun, type SnapshotState } from './snapshots.js'
+import { createSharedSnapshotMatcher, type SnapshotState } from './snapshots.js'
 
 interface ExpectState {
   assertionCalls: number
@@ -16,7 +16,7 @@ interface Expect {
   getState(): ExpectState
 }
 
-interface Task {
+interface VitestTaskState {
   /** `_local` is true if the test uses the `expect` of its context. */
   readonly context?: { readonly _local?: boolean; readonly expect: Expect }
   readonly result?: { state: string; errors?: Error[] }
@@ -25,11 +25,12 @@ interface Task {
 type Undo = () => void
 
 /** Runs `work` and counts it as an assertion. While it runs, a failed `expect` inside a simulation fails that simulation run. */
-export async function asAssertion<T>(test: CurrentTest, work: () => Promise<T>): Promise<T> {
-  const { context, result } = (test.task ?? {}) as Task
-  const { snapshotState, suppressedErrors } = stateOf(test) ?? {}
+export async function runAsAssertion<T>(test: CurrentTest, work: () => Promise<T>): Promise<T> {
+  const { context, result } = (test.task ?? {}) as VitestTaskState
+  const { snapshotState, suppressedErrors } = getExpectState(test) ?? {}
   const undos = [
-    snapshotState?._counters && override(snapshotState, 'match', sameInEveryRun(snapshotState)),
+    snapshotState?._counters &&
+      overrideMethod(snapshotState, 'match', createSharedSnapshotMatcher(snapshotState)),
     suppressedErrors && throwInRuns(suppressedErrors),
     result && hardenSoftAssertions(result),
   ]
@@ -37,11 +38,11 @@ export async function asAssertion<T>(test: CurrentTest, work: () => Promise<T>):
     return await work()
   } finally {
     for (const undo of undos) undo?.()
-    if (!test.isOver?.()) count(context?._local ? context.expect.getState() : stateOf(test))
+    if (!test.isOver?.()) countAssertion(context?._local ? context.expect.getState() : getExpectState(test))
   }
 }
 
-function stateOf({ runner }: CurrentTest): ExpectState | undefined {
+function getExpectState({ runner }: CurrentTest): ExpectState | undefined {
   const globals = globalThis as Record<symbol, Partial<Expect & { state: ExpectState }> | undefined>
   return runner === 'vitest'
     ? globals[Symbol.for('expect-global')]?.getState?.()
@@ -49,13 +50,13 @@ function stateOf({ runner }: CurrentTest): ExpectState | undefined {
 }
 
 /** Satisfies `hasAssertions` and `requireAssertions`. `Number.MIN_VALUE` is not 0, but vanishes in a sum, so `expect.assertions(n)` is unaffected. */
-function count(state: ExpectState | undefined): void {
+function countAssertion(state: ExpectState | undefined): void {
   if (state?.assertionCalls === 0 && typeof state.expectedAssertionsNumber !== 'number')
     state.assertionCalls = Number.MIN_VALUE
 }
 
 /** Makes `expect.soft` throw in runs. vitest marks the test as failed before it adds the error. */
-function hardenSoftAssertions(result: NonNullable<Task['result']>): Undo {
+function hardenSoftAssertions(result: NonNullable<VitestTaskState['result']>): Undo {
   const { state } = result
   const errors = (result.errors ??= [])
   const { length } = errors
@@ -64,14 +65,14 @@ function hardenSoftAssertions(result: NonNullable<Task['result']>): Undo {
   })
   return () => {
     undo()
-    if (result.errors?.length === 0 && !overridden.has(errors)) delete result.errors
+    if (result.errors?.length === 0 && !overrideCounts.has(errors)) delete result.errors
   }
 }
 
 /** Throws the errors that a test script or check pushes to the runner's error array. The run then fails, which identifies the seed. */
 function throwInRuns(errors: Error[], onThrow?: () => void): Undo {
-  return override(errors, 'push', (...added: Error[]): number => {
-    const story = actingStory()
+  return overrideMethod(errors, 'push', (...added: Error[]): number => {
+    const story = getActiveStory()
     if (story === null && !currentCheck.isRunning) return Array.prototype.push.apply(errors, added)
     onThrow?.()
     // vitest has already turned the error into plain data.
@@ -84,20 +85,20 @@ function throwInRuns(errors: Error[], onThrow?: () => void): Undo {
 }
 
 /** The number of running tests that need the overridden method of an object. */
-const overridden = new Map<object, number>()
+const overrideCounts = new Map<object, number>()
 
 /** Shadows an inherited method until every test that needs the override has called the returned undo function. */
-function override(holder: object, key: string, value: unknown): Undo {
-  const tests = overridden.get(holder) ?? 0
+function overrideMethod(holder: object, key: string, value: unknown): Undo {
+  const tests = overrideCounts.get(holder) ?? 0
   if (tests === 0) {
     if (Object.hasOwn(holder, key)) return () => undefined
     Object.defineProperty(holder, key, { value, configurable: true, writable: true })
   }
-  overridden.set(holder, tests + 1)
+  overrideCounts.set(holder, tests + 1)
   return () => {
-    const left = overridden.get(holder)! - 1
-    if (left > 0) return void overridden.set(holder, left)
-    overridden.delete(holder)
+    const left = overrideCounts.get(holder)! - 1
+    if (left > 0) return void overrideCounts.set(holder, left)
+    overrideCounts.delete(holder)
     Reflect.deleteProperty(holder, key)
   }
 }

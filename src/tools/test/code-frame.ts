@@ -1,6 +1,6 @@
 /** Selects the line of the user's code that a test runner shows below a failure. */
 import type { RunResult, Scenario } from 'seedbed'
-import { frameOf, placeOf } from '../../engine/input/index.js'
+import { parseStackFrame, formatFrameLocation } from '../../engine/input/index.js'
 import { explain } from '../report/causes/explanation.js'
 import { findSourceFrames } from '../report/causes/source-lines.js'
 
@@ -13,7 +13,7 @@ export function findCodeFrame(result: RunResult, scenario: Scenario): string | u
   const explanation = explain(result)
   if (explanation === undefined) return undefined
   const { violation, trace, run, past } = explanation
-  const thrown = frameAt(violation.place, result.trace!.processes.errorStack)
+  const thrown = findFrameAt(violation.place, result.trace!.processes.errorStack)
   if (thrown !== undefined) return thrown
   const last = past.ends.at(-1)
   // A history check fails at a client, which only received the wrong response. Prefer the sender's step.
@@ -22,13 +22,13 @@ export function findCodeFrame(result: RunResult, scenario: Scenario): string | u
   const observed = steps.map((step) => step && findFrame(step)).find(Boolean)
   const { origin } =
     scenario.options(result.parameters).checks.find(({ name }) => name === violation.check) ?? {}
-  return observed ?? frameAt(origin?.place, origin?.stack)
+  return observed ?? findFrameAt(origin?.place, origin?.stack)
 }
 
 /** Returns the full stack frame for `file:line`. Test runners need its directory and column. */
-function frameAt(place: string | undefined, stack = ''): string | undefined {
+function findFrameAt(place: string | undefined, stack = ''): string | undefined {
   return stack.split('\n').find((text) => {
-    const frame = frameOf(text)
-    return frame !== undefined && placeOf(frame) === place
+    const frame = parseStackFrame(text)
+    return frame !== undefined && formatFrameLocation(frame) === place
   })
 }

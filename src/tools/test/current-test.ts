@@ -2,7 +2,7 @@
 import { executionAsyncResource } from 'node:async_hooks'
 import { existsSync, realpathSync } from 'node:fs'
 import { isMainThread } from 'node:worker_threads'
-import type { TestRunner } from '../../runs/search/found-by.js'
+import type { TestRunner } from '../../runs/search/failing-test.js'
 
 export interface CurrentTest {
   /** The test runner, if it is recognised. `node` stands for `node:test` and for plain scripts. */
@@ -50,18 +50,19 @@ interface JestCircus {
   } | null
 }
 
-const globalOf = <T>(key: string | symbol): T | undefined => Reflect.get(globalThis, key) as T | undefined
+const readGlobal = <T>(key: string | symbol): T | undefined => Reflect.get(globalThis, key) as T | undefined
 
 /** Returns the test that is running. `node:test` shows it only before the first `await`. @param task - the test, if the caller knows it */
-export const currentTest = (task?: VitestTask): CurrentTest => inVitest(task) ?? inJest() ?? inNode() ?? {}
+export const getCurrentTest = (task?: VitestTask): CurrentTest =>
+  detectVitestTest(task) ?? detectJestTest() ?? detectNodeTest() ?? {}
 
 /** Returns the names of the suites of a test, then its own name. `vitest -t` joins them with a space, since vitest 5 with ` > `. */
-export function namesOf({ suite, name }: VitestTask): string[] {
-  return suite === undefined || suite.name === '' ? [name] : [...namesOf(suite), name]
+export function getTestNamePath({ suite, name }: VitestTask): string[] {
+  return suite === undefined || suite.name === '' ? [name] : [...getTestNamePath(suite), name]
 }
 
-function inVitest(given: VitestTask | undefined): CurrentTest | undefined {
-  const worker = globalOf<VitestWorker>('__vitest_worker__')
+function detectVitestTest(given: VitestTask | undefined): CurrentTest | undefined {
+  const worker = readGlobal<VitestWorker>('__vitest_worker__')
   if (worker === undefined) return undefined
   const ofFile: CurrentTest = {
     runner: 'vitest',
@@ -76,15 +77,15 @@ function inVitest(given: VitestTask | undefined): CurrentTest | undefined {
   const signal = task.context?.signal?.aborted ? undefined : task.context?.signal
   const isOver = (): boolean =>
     signal?.aborted === true || task.result?.duration !== undefined || task.result?.retryCount !== attempt
-  return { ...ofFile, task, title: namesOf(task).join(' '), timeout: task.timeout, isOver }
+  return { ...ofFile, task, title: getTestNamePath(task).join(' '), timeout: task.timeout, isOver }
 }
 
-function inJest(): CurrentTest | undefined {
+function detectJestTest(): CurrentTest | undefined {
   const { testPath: file, currentTestName: title } =
-    globalOf<JestExpect>(Symbol.for('$$jest-matchers-object'))?.state ?? {}
+    readGlobal<JestExpect>(Symbol.for('$$jest-matchers-object'))?.state ?? {}
   if (file === undefined) return undefined
   const key = Object.getOwnPropertySymbols(globalThis).find((one) => one.description === 'JEST_STATE_SYMBOL')
-  const circus = key && globalOf<JestCircus>(key)
+  const circus = key && readGlobal<JestCircus>(key)
   const test = circus?.currentlyRunningTest
   if (!circus || !test || test.concurrent) return { runner: 'jest', file }
   const { invocations } = test
@@ -92,7 +93,7 @@ function inJest(): CurrentTest | undefined {
   return { runner: 'jest', file, title, timeout: test.timeout || circus.testTimeout, isOver }
 }
 
-function inNode(): CurrentTest | undefined {
+function detectNodeTest(): CurrentTest | undefined {
   const [, main = ''] = process.argv
   if (!isMainThread || 'Bun' in globalThis || 'Deno' in globalThis || !existsSync(main)) return undefined
   // A main script inside node_modules is an unknown test runner.

@@ -1,22 +1,22 @@
 /** Snapshots the state reachable from an export. Two copies of a module give equal snapshots, even if different compilers loaded them. */
 import { isMap, isSet } from '../../engine/input/any-realm.js'
-import { isModule, isObject, type Scopes } from '../../runs/search/verify/scopes.js'
+import { isModule, isObjectOrFunction, type ScopeInspector } from '../../runs/search/verify/scopes.js'
 
 /** The maximum number of values to read per export, in breadth-first order. */
 const MAX_VALUES = 100
 
-export const SPY = Symbol('spy')
+export const SPY_MARKER = Symbol('spy')
 
 /** Maps paths such as `config.quorum` to primitives, to the sizes of objects, and to the file names of functions. */
 export type ExportedState = ReadonlyMap<string, unknown>
 
-export function readExportedState(name: string, exported: unknown, scopes: Scopes): ExportedState {
+export function readExportedState(name: string, exported: unknown, scopes: ScopeInspector): ExportedState {
   const state = new Map<string, unknown>()
   const seen = new Set<unknown>()
-  const queue: Entry[] = [[name, exported]]
+  const queue: PathAndValue[] = [[name, exported]]
   for (const [path, value] of queue) {
     if (state.size === MAX_VALUES) break
-    if (!isObject(value)) state.set(path, String(value))
+    if (!isObjectOrFunction(value)) state.set(path, String(value))
     else if (!seen.has(value) && !isModule(value)) {
       seen.add(value)
       const [summary, entries] = (typeof value === 'function' ? readFunction : readObject)(
@@ -31,28 +31,36 @@ export function readExportedState(name: string, exported: unknown, scopes: Scope
   return state
 }
 
-type Entry = readonly [path: string, value: unknown]
+type PathAndValue = readonly [path: string, value: unknown]
 
-const fieldsOf = (path: string, holder: unknown): Entry[] =>
+const listOwnFields = (path: string, holder: unknown): PathAndValue[] =>
   Object.entries(Object.getOwnPropertyDescriptors(Object(holder))).map(([key, { value }]) => [
     `${path}.${key}`,
     value,
   ])
 
-function readObject(path: string, object: object, scopes: Scopes): [summary: unknown, Entry[]] {
+function readObject(
+  path: string,
+  object: object,
+  scopes: ScopeInspector,
+): [summary: unknown, PathAndValue[]] {
   if (isMap(object) || isSet(object)) return [object.size, []]
   const { constructor } = object
   const author = typeof constructor === 'function' ? scopes.authorOf(scopes.fileOf(constructor)) : 'native'
   if (ArrayBuffer.isView(object) || 'stack' in object || !['user', 'native'].includes(author))
     return [author, []]
-  const fields = fieldsOf(path, object)
-  const hidden = scopes.hiddenFieldsOf(object).map(([key, value]): Entry => [`${path}.${key}`, value])
+  const fields = listOwnFields(path, object)
+  const hidden = scopes.hiddenFieldsOf(object).map(([key, value]): PathAndValue => [`${path}.${key}`, value])
   return [fields.filter(([, value]) => value !== undefined).length, [...fields, ...hidden]]
 }
 
-function readFunction(path: string, code: object, scopes: Scopes): [summary: unknown, Entry[]] {
+function readFunction(
+  path: string,
+  code: object,
+  scopes: ScopeInspector,
+): [summary: unknown, PathAndValue[]] {
   // The spies of vitest, jest and node:test all have this field.
-  if (Array.isArray((code as { mock?: { calls?: unknown } }).mock?.calls)) return [SPY, []]
+  if (Array.isArray((code as { mock?: { calls?: unknown } }).mock?.calls)) return [SPY_MARKER, []]
   const { file, scopes: around } = scopes.closureOf(code)
   if (scopes.authorOf(file) !== 'user') return ['function', []]
   const words = new Set(Function.prototype.toString.call(code).match(/[\w$]+/g))
@@ -60,10 +68,10 @@ function readFunction(path: string, code: object, scopes: Scopes): [summary: unk
   const variables = around
     .flatMap((scope) => Object.entries(scope))
     .filter(([name]) => words.has(name) && !/^(_|cov_|(exports|module|require)$)/.test(name))
-  const statics = fieldsOf(path, code).filter(
+  const statics = listOwnFields(path, code).filter(
     ([key]) => !/\.(name|length|prototype|arguments|caller)$/.test(key),
   )
-  const methods = fieldsOf(`${path}.prototype`, Reflect.get(code, 'prototype'))
+  const methods = listOwnFields(`${path}.prototype`, Reflect.get(code, 'prototype'))
   return [
     /[\w.-]*$/.exec(file!)![0],
     [...variables.sort(([a], [b]) => (a < b ? -1 : 1)), ...statics, ...methods],

@@ -1,12 +1,17 @@
 import type { RunResult } from 'seedbed'
 import { describePlan, type Failure, type Shrunk } from 'seedbed/search'
 import type { TraceEvent } from 'seedbed/trace'
-import { shown } from '../../engine/input/index.js'
-import { anotherBugLines, formatStory, keptText, type Story } from '../campaign/story-layout.js'
-import { storyIn } from '../campaign/story.js'
+import { formatValue } from '../../engine/input/index.js'
+import {
+  formatDifferentBugNote,
+  formatExplanation,
+  describeUnneededParts,
+  type ExplanationLines,
+} from '../campaign/explanation-layout.js'
+import { buildExplanation } from '../campaign/failure-record.js'
 import { messageContent, messageName } from '../report/messages.js'
 import { brief } from '../report/values.js'
-import { storageLabelOf } from '../../engine/kernel/storage-event.js'
+import { getStorageLabel } from '../../engine/kernel/storage-event.js'
 
 /** The data from which a failing test's message is built. */
 interface FailureDetails {
@@ -14,7 +19,7 @@ interface FailureDetails {
   /** The traced run. Absent if this thread cannot reproduce the failure. */
   readonly result?: RunResult | undefined
   /** The failure's explanation. Default: computed from `result`. */
-  readonly story?: Story | undefined
+  readonly story?: ExplanationLines | undefined
   /** The failure file. Absent if it could not be written. */
   readonly file?: string
   /** The command that replays the failure. */
@@ -24,17 +29,17 @@ interface FailureDetails {
   /** The time after which shrinking was stopped, ms. Absent if it was complete. */
   readonly shrunkMs?: number
   /** Additional lines for the end of the message, keyed by heading. */
-  readonly notes?: Notes
+  readonly notes?: NotesByHeading
 }
 
-export type Notes = Readonly<Record<string, string | readonly string[] | undefined>>
+export type NotesByHeading = Readonly<Record<string, string | readonly string[] | undefined>>
 
 /** Returns the message of a failing test: the violated check, the first bad event, the seed, the plan, the events before it, and the command that replays it. */
-export function failureMessage(details: FailureDetails): string {
+export function formatFailureMessage(details: FailureDetails): string {
   const {
     failure,
     result,
-    story = result && storyIn(result),
+    story = result && buildExplanation(result),
     file,
     command,
     shrunk,
@@ -49,40 +54,44 @@ export function failureMessage(details: FailureDetails): string {
     `  ${violation.message.replaceAll('\n', '\n  ')}`,
     ...(violation.stack === undefined ? [] : [`    ${violation.stack.replaceAll('\n', '\n    ')}`]),
     '',
-    ...withHeadings({
-      event: badEvent(failure, result?.trace ?? null),
+    ...formatSections({
+      event: describeViolatingEvent(failure, result?.trace ?? null),
       waiting: violation.waiting,
       seed: String(seed),
       plan: [
         ...(lines.length > 0 ? lines : ['empty: no faults and no operations']),
-        ...necessityOf(plan, shrunk),
-        ...(shrunkMs === undefined ? [] : [`(${stoppedAfter(shrunkMs, file, command)})`]),
+        ...describeMinimality(plan, shrunk),
+        ...(shrunkMs === undefined ? [] : [`(${describeStoppedShrinking(shrunkMs, file, command)})`]),
       ],
-      note: shrunk?.mayBeAnotherBug && anotherBugLines(violation.check),
+      note: shrunk?.mayBeAnotherBug && formatDifferentBugNote(violation.check),
     }),
-    ...storyLines(story),
-    ...withHeadings({ replay: command, file, ...notes }),
+    ...formatExplanationLines(story),
+    ...formatSections({ replay: command, file, ...notes }),
   ].join('\n')
 }
 
 /** Returns a note on whether every entry of the plan is needed for the failure. */
-function necessityOf({ faults, operations }: Failure['plan'], shrunk: FailureDetails['shrunk']): string[] {
-  if (shrunk?.keptOnPurpose !== undefined) return [`(${keptText(shrunk.keptOnPurpose)})`]
+function describeMinimality(
+  { faults, operations }: Failure['plan'],
+  shrunk: FailureDetails['shrunk'],
+): string[] {
+  if (shrunk?.keptOnPurpose !== undefined) return [`(${describeUnneededParts(shrunk.keptOnPurpose)})`]
   const isMinimal = shrunk?.minimal === true && faults.length + operations.length > 0
   return isMinimal ? ['(without any one of these, this failure is gone)'] : []
 }
 
-const label = (heading: string): string => `  ${heading.padEnd(9)}`
+const formatLabel = (heading: string): string => `  ${heading.padEnd(9)}`
 
-const storyLines = (story: Story | undefined): string[] => (story ? formatStory(story, label) : [])
+const formatExplanationLines = (story: ExplanationLines | undefined): string[] =>
+  story ? formatExplanation(story, formatLabel) : []
 
-const withHeadings = (parts: Notes): string[] =>
+const formatSections = (parts: NotesByHeading): string[] =>
   Object.entries(parts).flatMap(([heading, lines = []]) =>
-    [lines].flat().map((line, i) => label(i === 0 ? heading : '') + line),
+    [lines].flat().map((line, i) => formatLabel(i === 0 ? heading : '') + line),
   )
 
 /** Returns the note about stopped shrinking. If `seedbed replay` can load the scenario, `seedbed shrink` can continue. */
-function stoppedAfter(ms: number, file: string | undefined, command: string): string {
+function describeStoppedShrinking(ms: number, file: string | undefined, command: string): string {
   const replays = 'npx seedbed replay '
   const howToContinue =
     file !== undefined && command.startsWith(replays)
@@ -92,15 +101,15 @@ function stoppedAfter(ms: number, file: string | undefined, command: string): st
 }
 
 /** Returns the event during which the check was first violated. */
-function badEvent({ violation }: Failure, trace: RunResult['trace']): string {
+function describeViolatingEvent({ violation }: Failure, trace: RunResult['trace']): string {
   const { at, node } = violation
   if (at === undefined) return 'found at the end of the run'
   const when = `at ${at} ms${node === undefined ? '' : `, on ${node}`}`
-  const event = trace === null || node === undefined ? undefined : lastBegun([...trace], at, node)
+  const event = trace === null || node === undefined ? undefined : findLastStepStart([...trace], at, node)
   return event === undefined ? when : `${when}: ${describeEvent(event)}`
 }
 
-const beginnings: ReadonlySet<TraceEvent['kind']> = new Set([
+const STEP_START_KINDS: ReadonlySet<TraceEvent['kind']> = new Set([
   'start',
   'deliver',
   'timeout',
@@ -109,18 +118,18 @@ const beginnings: ReadonlySet<TraceEvent['kind']> = new Set([
   'crash',
 ])
 
-function lastBegun(events: readonly TraceEvent[], at: number, node: string): TraceEvent | undefined {
-  return events.findLast((event) => event.node === node && event.at <= at && beginnings.has(event.kind))
+function findLastStepStart(events: readonly TraceEvent[], at: number, node: string): TraceEvent | undefined {
+  return events.findLast((event) => event.node === node && event.at <= at && STEP_START_KINDS.has(event.kind))
 }
 
 function describeEvent({ kind, peer, payload }: TraceEvent): string {
   switch (kind) {
     case 'deliver':
-      return `${message(payload)} from ${peer}`
+      return `${formatPayload(payload)} from ${peer}`
     case 'timeout':
-      return storageLabelOf(payload) ?? `its timer ${shown(payload)}`
+      return getStorageLabel(payload) ?? `its timer ${formatValue(payload)}`
     case 'invoke':
-      return `asked for ${shown(payload)}`
+      return `asked for ${formatValue(payload)}`
     case 'wake':
       return 'resumed after waiting'
     default:
@@ -129,7 +138,7 @@ function describeEvent({ kind, peer, payload }: TraceEvent): string {
 }
 
 /** Returns a message as text, without the envelope of `env.call`. */
-function message(payload: unknown): string {
+function formatPayload(payload: unknown): string {
   const content = messageContent(payload)
   return content === undefined ? messageName(payload) : `${messageName(payload)} ${brief(content, 160)}`
 }

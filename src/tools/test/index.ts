@@ -1,2 +1,2 @@
 export { assertPasses, SimulationFailure, type AssertPassesOptions } from './assert-passes.js'
-export type { Home } from '../campaign/home.js'
+export type { Home } from '../campaign/scenario-module.js'

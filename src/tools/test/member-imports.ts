@@ -2,44 +2,44 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { InputError, withCode } from '../../engine/input/index.js'
-import { clusterOf, type MemberImport } from '../../engine/kernel/member-state.js'
+import { getClusterMetadata, type MemberImport } from '../../engine/kernel/member-state.js'
 import type { ScenarioOptions } from '../../runs/scenario/index.js'
-import { OuterState } from '../../runs/search/verify/outer-state.js'
-import { Scopes } from '../../runs/search/verify/scopes.js'
-import { fileOfRunner } from '../campaign/other-imports.js'
+import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
+import { ScopeInspector } from '../../runs/search/verify/scopes.js'
+import { resolveWithTestRunner } from '../campaign/import-mismatch.js'
 import { isOfPackage } from '../system/loops.js'
 import type { CurrentTest } from './current-test.js'
-import { type ExportedState, readExportedState, SPY } from './exported-state.js'
-import { findCopiesOfTest, isMocked } from './runner-modules.js'
+import { type ExportedState, readExportedState, SPY_MARKER } from './exported-state.js'
+import { findRunnerModules, isMocked } from './runner-modules.js'
 
 /** The maximum number of exports to compare between the test and the cluster members, in import order. */
 const MAX_EXPORTS = 60
 
 /** Runs a test, then checks the cluster members' imports. @throws InputError if the test runner would have loaded different code */
-export async function checkingMemberImports<T>(
+export async function runWithImportCheck<T>(
   parts: ScenarioOptions,
   test: CurrentTest & { readonly file: string },
   work: () => Promise<T>,
 ): Promise<T> {
-  const endLog = clusterOf(parts.servers.process)?.logImports()
+  const endLog = getClusterMetadata(parts.servers.process)?.logImports()
   let imports: MemberImport[] = []
   const outcome = await work().finally(() => (imports = endLog?.() ?? []))
-  for (const imported of imports) await rejectOtherModule(imported, test)
+  for (const imported of imports) await rejectMockOrAlias(imported, test)
   const ofProject = new Map(
     imports.filter(({ file }) => existsSync(file) && !isOfPackage(file)).map((one) => [one.file, one]),
   )
   if (ofProject.size > 0)
-    await compareCopies(ofProject, await findCopiesOfTest(test, [...ofProject.keys()]), parts)
+    await compareModuleCopies(ofProject, await findRunnerModules(test, [...ofProject.keys()]), parts)
   return outcome
 }
 
-async function rejectOtherModule(
+async function rejectMockOrAlias(
   imported: MemberImport,
   test: CurrentTest & { readonly file: string },
 ): Promise<void> {
   const { id, from, file } = imported
   const hasAliases = test.runner === 'vitest' || test.runner === 'jest'
-  const resolved = hasAliases ? await fileOfRunner(imported).catch(() => undefined) : undefined
+  const resolved = hasAliases ? await resolveWithTestRunner(imported).catch(() => undefined) : undefined
   const subject = `"${id}", which ${relative('', from)} imports,`
   const remedy = (other: string): string => `cluster(start, { replace: { '${id}': '${other}' } })`
   if (isMocked(test, imported, resolved))
@@ -49,7 +49,7 @@ async function rejectOtherModule(
     )
   if (resolved === undefined || !existsSync(resolved) || realpathSync(resolved) === file) return
   // A package has different files for `import` and `require`.
-  if (isOfPackage(resolved) && packageNameOf(resolved) === packageNameOf(file)) return
+  if (isOfPackage(resolved) && getPackageName(resolved) === getPackageName(file)) return
   const path = relative(dirname(test.file), resolved)
     .replaceAll('\\', '/')
     .replace(/^(?!\.\.\/)/, './')
@@ -59,22 +59,26 @@ async function rejectOtherModule(
   )
 }
 
-const packageNameOf = (file: string): string | undefined =>
+const getPackageName = (file: string): string | undefined =>
   /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]
 
 /** Warns if the test has changed its own copy of a module, or uses state or a class of that copy. @throws InputError for a spy */
-async function compareCopies(
+async function compareModuleCopies(
   imports: ReadonlyMap<string, MemberImport>,
   ofTest: ReadonlyMap<string, unknown>,
   parts: ScenarioOptions,
 ): Promise<void> {
   if (ofTest.size === 0) return
-  const { loadPristine, starts, views } = clusterOf(parts.servers.process)!
+  const { loadPristine, starts, views } = getClusterMetadata(parts.servers.process)!
   const exported = [...ofTest]
     .flatMap(([file, exports]) => Object.keys(Object(exports) as object).map((name) => ({ file, name })))
     .slice(0, MAX_EXPORTS)
   const pristine = await loadPristine([...new Set(exported.map(({ file }) => file))])
-  const used = OuterState.of([parts.checks.map((check) => check.origin?.functions ?? check), starts, views])
+  const used = OuterStateSnapshot.of([
+    parts.checks.map((check) => check.origin?.functions ?? check),
+    starts,
+    views,
+  ])
   const warnings = new Set<string>()
   for (const { file, name } of exported) {
     const copies = [
@@ -85,11 +89,13 @@ async function compareCopies(
     ]
     if (copies.includes(undefined)) continue
     const values = copies.map((exports): unknown => Reflect.get(exports as object, name))
-    const states = Scopes.use((scopes) => values.map((value) => readExportedState(name, value, scopes)))
+    const states = ScopeInspector.use((scopes) =>
+      values.map((value) => readExportedState(name, value, scopes)),
+    )
     if (states === undefined) continue
     const [inTest, inMember, first, second] = states
     const place = relative('', file)
-    const spy = [...inTest.keys()].find((path) => inTest.get(path) === SPY)
+    const spy = [...inTest.keys()].find((path) => inTest.get(path) === SPY_MARKER)
     if (spy !== undefined)
       throw new InputError(
         'loadModule',

@@ -4,7 +4,7 @@ import { withCode } from '../../engine/input/index.js'
 import { readRegressions, regressionsFile } from '../files/regressions.js'
 
 /** Returns a warning for each test name in the regression file that matches no test. */
-export function orphanWarnings(
+export function collectOrphanWarnings(
   testFile: string,
   tests: readonly string[],
   reason = 'is not a test of this file',
@@ -24,7 +24,7 @@ export function orphanWarnings(
 }
 
 /** Returns a warning for each regression file whose test file no longer exists. */
-export function strayFileWarnings(testFiles: readonly string[]): string[] {
+export function collectStrayFileWarnings(testFiles: readonly string[]): string[] {
   return testFiles
     .filter((file) => !existsSync(file))
     .map((file) =>
@@ -36,7 +36,7 @@ export function strayFileWarnings(testFiles: readonly string[]): string[] {
 }
 
 /** For each test file of this process, a function that returns the names of the tests that have begun. */
-const begun = new Map<string, () => readonly string[]>()
+const startedTestsByFile = new Map<string, () => readonly string[]>()
 
 /**
  * Warns about stored failures that no test runs. Call it when a file's first test starts. `assertPasses` does not know the file's other tests,
@@ -44,22 +44,25 @@ const begun = new Map<string, () => readonly string[]>()
  *
  * @param others - the other test files of the project that have stored failures
  */
-export function warnOfUnused(
+export function warnOfUnusedRegressions(
   testFile: string,
   others: readonly string[],
   tests: () => readonly string[],
 ): void {
   // With `--test-name-pattern`, other tests are left out on purpose.
-  if (begun.size === 0 && !process.execArgv.some((option) => /^--test-(name|skip|only)/.test(option)))
-    process.once('beforeExit', warnAtEnd)
-  begun.set(testFile, tests)
-  for (const warning of strayFileWarnings(others)) console.warn(warning)
+  if (
+    startedTestsByFile.size === 0 &&
+    !process.execArgv.some((option) => /^--test-(name|skip|only)/.test(option))
+  )
+    process.once('beforeExit', warnOfOrphansAtExit)
+  startedTestsByFile.set(testFile, tests)
+  for (const warning of collectStrayFileWarnings(others)) console.warn(warning)
 }
 
-function warnAtEnd(): void {
-  for (const [file, tests] of begun)
+function warnOfOrphansAtExit(): void {
+  for (const [file, tests] of startedTestsByFile)
     try {
-      for (const warning of orphanWarnings(file, tests(), 'has not run')) console.warn(warning)
+      for (const warning of collectOrphanWarnings(file, tests(), 'has not run')) console.warn(warning)
     } catch {
       // The tests have already reported the corrupt regression file.
     }

@@ -1,8 +1,8 @@
 import { performance } from 'node:perf_hooks'
 import { visible } from '../report/text/safe-text.js'
-import type { Listener } from '../campaign/job.js'
+import type { CampaignListener } from '../campaign/job.js'
 
-const INTERVAL_MS = 5000
+const PROGRESS_INTERVAL_MS = 5000
 /** The interval between seed counts. It is long enough that a typical passing test prints no progress. */
 const SEEDS_INTERVAL_MS = 30_000
 
@@ -12,7 +12,7 @@ export class TestProgress {
 
   constructor(private readonly test: string) {}
 
-  listener(): Listener {
+  listener(): CampaignListener {
     return {
       onRun: (_, { runs }) => this.update(() => `${runs} seeds so far`, SEEDS_INTERVAL_MS),
       onFound: ({ seed, violation }) =>
@@ -28,7 +28,7 @@ export class TestProgress {
   }
 
   /** Prints a progress line, unless one was printed within the last `interval` ms. */
-  update(text: () => string, interval = INTERVAL_MS): void {
+  update(text: () => string, interval = PROGRESS_INTERVAL_MS): void {
     if (performance.now() - this.lastAt >= interval) this.announce(text())
   }
 }

@@ -1,29 +1,29 @@
 /** Turns a campaign's findings into a failing test's error message and files. */
 import inspector from 'node:inspector'
 import { withCode } from '../../engine/input/index.js'
-import { isInStory, isTypo } from './typos.js'
+import { isScriptOnlyFailure, isTypo } from './typos.js'
 import type { RunResult } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { type Failure, replay } from 'seedbed/search'
-import { type Reason, reasonsOfRuns } from '../../runs/search/verdict.js'
-import { judgeRun } from '../campaign/judge-run.js'
-import type { Judgement } from '../campaign/judge.js'
-import type { Kept } from '../campaign/kept.js'
-import type { GivenJob } from '../campaign/options.js'
-import { withAssignments } from '../campaign/with-assignments.js'
-import { withStates } from '../campaign/with-states.js'
+import { type Reason, getRunReasons } from '../../runs/search/verdict.js'
+import { evaluateRun } from '../campaign/evaluate-run.js'
+import type { CampaignOutcome } from '../campaign/judge.js'
+import type { SavedFailure } from '../campaign/saved-failure.js'
+import type { ApiCampaignJob } from '../campaign/options.js'
+import { traceAssignments } from '../campaign/trace-assignments.js'
+import { rerunWithStates } from '../campaign/rerun-with-states.js'
 import { quotedPath, replayCommand } from '../files/quoted.js'
 import type { Reference } from '../files/reference.js'
 import { isStored as hasLine, regressionsFile } from '../files/regressions.js'
 import { writeWhole } from '../files/write-whole.js'
 import { findCodeFrame } from './code-frame.js'
-import { failureMessage, type Notes } from './failure-message.js'
+import { formatFailureMessage, type NotesByHeading } from './failure-message.js'
 import type { TestFiles } from './test-files.js'
-import { newFindings } from '../campaign/findings.js'
+import { listNewFindings } from '../campaign/findings.js'
 
 /** The test in which a failure was found. */
 export interface TestContext {
-  readonly job: GivenJob
+  readonly job: ApiCampaignJob
   readonly files: TestFiles
   readonly report: boolean | string
   readonly source?: boolean | undefined
@@ -32,28 +32,28 @@ export interface TestContext {
 }
 
 /** The verdict and message of a test that did not pass. */
-export interface Outcome extends Pick<Reason, 'verdict' | 'message'> {
+export interface FailedTestOutcome extends Pick<Reason, 'verdict' | 'message'> {
   /** The stack frame whose code the runner should show. */
   readonly frame?: string | undefined
 }
 
 /** A `console` call forwarded from a test's worker thread. An empty message only polls the abort signal. */
-export interface Printed {
+export interface ForwardedConsoleCall {
   readonly method?: 'log' | 'warn'
   readonly text?: string
 }
 
 /** Describes a campaign that has not passed. */
 export function reportCampaign(
-  { reasons, result, found, findings, worst, smoke }: Judgement,
+  { reasons, result, found, findings, worst, smoke }: CampaignOutcome,
   place: TestContext,
-): Promise<Outcome> {
+): Promise<FailedTestOutcome> {
   const { kind, verdict } = reasons[0]
   const first = kind === 'undecided-run' ? found.kept.get(result.failures[0].seed) : undefined
   const kept = worst ?? (smoke?.verdict === verdict ? smoke.kept : first)
-  const causes = newFindings(findings)
+  const causes = listNewFindings(findings)
   const outage = [...new Set(causes.flatMap(({ outages }) => [...outages]))]
-  return describe(reasons, kept, place, { outage, cause: causes.flatMap(({ ids }) => [...ids]) })
+  return buildOutcome(reasons, kept, place, { outage, cause: causes.flatMap(({ ids }) => [...ids]) })
 }
 
 /**
@@ -66,48 +66,48 @@ export async function reportRun(
   place: TestContext,
   known: string,
   shrink = place.job.shrink,
-): Promise<Outcome> {
-  const { result, kept } = await judgeRun({ ...place.job, shrink }, run)
-  return describe(reasonsOfRuns([result]), kept, place, { known })
+): Promise<FailedTestOutcome> {
+  const { result, kept } = await evaluateRun({ ...place.job, shrink }, run)
+  return buildOutcome(getRunReasons([result]), kept, place, { known })
 }
 
-async function describe(
+async function buildOutcome(
   reasons: readonly Reason[],
-  kept: Kept | undefined,
+  kept: SavedFailure | undefined,
   place: TestContext,
-  notes: Notes,
-): Promise<Outcome> {
+  notes: NotesByHeading,
+): Promise<FailedTestOutcome> {
   const [{ verdict }] = reasons
-  if (kept !== undefined) return { verdict, ...(await keepAndDescribe(kept, place, notes)) }
+  if (kept !== undefined) return { verdict, ...(await saveAndDescribeFailure(kept, place, notes)) }
   place.files.withdraw()
   const head = `${place.job.code.scenario.name} ${verdict === 'fail' ? 'fails' : 'is undecided'}`
   return { verdict, message: [head, ...reasons.flatMap(({ message }) => message.split('\n'))].join('\n  ') }
 }
 
-async function keepAndDescribe(
-  kept: Kept,
+async function saveAndDescribeFailure(
+  kept: SavedFailure,
   place: TestContext,
-  notes: Notes,
-): Promise<Omit<Outcome, 'verdict'>> {
+  notes: NotesByHeading,
+): Promise<Omit<FailedTestOutcome, 'verdict'>> {
   const { job, files } = place
   const { failure, story } = kept.shrunk ?? kept
   const { shrunk } = kept
-  const home = await moduleOf(place)
+  const home = await findReplayModule(place)
   const isLeftOut =
     !hasLine(files.testFile, { test: files.test, failure }) && (await isTypo(failure, job.code))
   files.withdraw()
   const isStored = !isLeftOut && files.store(failure)
   const file = files.write(failure, home)
-  const command = commandOf(failure, { file, isStored, hasModule: home !== undefined }, place)
-  const result = await repeated(failure, job)
-  const message = failureMessage({
+  const command = chooseReplayCommand(failure, { file, isStored, hasModule: home !== undefined }, place)
+  const result = await rerunForReport(failure, job)
+  const message = formatFailureMessage({
     ...{ failure, result, story, file, command, shrunk, shrunkMs: shrunk?.stop?.afterMs },
     notes: {
-      report: result && writePage(result, file, place),
+      report: result && writeHtmlReport(result, file, place),
       ...notes,
       ...(isLeftOut && { known: undefined }),
-      ...(isStored && storage(files, notes)),
-      ...(!(isLeftOut && isInStory(failure)) && adoption(file, isLeftOut)),
+      ...(isStored && createCommitNote(files, notes)),
+      ...(!(isLeftOut && isScriptOnlyFailure(failure)) && createAdoptNote(file, isLeftOut)),
       unshrunk: kept.unshrunk,
       trouble: files.troubles,
     },
@@ -116,13 +116,13 @@ async function keepAndDescribe(
 }
 
 /** Returns the scenario reference for a failure file that replays without its test: for a built-in scenario, or under an unknown test runner. */
-async function moduleOf({ files, job: { source } }: TestContext): Promise<Reference | undefined> {
+async function findReplayModule({ files, job: { source } }: TestContext): Promise<Reference | undefined> {
   const isNeeded = files.writes && (files.runner() === undefined || source.guess?.name !== undefined)
   return isNeeded ? (await source.subject())?.reference : undefined
 }
 
 /** Writes the HTML report, and returns its path. */
-function writePage(
+function writeHtmlReport(
   result: RunResult,
   file: string | undefined,
   { files, report, source }: TestContext,
@@ -132,13 +132,13 @@ function writePage(
 }
 
 /** Returns the reminder to commit the regression file, unless the failure is already known or the test runs in CI. */
-const storage = ({ testFile }: TestFiles, { known }: Notes): Notes =>
+const createCommitNote = ({ testFile }: TestFiles, { known }: NotesByHeading): NotesByHeading =>
   known !== undefined || process.env.CI
     ? {}
     : { commit: `${regressionsFile(testFile)}: it has this failure, which now runs first` }
 
 /** Returns advice on storing a failure with `seedbed adopt`, if the test did not store it or runs on a disposable CI machine. */
-function adoption(file: string | undefined, isLeftOut: boolean): Notes {
+function createAdoptNote(file: string | undefined, isLeftOut: boolean): NotesByHeading {
   if (file === undefined) return {}
   const command = `npx seedbed adopt ${quotedPath(file)}`
   if (isLeftOut) return { keep: `it looks like a typo, and is not stored. To store it anyway: ${command}` }
@@ -146,14 +146,18 @@ function adoption(file: string | undefined, isLeftOut: boolean): Notes {
 }
 
 /** Reruns a failure for its report. Returns undefined if side effects of earlier runs change the result. */
-async function repeated(failure: Failure, { code, source }: GivenJob): Promise<RunResult | undefined> {
+async function rerunForReport(
+  failure: Failure,
+  { code, source }: ApiCampaignJob,
+): Promise<RunResult | undefined> {
   const { outer } = source
-  const result = await (outer?.asAtFirst(() => withStates(code, failure)) ?? withStates(code, failure))
+  const result = await (outer?.withOriginalState(() => rerunWithStates(code, failure)) ??
+    rerunWithStates(code, failure))
   return result.digest === failure.digest && result.verdict !== 'pass' ? result : undefined
 }
 
 /** Returns the command or instruction that reproduces a failure. */
-function commandOf(
+function chooseReplayCommand(
   { seed }: Failure,
   {
     file,
@@ -175,7 +179,7 @@ export async function reportReplay(
   failure: Failure,
   file: string,
   { job, rerun }: TestContext,
-): Promise<Outcome | undefined> {
+): Promise<FailedTestOutcome | undefined> {
   const { result, sameDigest } = await replay(failure, job.code.scenario, job.code.mutant)
   if (!sameDigest)
     console.warn(
@@ -186,12 +190,12 @@ export async function reportReplay(
     )
   if (result.verdict === 'pass') return undefined
   // A second run would hit each breakpoint again.
-  if (inspector.url() === undefined) await withAssignments(job.code, result)
+  if (inspector.url() === undefined) await traceAssignments(job.code, result)
   const again = { ...failure, ...(result.violations[0] && { violation: result.violations[0] }) }
   const command = rerun?.(file) ?? `run this test again with SEEDBED_REPLAY=${file}`
   return {
     verdict: result.verdict,
-    message: failureMessage({ failure: again, result, file, command }),
+    message: formatFailureMessage({ failure: again, result, file, command }),
     frame: findCodeFrame(result, job.code.scenario),
   }
 }

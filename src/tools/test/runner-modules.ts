@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { pathToFileURL } from 'node:url'
 import { runInThisContext } from 'node:vm'
 import type { MemberImport } from '../../engine/kernel/member-state.js'
-import { Scopes } from '../../runs/search/verify/scopes.js'
+import { ScopeInspector } from '../../runs/search/verify/scopes.js'
 import type { CurrentTest } from './current-test.js'
 
 interface VitestMocker {
@@ -19,7 +19,7 @@ interface JestRuntime {
   requireModuleOrMock: (this: JestRuntime, from: string, id: string) => unknown
 }
 
-const vitestMocker = (): VitestMocker | undefined =>
+const getVitestMocker = (): VitestMocker | undefined =>
   Reflect.get(globalThis, '__vitest_mocker__') as VitestMocker | undefined
 
 /** @param resolved - the file that the runner has found for the import */
@@ -29,7 +29,7 @@ export function isMocked({ runner }: CurrentTest, imported: MemberImport, resolv
     if (runner === 'jest') return isMockedInJest(from, id)
     if (runner !== 'vitest') return imported.isMockedInNode()
     return [resolved, file, file.replace(/^node:/, '')].some(
-      (name) => vitestMocker()?.getDependencyMock?.(name) !== undefined,
+      (name) => getVitestMocker()?.getDependencyMock?.(name) !== undefined,
     )
   } catch {
     // The runner cannot resolve the import, so it has no mock for it.
@@ -59,12 +59,12 @@ function isMockedInJest(from: string, id: string): boolean {
 }
 
 /** Returns the exports of those files that the runner has loaded too. */
-export async function findCopiesOfTest(
+export async function findRunnerModules(
   { runner }: CurrentTest,
   files: readonly string[],
 ): Promise<Map<string, unknown>> {
   const copies = new Map<string, unknown>()
-  const scripts = runner === 'jest' ? [] : (Scopes.use((scopes) => scopes.loadedFiles()) ?? [])
+  const scripts = runner === 'jest' ? [] : (ScopeInspector.use((scopes) => scopes.loadedFiles()) ?? [])
   for (const file of files) {
     const url = pathToFileURL(file).href
     const required = createRequire(file).cache[file]
@@ -72,7 +72,10 @@ export async function findCopiesOfTest(
     const isImported = scripts.filter((one) => one === url).length > (/[\s'"]/.test(file) ? 1 : 0)
     if (required !== undefined) copies.set(file, required.exports)
     else if (isImported)
-      copies.set(file, await (vitestMocker()?.importActual(file, file) ?? import(url)).catch(() => undefined))
+      copies.set(
+        file,
+        await (getVitestMocker()?.importActual(file, file) ?? import(url)).catch(() => undefined),
+      )
   }
   return copies
 }

@@ -1,7 +1,7 @@
 /** Lets all runs of a scripted test share their snapshots. vitest and jest number a test's snapshots, so each run would otherwise get its own. */
-import { actingStory } from '../../engine/kernel/guard/context.js'
+import { getActiveStory } from '../../engine/kernel/guard/context.js'
 
-interface Comparison {
+interface SnapshotMatchOptions {
   /** The name of the test, with the hint of the snapshot. */
   readonly testName: string
   readonly key?: string
@@ -15,19 +15,19 @@ export interface SnapshotState {
   readonly _counters: ReadonlyMap<string, number>
   readonly _snapshotData: Readonly<Record<string, string | undefined>>
   readonly _updateSnapshot: 'all' | 'new' | 'none'
-  readonly match: (this: SnapshotState, comparison: Comparison) => { readonly key: string }
+  readonly match: (this: SnapshotState, comparison: SnapshotMatchOptions) => { readonly key: string }
 }
 
-const SUFFIX = ' > every run'
+const SHARED_SNAPSHOT_SUFFIX = ' > every run'
 
 /** Returns a replacement for `match`. The first run that reaches a snapshot may write it, and the others only compare. */
-export function sameInEveryRun(state: SnapshotState): SnapshotState['match'] {
+export function createSharedSnapshotMatcher(state: SnapshotState): SnapshotState['match'] {
   const { match } = state
   /** The snapshot keys per snapshot name, in script order. Null if each run has its own snapshots. */
   const keysByName = new Map<string, string[] | null>()
   const namesByRun = new WeakMap<object, string[]>()
   return (given) => {
-    const run = actingStory()
+    const run = getActiveStory()
     if (run === null || given.isInline || given.rawSnapshot) return match.call(state, given)
     const { testName: name } = given
     if (!keysByName.has(name)) keysByName.set(name, isStoredForEachRun(state, name) ? null : [])
@@ -36,9 +36,9 @@ export function sameInEveryRun(state: SnapshotState): SnapshotState['match'] {
     const earlier = namesByRun.get(run) ?? []
     namesByRun.set(run, [...earlier, name])
     const position = earlier.filter((one) => one === name).length
-    const comparison = { ...given, testName: name + SUFFIX, key: keys.at(position) }
+    const comparison = { ...given, testName: name + SHARED_SNAPSHOT_SUFFIX, key: keys.at(position) }
     if (comparison.key !== undefined)
-      return match.call(readOnly(state, comparison), { ...comparison, testIdentity: undefined })
+      return match.call(createReadOnlyState(state, comparison), { ...comparison, testIdentity: undefined })
     const result = match.call(state, comparison)
     keys.push(result.key)
     return result
@@ -49,11 +49,11 @@ export function sameInEveryRun(state: SnapshotState): SnapshotState['match'] {
 function isStoredForEachRun(state: SnapshotState, name: string): boolean {
   const hasNext = (one: string): boolean =>
     state._snapshotData[`${one} ${(state._counters.get(one) ?? 0) + 1}`] !== undefined
-  return state._updateSnapshot !== 'all' && hasNext(name) && !hasNext(name + SUFFIX)
+  return state._updateSnapshot !== 'all' && hasNext(name) && !hasNext(name + SHARED_SNAPSHOT_SUFFIX)
 }
 
 /** Returns a view of the snapshot state that writes nothing and has its own counters. */
-function readOnly(state: SnapshotState, { testName, key }: Comparison): SnapshotState {
+function createReadOnlyState(state: SnapshotState, { testName, key }: SnapshotMatchOptions): SnapshotState {
   const view = Object.create(state) as Record<string, object | undefined> & { _counters: Map<string, number> }
   for (const field of ['_counters', '_matched', '_unmatched'])
     view[field] &&= Reflect.construct(view[field].constructor, []) as object

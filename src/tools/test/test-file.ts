@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { invalidValue } from '../../engine/input/index.js'
-import { plainPath } from '../campaign/home.js'
+import { toFilePath } from '../campaign/scenario-module.js'
 import { readRegressions } from '../files/regressions.js'
 import type { CurrentTest } from './current-test.js'
 
@@ -12,13 +12,13 @@ import type { CurrentTest } from './current-test.js'
  * @param caller - the file that has called `assertPasses`. It may be a module that several test files share
  * @throws InputError if the test file cannot be determined
  */
-export function testFileOf(
+export function findTestFile(
   option: string | undefined,
   caller: string | undefined,
   { file }: CurrentTest,
   name: string,
 ): string {
-  if (option !== undefined) return pathOf(plainPath(option), caller)
+  if (option !== undefined) return resolveTestPath(toFilePath(option), caller)
   // Version 1.1.0 stored failures next to the calling file, so keep using such a regression file.
   if (
     caller !== undefined &&
@@ -35,7 +35,7 @@ export function testFileOf(
 }
 
 /** Resolves a relative path from the working directory, or else from the caller's ancestor directories, because tests may start anywhere. */
-function pathOf(file: string, caller: string | undefined): string {
+function resolveTestPath(file: string, caller: string | undefined): string {
   const paths = [resolve(file)]
   for (let below = caller ?? '.'; dirname(below) !== below; below = dirname(below))
     paths.push(resolve(dirname(below), file))

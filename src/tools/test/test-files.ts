@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs'
 import type { Failure } from 'seedbed/search'
-import type { FoundBy, TestRunner } from '../../runs/search/found-by.js'
+import type { FailingTestInfo, TestRunner } from '../../runs/search/failing-test.js'
 import { projectOf } from '../files/project.js'
 import { failurePath, withVersion, writeFailure } from '../files/failure-files.js'
 import { FAILURES, type Reference, writeReference } from '../files/reference.js'
@@ -14,8 +14,8 @@ import {
   removeRegression,
   storedLine,
 } from '../files/regressions.js'
-import type { Owner } from './owners.js'
-import { isWatching, mayBeTypo } from './typos.js'
+import type { RegressionOwner } from './regression-owner.js'
+import { isWatchMode, mayBeTypo } from './typos.js'
 
 /** Writes the files of one failing test. */
 export class TestFiles {
@@ -33,7 +33,7 @@ export class TestFiles {
    * @param writes - false with `store: false`
    */
   constructor(
-    readonly owner: Owner,
+    readonly owner: RegressionOwner,
     readonly runner: () => TestRunner | undefined,
     readonly writes: boolean,
   ) {
@@ -73,7 +73,7 @@ export class TestFiles {
   /** Records that several tests share a stored failure's test name. A test that later runs alone could not detect this. */
   markAsShared(line: Regression): void {
     // In watch mode, the other test may be this one before an edit.
-    if (line.shared !== true && !isWatching()) this.mark(line, { shared: true })
+    if (line.shared !== true && !isWatchMode()) this.mark(line, { shared: true })
   }
 
   /** Updates fields of a stored failure. Returns whether the regression file was written. */
@@ -82,7 +82,7 @@ export class TestFiles {
     return this.writes && this.attempt(regressionsFile(testFile), () => markRegression(testFile, line, mark))
   }
 
-  private foundBy(failure: Failure): FoundBy {
+  private foundBy(failure: Failure): FailingTestInfo {
     const { testFile: file, test: name, owner } = this
     const path = writeReference({ file }, projectOf(file))
     return {

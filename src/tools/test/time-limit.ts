@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks'
 import type { CurrentTest } from './current-test.js'
 
 /** The fraction of the timeout after which a failing test stops working. The rest is reserved for reporting the failure. */
-const SHARE_IF_FAILING = 0.8
+const FAILING_TIMEOUT_FRACTION = 0.8
 
 /** Aborts a test just before the runner's timeout, so that the test can report how far it got. */
 export class TimeLimit {
@@ -19,7 +19,7 @@ export class TimeLimit {
     private readonly isSimTest: boolean,
   ) {
     this.ofRunner = Math.max((isSimTest ? timeout : test.timeout) || Infinity, timeout ?? 0)
-    this.ofFailure = SHARE_IF_FAILING * Math.min(timeout || Infinity, this.ofRunner)
+    this.ofFailure = FAILING_TIMEOUT_FRACTION * Math.min(timeout || Infinity, this.ofRunner)
   }
 
   private get elapsed(): number {

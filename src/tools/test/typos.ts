@@ -1,39 +1,42 @@
 /** Distinguishes typos from bugs that are worth storing as regressions. */
 import { run } from 'seedbed'
 import { drawPlan, type Failure } from 'seedbed/search'
-import { fixedSettingsOf } from '../../runs/scenario/fixed-settings.js'
-import type { Code } from '../campaign/code.js'
-import { runnerArguments } from './runner-arguments.js'
+import { getFixedSettings } from '../../runs/scenario/fixed-settings.js'
+import type { CodeUnderTest } from '../campaign/code-under-test.js'
+import { getRunnerArguments } from './runner-arguments.js'
 
 /** The errors with which JavaScript reports a misspelt name. */
-const MISSPELT =
+const TYPO_ERROR_PATTERN =
   /ReferenceError: |TypeError: (Cannot (read|set) properties of|.* is not (a function|a constructor|iterable))/
 
-export const isWatching = (): boolean =>
+export const isWatchMode = (): boolean =>
   process.env.VITEST_MODE === 'WATCH' ||
   process.env.WATCH_REPORT_DEPENDENCIES !== undefined ||
-  ((process.env.JEST_WORKER_ID && runnerArguments('jest')) || process.argv).some((option) =>
+  ((process.env.JEST_WORKER_ID && getRunnerArguments('jest')) || process.argv).some((option) =>
     /^--watch(-?all)?(=true)?$/i.test(option),
   )
 
 /** Returns whether a scripted test fails without any planned faults or operations. */
-export const isInStory = ({ plan }: Failure): boolean =>
+export const isScriptOnlyFailure = ({ plan }: Failure): boolean =>
   plan.storyEnd !== undefined &&
   plan.faults.length + plan.operations.length + (plan.furtherFaults?.length ?? 0) === 0
 
 /** Returns whether a failure may come from unfinished code. */
 export const mayBeTypo = (failure: Failure): boolean =>
-  isWatching() || isInStory(failure) || MISSPELT.test(failure.violation.message)
+  isWatchMode() || isScriptOnlyFailure(failure) || TYPO_ERROR_PATTERN.test(failure.violation.message)
 
-const SEEDS = [0, 1, 2]
+const TYPO_PROBE_SEEDS = [0, 1, 2]
 
 /** Returns whether a suspected typo is an undefined variable, or fails every fault-free run. The test finds the latter again without storing it. */
-export async function isTypo(failure: Failure, { scenario, parameters, mutant }: Code): Promise<boolean> {
+export async function isTypo(
+  failure: Failure,
+  { scenario, parameters, mutant }: CodeUnderTest,
+): Promise<boolean> {
   if (!mayBeTypo(failure)) return false
-  if (isWatching() && failure.violation.message.includes('ReferenceError: ')) return true
-  for (const seed of SEEDS) {
+  if (isWatchMode() && failure.violation.message.includes('ReferenceError: ')) return true
+  for (const seed of TYPO_PROBE_SEEDS) {
     const parts = scenario.options(parameters)
-    const plan = { faults: fixedSettingsOf(parts), operations: drawPlan(parts, seed).operations }
+    const plan = { faults: getFixedSettings(parts), operations: drawPlan(parts, seed).operations }
     if ((await run(scenario, { seed, parameters, mutant, plan, quiet: true })).verdict === 'pass')
       return false
   }

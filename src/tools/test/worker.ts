@@ -2,16 +2,16 @@
 import { format } from 'node:util'
 import type { Signal } from 'seedbed/search'
 import { assertPasses, type AssertPassesOptions, SimulationFailure } from 'seedbed/test'
-import { hooksOf } from '../campaign/hooks.js'
-import { serve } from '../campaign/threads/thread.js'
+import { getCampaignHooks } from '../campaign/hooks.js'
+import { serveTasks } from '../campaign/threads/thread.js'
 import { loaded, type Subject } from '../load/subject.js'
-import type { Outcome, Printed } from './report-failure.js'
+import type { FailedTestOutcome, ForwardedConsoleCall } from './report-failure.js'
 
 async function test(
   { options, ...subject }: Subject & { readonly options: AssertPassesOptions },
-  onNews: (news: Printed) => void,
+  onNews: (news: ForwardedConsoleCall) => void,
   signal: Signal,
-): Promise<Outcome | undefined> {
+): Promise<FailedTestOutcome | undefined> {
   const { scenario, ...code } = await loaded(subject)
   const { file, member } = subject.reference
   for (const method of ['log', 'warn'] as const)
@@ -27,4 +27,4 @@ async function test(
   }
 }
 
-serve({ test, imports: async (subject: Subject) => hooksOf(await loaded(subject))!.imports() })
+serveTasks({ test, imports: async (subject: Subject) => getCampaignHooks(await loaded(subject))!.imports() })

@@ -2,7 +2,7 @@ import type { Operation, RunResult } from 'seedbed'
 import { checkLinearizability, drawHistory, type Model } from 'seedbed/check'
 import { describePlan, type CampaignResult } from 'seedbed/search'
 import { isObject, unknownWord } from '../../engine/input/index.js'
-import { fieldOf, required } from '../../runs/run/check-options.js'
+import { getField, requiredRule } from '../../runs/run/option-rules.js'
 
 /** The matchers that `seedbed/vitest` adds to `expect`. @public */
 export interface SimMatchers<R = unknown> {
@@ -23,26 +23,28 @@ declare global {
   }
 }
 
-interface Matched {
+interface MatcherResult {
   readonly pass: boolean
   readonly message: () => string
 }
 
 // These validators throw, so that `.not` cannot turn an invalid argument into a pass.
-const aRun = required('the result of a run', (found) => Array.isArray(fieldOf(found, 'violations')))
-const aHistory = required('the result of a run, or a history', (found) =>
-  Array.isArray(fieldOf(found, 'history') ?? found),
+const requireRunResult = requiredRule('the result of a run', (found) =>
+  Array.isArray(getField(found, 'violations')),
 )
-const aResult = required(
+const requireHistory = requiredRule('the result of a run, or a history', (found) =>
+  Array.isArray(getField(found, 'history') ?? found),
+)
+const requireRunOrCampaign = requiredRule(
   'the result of a run or a campaign',
-  (found) => typeof fieldOf(found, 'reached') === 'object',
+  (found) => typeof getField(found, 'reached') === 'object',
 )
-const aState = required('the name of a state', (found) => typeof found === 'string')
+const requireStateName = requiredRule('the name of a state', (found) => typeof found === 'string')
 
 /** The matchers in the format of `expect.extend`. */
 export const matchers = {
-  toBeLinearizable(found: RunResult | readonly Operation[], model: Model<any, any, any>): Matched {
-    aHistory(found, 'toBeLinearizable')
+  toBeLinearizable(found: RunResult | readonly Operation[], model: Model<any, any, any>): MatcherResult {
+    requireHistory(found, 'toBeLinearizable')
     const history = 'history' in found ? found.history : found
     const { verdict, counterexample, steps, partition } = checkLinearizability(history as never, model)
     if (verdict === 'unknown')
@@ -58,8 +60,8 @@ export const matchers = {
     }
   },
 
-  toPass(found: RunResult): Matched {
-    aRun(found, 'toPass')
+  toPass(found: RunResult): MatcherResult {
+    requireRunResult(found, 'toPass')
     const { scenario, seed, verdict, violations, undecided, plan } = found
     const reasons = [...violations.map(({ check, message }) => `${check}: ${message}`), ...undecided]
     return {
@@ -71,9 +73,9 @@ export const matchers = {
     }
   },
 
-  toHaveReached(found: RunResult | CampaignResult, state: string): Matched {
-    aResult(found, 'toHaveReached')
-    aState(state, 'toHaveReached')
+  toHaveReached(found: RunResult | CampaignResult, state: string): MatcherResult {
+    requireRunOrCampaign(found, 'toHaveReached')
+    requireStateName(state, 'toHaveReached')
     const { reached } = found
     if (isObject(reached) && !Object.hasOwn(reached, state))
       throw unknownWord('toHaveReached', state, Object.keys(reached), 'a state of this scenario')

@@ -3,14 +3,19 @@ import type { Parameters, Scenario, Sim } from 'seedbed'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { test, type TestContext } from 'vitest'
 import { InputError, invalidValue } from '../../engine/input/index.js'
-import { anything, checkedOptions, record, type Rule } from '../../runs/run/check-options.js'
+import {
+  anyValueRule,
+  applyOptionRules,
+  objectRule,
+  type OptionValidator,
+} from '../../runs/run/option-rules.js'
 import { quotedPath, quotedPattern } from '../files/quoted.js'
-import { currentTest, namesOf, type VitestTask } from '../test/current-test.js'
+import { getCurrentTest, getTestNamePath, type VitestTask } from '../test/current-test.js'
 import { describeRunner } from '../test/describe-runner.js'
-import { OPTIONS_OF_RUNNERS } from '../test/options.js'
-import { orphanWarnings } from '../test/orphans.js'
+import { TEST_OPTION_RULES } from '../test/options.js'
+import { collectOrphanWarnings } from '../test/orphans.js'
 import { readSimTest } from '../load/sim-test-call.js'
-import type { Given } from '../../runs/scenario/types.js'
+import type { ParameterOverrides } from '../../runs/scenario/types.js'
 
 /** Options of `simTest`. @public */
 export interface SimTestOptions<G = Parameters> extends Omit<
@@ -25,10 +30,10 @@ export interface SimTestOptions<G = Parameters> extends Omit<
   readonly furtherFaults?: 0 | 1 | 2
 }
 
-const rules: Record<keyof SimTestOptions, Rule> = {
-  ...OPTIONS_OF_RUNNERS,
-  handOver: anything,
-  furtherFaults: anything,
+const OPTION_RULES: Record<keyof SimTestOptions, OptionValidator> = {
+  ...TEST_OPTION_RULES,
+  handOver: anyValueRule,
+  furtherFaults: anyValueRule,
 }
 
 /**
@@ -46,7 +51,7 @@ const rules: Record<keyof SimTestOptions, Rule> = {
  */
 export function simTest<P = Parameters, const G extends Parameters = Parameters>(
   scenario: Scenario<P>,
-  options?: SimTestOptions<Given<P, G>>,
+  options?: SimTestOptions<ParameterOverrides<P, G>>,
 ): void
 export function simTest<
   P = Parameters,
@@ -56,18 +61,18 @@ export function simTest<
 >(
   name: string,
   scenario: Scenario<P, N, C>,
-  options?: SimTestOptions<Given<P, G>> | ((sim: Sim<Scenario<P, N, C>>) => unknown),
+  options?: SimTestOptions<ParameterOverrides<P, G>> | ((sim: Sim<Scenario<P, N, C>>) => unknown),
   script?: (sim: Sim<Scenario<P, N, C>>) => unknown,
 ): void
 export function simTest(...given: unknown[]): void {
-  define(test, given, new Error())
+  defineTest(test, given, new Error())
 }
 
 /** Defines a skipped test. */
-simTest.skip = ((...given: unknown[]) => define(test.skip, given, new Error())) as Define
+simTest.skip = ((...given: unknown[]) => defineTest(test.skip, given, new Error())) as DefineSimTest
 
 /** Defines a test, and skips the tests of its file that have no `only`. */
-simTest.only = ((...given: unknown[]) => define(test.only, given, new Error())) as Define
+simTest.only = ((...given: unknown[]) => defineTest(test.only, given, new Error())) as DefineSimTest
 
 /**
  * Defines one test per row, and formats its name as `test.each` does. Pass a function that returns a row's scenario, or pass a scenario,
@@ -81,11 +86,11 @@ simTest.each =
     options?: SimTestOptions | ((sim: Sim<Scenario<P, N, C>>, row: Row) => unknown),
     script?: (sim: Sim<Scenario<P, N, C>>, row: Row) => unknown,
   ): void => {
-    checkVersion()
+    checkVitestVersion()
     if (!Array.isArray(rows) || rows.length === 0)
       throw invalidValue('simTest.each', 'called with a non-empty array of rows', rows)
     const definition = new Error()
-    const timeout = timeoutOf(typeof options === 'object' ? options : {})
+    const timeout = getTestTimeout(typeof options === 'object' ? options : {})
     test.for<Row>(rows)(name, { timeout }, (row, { task, skip }) => {
       const rest = [options, script].map((one) =>
         typeof one === 'function' ? (sim: never) => one(sim, row) : one,
@@ -95,38 +100,39 @@ simTest.each =
         typeof scenario === 'function' ? scenario(row) : scenario,
         ...rest,
       ])
-      const ofRow = typeof scenario === 'function' ? {} : record(row, 'simTest.each')
+      const ofRow = typeof scenario === 'function' ? {} : objectRule(row, 'simTest.each')
       const parameters = { ...call.options.parameters, ...(ofRow as Parameters) }
       return runTest(call.scenario, { ...call.options, parameters }, { task, skip }, definition)
     })
   }
 
 /** The two overloads of `simTest`. */
-interface Define {
+interface DefineSimTest {
   <P = Parameters, const G extends Parameters = Parameters>(
     scenario: Scenario<P>,
-    options?: SimTestOptions<Given<P, G>>,
+    options?: SimTestOptions<ParameterOverrides<P, G>>,
   ): void
   <P = Parameters, N = Record<string, any>, C = unknown, const G extends Parameters = Parameters>(
     name: string,
     scenario: Scenario<P, N, C>,
-    options?: SimTestOptions<Given<P, G>> | ((sim: Sim<Scenario<P, N, C>>) => unknown),
+    options?: SimTestOptions<ParameterOverrides<P, G>> | ((sim: Sim<Scenario<P, N, C>>) => unknown),
     script?: (sim: Sim<Scenario<P, N, C>>) => unknown,
   ): void
 }
 
-const timeoutOf = ({ timeout, budget }: SimTestOptions): number => timeout ?? 600_000 + (Number(budget) || 0)
+const getTestTimeout = ({ timeout, budget }: SimTestOptions): number =>
+  timeout ?? 600_000 + (Number(budget) || 0)
 
-function checkVersion(): void {
+function checkVitestVersion(): void {
   // package.json accepts any vitest version, but `test.for` requires vitest 2.
   if (typeof test.for !== 'function')
     throw new InputError('simTest', 'requires vitest 2 or later; use assertPasses of seedbed/test')
 }
 
-function define(as: typeof test.skip, given: readonly unknown[], definition: Error): void {
-  checkVersion()
+function defineTest(as: typeof test.skip, given: readonly unknown[], definition: Error): void {
+  checkVitestVersion()
   const { name, scenario, options } = readSimTest<SimTestOptions>(given)
-  as(name, { timeout: timeoutOf(options) }, ({ task, skip }) =>
+  as(name, { timeout: getTestTimeout(options) }, ({ task, skip }) =>
     runTest(scenario, options, { task, skip }, definition),
   )
 }
@@ -137,19 +143,19 @@ async function runTest(
   { task, skip }: Pick<TestContext, 'task' | 'skip'>,
   definition: Error,
 ): Promise<void> {
-  checkedOptions('simTest', options, rules)
+  applyOptionRules('simTest', options, OPTION_RULES)
   const file = task.file.filepath
-  const names = namesOf(task)
-  const position = { id: task.id, tests: testsIn(task.file), task, definition }
+  const names = getTestNamePath(task)
+  const position = { id: task.id, tests: listTestNames(task.file), task, definition }
   warnOfOrphans(task.file)
   // A plain `npx vitest` would lack the runner options that the failure file cannot store.
   const rerun = (failure: string | undefined): string =>
-    describeRunner(currentTest(task), file, names.join(' '))?.partial
+    describeRunner(getCurrentTest(task), file, names.join(' '))?.partial
       ? `run this test again${failure === undefined ? '' : ` with SEEDBED_REPLAY=${quotedPath(failure)}`}`
-      : vitestCommand(file, names, failure)
+      : formatVitestCommand(file, names, failure)
   await assertPasses(scenario, {
     ...options,
-    timeout: timeoutOf(options),
+    timeout: getTestTimeout(options),
     file,
     name: names.join(' '),
     rerun,
@@ -159,7 +165,7 @@ async function runTest(
 }
 
 /** Returns the command that reruns one test. Windows shells share no syntax for variables, so there the command relies on stored failures running first. */
-function vitestCommand(file: string, names: readonly string[], failure: string | undefined): string {
+function formatVitestCommand(file: string, names: readonly string[], failure: string | undefined): string {
   const command = `npx vitest run ${quotedPath(relative('', file))} -t ${quotedPattern(names)}`
   return failure === undefined || process.platform === 'win32'
     ? command
@@ -167,12 +173,13 @@ function vitestCommand(file: string, names: readonly string[], failure: string |
 }
 
 /** The test files whose stored failures have been compared with their tests. */
-const compared = new WeakSet<object>()
+const filesCheckedForOrphans = new WeakSet<object>()
 
 function warnOfOrphans(file: VitestTask & { readonly filepath: string }): void {
-  if (compared.has(file)) return
-  compared.add(file)
-  for (const warning of orphanWarnings(file.filepath, testsIn(file))) console.warn(warning)
+  if (filesCheckedForOrphans.has(file)) return
+  filesCheckedForOrphans.add(file)
+  for (const warning of collectOrphanWarnings(file.filepath, listTestNames(file))) console.warn(warning)
 }
 
-const testsIn = (task: VitestTask): string[] => task.tasks?.flatMap(testsIn) ?? [namesOf(task).join(' ')]
+const listTestNames = (task: VitestTask): string[] =>
+  task.tasks?.flatMap(listTestNames) ?? [getTestNamePath(task).join(' ')]

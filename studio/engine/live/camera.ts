@@ -3,11 +3,11 @@ import type { Operation } from 'seedbed/history'
 import { describeEffect } from '../../../src/engine/faults/describe-fault.js'
 import { outsideHandlers } from '../../../src/engine/kernel/guard/index.js'
 import { type SimNode, toMillis } from '../../../src/engine/kernel/index.js'
-import { labelOf as typeOf } from '../../../src/engine/kernel/label.js'
+import { getMessageLabel as typeOf } from '../../../src/engine/kernel/label.js'
 import type { SimulatedDisk } from '../../../src/engine/storage/index.js'
 import { ProcessLog } from '../../../src/engine/trace/process-log.js'
-import type { RunSite } from '../../../src/runs/run/fair-phase.js'
-import { messageOf } from '../../../src/runs/run/node-view.js'
+import type { RunComponents } from '../../../src/runs/run/recovery-phase.js'
+import { toMessageView } from '../../../src/runs/run/node-view.js'
 import { isOfGrader, messageContent, messageName } from '../../../src/tools/report/messages.js'
 import { historyShown, judgedOf } from '../../../src/tools/report/views/history.js'
 import { Partitions } from '../../../src/tools/report/views/partitions.js'
@@ -16,7 +16,7 @@ import type { Card, FilmMessage, Frame } from './film.js'
 import { ViewedDisks } from './viewed-disks.js'
 
 /** The largest number of operations for which each frame has a valid order or a conflict. */
-const MOST_ORDERED = 60
+const MAX_ORDERED = 60
 
 /** Takes a frame after each event of a run. It counts all frames, and keeps those of a window. */
 export class Camera {
@@ -46,7 +46,7 @@ export class Camera {
    * @param linearize - orders the history, if a check requires that it has an order
    */
   constructor(
-    readonly site: RunSite,
+    readonly site: RunComponents,
     private readonly trace: Trace,
     readonly window: { readonly from: number; readonly to: number },
     private readonly requestText: (input: unknown) => string,
@@ -120,7 +120,7 @@ export class Camera {
   private follow({ id, kind, at, node, peer, cause = -1, payload }: TraceEvent): void {
     const frame = this.count
     if (kind === 'send' && node !== peer) {
-      const body: unknown = messageOf(node!, peer!, payload).body
+      const body: unknown = toMessageView(node!, peer!, payload).body
       const content = messageContent(payload)
       const ends = [node!, peer!].map((end) => this.site.world.nodeNamed(end).process)
       const type = typeOf(body)
@@ -154,7 +154,7 @@ export class Camera {
     }
     this.history = historyShown(
       all,
-      judgedOf(all.length <= MOST_ORDERED ? this.linearize?.(all) : undefined),
+      judgedOf(all.length <= MAX_ORDERED ? this.linearize?.(all) : undefined),
       textOf,
     )
   }

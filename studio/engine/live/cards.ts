@@ -1,9 +1,9 @@
 /** Turns processes and messages into the few words that fit a projector. */
 import type { Process } from 'seedbed'
 import type { SimulatedDisk } from '../../../src/engine/storage/index.js'
-import { logOf } from '../../../src/engine/trace/log-of.js'
-import { roleOf } from '../../../src/engine/trace/state-log.js'
-import { copyOf, FewValues, type Shown, viewOf } from '../../../src/engine/trace/view.js'
+import { findReplicatedLog } from '../../../src/engine/trace/replicated-log.js'
+import { getProcessRole } from '../../../src/engine/trace/state-log.js'
+import { copyView, RoleFieldFinder, type ViewValue, readProcessView } from '../../../src/engine/trace/view.js'
 import type { Card } from './film.js'
 
 /** Writes a value without brackets and quotes. Only the outer fields have names. */
@@ -39,10 +39,10 @@ export function stateOf(
   process: Process,
   fields: () => NonNullable<Card['fields']>,
 ): Pick<Card, 'role' | 'values' | 'fields'> & { readonly onDisk?: readonly string[] | undefined } {
-  const view = viewOf(process)
-  if (view !== undefined) return copyOf(view)
+  const view = readProcessView(process)
+  if (view !== undefined) return copyView(view)
   const copy = fields()
-  return { role: roleOf(copy), values: {}, fields: copy }
+  return { role: getProcessRole(copy), values: {}, fields: copy }
 }
 
 /** Returns the fields `matchIndex` and `nextIndex` of a process, if they are maps or objects with a number for each follower. */
@@ -58,21 +58,21 @@ export function progressOf(process: Process): Card['progress'] {
   })
 }
 
-const MOST_FILES = 3
+const MAX_FILES = 3
 
 /** Describes each file by its last record. */
 export const filesOf = (disk: SimulatedDisk): Card['files'] =>
   Object.fromEntries(
     [...disk.contents()]
       .filter(([, records]) => records.length > 0)
-      .slice(0, MOST_FILES)
+      .slice(0, MAX_FILES)
       .map(([file, records]) => [
         `file ${file}`,
         `${records.length > 1 ? '… ' : ''}${words(records.at(-1))}`,
       ]),
   )
 
-const MOST_VALUES = 4
+const MAX_VALUES = 4
 
 /**
  * Gives the cards of processes without a view a role and values. Fields that change come first, and among them single values.
@@ -90,7 +90,7 @@ export function completeCards(nodes: readonly (readonly Card[])[]): void {
         )
           changing.add(name)
   for (const cards of nodes) {
-    const few = new FewValues()
+    const few = new RoleFieldFinder()
     cards.forEach(({ fields = {} }, i) => few.look(i, Object.entries(fields)))
     const bars = cards.some(({ role }) => role !== undefined) ? [] : few.best
     const isList = (name: string): boolean =>
@@ -106,16 +106,16 @@ export function completeCards(nodes: readonly (readonly Card[])[]): void {
     const shown = names
       .map((name) => ({ name, rank: rank(name) }))
       .sort((a, b) => a.rank - b.rank)
-      .slice(0, MOST_VALUES)
+      .slice(0, MAX_VALUES)
     for (const card of cards)
       if (card.fields)
         card.values = Object.fromEntries(shown.map(({ name }) => [name, fieldValue(name, card.fields!)]))
   }
 }
 
-function fieldValue(name: string, fields: NonNullable<Card['fields']>): Shown {
+function fieldValue(name: string, fields: NonNullable<Card['fields']>): ViewValue {
   const value = fields[name]
-  const log = name === 'log' ? logOf(fields) : undefined
+  const log = name === 'log' ? findReplicatedLog(fields) : undefined
   if (!Array.isArray(value) && log === undefined) return words(value)
   const boxes = log?.terms
     .flatMap(([term, count]) => Array<number>(count).fill(term))

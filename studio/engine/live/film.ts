@@ -1,7 +1,7 @@
 /** The data of the live view. The engine records a part of a run as a film. The page moves through it without asking the engine. */
 import type { Parameters } from 'seedbed'
 import type { Lesson } from 'seedbed/lab'
-import type { Shown } from '../../../src/engine/trace/view.js'
+import type { ViewValue } from '../../../src/engine/trace/view.js'
 import type { LabFiles, LessonFiles } from '../../../src/tools/lab/page-data.js'
 import type { Inspected } from '../../../src/tools/report/html/inspected-data.js'
 import type { HistoryShown } from '../../../src/tools/report/views/history.js'
@@ -33,7 +33,7 @@ export interface Play {
 export interface Card {
   readonly status: 'up' | 'down' | 'paused'
   role: string | undefined
-  values: Readonly<Record<string, Shown>>
+  values: Readonly<Record<string, ViewValue>>
   /** The names of the values that are on its disk. */
   readonly onDisk: readonly string[]
   /** The last record of each of its files, if its view does not say what is on its disk. */

@@ -7,7 +7,7 @@ import { checkedMoves, make, type Move } from './moves.js'
 import { NO_PLAN, withLiveChecks } from '../../../src/tools/cli/studio/live-checks.js'
 import { requestsOf } from './shoot.js'
 import { staged } from './staged.js'
-import { subjectOf } from '../../../src/runs/run/subject.js'
+import { instantiateScenario } from '../../../src/runs/run/scenario-instance.js'
 
 const WALKS = 600
 const LONGEST_WALK = 40
@@ -26,7 +26,10 @@ export async function findHint(play: Play, onProgress: (text: string) => void): 
   })
   const fails = async (moves: typeof more): Promise<boolean> => {
     more = moves
-    const subject = subjectOf(scenario, { mutant: stage.mutant, parameters: play.source.parameters })
+    const subject = instantiateScenario(scenario, {
+      mutant: stage.mutant,
+      parameters: play.source.parameters,
+    })
     const { violations } = await simulate(subject, NO_PLAN, stage.seed, {
       quiet: true,
       guard: false,

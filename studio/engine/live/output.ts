@@ -4,8 +4,8 @@ import { crashingAfter } from '../../../src/tools/lab/conversation.js'
 import { logText } from '../../../src/tools/report/text/log-text.js'
 
 /** The browser stores the output with the score sheet, so it must be small. */
-const MOST_LINES = 40
-const MOST_CHARACTERS = 200
+const MAX_LINES = 40
+const MAX_CHARACTERS = 200
 
 /** Repeats the failing run of a property, or else its first one, and returns the last lines that the servers have printed. */
 export async function outputOf(judgement: Judgement, server: ProcessFactory): Promise<string | undefined> {
@@ -15,13 +15,13 @@ export async function outputOf(judgement: Judgement, server: ProcessFactory): Pr
   for (const { id, at, kind, node, payload } of trace) {
     const logged = kind === 'log' && node !== undefined ? [{ node, text: logText(payload) }] : []
     for (const { node: from, text } of [...logged, ...(printed.get(id + 1) ?? [])]) {
-      const shown = text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text
+      const shown = text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text
       if (!grader.includes(from)) lines.push(`${Math.floor(at)} ms  ${from}  ${shown}`)
     }
   }
-  const earlier = lines.length - MOST_LINES
+  const earlier = lines.length - MAX_LINES
   return (
-    [...(earlier > 0 ? [`… earlier lines: ${earlier}`] : []), ...lines.slice(-MOST_LINES)].join('\n') ||
+    [...(earlier > 0 ? [`… earlier lines: ${earlier}`] : []), ...lines.slice(-MAX_LINES)].join('\n') ||
     undefined
   )
 }

@@ -1,7 +1,7 @@
 /** Runs a play, and returns a part of it as a film. */
 import { type Check, type Monitor, type RunResult, type Sim, story } from 'seedbed'
 import { CHECK_WORDS } from '../../../scenarios/lessons/check-words.js'
-import { usualLatency } from '../../../src/runs/run/live-faults.js'
+import { getMedianLatency } from '../../../src/runs/run/live-faults.js'
 import { drawPlan } from '../../../src/runs/run/plan.js'
 import { simulate } from '../../../src/runs/run/simulate.js'
 import type { SimulationOptions } from '../../../src/runs/run/simulation-options.js'
@@ -13,7 +13,7 @@ import { completeCards, words } from './cards.js'
 import type { Broken, Caption, Film, Play } from './film.js'
 import { checkedMoves, make, PATIENCE } from './moves.js'
 import { type Staged, staged } from './staged.js'
-import { subjectOf } from '../../../src/runs/run/subject.js'
+import { instantiateScenario } from '../../../src/runs/run/scenario-instance.js'
 
 /** The number of frames that a film has before and after the requested one. */
 const REACH = 300
@@ -25,7 +25,7 @@ export function requestsOf(
   { lesson, scenario, seed }: Staged,
   { source, moves = [] }: Play,
 ): Film['requests'] {
-  const { parts } = subjectOf(scenario, { parameters: source.parameters })
+  const { parts } = instantiateScenario(scenario, { parameters: source.parameters })
   const declared =
     lesson?.requests && Object.entries(lesson.requests).map(([label, input]) => ({ label, input }))
   const drawn = declared ? [] : drawPlan({ ...parts, faults: [] }, seed).operations
@@ -97,12 +97,15 @@ class Shooting {
           withLiveChecks(stage.scenario, (check) => this.watched(check)),
           (sim) => this.direct(sim, moves),
         )
-    const subject = subjectOf(scenario, { mutant: stage.mutant, parameters: play.source.parameters })
+    const subject = instantiateScenario(scenario, {
+      mutant: stage.mutant,
+      parameters: play.source.parameters,
+    })
     const linearize = subject.parts.checks.find((check) => check.linearize)?.linearize
     const files = window.to < Infinity ? play.source.lab : undefined
     const shot = (options: SimulationOptions): Promise<RunResult> =>
       simulate(
-        options.onStep ? subjectOf(scenario, subject) : subject,
+        options.onStep ? instantiateScenario(scenario, subject) : subject,
         isGraded ? stage.plan! : NO_PLAN,
         stage.seed,
         {
@@ -167,7 +170,7 @@ class Shooting {
       // A violation refutes what the author of the challenge claims.
       deadEnd: this.broken.size === 0 ? this.deadEnd : undefined,
       requests: isGraded || frames.length === 0 ? {} : requestsOf(stage, play),
-      latency: usualLatency(subject.parts),
+      latency: getMedianLatency(subject.parts),
       // The steps come last, because their run replaces the camera and its frames.
       inspected:
         files && EDITOR

@@ -6,7 +6,7 @@ import { inspectorStyle } from '../../../src/tools/report/picture/inspector-styl
 import type { Player } from './player.js'
 
 /** The number of the last printed lines that are listed. Each step also shows its own. */
-const MOST_LINES = 300
+const MAX_LINES = 300
 
 const outputStyle = `
 .step { display: flex; flex-direction: column; gap: 4px; min-height: 0 } main:not(.narrow) .step .inspector { flex: 1; min-height: 0 }
@@ -73,7 +73,7 @@ function Output({ data, shown, onSelect }: OutputProps): JSX.Element | null {
             .filter(({ text }) => /^(prints|logs) /.test(text))
             .map(({ text }) => ({ index, at, node, text })),
         )
-        .slice(-MOST_LINES),
+        .slice(-MAX_LINES),
     [data],
   )
   useLayoutEffect(() => {

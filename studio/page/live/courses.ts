@@ -25,7 +25,7 @@ interface Identity {
 }
 
 /** `seedbed studio` writes its page to a new path each time. */
-const MOST_NAMES = 20
+const MAX_NAMES = 20
 
 const known = keysFrom('course ').flatMap((key) => {
   const one = storedJson<Known>(key)
@@ -50,8 +50,8 @@ function identify(id: string | undefined, title: string): Identity {
     withoutId.find((one) => location.protocol === 'file:' && one.outline === outline)
   const owner = id === undefined ? (same?.owner ?? `[at ${path}]`) : `[id ${id}]`
   const before = known.find((one) => one.owner === owner)
-  const titles = [...new Set([title, ...(before?.titles ?? [])])].slice(0, MOST_NAMES)
-  const paths = [...new Set([path, ...(before?.paths ?? [])])].slice(0, MOST_NAMES)
+  const titles = [...new Set([title, ...(before?.titles ?? [])])].slice(0, MAX_NAMES)
+  const paths = [...new Set([path, ...(before?.paths ?? [])])].slice(0, MAX_NAMES)
   store(
     `course ${owner}`,
     JSON.stringify({ owner, hasId: id !== undefined, titles, paths, outline } satisfies Known),

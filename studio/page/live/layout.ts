@@ -114,13 +114,13 @@ export class Way {
 const LETTER = 16
 const PARTS = Array.from({ length: 33 }, (_, i) => 0.1 + i / 40)
 /** The most arrows whose labels are moved apart. */
-const MOST_SPREAD = 16
+const MAX_SPREAD = 16
 
 /** Moves each letter along its arrow to the nearest place at which it hides no other arrow or letter, or else to the place with the most room. */
 export function spread(
   arrows: readonly { readonly way: Way; readonly isLost: boolean; part: number }[],
 ): void {
-  if (arrows.length > MOST_SPREAD) return
+  if (arrows.length > MAX_SPREAD) return
   const lines = arrows.map(({ way, isLost }) =>
     PARTS.filter((part) => !isLost || part < 0.6).map((part) => way.at(part)),
   )

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { viewText } from '../../../src/engine/trace/view.js'
+import { formatViewValue } from '../../../src/engine/trace/view.js'
 import { hasView } from '../../../src/tools/report/views/draw.js'
 import type { Film, FilmMessage } from '../../engine/live/film.js'
 import type { Move } from '../../engine/live/moves.js'
@@ -139,7 +139,7 @@ function NodeMenu({ player, id: node }: Props & { readonly id: string }): JSX.El
         value={
           fields ??
           Object.fromEntries(
-            Object.entries({ ...values, ...files }).map(([name, one]) => [name, viewText(one)]),
+            Object.entries({ ...values, ...files }).map(([name, one]) => [name, formatViewValue(one)]),
           )
         }
       />

@@ -3,7 +3,7 @@
 const SCORE_LINE = /^\/\/ seedbed: \d+ of \d+ points in the browser[ \t]*(\r?\n|$)/gm
 
 /** The largest file that the page opens, bytes. Larger ones would fill the browser's storage with a few versions. */
-const MOST_BYTES = 500_000
+const MAX_BYTES = 500_000
 
 /** @param score - such as `85 of 100 points`; undefined unless exactly this text was graded */
 export function withScore(text: string, score: string | undefined): string {
@@ -15,8 +15,8 @@ export function withScore(text: string, score: string | undefined): string {
 
 /** Returns the code in a file. @throws (rejects) Error for a file that is too large, or no text */
 export async function codeIn(file: File): Promise<string> {
-  if (file.size > MOST_BYTES)
-    throw new Error(`${file.name} has ${file.size} bytes; a solution may have ${MOST_BYTES}.`)
+  if (file.size > MAX_BYTES)
+    throw new Error(`${file.name} has ${file.size} bytes; a solution may have ${MAX_BYTES}.`)
   const bytes = new Uint8Array(await file.arrayBuffer())
   // Some editors on Windows save files as UTF-16.
   const text = new TextDecoder(

@@ -47,7 +47,7 @@ interface Batch {
   readonly messages: FilmMessage[]
 }
 
-const MOST_LOST = 4
+const MAX_LOST = 4
 
 function batchesOf(player: Player): Batch[] {
   const { frame, position, film } = player
@@ -57,7 +57,7 @@ function batchesOf(player: Player): Batch[] {
       end?.isLost && end.frame > since && end.frame <= position && frame.at - end.at <= film!.latency,
   )
   const batches = new Map<string, Batch>()
-  for (const message of [...underWay(player), ...lost.slice(-MOST_LOST)]) {
+  for (const message of [...underWay(player), ...lost.slice(-MAX_LOST)]) {
     const isLost = lost.includes(message)
     const key = JSON.stringify([message.from, message.name, isLost || message.label])
     const letter = isLost ? '✕' : String.fromCodePoint(97 + (batches.size % 26))

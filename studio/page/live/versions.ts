@@ -16,7 +16,7 @@ const MOST = {
 }
 
 /** The size of the versions of all labs. Browsers store about 5,000,000 characters for one server. */
-const MOST_CHARACTERS = 1_500_000
+const MAX_CHARACTERS = 1_500_000
 
 export type Reason = keyof typeof MOST
 
@@ -59,7 +59,7 @@ export function keepVersion(item: LabItem, text: string, reason: Reason, score?:
   const everyLab = versionsFrom('version ')
   let size = everyLab.reduce((sum, one) => sum + one.text.length, 0)
   for (const one of expendable(everyLab)) {
-    if (size <= MOST_CHARACTERS || one.key === key) continue
+    if (size <= MAX_CHARACTERS || one.key === key) continue
     remove(one.key)
     size -= one.text.length
   }

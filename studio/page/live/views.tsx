@@ -1,7 +1,7 @@
 /** The large views beside the network. */
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { Committed } from '../../../src/engine/trace/view.js'
+import { CommittedEntries } from '../../../src/engine/trace/view.js'
 import { drawViews, hasView, VIEWS, type ViewName } from '../../../src/tools/report/views/draw.js'
 import { leads, type Progress, type Scene } from '../../../src/tools/report/views/scene.js'
 import type { Card, Film } from '../../engine/live/film.js'
@@ -42,7 +42,7 @@ export function sceneOf(player: Player): Scene {
     if (isClient || isOfGrader) return []
     const card = frame.cards[i]
     const timer = timerOf(card)
-    const committed = new Committed()
+    const committed = new CommittedEntries()
     const past = film!.frames.slice(0, player.position - film!.first + 1).map(({ cards }) => cards[i])
     // A lesson shows what its author has chosen.
     for (const { values } of new Set(film!.lab ? past : [])) committed.look(id, values)

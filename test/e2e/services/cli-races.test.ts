@@ -129,12 +129,18 @@ describe('seedbed races', () => {
 
   it.each([
     [['races', 'pings.ts', '--workers', '0'], '--workers must be an integer'],
-    [['races', 'pings.ts', '--shard', '3/2'], '--shard must be INDEX/COUNT, such as 2/5 for the second of five shards, but got "3/2"'],
+    [
+      ['races', 'pings.ts', '--shard', '3/2'],
+      '--shard must be INDEX/COUNT, such as 2/5 for the second of five shards, but got "3/2"',
+    ],
     [['races'], 'npx seedbed init'],
     [['races', 'pings.ts', '--report', 'pings.ts/a.html'], '--report: nothing can be written'],
     [['races', 'pings.ts', '--junit', 'pings.ts'], '--junit: pings.ts is already used'],
     [['races', 'pings.ts', '--accepted', 'none.txt'], '--accepted: there is no file none.txt'],
-    [['races', 'pings.ts', '--header', 'token'], '--header must be of the form NAME: VALUE, such as x-api-key: 123, but got "token"'],
+    [
+      ['races', 'pings.ts', '--header', 'token'],
+      '--header must be of the form NAME: VALUE, such as x-api-key: 123, but got "token"',
+    ],
     [['run', 'races:pings.ts'], 'npx seedbed races pings.ts'],
   ])('refuses %j before it writes anything', async (args, message) => {
     const cwd = folder()

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { faultKinds } from 'seedbed/faults'
 import { root } from '../../../scripts/entries.mjs'
-import { fieldsOf } from '../../../src/engine/faults/validate.js'
+import { listFieldNames } from '../../../src/engine/faults/validate.js'
 
 /** Fields that the page explains once for all faults, or for a family. */
 const shared = ['fault', 'at', 'until', 'from', 'to', 'node']
@@ -10,7 +10,7 @@ const lines = readFileSync(`${root}/docs/reference/faults.md`, 'utf8').split('\n
 
 it.each(faultKinds)('docs/reference/faults.md has the fault %s with all of its fields', (kind) => {
   const row = lines.find((line) => line.startsWith(`| \`${kind}\` |`)) ?? ''
-  for (const field of fieldsOf(kind).filter((name) => !shared.includes(name)))
+  for (const field of listFieldNames(kind).filter((name) => !shared.includes(name)))
     expect(row).toContain(`\`${field}\``)
   expect(row).not.toBe('')
 })

@@ -15,7 +15,7 @@ import {
   type NemesisOptions,
 } from 'seedbed/faults'
 import { defaultFaultModel } from 'seedbed'
-import { recordOf } from '../../../src/engine/faults/fault.js'
+import { getFaultSpec } from '../../../src/engine/faults/fault.js'
 
 const everything: FaultModel = everyFaultBut()
 const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
@@ -192,7 +192,7 @@ describe('a fault model', () => {
   it('is all but some, or some alone, by kind or family', () => {
     expect(everyFaultBut('byzantine', 'kill').survives).toEqual(
       faultKinds.filter(
-        (kind) => !['replay', 'equivocate', 'kill'].includes(kind) && recordOf(kind).isNew !== true,
+        (kind) => !['replay', 'equivocate', 'kill'].includes(kind) && getFaultSpec(kind).isNew !== true,
       ),
     )
     expect(onlyFaults('clocks', 'loss').survives).toEqual(['loss', ...faultFamilies.clocks])

@@ -4,9 +4,9 @@ import { constant, type Env, nemesis, onlyFaults, RandomStreams, run, scenario }
 import { type Fault, faultFamilies, type FaultKind, faultKinds, validateFaults } from 'seedbed/faults'
 import { root } from '../../../scripts/entries.mjs'
 import { drawFault } from '../../../src/engine/faults/draw-fault.js'
-import { endsProcess, harmOf, recordOf } from '../../../src/engine/faults/fault.js'
-import { linkKindsThat } from '../../../src/engine/faults/live/roles.js'
-import { simplerFaults } from '../../../src/runs/search/shrink/passes/simplify.js'
+import { canEndProcess, getMessageImpact, getFaultSpec } from '../../../src/engine/faults/fault.js'
+import { findLinkKinds } from '../../../src/engine/faults/live/roles.js'
+import { listSimplerFaults } from '../../../src/runs/search/shrink/passes/simplify.js'
 import { Lab } from '../../lab.js'
 
 const servers = ['n1', 'n2', 'n3']
@@ -52,14 +52,14 @@ async function observed(fault: Fault) {
 }
 
 describe('the record of a kind', () => {
-  it.each(faultKinds.filter((kind) => recordOf(kind).harm))(
+  it.each(faultKinds.filter((kind) => getFaultSpec(kind).harm))(
     '%s states the harm to messages',
     async (kind) => {
       expect([...faultFamilies.links, ...faultFamilies.partitions]).toContain(kind)
       let harmed = 0
       for (const fault of samplesOf(kind, 8)) {
         const { lost, late } = await observed(fault)
-        const { messages } = harmOf(fault)!
+        const { messages } = getMessageImpact(fault)!
         expect(messages === 'lost' ? late : lost).toBe(0)
         harmed += lost + late
       }
@@ -68,7 +68,7 @@ describe('the record of a kind', () => {
   )
 
   it.each(['blocks links', 'degrades links'] as const)('that %s does so', async (role) => {
-    for (const { kind, make } of linkKindsThat(role)) {
+    for (const { kind, make } of findLinkKinds(role)) {
       const effect = make({ from: ['n1'], to: ['n2'] }, new RandomStreams(1).get(kind), () => constant(20))
       const { passed, lost, late } = await observed({ ...effect, ...span })
       expect(passed === 0, kind).toBe(role === 'blocks links')
@@ -76,11 +76,11 @@ describe('the record of a kind', () => {
     }
   })
 
-  const chosen = faultKinds.filter((kind) => recordOf(kind).strike)
+  const chosen = faultKinds.filter((kind) => getFaultSpec(kind).strike)
 
   it.each(chosen)('%s states whether the process ends', async (kind) => {
     const { restarts } = await observed(samplesOf(kind, 1)[0])
-    expect(restarts > 0).toBe(endsProcess(kind))
+    expect(restarts > 0).toBe(canEndProcess(kind))
   })
 
   it.each(chosen)('%s is enough for the generators to draw it', async (kind) => {
@@ -110,7 +110,7 @@ describe('the record of a kind', () => {
 
   it.each(faultKinds)('%s leads only to valid simpler faults, and not to the same again', (kind) => {
     for (const fault of samplesOf(kind, 8))
-      for (const simpler of simplerFaults(fault)) {
+      for (const simpler of listSimplerFaults(fault)) {
         expect(simpler).not.toEqual(fault)
         validateFaults([simpler], { nodes: servers, duration: Infinity })
       }
@@ -130,14 +130,14 @@ const ON_PURPOSE: Record<string, readonly FaultKind[]> = {
   'engine/faults/live/strikes.ts': ['clog', 'crash', 'latency', 'partition', 'reorder'],
   'runs/run/strategies/live.ts': ['crash', 'partition'],
   'runs/run/strategies/scheduled.ts': ['latency'],
-  'runs/search/nearby/follow-scenario.ts': ['partition'],
-  'runs/search/shrink/walk/definite.ts': ['latency', 'loss', 'rule'],
+  'runs/search/nearby/adapt-plan.ts': ['partition'],
+  'runs/search/shrink/walk/deterministic-faults.ts': ['latency', 'loss', 'rule'],
   'runs/search/shrink/walk/link-faults.ts': ['loss', 'partition'],
-  'runs/search/shrink/walk/moves.ts': ['latency'],
+  'runs/search/shrink/walk/mutations.ts': ['latency'],
   // A killed node needs the next command of the operator.
-  'runs/search/shrink/companions.ts': ['kill'],
+  'runs/search/shrink/operator-tasks.ts': ['kill'],
   // In these, the word is the name of an event, a wait or a random stream.
-  'runs/search/nearby/situation.ts': ['exit'],
+  'runs/search/nearby/failure-pattern.ts': ['exit'],
   'runs/search/shrink/describe-plan.ts': ['latency'],
 }
 

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { expect, it } from 'vitest'
-import { withHint } from '../../../src/engine/input/index.js'
+import { appendErrorHint } from '../../../src/engine/input/index.js'
 import { seal } from '../../../src/engine/kernel/index.js'
 
 function thrownBy(act: () => unknown): unknown {
@@ -35,18 +35,18 @@ it.each(changes)('says that a message is frozen after %s', (change) => {
   const message = { term: 1, log: [2, 1] }
   seal(message)
   const error = thrownBy(() => change(message))
-  expect(withHint('threw', error, false)).toMatch(/^threw\nenv\.send.* freeze .*structuredClone/)
-  expect(withHint('threw', error, true)).toBe('threw')
+  expect(appendErrorHint('threw', error, false)).toMatch(/^threw\nenv\.send.* freeze .*structuredClone/)
+  expect(appendErrorHint('threw', error, true)).toBe('threw')
 })
 
 it('names the emitter without a listener for errors', () => {
   class Client extends EventEmitter {}
   const error = thrownBy(() => new Client().emit('error', new Error('read ECONNRESET')))
-  expect(withHint('threw', error, true)).toBe(
+  expect(appendErrorHint('threw', error, true)).toBe(
     "threw\nan instance of Client emitted it as an 'error' event, for which it has no listener",
   )
 })
 
 it.each([null, 'not extensible', new TypeError('x is not a function')])('adds nothing to %s', (error) => {
-  expect(withHint('threw', error, false)).toBe('threw')
+  expect(appendErrorHint('threw', error, false)).toBe('threw')
 })

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { InputError } from 'seedbed'
 import {
   invalidValue,
-  nearest,
-  refuseUnknownFields,
-  shown,
+  findSimilarWord,
+  rejectUnknownFields,
+  formatValue,
   unknownWord,
 } from '../../../src/engine/input/index.js'
 
@@ -22,7 +22,7 @@ describe('the most similar word', () => {
     ['elephant', undefined],
     ['', undefined],
   ])('to "%s" is %s', (word, near) => {
-    expect(nearest(word, words)).toBe(near)
+    expect(findSimilarWord(word, words)).toBe(near)
   })
 })
 
@@ -46,7 +46,7 @@ describe('an error about invalid input', () => {
     [() => 1, '() => 1'],
     ['x'.repeat(100), `"${'x'.repeat(56)}...`],
   ])('shows %s on one short line', (value, text) => {
-    expect(shown(value)).toBe(text)
+    expect(formatValue(value)).toBe(text)
   })
 })
 
@@ -68,7 +68,7 @@ describe('a synonym', () => {
   })
 
   it('does not count as a typo', () => {
-    expect(nearest('nodes', ['servers'])).toBeUndefined()
+    expect(findSimilarWord('nodes', ['servers'])).toBeUndefined()
   })
 })
 
@@ -83,6 +83,6 @@ describe('an invalid value', () => {
   })
 
   it('in place of options names the function', () => {
-    expect(() => refuseUnknownFields('callers', undefined, {})).toThrow('callers: options is required')
+    expect(() => rejectUnknownFields('callers', undefined, {})).toThrow('callers: options is required')
   })
 })

@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest'
-import { positionOf } from '../../../src/engine/input/stack-frame.js'
+import { getErrorPosition } from '../../../src/engine/input/stack-frame.js'
 
 const refusal = (message: string): Error => new Error(message)
 
 describe('the position of an error', () => {
   it('depends on its line, and not on its message', () => {
-    expect(positionOf(refusal('one'))).toBe(positionOf(refusal('other')))
-    expect(positionOf(refusal('one'))).not.toBe(positionOf(new Error('one')))
+    expect(getErrorPosition(refusal('one'))).toBe(getErrorPosition(refusal('other')))
+    expect(getErrorPosition(refusal('one'))).not.toBe(getErrorPosition(new Error('one')))
   })
 
   it('leaves its stack as it is', () => {
     const [read, other] = ['one', 'one'].map(refusal)
-    positionOf(read)
+    getErrorPosition(read)
     expect(read.stack).toBe(other.stack)
   })
 
   it.each([null, 'text', { stack: 'text' }])('is unknown for %j', (thrown) => {
-    expect(positionOf(thrown)).toBeUndefined()
+    expect(getErrorPosition(thrown)).toBeUndefined()
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { thrownAt, withPlace } from '../../../src/engine/input/index.js'
+import { findThrowLocation, appendLocation } from '../../../src/engine/input/index.js'
 
 const errorWith = (message: string, ...frames: string[]): Error =>
   Object.assign(new Error(message), {
@@ -15,7 +15,7 @@ describe('the place where an error was thrown', () => {
     try {
       fails()
     } catch (error) {
-      expect(thrownAt(error)).toMatchObject({ place: 'thrown-at.test.ts:12' })
+      expect(findThrowLocation(error)).toMatchObject({ place: 'thrown-at.test.ts:12' })
     }
   })
 
@@ -29,27 +29,27 @@ describe('the place where an error was thrown', () => {
       'new Till (C:\\shop\\till.ts:4:1)',
       'node:internal/process/task_queues:95:5',
     )
-    expect(thrownAt(error)).toEqual({
+    expect(findThrowLocation(error)).toEqual({
       place: 'stock.ts:8',
       stack: 'at Stock.take (stock.ts:8)\nat orders.mjs:3\nat new Till (till.ts:4)',
     })
   })
 
   it('is not taken from the message', () => {
-    expect(thrownAt(errorWith('x\n    at a (/b.ts:1:1)', 'c (/d.ts:2:2)'))?.place).toBe('d.ts:2')
+    expect(findThrowLocation(errorWith('x\n    at a (/b.ts:1:1)', 'c (/d.ts:2:2)'))?.place).toBe('d.ts:2')
   })
 
   it.each([null, undefined, 'a text', {}, errorWith('x')])(
     'is unknown where no stack tells it: %s',
     (thrown) => {
-      expect(thrownAt(thrown)).toBeUndefined()
+      expect(findThrowLocation(thrown)).toBeUndefined()
     },
   )
 
   it('is added to the end of the first line of a message', () => {
     const at = { place: 'a.ts:1', stack: '' }
-    expect(withPlace('it threw Error: x', at)).toBe('it threw Error: x at a.ts:1')
-    expect(withPlace('these differ:\n\n1 !== 2', at)).toBe('these differ at a.ts:1:\n\n1 !== 2')
-    expect(withPlace('it threw a text', undefined)).toBe('it threw a text')
+    expect(appendLocation('it threw Error: x', at)).toBe('it threw Error: x at a.ts:1')
+    expect(appendLocation('these differ:\n\n1 !== 2', at)).toBe('these differ at a.ts:1:\n\n1 !== 2')
+    expect(appendLocation('it threw a text', undefined)).toBe('it threw a text')
   })
 })

@@ -2,8 +2,8 @@ import { runInNewContext, runInThisContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import { sameValue } from '../../../src/checks/history/same-value.js'
 import { encode } from '../../../src/engine/kernel/encoding.js'
-import { reasonOf } from '../../../src/engine/kernel/reason-of.js'
-import { handedOver, seal } from '../../../src/engine/kernel/seal.js'
+import { getErrorMessage } from '../../../src/engine/kernel/error-message.js'
+import { copyIfHasBytes, seal } from '../../../src/engine/kernel/seal.js'
 
 const foreign = (code: string): unknown => runInNewContext(`(${code})`)
 const own = (code: string): unknown => runInThisContext(`(${code})`)
@@ -13,7 +13,7 @@ it.each(['{ a: [{ b: 1 }] }', '{ bytes: Uint8Array.of(1, 2) }'])(
   (code) => {
     const value = foreign(code)
     expect(seal(value)).toBe(seal(own(code)))
-    expect(encode(handedOver(value))).toBe(encode(own(code)))
+    expect(encode(copyIfHasBytes(value))).toBe(encode(own(code)))
   },
 )
 
@@ -33,5 +33,5 @@ it.each(['new Map([[0, 1]])', 'new Set([1])', 'Uint8Array.of(1).buffer', '{ a: 1
 )
 
 it('reads the message of an error', () => {
-  expect(reasonOf(foreign('new Error("full")'))).toBe('full')
+  expect(getErrorMessage(foreign('new Error("full")'))).toBe('full')
 })

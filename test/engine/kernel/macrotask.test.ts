@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { inTurns } from '../../../src/engine/kernel/macrotask.js'
+import { repeatInMacrotasks } from '../../../src/engine/kernel/macrotask.js'
 
 const batch = { begins: () => {}, ends: () => {} }
 
@@ -14,7 +14,7 @@ describe('turns of the host', () => {
     let open = 0
     const left: number[] = []
     let turn = 0
-    await inTurns(() => {
+    await repeatInMacrotasks(() => {
       left.push(open)
       open++
       void chain(turn, () => open--)
@@ -25,7 +25,7 @@ describe('turns of the host', () => {
 
   it('end with the first that has no more to do', async () => {
     let turns = 0
-    await inTurns(() => ++turns < 40, batch)
+    await repeatInMacrotasks(() => ++turns < 40, batch)
     await new Promise((resolve) => setTimeout(resolve, 5))
     expect(turns).toBe(40)
   })
@@ -37,7 +37,7 @@ describe('turns of the host', () => {
       if (++turns === 5) throw thrown
       return true
     }
-    await expect(inTurns(work, batch)).rejects.toBe(thrown)
+    await expect(repeatInMacrotasks(work, batch)).rejects.toBe(thrown)
     await new Promise((resolve) => setTimeout(resolve, 5))
     expect(turns).toBe(5)
   })
@@ -55,7 +55,7 @@ describe('turns of the host', () => {
     })()
     let turns = 0
     const ended: number[] = []
-    await inTurns(() => ++turns < 2_000, {
+    await repeatInMacrotasks(() => ++turns < 2_000, {
       begins: () => void ((inBatch = true), batches++),
       ends: () => void ((inBatch = false), ended.push(turns)),
     })
@@ -73,7 +73,7 @@ describe('turns of the host', () => {
       order.push(name)
       return order.filter((other) => other === name).length < 100
     }
-    await Promise.all([inTurns(worker('a'), batch), inTurns(worker('b'), batch)])
+    await Promise.all([repeatInMacrotasks(worker('a'), batch), repeatInMacrotasks(worker('b'), batch)])
     expect(order).toHaveLength(200)
     expect(order.indexOf('b')).toBeLessThan(100)
   })

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type ClientEnv, run, scenario, story } from 'seedbed'
-import { handedOver, seal } from '../../../src/engine/kernel/seal.js'
+import { copyIfHasBytes, seal } from '../../../src/engine/kernel/seal.js'
 import { Lab } from '../../lab.js'
 
 const refusal =
@@ -199,6 +199,6 @@ describe('a long log that is sealed again and again', () => {
     const before = [seal(log), seal(log), seal(log)]
     bytes[0] = 1
     expect(before).not.toContain(seal(log))
-    expect(handedOver(log)).not.toBe(log)
+    expect(copyIfHasBytes(log)).not.toBe(log)
   })
 })

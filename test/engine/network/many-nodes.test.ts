@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { RandomStreams } from 'seedbed/kernel'
 import { Network } from 'seedbed/network'
 import { expect, it } from 'vitest'
-import { waitingsOf } from '../../../src/engine/network/schedule.js'
+import { createDelayFunctions } from '../../../src/engine/network/schedule.js'
 
 const nodesOf = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`)
 
@@ -30,7 +30,12 @@ it('lets the same links fall under pct, whichever are used and in any order', ()
       const nodes = nodesOf(count)
       const links = nodes.flatMap((a) => nodes.filter((b) => b !== a).map((b) => `${a}>${b}`))
       const expected = fallsOfAll(seed, links, depth, 1e6)
-      const waitingOf = waitingsOf({ kind: 'pct', window: 1000, depth }, new RandomStreams(seed), nodes, 1e6)
+      const waitingOf = createDelayFunctions(
+        { kind: 'pct', window: 1000, depth },
+        new RandomStreams(seed),
+        nodes,
+        1e6,
+      )
       for (const link of new RandomStreams(seed).get('order').shuffle(links).slice(0, used)) {
         const [waiting, time] = [waitingOf(link), expected.get(link) ?? 2e6]
         expect([waiting(0, time - 1) === 1e6, waiting(0, time) === 1e6]).toEqual([false, expected.has(link)])

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { run, type Fault, type Plan } from 'seedbed'
 import { partingOfRuns } from 'seedbed/trace'
-import { sameData } from '../../../src/engine/trace/same-data.js'
+import { isSameData } from '../../../src/engine/trace/same-data.js'
 import { small } from '../../runs/run/small.js'
 
 describe('where two runs part', async () => {
@@ -57,7 +57,7 @@ describe('where two runs part', async () => {
 
 it('data is compared by value', () => {
   const data = () => ({ a: [1, NaN, { b: null }], c: 'd', e: undefined })
-  expect(sameData(data(), data())).toBe(true)
+  expect(isSameData(data(), data())).toBe(true)
   const others = [
     { ...data(), c: 'e' },
     { ...data(), f: undefined },
@@ -67,6 +67,6 @@ it('data is compared by value', () => {
     null,
   ]
   for (const other of others)
-    expect([sameData(data(), other), sameData(other, data())]).toEqual([false, false])
-  expect(sameData({}, [])).toBe(false)
+    expect([isSameData(data(), other), isSameData(other, data())]).toEqual([false, false])
+  expect(isSameData({}, [])).toBe(false)
 })

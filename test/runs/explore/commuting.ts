@@ -1,5 +1,5 @@
 import type { Model, StateKey } from 'seedbed/search'
-import { actionKeyOf } from '../../../src/runs/explore/path-to.js'
+import { getActionKey } from '../../../src/runs/explore/model-paths.js'
 
 /** Of all pairs of steps that a model calls independent, wherever both are possible: how many there are, and those that are not. */
 export function commuting<State, Action>(model: Model<State, Action>): { pairs: number; wrong: string[] } {
@@ -11,7 +11,7 @@ export function commuting<State, Action>(model: Model<State, Action>): { pairs: 
     const own = new Map<StateKey, { action: Action; next: StateKey }>()
     steps.set(key, own)
     model.successors(state, (action, next) => {
-      own.set(actionKeyOf(model, action), { action, next: model.key(next) })
+      own.set(getActionKey(model, action), { action, next: model.key(next) })
       if (!steps.has(model.key(next))) waiting.push(next)
     })
   }

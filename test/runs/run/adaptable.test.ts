@@ -84,7 +84,11 @@ describe('a variant of processes that can be changed', () => {
     expect(() => pair.with({ frist: Late } as Classes)).toThrow(
       'pair: "frist" is not the name of a class; did you mean "first"? (allowed: first, other)',
     )
-    expect(() => pair.with(Late as Classes)).toThrow(/^pair: .* must be an object of classes .*, but got a class/)
-    expect(() => ticker.with({} as typeof Ticker)).toThrow('ticker: the argument of with() must be a class, but got {}')
+    expect(() => pair.with(Late as Classes)).toThrow(
+      /^pair: .* must be an object of classes .*, but got a class/,
+    )
+    expect(() => ticker.with({} as typeof Ticker)).toThrow(
+      'ticker: the argument of with() must be a class, but got {}',
+    )
   })
 })

@@ -4,10 +4,10 @@ import { always, at, callers, Durable, ensure, leadsTo, Refusal, run, scenario, 
 import { judgeCampaign } from 'seedbed/campaign'
 import { oneLeader, recovers } from 'seedbed/check'
 import { campaign } from 'seedbed/search'
-import { Lens } from '../../../src/checks/check/altered/lens.js'
-import { Path } from '../../../src/checks/check/altered/path.js'
-import { ALL, Successes } from '../../../src/runs/run/load.js'
-import { missingKind } from '../../../src/runs/run/under-load.js'
+import { ReadInterceptor } from '../../../src/checks/check/altered/read-interceptor.js'
+import { PropertyPath } from '../../../src/checks/check/altered/property-path.js'
+import { ALL_REQUESTS, SuccessCounts } from '../../../src/runs/run/recovery-load.js'
+import { findUnrecoveredKind } from '../../../src/runs/run/under-load.js'
 
 const shopWith = (shop, checks, request = ({ n }) => n, more = {}) =>
   scenario({
@@ -80,18 +80,18 @@ describe('the load after the faults', () => {
   })
 
   const successes = (ok, all) => {
-    const counted = new Successes()
+    const counted = new SuccessCounts()
     for (let i = 0; i < all; i++) counted.add(null, i < ok)
     return counted
   }
   it.each([
     [75, 100, 100, undefined],
-    [74, 100, 100, ALL],
+    [74, 100, 100, ALL_REQUESTS],
     // Both are below three quarters, but only the second is significant.
     [11, 32, 64, undefined],
-    [10, 32, 64, ALL],
+    [10, 32, 64, ALL_REQUESTS],
   ])('compares %i successes with the usual %i of %i', (ok, usual, all, kind) => {
-    expect(missingKind(successes(ok, all), successes(usual, all))).toBe(kind)
+    expect(findUnrecoveredKind(successes(ok, all), successes(usual, all))).toBe(kind)
   })
 })
 
@@ -141,10 +141,11 @@ describe('altered data', () => {
   it('let no write reach a Map or a Set', () => {
     const create = () => ({ map: new Map([['a', 1]]), set: new Set([1]) })
     const data = create()
-    const { map, set } = new Lens({ read: ({ value }) => value }, new Path('node'), 100).show(
-      data,
-      new Path('data'),
-    )
+    const { map, set } = new ReadInterceptor(
+      { read: ({ value }) => value },
+      new PropertyPath('node'),
+      100,
+    ).show(data, new PropertyPath('data'))
     map.set('b', 2)
     map.delete('a')
     set.add(2)

@@ -18,8 +18,8 @@ import {
   story,
 } from 'seedbed'
 import { failureOf, searchNearby } from 'seedbed/search'
-import { describeTried } from '../../../src/runs/run/further/tally.js'
-import { ignoredOptions } from '../../../src/runs/scenario/ignored-options.js'
+import { describeTriedFaults } from '../../../src/runs/run/further/extra-fault-counts.js'
+import { listOptionWarnings } from '../../../src/runs/scenario/ignored-options.js'
 
 /** A scenario with one server, which is wrong when its field `isBroken` is true. */
 const single = (store: (env: Env) => object, faults: ScenarioOptions['faults']) =>
@@ -191,7 +191,7 @@ describe('settings', () => {
 
   it('a story names the other hand-written faults that it leaves out', () => {
     const of = single(batching([]), [nemesis(), fixed, at(10).pause('store')])
-    const warnings = (handOver: boolean) => ignoredOptions(story(of, pay, { handOver }).options({}))
+    const warnings = (handOver: boolean) => listOptionWarnings(story(of, pay, { handOver }).options({}))
     expect(warnings(false)).toEqual([expect.stringContaining('hand-written "pause". Begin')])
     expect(warnings(true)).toEqual([])
   })
@@ -218,8 +218,10 @@ describe('the line of a pass', () => {
 
   it('says what was skipped', () => {
     const all = { steps: 40, listed: 990, singles: 990, pairs: 0 }
-    expect(describeTried(all)).toBe('tried 990 further faults at 40 steps')
-    expect(describeTried({ ...all, singles: 853, pairs: 2000, skippedSteps: 12, failedAssertions: 3 })).toBe(
+    expect(describeTriedFaults(all)).toBe('tried 990 further faults at 40 steps')
+    expect(
+      describeTriedFaults({ ...all, singles: 853, pairs: 2000, skippedSteps: 12, failedAssertions: 3 }),
+    ).toBe(
       'tried 853 further faults at 40 steps (137 faults and 12 steps skipped) and 2,000 pairs; 3 broke an assertion',
     )
   })

@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { Durable, Sessions } from 'seedbed'
 import { describe, expect, it } from 'vitest'
-import { idOfOperation } from '../../../src/engine/kernel/request-id.js'
+import { formatOperationId } from '../../../src/engine/kernel/request-id.js'
 
 const CRASH = new Error('crash')
 
@@ -59,7 +59,7 @@ const requests = fc
     const serials = new Map()
     const arrivals = drawn.flatMap(({ client, gap, derivation, late, ...crash }, i) => {
       const serial = serials.set(client, (serials.get(client) ?? 0) + gap).get(client)
-      const original = idOfOperation(client, serial)
+      const original = formatOperationId(client, serial)
       const id = derivation === undefined ? original : derivations[derivation](original)
       return late.map((by) => ({ at: i + by, id, client: id === original && client, serial, ...crash }))
     })
@@ -101,7 +101,7 @@ describe('Sessions', () => {
   it('need constant space for a client whose numbers grow evenly', () => {
     const sessions = new Sessions()
     for (let n = 1; n <= 1000; n++)
-      for (const client of ['c1', 'web']) sessions.once(idOfOperation(client, n * 10_000), () => n)
+      for (const client of ['c1', 'web']) sessions.once(formatOperationId(client, n * 10_000), () => n)
     expect(JSON.stringify(sessions.snapshot()).length).toBeLessThan(250)
   })
 
@@ -151,7 +151,7 @@ describe('Durable', () => {
     const machine = diskWith()
     const open = (kept) => new Durable(machine.restart(kept), 'state', { count: 0 })
     const ids = Array.from({ length: 700 }, (_, n) =>
-      idOfOperation(n % 2 ? 'c1' : `c${n % 140}`, 3 * n + (n % 7 ? 0 : 1)),
+      formatOperationId(n % 2 ? 'c1' : `c${n % 140}`, 3 * n + (n % 7 ? 0 : 1)),
     )
     let state = open()
     for (const id of ids) {
@@ -166,15 +166,15 @@ describe('Durable', () => {
     state = open()
     for (const id of ids) add(state, id)
     expect(state.value.count).toBe(700)
-    for (let serial = 0; serial < 100; serial++) add(state, idOfOperation('c1', serial))
+    for (let serial = 0; serial < 100; serial++) add(state, formatOperationId('c1', serial))
     expect(state.value.count).toBe(700 + 100 - 17)
   })
 
   it.each([
-    ['new clients', (n) => idOfOperation(`c${n}`, 1)],
+    ['new clients', (n) => formatOperationId(`c${n}`, 1)],
     ['ids of the user', (n) => `order-${n}`],
-    ['100 clients in turn', (n) => idOfOperation(`c${n % 100}`, n)],
-    ['uneven numbers of one client', (n) => idOfOperation('c1', 1e9 + n * n)],
+    ['100 clients in turn', (n) => formatOperationId(`c${n % 100}`, n)],
+    ['uneven numbers of one client', (n) => formatOperationId('c1', 1e9 + n * n)],
   ])('writes no more for a request after a thousand with %s', (name, idOf) => {
     const machine = diskWith()
     const state = new Durable(machine.restart(), 'state', { count: 0 })

@@ -2,10 +2,10 @@
 import fc from 'fast-check'
 import { callers, callQuorum, Durable, Pending, RemoteError, Sessions } from 'seedbed'
 import { describe, expect, it } from 'vitest'
-import { preparedBy } from '../../../src/engine/kernel/process.js'
-import { wrongIdIn } from '../../../src/engine/kernel/request-id.js'
+import { prepareInput } from '../../../src/engine/kernel/process.js'
+import { describeInvalidId } from '../../../src/engine/kernel/request-id.js'
 import { ServerChoice } from '../../../src/runs/scenario/callers.js'
-import { joined } from '../../../src/runs/scenario/parts/answer-table.js'
+import { mergeSessions } from '../../../src/runs/scenario/parts/session-table.js'
 
 function envWithDisk() {
   const files = {}
@@ -43,7 +43,7 @@ it.each([
 })
 
 it('an id must be a text', () => {
-  expect([7, 'a', undefined].map((id) => wrongIdIn({ id })?.includes('the id 7'))).toEqual([
+  expect([7, 'a', undefined].map((id) => describeInvalidId({ id })?.includes('the id 7'))).toEqual([
     true,
     undefined,
     undefined,
@@ -109,12 +109,18 @@ describe('Sessions', () => {
 
 it('two parts of a session that overlap have each number once', () => {
   const sessionOf = (numbers) =>
-    numbers.reduce((earlier, serial) => joined(earlier, { serial, executed: [serial, serial, 1] }), undefined)
+    numbers.reduce(
+      (earlier, serial) => mergeSessions(earlier, { serial, executed: [serial, serial, 1] }),
+      undefined,
+    )
   const gaps = fc.array(fc.constantFrom(1, 2, 2, 2, 5), { minLength: 2, maxLength: 12 })
   const property = fc.property(gaps, fc.nat(), fc.nat(), (drawn, a, b) => {
     const numbers = drawn.map((_, i) => drawn.slice(0, i + 1).reduce((sum, gap) => sum + gap))
     const end = 1 + (a % (numbers.length - 1))
-    const { executed } = joined(sessionOf(numbers.slice(0, end)), sessionOf(numbers.slice(b % (end + 1))))
+    const { executed } = mergeSessions(
+      sessionOf(numbers.slice(0, end)),
+      sessionOf(numbers.slice(b % (end + 1))),
+    )
     const found = []
     for (let i = 0; i < executed.length; i += 3)
       for (let n = executed[i]; n <= executed[i + 1] && found.length < 99; n += executed[i + 2]) found.push(n)
@@ -209,8 +215,8 @@ describe('callers', () => {
       async (_, input) => input,
     )
     for (let n = 1; n <= 103; n++) await client.invoke(n, n)
-    expect(preparedBy(client, 'all')).toEqual(Array.from({ length: 100 }, (_, i) => i + 4))
-    await client.invoke(preparedBy(client, undefined), 104)
+    expect(prepareInput(client, 'all')).toEqual(Array.from({ length: 100 }, (_, i) => i + 4))
+    await client.invoke(prepareInput(client, undefined), 104)
   })
 
   it('turn to a named server, and do not ask it twice in a row', () => {

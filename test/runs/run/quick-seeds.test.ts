@@ -2,8 +2,8 @@ import { callers, type Env, nemesis, run, scenario, services } from 'seedbed'
 import { validateFaults } from 'seedbed/faults'
 import { campaign, seedPlanner, seedRunner } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
-import { validateDrawnFaults, rememberingValidation } from '../../../src/engine/faults/validate.js'
-import { planBounds } from '../../../src/runs/scenario/node-ids.js'
+import { validateDrawnFaults, createCachedValidator } from '../../../src/engine/faults/validate.js'
+import { getPlanBounds } from '../../../src/runs/scenario/node-ids.js'
 
 const serving = (serve: (env: Env) => unknown) =>
   scenario({
@@ -64,7 +64,7 @@ describe('a shorter validation', () => {
     duration: 3000,
     checks: [],
   })
-  const bounds = planBounds(idle.options({}))
+  const bounds = getPlanBounds(idle.options({}))
 
   it('gives drawn faults the same fields in the same order', async () => {
     const planOf = seedPlanner(idle)
@@ -77,7 +77,7 @@ describe('a shorter validation', () => {
   })
 
   it('compares a known fault with the bounds of each plan', () => {
-    const [validate, faults] = [rememberingValidation(), [{ fault: 'crash', node: 'n5', at: 100 }] as const]
+    const [validate, faults] = [createCachedValidator(), [{ fault: 'crash', node: 'n5', at: 100 }] as const]
     expect(validate(faults, bounds)).toEqual(faults)
     expect(() => validate(faults, { ...bounds, duration: 50 })).toThrow('faults[0].at')
     expect(() => validate(faults, { ...bounds, nodes: ['n1'] })).toThrow('faults[0].node')

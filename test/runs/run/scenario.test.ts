@@ -13,17 +13,29 @@ const parametric = scenario({
 
 describe('a scenario', () => {
   it.each<[object, string]>([
-    [{ name: 'Bad Name' }, 'name must be a string of lowercase letters, digits and hyphens, such as "my-scenario", but got "Bad Name"'],
+    [
+      { name: 'Bad Name' },
+      'name must be a string of lowercase letters, digits and hyphens, such as "my-scenario", but got "Bad Name"',
+    ],
     [{ name: undefined }, 'name is required'],
     [{ servers: undefined }, 'scenario "idle": servers is required'],
     [{ servers: null }, 'scenario "idle": servers must be an object'],
-    [{ servers: { count: 0, process: Idle } }, 'scenario "idle": servers.count must be an integer from 1 to 1000, but got 0'],
-    [{ servers: { count: 1.5, process: Idle } }, 'servers.count must be an integer from 1 to 1000, but got 1.5'],
+    [
+      { servers: { count: 0, process: Idle } },
+      'scenario "idle": servers.count must be an integer from 1 to 1000, but got 0',
+    ],
+    [
+      { servers: { count: 1.5, process: Idle } },
+      'servers.count must be an integer from 1 to 1000, but got 1.5',
+    ],
     [
       { servers: { count: 3, process: new Idle() } },
       'servers.process must be a class, or a function that creates a process, but got {}',
     ],
-    [{ clients: { count: 'two', process: Idle } }, 'clients.count must be an integer from 1 to 1000, but got "two"'],
+    [
+      { clients: { count: 'two', process: Idle } },
+      'clients.count must be an integer from 1 to 1000, but got "two"',
+    ],
     [{ duration: 0 }, 'scenario "idle": duration must be a positive number of milliseconds, but got 0'],
     [{ duration: Infinity }, 'scenario "idle": duration'],
     [{ checks: undefined }, 'scenario "idle": checks is required'],

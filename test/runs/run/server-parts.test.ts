@@ -21,7 +21,7 @@ import {
 import { counter, kv } from 'seedbed/check'
 import { explore, worldModel } from 'seedbed/explore'
 import { campaign } from 'seedbed/search'
-import { storyIn } from '../../../src/tools/campaign/story.js'
+import { buildExplanation } from '../../../src/tools/campaign/failure-record.js'
 
 type Serve = (env: Env, request: any, id: string) => unknown
 
@@ -197,7 +197,7 @@ describe('the steps of a failure', () => {
     ]
     const result = await run(of, { seed: 1, plan: { faults, operations }, trace: true })
     expect(result.verdict).toBe('fail')
-    return storyIn(result).hint?.join(' ')
+    return buildExplanation(result).hint?.join(' ')
   }
 
   it('point to the request id if a server that takes none has carried out a request again', async () => {
@@ -212,7 +212,7 @@ describe('the steps of a failure', () => {
     })
     const copying = variant(careless, { faults: nemesis({ only: ['duplicate'] }) })
     const [{ seed }] = (await campaign(copying, { seeds: 20, bail: true })).failures
-    expect(storyIn(await run(copying, { seed, trace: true })).hint?.[1]).toContain('request id')
+    expect(buildExplanation(await run(copying, { seed, trace: true })).hint?.[1]).toContain('request id')
   })
 })
 

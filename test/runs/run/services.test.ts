@@ -88,6 +88,8 @@ describe('the names of servers', () => {
     [['a', 'a'], 'names[1]: "a" is listed twice'],
   ])('%j are refused', (names, sentence) => {
     const servers = { count: 2, process: Payment, names } as Servers
-    expect(() => scenario({ name: 'named', servers, ...parts })).toThrow(`scenario "named": servers.${sentence}`)
+    expect(() => scenario({ name: 'named', servers, ...parts })).toThrow(
+      `scenario "named": servers.${sentence}`,
+    )
   })
 })

@@ -72,7 +72,9 @@ describe('the option shrinks of a scenario', () => {
     expect(() => sized({ servers: 4 })).toThrow(
       `scenario "sized": shrinks.servers must be an integer from 1 to the parameter's default, 3, but got 4`,
     )
-    expect(() => sized({ server: 1 })).toThrow('scenario "sized": shrinks: "server" is not a numeric parameter')
+    expect(() => sized({ server: 1 })).toThrow(
+      'scenario "sized": shrinks: "server" is not a numeric parameter',
+    )
     expect(() => sized({ mode: 1 })).toThrow('"mode" is not a numeric parameter')
   })
 })

@@ -18,13 +18,13 @@ import {
 } from 'seedbed'
 import { holds, planFor } from 'seedbed/fast-check'
 import { drawPlan, shrink } from 'seedbed/search'
-import { surroundingsOf } from '../../../src/runs/run/further/allowed.js'
-import { Happenings } from '../../../src/runs/run/further/happenings.js'
-import { runNear } from '../../../src/runs/run/further/survey.js'
-import { subjectOf } from '../../../src/runs/run/subject.js'
-import { continued } from '../../../src/runs/search/nearby/continued.js'
-import { SimilarPlans, type Tried } from '../../../src/runs/search/nearby/similar-plans.js'
-import { progressIn } from '../../../src/runs/search/nearby/situation.js'
+import { getExtraFaultContext } from '../../../src/runs/run/further/allowed-faults.js'
+import { DescribedRun } from '../../../src/runs/run/further/described-run.js'
+import { runPlanVariant } from '../../../src/runs/run/further/survey.js'
+import { instantiateScenario } from '../../../src/runs/run/scenario-instance.js'
+import { extendPlan } from '../../../src/runs/search/nearby/extend-plan.js'
+import { SimilarPlans, type TriedPlan } from '../../../src/runs/search/nearby/similar-plans.js'
+import { matchFailurePattern } from '../../../src/runs/search/nearby/failure-pattern.js'
 
 const DURATION = 2_000
 const REQUESTS = 12
@@ -117,10 +117,10 @@ describe('each client keeps its order, and a fixed setting stays', () => {
         selections,
         fc.boolean(),
         async (design, seed, origin, kept, isRenamed) => {
-          const subject = () => subjectOf(numbered(design), {})
+          const subject = () => instantiateScenario(numbered(design), {})
           const stored = small(design, origin ?? seed, kept, isRenamed)
-          const { plan } = continued(stored, seed, await surroundingsOf(subject()))
-          const result = await runNear({ subject, seed }, plan, false)
+          const { plan } = extendPlan(stored, seed, await getExtraFaultContext(subject()))
+          const result = await runPlanVariant({ subject, seed }, plan, false)
           expectOrder(result.history)
           expectSetting(result.plan)
           if (origin !== null || design.amounts === 5) return
@@ -139,16 +139,16 @@ describe('each client keeps its order, and a fixed setting stays', () => {
     fc.assert(
       fc.asyncProperty(designs, seeds, selections, async (design, seed, kept) => {
         const of = numbered(design)
-        const attempt = async (plan: Tried['plan']): Promise<Tried> => {
+        const attempt = async (plan: TriedPlan['plan']): Promise<TriedPlan> => {
           const { history, trace, digest } = await run(of, { seed, plan, trace: true })
           expectOrder(history)
-          const events = new Happenings(trace!)
-          return { plan, run: events, digest, ...progressIn(events, { steps: [], waits: {} }) }
+          const events = new DescribedRun(trace!)
+          return { plan, run: events, digest, ...matchFailurePattern(events, { steps: [], waits: {} }) }
         }
         const faults = [{ fault: 'setting', at: 0, name: 'batch', value: 2 } as const]
         const stored = await attempt({ ...small(design, seed, kept, false), faults })
         const attempts = new SimilarPlans([stored], of.options({}), seed, undefined).attempts()
-        let tried: Tried | undefined
+        let tried: TriedPlan | undefined
         // The plans with a history begin after 120 others.
         for (let i = 0; i < 150; i++) {
           const { value: plan } = attempts.next(tried)

@@ -3,8 +3,8 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { at } from 'seedbed'
 import { comparisonReport, measuresOf, givenUp } from 'seedbed/report'
 import { compare, type Comparison } from 'seedbed/search'
-import { Reaches } from '../../../src/runs/search/compare/measure-run.js'
-import { keptLevels } from '../../../src/runs/search/compare/levels.js'
+import { ServerReachability } from '../../../src/runs/search/compare/measure-run.js'
+import { checkConsistencyLevels } from '../../../src/runs/search/compare/levels.js'
 import { consumerGroupsSlowMessage } from '../../../protocols/partitioned-log/scenarios/consumer-groups.js'
 import { workQueueStalled } from '../../../protocols/work-queue/scenarios.js'
 import { replicatedKv } from '../../../protocols/replicated-log/scenarios.js'
@@ -87,7 +87,7 @@ it('a run that ends at a violation though nothing fails has no cost', async () =
 describe('whom a client reaches', () => {
   const servers = ['n1', 'n2', 'n3']
   const cut = at(100).partition(['n1', 'c1'], ['n2', 'n3', 'c2']).until(200)
-  const reaches = new Reaches([cut], servers, 1_000)
+  const reaches = new ServerReachability([cut], servers, 1_000)
 
   it.each([
     ['c1', 0, 50, 'all'],
@@ -106,5 +106,5 @@ it('a history with other operations than those of a store is not judged', () => 
   const history = [
     { id: 0, process: 'c1', input: { f: 'lock' }, invoked: 0, outcome: 'ok' as const, completed: 1 },
   ]
-  expect(keptLevels(history)).toEqual({})
+  expect(checkConsistencyLevels(history)).toEqual({})
 })

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { defineFault, nemesis, onlyFaults } from '../../../src/engine/faults/index.js'
 import { scenario, type ScenarioOptions } from '../../../src/runs/scenario/index.js'
 import { campaign } from '../../../src/runs/search/index.js'
-import { warningsOf } from '../../../src/runs/search/campaign-warnings.js'
+import { collectTestWarnings } from '../../../src/runs/search/campaign-warnings.js'
 
 class Idle {}
 
@@ -18,7 +18,7 @@ async function warningsFor(parts: Partial<ScenarioOptions>): Promise<string[]> {
     checks: [],
     ...parts,
   })
-  return warningsOf('idle', await campaign(idle, { seeds: 1 }), [])
+  return collectTestWarnings('idle', await campaign(idle, { seeds: 1 }), [])
 }
 
 const evict = defineFault({ kind: 'evict', nodes: ['n1'], inject: () => false })
@@ -70,7 +70,9 @@ it.each<[string, Partial<ScenarioOptions>]>([
 it('a small campaign warns of a custom fault without effect, and not of a state with such a name', async () => {
   const name = 'a fault "mine" that had an effect'
   const warnings = await warningsFor({ customFaults: [evict], sometimes: [{ name, monitor: () => ({}) }] })
-  expect(warnings).toEqual(['"idle": no run has reached the state "a fault "evict" that had an effect" [unreached-state]'])
+  expect(warnings).toEqual([
+    '"idle": no run has reached the state "a fault "evict" that had an effect" [unreached-state]',
+  ])
 })
 
 it('a nemesis refuses to draw infinitely many faults', async () => {

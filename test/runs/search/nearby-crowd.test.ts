@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { callers, type Plan, scenario } from 'seedbed'
 import { RandomStreams } from '../../../src/engine/kernel/index.js'
 import { drawPlan } from '../../../src/runs/run/plan.js'
-import { Crowd } from '../../../src/runs/search/nearby/crowd.js'
-import { follower } from '../../../src/runs/search/nearby/follow-scenario.js'
-import { afterHistory, type Site } from '../../../src/runs/search/nearby/variations.js'
+import { ExtraClients } from '../../../src/runs/search/nearby/extra-clients.js'
+import { createPlanAdapter } from '../../../src/runs/search/nearby/adapt-plan.js'
+import { prependActivity, type VariationContext } from '../../../src/runs/search/nearby/variations.js'
 
 const parts = scenario({
   name: 'crowded',
@@ -36,15 +36,15 @@ describe('a similar plan keeps a crowd, with unique ids and inputs', () => {
     const site = {
       random,
       samples,
-      crowd: new Crowd(parts, 2),
+      crowd: new ExtraClients(parts, 2),
       claims: {},
       run: { latency: 1 },
-    } as unknown as Site
-    expectCrowdIn(afterHistory(stored('get'), site)[0])
+    } as unknown as VariationContext
+    expectCrowdIn(prependActivity(stored('get'), site)[0])
   })
 
   it('if the workload has other requests now', () => {
-    const follow = follower(stored('fetch'), parts, samples)
+    const follow = createPlanAdapter(stored('fetch'), parts, samples)
     const plans = Array.from({ length: 20 }, () => follow(random))
     plans.forEach(expectCrowdIn)
     expect(plans.some(({ operations }) => !JSON.stringify(operations).includes('fetch'))).toBe(true)

@@ -51,7 +51,9 @@ it('a campaign says when its seeds reach nothing new', async () => {
 it('a campaign says when its last seeds still reach something new, and how to go on', async () => {
   const { late, lastNewSeed, text } = await linesOf(ticking(5_000), 60)
   expect([late! > 20, lastNewSeed]).toEqual([true, 56])
-  expect(text).toMatch(/last seeds reached new behaviour \(\d+ of \d+ kinds of steps\)[^]*--from 60 --seeds 600/)
+  expect(text).toMatch(
+    /last seeds reached new behaviour \(\d+ of \d+ kinds of steps\)[^]*--from 60 --seeds 600/,
+  )
 })
 
 it('a campaign says when it is too small, and when its nemesis allows no generator', async () => {

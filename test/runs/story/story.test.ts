@@ -363,7 +363,7 @@ it.each<[string, (sim: any) => unknown]>([
   [`sim.advance.. ${HERE} was still waiting`, (sim) => [1].forEach(async (ms) => sim.advance(ms))],
   ['not from the simulation', () => new Promise(() => undefined)],
   ['returned a promise', (sim) => sim.until(async () => false)],
-  ['sim.until must be a function, such as () => node.up, but got false', (sim) => sim.until(false)],
+  ['sim.until must be a function.*but got false', (sim) => sim.until(false)],
   [`"n4" is not a node of this run.* ${HERE}`, (sim) => sim.crash('n4')],
   ['"n1" is not a client', (sim) => sim.ask('n1', 1)],
   ['did you mean "from"', (sim) => sim.hold({ form: 'n1' })],

@@ -1,8 +1,8 @@
 import { at, run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
 import { expect, it } from 'vitest'
-import type { Examination } from '../../../src/tools/campaign/job.js'
-import { unlessEmpty } from '../../../src/tools/campaign/smoke-test.js'
+import type { CampaignContext } from '../../../src/tools/campaign/job.js'
+import { checkForVacuousPass } from '../../../src/tools/campaign/smoke-test.js'
 
 it.each([
   ['works with them', 'pass', 200, ''],
@@ -23,6 +23,6 @@ it.each([
   })
   const seed = await run(scripted, { seed: 0, quiet: true })
   expect(seed.verdict).toBe('pass')
-  const job = { code: { scenario: scripted, parameters: {} }, listener: {} } as Examination
-  expect((await unlessEmpty(job, seed)).result.verdict).toBe(verdict)
+  const job = { code: { scenario: scripted, parameters: {} }, listener: {} } as CampaignContext
+  expect((await checkForVacuousPass(job, seed)).result.verdict).toBe(verdict)
 })

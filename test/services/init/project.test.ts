@@ -1,7 +1,7 @@
 // @module-tag long
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from 'vitest'
-import { interpolated } from '../../../src/engine/input/index.js'
+import { interpolateVariables } from '../../../src/engine/input/index.js'
 import { code, comment } from '../../../src/services/init/code.js'
 import { shop, written } from './written.js'
 
@@ -226,7 +226,7 @@ describe('compose and .env files', () => {
     ['$A$$A $', 'a$A $'],
     ['${}', undefined],
   ])('replace the references in %s', (text, expected) => {
-    expect(interpolated(text, (name) => ({ A: 'a', E: '' })[name])).toBe(expected)
+    expect(interpolateVariables(text, (name) => ({ A: 'a', E: '' })[name])).toBe(expected)
   })
 })
 

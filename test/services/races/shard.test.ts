@@ -87,6 +87,8 @@ describe('shards', { timeout: 600_000 }, () => {
   })
 
   test('an invalid shard is refused', async () => {
-    await expect(find({ shard: '3/2' })).rejects.toThrow('shard must be INDEX/COUNT, such as 2/5 for the second of five shards, but got "3/2"')
+    await expect(find({ shard: '3/2' })).rejects.toThrow(
+      'shard must be INDEX/COUNT, such as 2/5 for the second of five shards, but got "3/2"',
+    )
   })
 })

@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs'
 import { run, scenario } from 'seedbed'
 import { cluster, type ClusterMember } from 'seedbed/node'
 import { expect, it } from 'vitest'
-import { frameOf } from '../../../src/engine/input/index.js'
-import { usersFrames } from '../../../src/engine/kernel/guard/calling-line.js'
-import { withAssignments } from '../../../src/tools/campaign/with-assignments.js'
+import { parseStackFrame } from '../../../src/engine/input/index.js'
+import { getUserFrames } from '../../../src/engine/kernel/guard/calling-line.js'
+import { traceAssignments } from '../../../src/tools/campaign/trace-assignments.js'
 
 const source = readFileSync(import.meta.filename, 'utf8').split('\n')
 
 function codeOf(stack: Error): string | undefined {
-  const frame = frameOf(usersFrames(stack)[0] ?? '')
+  const frame = parseStackFrame(getUserFrames(stack)[0] ?? '')
   return frame && source[Number(frame.line) - 1].trim()
 }
 
@@ -20,7 +20,7 @@ async function observe(start: (member: ClusterMember) => object, view?: (instanc
     duration: 200,
     checks: [],
   })
-  const result = await withAssignments({ scenario: of }, await run(of, { seed: 0, trace: true }))
+  const result = await traceAssignments({ scenario: of }, await run(of, { seed: 0, trace: true }))
   expect(result.digest).toBe((await run(of, { seed: 0 })).digest)
   const { calls, assignments } = result.trace!.processes
   return {

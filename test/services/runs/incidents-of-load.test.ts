@@ -8,10 +8,10 @@ import { standardOutages } from '../../../src/hosting/runs/incidents/standard.js
 import { fullSurveyOf } from '../../../src/hosting/runs/incidents/survey-run.js'
 import type { Survey } from '../../../src/hosting/runs/incidents/survey.js'
 import { drawPlan } from '../../../src/runs/run/plan.js'
-import { fitted, strategyNamed } from '../../../src/runs/run/strategies/portfolio.js'
+import { adaptStrategy, strategyNamed } from '../../../src/runs/run/strategies/portfolio.js'
 import { memberOf } from '../../../src/runs/run/strategies/strategy.js'
 import { scenarioText } from '../../../src/services/init/scenario-text.js'
-import { subjectOf } from '../../../src/runs/run/subject.js'
+import { instantiateScenario } from '../../../src/runs/run/scenario-instance.js'
 
 const withLoad = inProductionWith({ crowds: true, quietTimes: true })
 const withReconnects = inProductionWith({ crowds: true, quietTimes: true, reconnects: true })
@@ -63,7 +63,7 @@ function seedsOf(of: Scenario, name = 'portfolio'): (Plan | string)[] {
   const parts = of.options({})
   const site = { parts, observed: SURVEY, lessons: [], draw: (seed: number) => drawPlan(parts, seed) }
   return Array.from({ length: 100 }, (_, seed) => {
-    const member = memberOf(fitted(strategyNamed(name), parts), seed)
+    const member = memberOf(adaptStrategy(strategyNamed(name), parts), seed)
     return member.name === 'incidents' ? member.plan(seed, site) : member.name
   })
 }
@@ -80,7 +80,7 @@ describe('crowds and quiet times', { timeout: 120_000 }, () => {
 
   it('exceed the pool that a survey observes, and know the timers of an outage', async () => {
     const large = service({ POOL: '40' })
-    const survey = (await fullSurveyOf(subjectOf(large, {})))!
+    const survey = (await fullSurveyOf(instantiateScenario(large, {})))!
     expect(survey.dependencies).toMatchObject([{ pool: { size: 40, filledBy: 40 } }])
     expect(survey.delays).not.toContain(7000)
     expect(survey.delaysUnderLoad).toContain(7000)
@@ -122,7 +122,9 @@ describe('crowds and quiet times', { timeout: 120_000 }, () => {
     expect(() => inProductionWith({ crowd: true } as never)).toThrow('crowds')
     expect(() => inProductionWith({ crowds: 9 } as never)).toThrow('must be true or false, but got 9')
     const plan = { faults: [], operations: [], crowd: 1e6 }
-    await expect(run(service(), { seed: 0, plan })).rejects.toThrow('plan.crowd must be an integer from 0 to 220, but got 1000000')
+    await expect(run(service(), { seed: 0, plan })).rejects.toThrow(
+      'plan.crowd must be an integer from 0 to 220, but got 1000000',
+    )
   })
 })
 
@@ -133,7 +135,7 @@ describe('slow reconnects', { timeout: 120_000 }, () => {
 
   it('find a pool that opens a connection for a request that has given up, and pass a correct one', async () => {
     const flawed = pooled({ FLAW: '1', LIMIT: '1234' })
-    const survey = (await fullSurveyOf(subjectOf(flawed, {})))!
+    const survey = (await fullSurveyOf(instantiateScenario(flawed, {})))!
     expect(survey.dependencies[0].pool).toMatchObject({ size: 3, timeLimits: [1234] })
     const options = { seed: 0, plan: planOf(flawed, OUTAGE, survey) }
     expect((await run(flawed, options)).violations[0].message).toMatch(/^c1 and c2 got nothing/)

@@ -6,7 +6,7 @@ import { campaign } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
 import { standardOutages } from '../../../src/hosting/runs/incidents/standard.js'
 import { surveyOf } from '../../../src/hosting/runs/incidents/survey-run.js'
-import { subjectOf } from '../../../src/runs/run/subject.js'
+import { instantiateScenario } from '../../../src/runs/run/scenario-instance.js'
 
 const folder = '../hosting/node/programs'
 
@@ -25,7 +25,7 @@ const service = (FLAW: string) =>
 /** Returns the message of the violation in one standard outage, which must have an effect. */
 async function violationIn(name: string, flaw: string): Promise<string | undefined> {
   const of = service(flaw)
-  const subject = subjectOf(of, {})
+  const subject = instantiateScenario(of, {})
   const all = standardOutages(subject.parts, (await surveyOf(subject))!)
   const { plan } = all.find(({ node, outage }) => `${node} ${outage}` === name)!
   const { violations, faults } = await run(of, { seed: 0, plan, quiet: true })

@@ -6,7 +6,7 @@ import { postgres } from 'seedbed/postgres'
 import { describe, expect, it } from 'vitest'
 import { standardOutages } from '../../../src/hosting/runs/incidents/standard.js'
 import { surveyOf } from '../../../src/hosting/runs/incidents/survey-run.js'
-import { subjectOf } from '../../../src/runs/run/subject.js'
+import { instantiateScenario } from '../../../src/runs/run/scenario-instance.js'
 
 /** Returns what `no-leaks` says after the store has reset connections again and again. */
 async function leakOf(LEAK: string): Promise<string | undefined> {
@@ -21,7 +21,7 @@ async function leakOf(LEAK: string): Promise<string | undefined> {
     clients: visitors(['http://app:3000/'], { mustSucceed: true, count: 1 }),
     ...{ faults: nemesis(), faultModel: inProduction, duration: 5000, checks: [] },
   })
-  const subject = subjectOf(leaky, {})
+  const subject = instantiateScenario(leaky, {})
   const { plan } = standardOutages(subject.parts, (await surveyOf(subject))!).find(
     ({ node, outage }) => node === 'store' && outage.includes('again and again'),
   )!

@@ -2,16 +2,24 @@
 import { runInThisContext } from 'node:vm'
 import { expect, it } from 'vitest'
 import type { Scenario } from 'seedbed'
-import { differingPart, type Fingerprint, fingerprintOf } from '../../../src/tools/campaign/fingerprint.js'
+import {
+  findFingerprintMismatch,
+  type Fingerprint,
+  createFingerprint,
+} from '../../../src/tools/campaign/fingerprint.js'
 
 /** Returns the fingerprint of a scenario whose servers are the variable `server` of some code. */
 function of(code: string): Fingerprint | string {
   const text = `(function () { ${code}; return { options: () => ({ servers: { process: server } }) } })()`
-  return fingerprintOf({ scenario: runInThisContext(text) as Scenario, parameters: {}, strategy: 'swarm' })()
+  return createFingerprint({
+    scenario: runInThisContext(text) as Scenario,
+    parameters: {},
+    strategy: 'swarm',
+  })()
 }
 
 const difference = (one: string, other: string): string | undefined =>
-  differingPart(of(one) as Fingerprint, of(other) as Fingerprint)
+  findFingerprintMismatch(of(one) as Fingerprint, of(other) as Fingerprint)
 
 it.each([
   ['a function', 'const price = (n) => n || X, server = () => price(1)'],
@@ -25,8 +33,8 @@ it.each([
   ['bytes', 'const a = Uint8Array.of(X), server = () => a'],
 ])('sees a change of %s', (_, code) => {
   const [one, same, other] = ['1', '1', '2'].map((value) => of(code.replace('X', value)) as Fingerprint)
-  expect(differingPart(one, same)).toBeUndefined()
-  expect(differingPart(one, other)).toBeTypeOf('string')
+  expect(findFingerprintMismatch(one, same)).toBeUndefined()
+  expect(findFingerprintMismatch(one, other)).toBeTypeOf('string')
 })
 
 it('sees a global variable', ({ onTestFinished }) => {

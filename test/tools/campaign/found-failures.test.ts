@@ -6,7 +6,7 @@ it('a failure is reported as soon as its run ends, even while lower seeds still 
   const listener = { onFound: vi.fn() }
   const found = new FoundFailures({ code: { scenario: { name: 'shop' } }, listener } as never, 0)
   const violations = [{ check: 'sold-once', message: 'a book was sold twice' }]
-  found.look({ seed: 4, verdict: 'pass', violations: [] } as unknown as RunSummary)
-  found.look({ seed: 5, verdict: 'fail', violations } as unknown as RunSummary)
+  found.addRun({ seed: 4, verdict: 'pass', violations: [] } as unknown as RunSummary)
+  found.addRun({ seed: 5, verdict: 'fail', violations } as unknown as RunSummary)
   expect(listener.onFound.mock.calls).toEqual([[{ scenario: 'shop', seed: 5, violation: violations[0] }]])
 })

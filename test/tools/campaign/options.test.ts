@@ -6,7 +6,7 @@ import { holds, planFor } from 'seedbed/fast-check'
 import { campaign, compare, hunt, seedRunner } from 'seedbed/search'
 import { assertPasses } from 'seedbed/test'
 import { readSimTest } from '../../../src/tools/load/sim-test-call.js'
-import { asked } from '../../../src/tools/test/variables.js'
+import { applySeedEnvVariables } from '../../../src/tools/test/env-variables.js'
 import { matchers } from '../../../src/tools/vitest/matchers.js'
 
 const idle = scenario({
@@ -84,7 +84,9 @@ describe('a campaign without a run', () => {
   })
 
   it('does not occur in a test with fewer seeds than shards', () => {
-    const shards = [1, 2, 3].map((index) => asked({ seeds: 2 }, { SEEDBED_SHARD: `${index}/3` }).shard)
+    const shards = [1, 2, 3].map(
+      (index) => applySeedEnvVariables({ seeds: 2 }, { SEEDBED_SHARD: `${index}/3` }).shard,
+    )
     expect(shards).toEqual([1, 2, 1].map((index) => ({ index, count: 2 })))
   })
 })

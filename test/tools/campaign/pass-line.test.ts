@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { callers, kvWorkload, scenario, services } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
-import { passLine } from '../../../src/tools/campaign/pass-line.js'
+import { formatPassSummary } from '../../../src/tools/campaign/pass-line.js'
 
 const answersOneIn = (every: number) =>
   scenario({
@@ -16,7 +16,7 @@ const answersOneIn = (every: number) =>
 
 it('states the faults and the share of successes, and warns only if few operations succeed', async () => {
   const few = await judgeCampaign(answersOneIn(10), { seeds: 20 })
-  expect(passLine(few.result)).toMatch(
+  expect(formatPassSummary(few.result)).toMatch(
     /^no violation in 20 runs · \d+ s simulated · no fault had an effect · 1\d % ops ok$/,
   )
   expect(few.warnings).toEqual([expect.stringMatching(/only 1\d % of \d+ operations succeeded/)])
@@ -43,9 +43,14 @@ it('fits about 100 columns, and mentions depth only if more seeds would help', a
   const { result } = await judgeCampaign(answersOneIn(2), { seeds: 20 })
   const faults = { crash: { injected: 500, effective: 412 } }
   const lineWith = (late: number) =>
-    passLine({ ...result, faults, virtualMs: 660_000, situations: { reached: 83, late, lastNewSeed: 19 } })
+    formatPassSummary({
+      ...result,
+      faults,
+      virtualMs: 660_000,
+      situations: { reached: 83, late, lastNewSeed: 19 },
+    })
   expect(lineWith(0)).toMatch(/^no violation in 20 runs · 11 min simulated · 412 faults · \d\d % ops ok$/)
   expect(lineWith(3)).toBe(`${lineWith(0)} · try more seeds`)
   const tried = { steps: 40, listed: 990, singles: 853, pairs: 2_000 }
-  expect(passLine({ ...result, tried })).toContain(' · 853 of 990 further faults, 2,000 pairs · ')
+  expect(formatPassSummary({ ...result, tried })).toContain(' · 853 of 990 further faults, 2,000 pairs · ')
 })

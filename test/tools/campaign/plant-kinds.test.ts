@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import { type Switch, withSwitches } from '../../../src/tools/campaign/plant/switches.js'
+import { type MutationSwitch, instrumentMutations } from '../../../src/tools/campaign/plant/switches.js'
 
 /** Returns the wrong code of the mistakes of one kind in the body of a function. */
-function mistakes(kind: Switch['kind'], body: string): (string | undefined)[] {
-  const switches: Switch[] = []
-  withSwitches('/server.ts', `async function serve() { ${body} }`, switches)
+function mistakes(kind: MutationSwitch['kind'], body: string): (string | undefined)[] {
+  const switches: MutationSwitch[] = []
+  instrumentMutations('/server.ts', `async function serve() { ${body} }`, switches)
   return switches.filter((one) => one.kind === kind).map(({ after }) => after)
 }
 

@@ -1,15 +1,15 @@
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from 'vitest'
 import {
-  SWITCH,
-  SWITCH_VALUE,
-  type Switch,
-  withSwitches,
+  SWITCH_FUNCTION_NAME,
+  VALUE_FUNCTION_NAME,
+  type MutationSwitch,
+  instrumentMutations,
 } from '../../../src/tools/campaign/plant/switches.js'
 
 function rewritten(source: string, file = 'a.ts') {
-  const switches: Switch[] = []
-  const text = withSwitches(file, source, switches)
+  const switches: MutationSwitch[] = []
+  const text = instrumentMutations(file, source, switches)
   return { text, mistakes: [...switches.entries()].filter(([, { after }]) => after !== undefined) }
 }
 
@@ -21,8 +21,8 @@ function results(source: string, ...given: unknown[]): unknown[] {
   const { text, mistakes } = rewritten(source, 'a.js')
   return [-1, ...mistakes.map(([number]) => number)].map((on) => {
     const made = runInNewContext(text, {
-      [SWITCH]: (number: number) => number === on,
-      [SWITCH_VALUE]: (_: number, value: unknown) => ({ value }),
+      [SWITCH_FUNCTION_NAME]: (number: number) => number === on,
+      [VALUE_FUNCTION_NAME]: (_: number, value: unknown) => ({ value }),
     }) as (...all: unknown[]) => unknown
     return made(...given)
   })
@@ -66,11 +66,11 @@ it.each([
   '(a) => { function* g() { yield a ? 1 : 2 } let b = a\r\n;[b] = [...g()]\r\nreturn ((x) => ({ x }))(b)?.x }',
 ])('without a mistake, the code does the same: %s', (source) => {
   const { text } = rewritten(source, 'a.js')
-  expect(text).toContain(SWITCH)
+  expect(text).toContain(SWITCH_FUNCTION_NAME)
   expect(
     runInNewContext(`(${text})(1)`, {
-      [SWITCH]: () => false,
-      [SWITCH_VALUE]: (_: number, value: unknown) => ({ value }),
+      [SWITCH_FUNCTION_NAME]: () => false,
+      [VALUE_FUNCTION_NAME]: (_: number, value: unknown) => ({ value }),
     }),
   ).toEqual(runInNewContext(`(${source})(1)`))
 })

@@ -1,12 +1,12 @@
 import { at, type Env, run, scenario, type Scenario } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { expect, it } from 'vitest'
-import { withStates } from '../../../src/tools/campaign/with-states.js'
+import { rerunWithStates } from '../../../src/tools/campaign/rerun-with-states.js'
 import type { Inspected } from '../../../src/tools/report/html/inspected-data.js'
 import { logsView } from '../../../src/tools/report/views/logs.js'
 
 const inspectedIn = (html: string) => JSON.parse(/id="inspected">([^<]*)</.exec(html)![1]) as Inspected
-const traced = async (of: Scenario) => withStates({ scenario: of }, await run(of, { seed: 0 }))
+const traced = async (of: Scenario) => rerunWithStates({ scenario: of }, await run(of, { seed: 0 }))
 const alone = (process: new (env: Env) => object) =>
   scenario({ name: 'alone', servers: { count: 1, process }, duration: 50, checks: [] })
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { type Env, run, scenario, type Scenario } from 'seedbed'
 import { expect, it } from 'vitest'
-import { withAssignments } from '../../../src/tools/campaign/with-assignments.js'
+import { traceAssignments } from '../../../src/tools/campaign/trace-assignments.js'
 import { stepsOf } from '../../../src/tools/report/causes/explanation.js'
 import { findSourceLines } from '../../../src/tools/report/causes/source-lines.js'
 
@@ -13,7 +13,7 @@ async function codeByTrigger(
   hasAssignments = true,
 ): Promise<Record<string, string | undefined>> {
   const result = await run(of, { seed: 0, trace: true })
-  if (hasAssignments) await withAssignments({ scenario: of }, result)
+  if (hasAssignments) await traceAssignments({ scenario: of }, result)
   const { trace, run: steps } = stepsOf(result)
   const lineOf = findSourceLines(trace, steps)
   const last = new Map(steps.all.map((step) => [step.received?.name ?? step.event.kind, step]))

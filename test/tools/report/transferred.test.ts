@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { httpName, transferred } from '../../../src/engine/trace/http-format.js'
+import { formatStartLine, extractBodyText } from '../../../src/engine/trace/http-format.js'
 
 const head = (first: string, ...fields: string[]): string => [first, ...fields, '', ''].join('\r\n')
 
@@ -16,5 +16,5 @@ it.each([
   ['cut in the middle of a letter: \u00c3', undefined, 'cut in the middle of a letter: \u00c3'],
   ['\x1f\x8b\x08\x00', undefined, '4 bytes'],
 ])('%j is told as %s, %s', (bytes, name, content) => {
-  expect([httpName(bytes), transferred(bytes)]).toEqual([name, content])
+  expect([formatStartLine(bytes), extractBodyText(bytes)]).toEqual([name, content])
 })

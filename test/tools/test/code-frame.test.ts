@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { type Check, ensure, type Env, scenario, type Scenario, story } from 'seedbed'
 import { assertPasses } from 'seedbed/test'
 import { expect, it } from 'vitest'
-import { frameOf } from '../../../src/engine/input/index.js'
+import { parseStackFrame } from '../../../src/engine/input/index.js'
 
 /** Returns the code of the first two frames of a test's error. */
 async function framesOf(of: Scenario): Promise<string[]> {
@@ -10,7 +10,7 @@ async function framesOf(of: Scenario): Promise<string[]> {
   const { stack, message } = (await failing.catch((error: unknown) => error)) as Error
   const frames = stack!.slice(stack!.indexOf(message) + message.length).split('\n')
   return frames
-    .flatMap((text) => frameOf(text) ?? [])
+    .flatMap((text) => parseStackFrame(text) ?? [])
     .slice(0, 2)
     .map(({ path, line }) => readFileSync(path, 'utf8').split('\n')[Number(line) - 1].trim())
 }

@@ -2,7 +2,7 @@ import { run, scenario, type Env } from 'seedbed'
 import { runReport } from 'seedbed/report'
 import { campaign, failureOf, parseFailure } from 'seedbed/search'
 import { expect, it } from 'vitest'
-import { failureMessage } from '../../../src/tools/test/failure-message.js'
+import { formatFailureMessage } from '../../../src/tools/test/failure-message.js'
 import { shop } from '../../runs/run/shop.js'
 
 class Counter {
@@ -26,7 +26,7 @@ it('an error of a handler has its line in the failure file, the message of a tes
   const failure = parseFailure(JSON.stringify(failureOf(result, 'counting')))
   const place = 'failure-message.test.ts:18'
   expect(failure.violation).toMatchObject({ place, stack: `at Counter.timeout (${place})` })
-  const message = failureMessage({ failure, result, file: 'f.json', command: 'replay' })
+  const message = formatFailureMessage({ failure, result, file: 'f.json', command: 'replay' })
   expect(message).toContain(`(reading 'count') at ${place}\n    at Counter.timeout (${place})\n`)
   expect(runReport(result)).toContain(`at Counter.timeout (${place})</pre>`)
 })
@@ -36,7 +36,7 @@ it('messages have the names of their senders, and earlier log lines are included
   const { seed } = failures.find(({ violations }) => violations[0].check === 'charged-once')!
   const result = await run(shop, { seed, trace: true, quiet: true })
   const failure = failureOf(result, 'till')
-  const message = failureMessage({ failure, result, file: 'f.json', command: 'replay' })
+  const message = formatFailureMessage({ failure, result, file: 'f.json', command: 'replay' })
   const [, order] = / (c\d-\w+) was charged twice/.exec(message)!
   expect(message).toMatch(
     new RegExp(`event    at [\\d.]+ ms, on n1: request ${order} from ${order.slice(0, 2)}\n`),

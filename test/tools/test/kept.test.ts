@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { scenario } from 'seedbed'
 import { recordFailure } from 'seedbed/search'
-import { isOf } from '../../../src/tools/campaign/judge-fix.js'
+import { isSameConfiguration } from '../../../src/tools/campaign/check-fix.js'
 
 const falling = scenario({
   name: 'falling',
@@ -18,7 +18,7 @@ const falling = scenario({
 
 it('reuses a stored failure only for the same parameters, except for shrunk ones', async () => {
   const failure = await recordFailure(falling, { seed: 1, parameters: { servers: 2, most: 1 } })
-  expect(isOf(failure, falling, {})).toBe(true)
-  expect(isOf(failure, falling, { parameters: { most: 3 } })).toBe(false)
-  expect(isOf(failure, falling, { parameters: { servers: 1 } })).toBe(false)
+  expect(isSameConfiguration(failure, falling, {})).toBe(true)
+  expect(isSameConfiguration(failure, falling, { parameters: { most: 3 } })).toBe(false)
+  expect(isSameConfiguration(failure, falling, { parameters: { servers: 1 } })).toBe(false)
 })

@@ -2,7 +2,7 @@ import { callers, type Env, nemesis, run, scenario, services } from 'seedbed'
 import { recordedOnce } from 'seedbed/check'
 import { failureOf, validateFailure } from 'seedbed/search'
 import { expect, it } from 'vitest'
-import { outdatedLine, usesOf } from '../../../src/tools/campaign/outdated.js'
+import { detectOutdatedRegression, listCommonPlanTraits } from '../../../src/tools/campaign/outdated-plan.js'
 
 /** A till that forgets its bills in a crash. */
 const billing = ({
@@ -43,7 +43,7 @@ const plan = {
   losses: [{ link: 'till>c1', n: 0 }],
 }
 const failure = failureOf(await run(billing(), { seed: 0, plan, trace: true }), 'billing')
-const uses = usesOf(failure, billing())
+const uses = listCommonPlanTraits(failure, billing())
 const invoices = { request: (n: number) => ({ invoice: { id: n } }), read: (input: any) => input.invoice.id }
 
 it.each([
@@ -56,10 +56,10 @@ it.each([
   ['another node', { node: 'shop' }, '"till"'],
 ])('a plan is outdated in a scenario with %s, and its renewed plan is not', async (_, change, reason) => {
   const now = { scenario: billing(change) }
-  const outdated = await outdatedLine({ failure, uses }, now)
+  const outdated = await detectOutdatedRegression({ failure, uses }, now)
   expect(outdated?.reason).toContain(reason)
   validateFailure(outdated!.renewed, now.scenario)
-  expect(await outdatedLine({ failure: outdated!.renewed, uses }, now)).toBeUndefined()
+  expect(await detectOutdatedRegression({ failure: outdated!.renewed, uses }, now)).toBeUndefined()
 })
 
 it.each([
@@ -67,11 +67,13 @@ it.each([
   ['more faults', { faults: { only: ['loss', 'crash', 'pause', 'duplicate'] } }],
   ['further requests', { request: (n: number) => (n === 2 ? { f: 'pay', bill: 'x1' } : { f: 'list' }) }],
 ])('a plan stays current in a scenario with %s', async (_, change) => {
-  expect(await outdatedLine({ failure, uses }, { scenario: billing(change) })).toBeUndefined()
+  expect(await detectOutdatedRegression({ failure, uses }, { scenario: billing(change) })).toBeUndefined()
 })
 
 it('a line of 1.1.0 is outdated only if its requests are gone and it fails in a new way', async () => {
-  expect((await outdatedLine({ failure }, { scenario: billing(invoices) }))?.reason).toContain('{bill, f}')
+  expect((await detectOutdatedRegression({ failure }, { scenario: billing(invoices) }))?.reason).toContain(
+    '{bill, f}',
+  )
   const withTip = billing({ request: (n) => ({ f: 'pay', bill: `b${n}`, tip: 1 }) })
-  expect(await outdatedLine({ failure }, { scenario: withTip })).toBeUndefined()
+  expect(await detectOutdatedRegression({ failure }, { scenario: withTip })).toBeUndefined()
 })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Failure } from 'seedbed/search'
 import { keepRegression, readRegressions, regressionsFile } from '../../../src/tools/files/regressions.js'
-import { orphanWarnings, strayFileWarnings } from '../../../src/tools/test/orphans.js'
+import { collectOrphanWarnings, collectStrayFileWarnings } from '../../../src/tools/test/orphans.js'
 
 const failure = (seed: number, check: string): Failure => ({
   seedbed: 'failure',
@@ -57,16 +57,16 @@ describe('the stored failures of a test', () => {
 
   it('are reported if no test has their name', () => {
     for (const test of ['old ring', 'star']) keepRegression(testFile, { test, failure: failure(0, 'a') })
-    expect(orphanWarnings(testFile, ['new ring', 'star'])).toEqual([
+    expect(collectOrphanWarnings(testFile, ['new ring', 'star'])).toEqual([
       expect.stringContaining('failures of "old ring"'),
     ])
   })
 
   it('are reported if their test file is gone', () => {
     keepRegression(testFile, { test: 'ring', failure: failure(0, 'a') })
-    expect(strayFileWarnings([testFile])).toEqual([expect.stringContaining('belongs to no test file')])
+    expect(collectStrayFileWarnings([testFile])).toEqual([expect.stringContaining('belongs to no test file')])
     writeFileSync(testFile, '')
-    expect(strayFileWarnings([testFile])).toEqual([])
+    expect(collectStrayFileWarnings([testFile])).toEqual([])
   })
 
   it('survive a merge that keeps both sides, and an error names the line and the field', () => {

@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest'
 import { enterStory } from '../../../src/engine/kernel/guard/context.js'
-import { sameInEveryRun, type SnapshotState } from '../../../src/tools/test/snapshots.js'
+import { createSharedSnapshotMatcher, type SnapshotState } from '../../../src/tools/test/snapshots.js'
 
 afterEach(() => enterStory(null))
 
@@ -15,5 +15,5 @@ it.each([
     match: ({ testName }) => ({ key: `${testName} 1` }),
   }
   enterStory({} as never)
-  expect(sameInEveryRun(state).call(state, { testName: 'test' }).key).toBe(`${name} 1`)
+  expect(createSharedSnapshotMatcher(state).call(state, { testName: 'test' }).key).toBe(`${name} 1`)
 })

@@ -1,17 +1,17 @@
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { assertHistory } from '../assert-history.js'
-import { assertOptions, BOOLEAN, NUMBER, type OptionRule } from '../assert-options.js'
+import { assertOptions, BOOLEAN_OPTION, NUMBER_OPTION, type OptionRule } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { showValue } from '../values.js'
+import { formatRecorded } from '../values.js'
 import {
-  assertKnown,
-  domainResult,
+  assertOperationNames,
+  createDomainResult,
   type DomainResult,
   hasOutput,
-  historyCheck,
+  createHistoryCheck,
   type HistoryCheckOptions,
-  ownOptions,
+  parseCheckOptions,
   type Problem,
 } from './history-check.js'
 
@@ -26,9 +26,9 @@ export interface BankOptions {
 }
 
 const BANK_OPTIONS: Readonly<Record<keyof BankOptions, OptionRule>> = {
-  total: NUMBER,
+  total: NUMBER_OPTION,
   accounts: ['a non-empty array of accounts', (value) => Array.isArray(value) && value.length > 0],
-  overdraft: BOOLEAN,
+  overdraft: BOOLEAN_OPTION,
 }
 
 /**
@@ -52,7 +52,7 @@ export function checkBank(
   const reads = history.filter(
     ({ input, outcome, output }) => input.f === 'read' && outcome === 'ok' && output !== undefined,
   )
-  const total = given ?? sumOf(reads[0]?.output ?? {})
+  const total = given ?? sumBalances(reads[0]?.output ?? {})
   const expected = new Set((accounts ?? Object.keys(reads[0]?.output ?? {})).map(String))
   for (const read of reads) {
     const balances = Object.entries(read.output ?? {})
@@ -60,23 +60,23 @@ export function checkBank(
       problems.push({
         kind,
         operations: [read],
-        description: `${kind}: operation ${read.id} read ${showValue(read.output)}: ${what}`,
+        description: `${kind}: operation ${read.id} read ${formatRecorded(read.output)}: ${what}`,
       })
     if (balances.length !== expected.size || !balances.every(([account]) => expected.has(account))) {
       add('wrong-accounts', `the accounts are ${[...expected].join(', ')}`)
       continue
     }
-    const sum = sumOf(read.output ?? {})
+    const sum = sumBalances(read.output ?? {})
     const strange = balances.find(([, balance]) => typeof balance !== 'number')
     if (strange) add('wrong-total', `the balance of ${strange[0]} is not a number`)
     else if (sum !== total) add('wrong-total', `that is ${sum}, not ${total}`)
     const below = balances.find(([, balance]) => balance < 0)
     if (below && !overdraft) add('negative-balance', `${below[0]} is below zero`)
   }
-  return domainResult(problems, reads.length > 0 && expected.size > 0)
+  return createDomainResult(problems, reads.length > 0 && expected.size > 0)
 }
 
-function sumOf(balances: Readonly<Record<string, number>>): number {
+function sumBalances(balances: Readonly<Record<string, number>>): number {
   return Object.values(balances).reduce((all, balance) => all + balance, 0)
 }
 
@@ -91,8 +91,8 @@ function sumOf(balances: Readonly<Record<string, number>>): number {
  * @public
  */
 export function bank(options: HistoryCheckOptions & BankOptions = {}): Check {
-  const own = ownOptions('bank', options, BANK_OPTIONS)
-  return historyCheck(
+  const own = parseCheckOptions('bank', options, BANK_OPTIONS)
+  return createHistoryCheck(
     {
       name: 'bank',
       judge: (history) => checkBank(history as never, own),
@@ -104,16 +104,16 @@ export function bank(options: HistoryCheckOptions & BankOptions = {}): Check {
 }
 
 /** Returns whether an output represents a number. Stores such as Redis return a string of digits, or null for a counter that does not exist yet. */
-function isCount(output: unknown): boolean {
+function isCounterValue(output: unknown): boolean {
   if (typeof output === 'string') return /\d/.test(output)
   return output === null || typeof output === 'number' || typeof output === 'bigint'
 }
 
 type CounterOperation = Operation<{ f: string; value?: number | null }, number>
 
-function amountOf({ id, input: { value } }: CounterOperation): number {
+function getAddedAmount({ id, input: { value } }: CounterOperation): number {
   if (Number.isFinite(value)) return value!
-  throw new InputError(`operation ${id}: value`, `${shown(value)} is not a number to add`)
+  throw new InputError(`operation ${id}: value`, `${formatValue(value)} is not a number to add`)
 }
 
 /**
@@ -132,8 +132,8 @@ export function checkCounterBounds(
   options: { initial?: number } = {},
 ): DomainResult<'out-of-bounds'> {
   assertHistory(history)
-  assertKnown('counter-bounds', history, ['add', 'read'])
-  assertOptions('checkCounterBounds', options, { initial: NUMBER })
+  assertOperationNames('counter-bounds', history, ['add', 'read'])
+  assertOptions('checkCounterBounds', options, { initial: NUMBER_OPTION })
   const { initial = 0 } = options
   const events: { at: number; order: number; operation: CounterOperation; end: boolean }[] = []
   for (const operation of history) {
@@ -156,7 +156,7 @@ export function checkCounterBounds(
   for (const { operation, end } of events) {
     const { input, output, id } = operation
     if (input.f !== 'read') {
-      const value = amountOf(operation)
+      const value = getAddedAmount(operation)
       // An addition widens one bound at its invocation, and moves the other one when it has certainly taken effect.
       if (value > 0 === end) least += value
       else most += value
@@ -171,15 +171,15 @@ export function checkCounterBounds(
       const to = highest.get(operation)!
       lowest.delete(operation)
       highest.delete(operation)
-      if (isCount(output) && output! >= from && output! <= to) continue
+      if (isCounterValue(output) && output! >= from && output! <= to) continue
       problems.push({
         kind: 'out-of-bounds',
         operations: [operation],
-        description: `out-of-bounds: operation ${id} read ${showValue(output)}, when the counter was at least ${from} and at most ${to}`,
+        description: `out-of-bounds: operation ${id} read ${formatRecorded(output)}, when the counter was at least ${from} and at most ${to}`,
       })
     }
   }
-  return domainResult(problems, reads > 0)
+  return createDomainResult(problems, reads > 0)
 }
 
 /**
@@ -194,8 +194,8 @@ export function checkCounterBounds(
  * @public
  */
 export function counterBounds(options: HistoryCheckOptions & { readonly initial?: number } = {}): Check {
-  const own = ownOptions('counterBounds', options, { initial: NUMBER })
-  return historyCheck(
+  const own = parseCheckOptions('counterBounds', options, { initial: NUMBER_OPTION })
+  return createHistoryCheck(
     {
       name: 'counter-bounds',
       judge: (history) => checkCounterBounds(history as never, own),

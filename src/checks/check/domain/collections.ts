@@ -1,16 +1,16 @@
 import { assertHistory } from '../assert-history.js'
-import { assertOptions, BOOLEAN } from '../assert-options.js'
+import { assertOptions, BOOLEAN_OPTION } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { isCollection, showValue, structureKey } from '../values.js'
+import { isCollection, formatRecorded, structureKey } from '../values.js'
 import {
-  assertKnown,
-  domainResult,
+  assertOperationNames,
+  createDomainResult,
   type DomainResult,
   hasOutput,
-  historyCheck,
+  createHistoryCheck,
   type HistoryCheckOptions,
-  ownOptions,
+  parseCheckOptions,
   type Problem,
 } from './history-check.js'
 
@@ -42,8 +42,8 @@ export function checkSetFull(
   options: { linearizable?: boolean } = {},
 ): SetFullResult {
   assertHistory(history)
-  assertKnown('set-full', history, ['add', 'read'])
-  assertOptions('checkSetFull', options, { linearizable: BOOLEAN })
+  assertOperationNames('set-full', history, ['add', 'read'])
+  assertOptions('checkSetFull', options, { linearizable: BOOLEAN_OPTION })
   const problems: Problem<'lost' | 'stale' | 'unexpected'>[] = []
   const reads = history.filter(
     ({ input, outcome, output }) => input.f === 'read' && outcome === 'ok' && output !== undefined,
@@ -51,7 +51,7 @@ export function checkSetFull(
   reads.sort((a, b) => a.invoked - b.invoked)
   const contents = reads.map(({ id, output }) => {
     if (!isCollection(output))
-      throw new TypeError(`operation ${id} read ${showValue(output)}; expected a list of all elements`)
+      throw new TypeError(`operation ${id} read ${formatRecorded(output)}; expected a list of all elements`)
     return new Map([...output].map((value) => [structureKey(value), value]))
   })
   const known = new Map<string, number>()
@@ -74,7 +74,7 @@ export function checkSetFull(
       problems.push({
         kind: 'unexpected',
         operations: [read],
-        description: `unexpected: operation ${read.id} read ${showValue(value)}, ${addition?.outcome === 'fail' ? `whose addition by operation ${addition.id} had failed` : 'which was never added'}`,
+        description: `unexpected: operation ${read.id} read ${formatRecorded(value)}, ${addition?.outcome === 'fail' ? `whose addition by operation ${addition.id} had failed` : 'which was never added'}`,
       })
     }
   })
@@ -98,14 +98,14 @@ export function checkSetFull(
     problems.push({
       kind,
       operations: [addition, absent],
-      description: `${kind}: ${showValue(value)} was in the set at ${since}, but operation ${absent.id}, invoked at ${absent.invoked}, did not show it${returned ? '; a later one did' : ', nor did any later one'}`,
+      description: `${kind}: ${formatRecorded(value)} was in the set at ${since}, but operation ${absent.id}, invoked at ${absent.invoked}, did not show it${returned ? '; a later one did' : ', nor did any later one'}`,
     })
   }
-  return { ...domainResult(problems, reads.length > 0), neverRead, stale }
+  return { ...createDomainResult(problems, reads.length > 0), neverRead, stale }
 }
 
 /** The output assumed for a read that returned undefined. It can reveal a lost element, but a campaign also needs a read that returned an array. */
-const NOTHING: readonly unknown[] = []
+const EMPTY_READ_OUTPUT: readonly unknown[] = []
 
 /**
  * Checks that elements stay in a set after they were added. This is `checkSetFull` for a scenario, with its operations `add` and `read`,
@@ -119,14 +119,14 @@ const NOTHING: readonly unknown[] = []
  * @public
  */
 export function setFull(options: HistoryCheckOptions & { readonly linearizable?: boolean } = {}): Check {
-  const own = ownOptions('setFull', options, { linearizable: BOOLEAN })
-  return historyCheck(
+  const own = parseCheckOptions('setFull', options, { linearizable: BOOLEAN_OPTION })
+  return createHistoryCheck(
     {
       name: 'set-full',
       judge: (history) => checkSetFull(history as never, own),
-      nothing: NOTHING,
+      nothing: EMPTY_READ_OUTPUT,
       telling: ['read'],
-      isUsable: (read) => read.output !== NOTHING && hasOutput(read),
+      isUsable: (read) => read.output !== EMPTY_READ_OUTPUT && hasOutput(read),
     },
     options,
   )
@@ -151,7 +151,7 @@ export function checkTotalQueue(
   history: readonly QueueOperation[],
 ): DomainResult<'lost' | 'duplicated' | 'unexpected'> {
   assertHistory(history, { timed: false })
-  assertKnown('total-queue', history, ['enqueue', 'dequeue', 'drain'])
+  assertOperationNames('total-queue', history, ['enqueue', 'dequeue', 'drain'])
   interface Element {
     readonly value: unknown
     readonly attempts: QueueOperation[]
@@ -177,7 +177,7 @@ export function checkTotalQueue(
     else if (input.f === 'drain') {
       if (!isCollection(output))
         throw new TypeError(
-          `operation ${operation.id} drained ${showValue(output)}; expected a list of elements`,
+          `operation ${operation.id} drained ${formatRecorded(output)}; expected a list of elements`,
         )
       for (const value of output) of(value).taken.push(operation)
     } else if (output !== null && output !== undefined) of(output).taken.push(operation)
@@ -192,28 +192,28 @@ export function checkTotalQueue(
       problems.push({
         kind: 'unexpected',
         operations,
-        description: `unexpected: ${showValue(value)} came out, but was never put in`,
+        description: `unexpected: ${formatRecorded(value)} came out, but was never put in`,
       })
     else if (taken.length > attempts.length) {
       problems.push({
         kind: 'duplicated',
         operations,
-        description: `duplicated: ${showValue(value)} came out ${taken.length} times and was put in ${attempts.length === 1 ? 'once' : `${attempts.length} times`}`,
+        description: `duplicated: ${formatRecorded(value)} came out ${taken.length} times and was put in ${attempts.length === 1 ? 'once' : `${attempts.length} times`}`,
       })
     } else if (taken.length < acknowledged)
       missing.push({
         kind: 'lost',
         operations,
-        description: `lost: ${showValue(value)} was put in${taken.length === 0 ? ', and never came out' : ` ${acknowledged} times, and came out only ${taken.length} of them`}`,
+        description: `lost: ${formatRecorded(value)} was put in${taken.length === 0 ? ', and never came out' : ` ${acknowledged} times, and came out only ${taken.length} of them`}`,
       })
   }
   const drain = unanswered.find(({ input }) => input.f === 'drain')
   const observed = [...elements.values()].some(({ acknowledged, taken }) => acknowledged + taken.length > 0)
   if (missingCopies <= unanswered.filter(({ input }) => input.f === 'dequeue').length)
-    return domainResult(problems, observed)
-  if (drain === undefined) return domainResult([...problems, ...missing], true)
+    return createDomainResult(problems, observed)
+  if (drain === undefined) return createDomainResult([...problems, ...missing], true)
   const undecided = `elements are missing, but operation ${drain.id}, a drain without an answer, may have taken them`
-  return domainResult(problems, true, undecided)
+  return createDomainResult(problems, true, undecided)
 }
 
 /**
@@ -228,8 +228,8 @@ export function checkTotalQueue(
  * @public
  */
 export function totalQueue(options: HistoryCheckOptions = {}): Check {
-  ownOptions('totalQueue', options)
-  return historyCheck(
+  parseCheckOptions('totalQueue', options)
+  return createHistoryCheck(
     {
       name: 'total-queue',
       judge: checkTotalQueue as never,
@@ -262,10 +262,10 @@ export function checkUniqueIds(history: readonly Operation[]): DomainResult<'dup
       problems.push({
         kind: 'duplicate',
         operations: [other, operation],
-        description: `duplicate: operations ${other.id} and ${operation.id} were both answered ${showValue(operation.output)}`,
+        description: `duplicate: operations ${other.id} and ${operation.id} were both answered ${formatRecorded(operation.output)}`,
       })
   }
-  return domainResult(problems, seen.size > 0)
+  return createDomainResult(problems, seen.size > 0)
 }
 
 /**
@@ -279,6 +279,6 @@ export function checkUniqueIds(history: readonly Operation[]): DomainResult<'dup
  * @public
  */
 export function uniqueIds(options: HistoryCheckOptions = {}): Check {
-  ownOptions('uniqueIds', options)
-  return historyCheck({ name: 'unique-ids', isUsable: hasOutput, judge: checkUniqueIds }, options)
+  parseCheckOptions('uniqueIds', options)
+  return createHistoryCheck({ name: 'unique-ids', isUsable: hasOutput, judge: checkUniqueIds }, options)
 }

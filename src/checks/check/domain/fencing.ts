@@ -1,14 +1,14 @@
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { assertHistory } from '../assert-history.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
 import {
-  domainResult,
+  createDomainResult,
   type DomainResult,
-  historyCheck,
+  createHistoryCheck,
   type HistoryCheckOptions,
-  numeric,
-  ownOptions,
+  parseNumeric,
+  parseCheckOptions,
   type Problem,
 } from './history-check.js'
 
@@ -31,7 +31,9 @@ export function checkFencing(
   assertHistory(history)
   const problems: Problem<'token-reused' | 'token-not-growing' | 'stale-write-accepted'>[] = []
   const done = history.filter(({ outcome }) => outcome === 'ok')
-  const acquired = done.filter(({ input, output }) => input.f === 'acquire' && numeric(output) !== undefined)
+  const acquired = done.filter(
+    ({ input, output }) => input.f === 'acquire' && parseNumeric(output) !== undefined,
+  )
   const owners = new Map<unknown, FencingOperation>()
   for (const operation of acquired) {
     const other = owners.get(String(operation.output))
@@ -43,9 +45,9 @@ export function checkFencing(
       })
     else owners.set(String(operation.output), operation)
   }
-  forEachLater(
+  forEachTokenRegression(
     acquired,
-    ({ output }) => numeric(output)!,
+    ({ output }) => parseNumeric(output)!,
     (before, after) =>
       problems.push({
         kind: 'token-not-growing',
@@ -56,9 +58,9 @@ export function checkFencing(
   const writes = done.filter(
     (operation) => operation.input.f === 'write' && operation.output !== false && hasToken(operation),
   )
-  forEachLater(
+  forEachTokenRegression(
     writes,
-    ({ input }) => numeric(input.token)!,
+    ({ input }) => parseNumeric(input.token)!,
     (before, after) =>
       problems.push({
         kind: 'stale-write-accepted',
@@ -66,17 +68,17 @@ export function checkFencing(
         description: `stale-write-accepted: operation ${after.id} wrote with token ${after.input.token}, after operation ${before.id} had written with ${before.input.token}`,
       }),
   )
-  return domainResult(problems, acquired.length + writes.length > 0)
+  return createDomainResult(problems, acquired.length + writes.length > 0)
 }
 
 function hasToken({ id, input: { token } }: FencingOperation): boolean {
   if (token === undefined || token === null) return false
-  if (numeric(token) !== undefined) return true
-  throw new InputError(`operation ${id}: token`, `${shown(token)} is not a number`)
+  if (parseNumeric(token) !== undefined) return true
+  throw new InputError(`operation ${id}: token`, `${formatValue(token)} is not a number`)
 }
 
 /** Calls `report` for each operation with a smaller token than another one that had completed before its invocation. */
-function forEachLater(
+function forEachTokenRegression(
   operations: readonly FencingOperation[],
   token: (operation: FencingOperation) => number | bigint,
   report: (before: FencingOperation, after: FencingOperation) => void,
@@ -105,8 +107,8 @@ function forEachLater(
  * @public
  */
 export function fencing(options: HistoryCheckOptions = {}): Check {
-  ownOptions('fencing', options)
-  return historyCheck(
+  parseCheckOptions('fencing', options)
+  return createHistoryCheck(
     {
       name: 'fencing',
       judge: checkFencing as never,

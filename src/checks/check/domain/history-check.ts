@@ -1,12 +1,12 @@
-import { giving, sentenceFrom, WrongAnswer } from '../answers.js'
-import { assertOptions, FUNCTION, type OptionRule } from '../assert-options.js'
+import { wrapDataCallback, sentenceFrom, InvalidReturnValue } from '../return-values.js'
+import { assertOptions, FUNCTION_OPTION, type OptionRule } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
-import { areSteps, misfitOfSteps } from '../answered-steps.js'
+import { isStepArray, describeStepMismatch } from '../response-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
-import { statusOf } from '../confirmed.js'
-import { orFalse } from '../judged.js'
-import { unknownOperation } from '../model.js'
-import { Origin } from '../origin.js'
+import { getHttpStatus } from '../confirmed.js'
+import { tryOrFalse } from '../check-coverage.js'
+import { createUnknownOperationError } from '../model.js'
+import { DefinitionSite } from '../definition-site.js'
 
 /** Options of checks on the history of client operations. @public */
 export interface HistoryCheckOptions {
@@ -36,10 +36,10 @@ interface HistoryRule {
 }
 
 /** The operations for which a 4xx status may be a valid result, such as 404 for a missing key. */
-const READS: readonly unknown[] = ['read', 'get', 'poll', 'dequeue', 'drain']
+const READ_OPERATIONS: readonly unknown[] = ['read', 'get', 'poll', 'dequeue', 'drain']
 
 /** Parses an offset or a token, which database drivers may return as a string of digits. Returns undefined for other values. */
-export function numeric(value: unknown): number | bigint | undefined {
+export function parseNumeric(value: unknown): number | bigint | undefined {
   if (typeof value === 'string') return /^-?\d+$/.test(value) ? BigInt(value) : undefined
   return typeof value === 'bigint' || Number.isFinite(value) ? (value as number | bigint) : undefined
 }
@@ -47,12 +47,17 @@ export function numeric(value: unknown): number | bigint | undefined {
 /** Returns whether an operation has an output. */
 export const hasOutput = ({ output }: Operation): boolean => output !== undefined && output !== null
 
-const functionOf = ({ input }: Pick<Operation, 'input'>): unknown => (input as { f?: unknown } | null)?.f
+const getOperationName = ({ input }: Pick<Operation, 'input'>): unknown =>
+  (input as { f?: unknown } | null)?.f
 
 /** @throws Error that names an operation which the checker does not know, and would otherwise skip or misread */
-export function assertKnown(name: string, history: readonly Operation[], known: readonly string[]): void {
-  const strange = history.find((operation) => !known.includes(functionOf(operation) as string))
-  if (strange !== undefined) throw unknownOperation(name, functionOf(strange), known)
+export function assertOperationNames(
+  name: string,
+  history: readonly Operation[],
+  known: readonly string[],
+): void {
+  const strange = history.find((operation) => !known.includes(getOperationName(operation) as string))
+  if (strange !== undefined) throw createUnknownOperationError(name, getOperationName(strange), known)
 }
 
 /**
@@ -60,66 +65,66 @@ export function assertKnown(name: string, history: readonly Operation[], known: 
  *
  * @throws InputError for an unknown option or an invalid value
  */
-export function ownOptions<T extends HistoryCheckOptions>(
+export function parseCheckOptions<T extends HistoryCheckOptions>(
   place: string,
   options: T,
   rules: Readonly<Record<string, OptionRule>> = {},
 ): Omit<T, 'view'> {
-  assertOptions(place, options, { ...rules, view: FUNCTION })
+  assertOptions(place, options, { ...rules, view: FUNCTION_OPTION })
   const { view: _, ...own } = options
   return own
 }
 
-const VIEWED = '{ input, output }, or undefined to leave the operation out'
+const EXPECTED_VIEW_RESULT = '{ input, output }, or undefined to leave the operation out'
 
 /** Returns an operation as `view` translates it; undefined if it is ignored. */
-function translated(operation: Operation, view: HistoryCheckOptions['view']): Operation | undefined {
+function applyView(operation: Operation, view: HistoryCheckOptions['view']): Operation | undefined {
   if (view === undefined) return operation
   const result = view(operation)
   if (result === undefined) return undefined
   if (typeof result === 'object' && result !== null && ('input' in result || 'output' in result))
     return { ...operation, ...result }
-  throw new WrongAnswer(result, VIEWED)
+  throw new InvalidReturnValue(result, EXPECTED_VIEW_RESULT)
 }
 
 /**
  * Creates a check that evaluates the history at the end of a run. A campaign must contain a response that could reveal a violation.
  * Otherwise the check passed vacuously, which is reported as an unreached `sometimes` state.
  */
-export function historyCheck(
+export function createHistoryCheck(
   { name, judge, known, telling, isUsable = () => true, nothing, judgesErrors = false, asks }: HistoryRule,
   options: HistoryCheckOptions,
 ): Check {
-  const view = options.view && giving(options.view, VIEWED)
+  const view = options.view && wrapDataCallback(options.view, EXPECTED_VIEW_RESULT)
   const seen = (history: readonly Operation[]): Operation[] =>
     history.flatMap((given): Operation[] => {
-      const operation = translated(given, view)
+      const operation = applyView(given, view)
       if (operation === undefined) return []
       if (given.outcome !== 'ok') return [given.outcome ? operation : { ...operation, output: undefined }]
-      const f = functionOf(operation)
-      const status = judgesErrors ? 200 : (statusOf(given) ?? 200)
+      const f = getOperationName(operation)
+      const status = judgesErrors ? 200 : (getHttpStatus(given) ?? 200)
       // After an error, the service may or may not have done its work.
-      if (status >= (READS.includes(f) ? 500 : 400)) return [{ ...operation, outcome: 'info' }]
+      if (status >= (READ_OPERATIONS.includes(f) ? 500 : 400)) return [{ ...operation, outcome: 'info' }]
       const isEmpty = f === 'read' && given.output === undefined && operation.output === undefined
       return [isEmpty ? { ...operation, output: nothing } : operation]
     })
   const canShowViolation = (operation: Operation): boolean =>
     operation.outcome === 'ok' &&
-    (telling === undefined || telling.includes(functionOf(operation) as string)) &&
+    (telling === undefined || telling.includes(getOperationName(operation) as string)) &&
     isUsable(operation)
   return {
     name,
-    origin: new Origin(asks, options.view),
+    origin: new DefinitionSite(asks, options.view),
     needsClients: true,
     reaches: [
       sometimes(`an answer that ${name} can judge`, () => ({
-        end: ({ history }) => orFalse(() => seen(history).some(canShowViolation)),
+        end: ({ history }) => tryOrFalse(() => seen(history).some(canShowViolation)),
       })),
     ],
     monitor: () => ({
       end({ history }): CheckResult {
         const operations = seen(history)
-        if (known) assertKnown(name, operations, known)
+        if (known) assertOperationNames(name, operations, known)
         const { verdict, problems, undecided } = judge(operations)
         if (undecided !== undefined) return { verdict: 'undecided', reason: `${name}: ${undecided}` }
         if (verdict !== 'violation') return PASS
@@ -146,7 +151,7 @@ export interface DomainResult<K extends string = string> {
 }
 
 /** Builds a checker's result. Without problems, the verdict is `ok` only if a relevant response was observed. */
-export function domainResult<K extends string>(
+export function createDomainResult<K extends string>(
   problems: readonly Problem<K>[],
   observed: boolean,
   undecided?: string,
@@ -156,9 +161,9 @@ export function domainResult<K extends string>(
 }
 
 /** Returns a problem for each multi-step request whose response has different steps. */
-export function wrongAnswers(
+export function findStepMismatches(
   history: readonly Operation[],
-  fits?: Parameters<typeof misfitOfSteps>[2],
+  fits?: Parameters<typeof describeStepMismatch>[2],
 ): Problem<'wrong-answer'>[] {
   return history.flatMap((operation: Operation<{ value?: unknown }, unknown>): Problem<'wrong-answer'>[] => {
     const {
@@ -167,8 +172,8 @@ export function wrongAnswers(
       outcome,
       output,
     } = operation
-    const hasSteps = outcome === 'ok' && Array.isArray(output) && areSteps(value) && value.length > 0
-    const misfit = hasSteps ? misfitOfSteps(value, output, fits) : undefined
+    const hasSteps = outcome === 'ok' && Array.isArray(output) && isStepArray(value) && value.length > 0
+    const misfit = hasSteps ? describeStepMismatch(value, output, fits) : undefined
     if (misfit === undefined) return []
     return [
       {
@@ -203,7 +208,7 @@ export function eachAnswer(name: string, wrong: (operation: Operation) => string
       const description = ask(operation)
       return description === undefined ? [] : [{ kind: 'wrong', operations: [operation], description }]
     })
-    return domainResult(problems, answered.length > 0)
+    return createDomainResult(problems, answered.length > 0)
   }
-  return historyCheck({ name, judge, judgesErrors: true, asks: wrong }, {})
+  return createHistoryCheck({ name, judge, judgesErrors: true, asks: wrong }, {})
 }

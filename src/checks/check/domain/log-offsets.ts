@@ -1,27 +1,27 @@
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { assertHistory } from '../assert-history.js'
-import { firstWhere } from '../../history/first-where.js'
+import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { sameValue, showValue, structureKey } from '../values.js'
+import { sameValue, formatRecorded, structureKey } from '../values.js'
 import {
-  assertKnown,
-  domainResult,
+  assertOperationNames,
+  createDomainResult,
   type DomainResult,
-  historyCheck,
+  createHistoryCheck,
   type HistoryCheckOptions,
-  numeric,
-  ownOptions,
+  parseNumeric,
+  parseCheckOptions,
   type Problem,
-  wrongAnswers,
+  findStepMismatches,
 } from './history-check.js'
 
-type Kind = 'inconsistent-offset' | 'duplicate' | 'lost' | 'reordered' | 'wrong-answer'
+type LogProblemKind = 'inconsistent-offset' | 'duplicate' | 'lost' | 'reordered' | 'wrong-answer'
 
-type LogOperation = Operation<any, unknown>
+type PartitionedLogOperation = Operation<any, unknown>
 
 /** The operations that `checkLogOffsets` knows. */
-export const logOperations: readonly string[] = [
+export const LOG_OPERATION_NAMES: readonly string[] = [
   'send',
   'poll',
   'txn',
@@ -44,16 +44,16 @@ export const logOperations: readonly string[] = [
  * ```
  * @public
  */
-export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<Kind> {
+export function checkLogOffsets(history: readonly PartitionedLogOperation[]): DomainResult<LogProblemKind> {
   assertHistory(history)
-  assertKnown('log-offsets', history, logOperations)
-  const problems: Problem<Kind>[] = wrongAnswers(history, repeatsStep)
-  if (problems.length > 0) return domainResult(problems, true)
+  assertOperationNames('log-offsets', history, LOG_OPERATION_NAMES)
+  const problems: Problem<LogProblemKind>[] = findStepMismatches(history, isMatchingLogStep)
+  if (problems.length > 0) return createDomainResult(problems, true)
   const timesSent = countSends(history)
   const logs = new Map<
     string | number,
     {
-      values: Map<number, { value: unknown; by: LogOperation }>
+      values: Map<number, { value: unknown; by: PartitionedLogOperation }>
       offsets: Map<string, Set<number>>
       sent: [number, LogStep][]
     }
@@ -63,7 +63,7 @@ export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<
     if (!log) logs.set(key, (log = { values: new Map(), offsets: new Map(), sent: [] }))
     return log
   }
-  const note = (key: string | number, offset: number, value: unknown, by: LogOperation): void => {
+  const note = (key: string | number, offset: number, value: unknown, by: PartitionedLogOperation): void => {
     const { values, offsets } = of(key)
     const other = values.get(offset)
     if (!other) values.set(offset, { value, by })
@@ -71,7 +71,7 @@ export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<
       problems.push({
         kind: 'inconsistent-offset',
         operations: [other.by, by],
-        description: `inconsistent-offset: offset ${offset} of ${key} holds ${showValue(other.value)} for operation ${other.by.id}, and ${showValue(value)} for operation ${by.id}`,
+        description: `inconsistent-offset: offset ${offset} of ${key} holds ${formatRecorded(other.value)} for operation ${other.by.id}, and ${formatRecorded(value)} for operation ${by.id}`,
       })
     }
     const at = offsets.get(structureKey(value)) ?? new Set()
@@ -81,13 +81,13 @@ export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<
       problems.push({
         kind: 'duplicate',
         operations: [by],
-        description: `duplicate: ${showValue(value)} is at offsets ${[...at].join(' and ')} of ${key}`,
+        description: `duplicate: ${formatRecorded(value)} is at offsets ${[...at].join(' and ')} of ${key}`,
       })
   }
 
   const steps = [...history]
     .sort((a, b) => a.invoked - b.invoked || a.id - b.id)
-    .map((by) => ({ by, steps: stepsOf(by) }))
+    .map((by) => ({ by, steps: parseLogSteps(by) }))
   for (const step of steps.flatMap(({ steps }) => (steps === 'moved' ? [] : steps))) {
     const { f, key, offset, value, by } = step
     if (f !== 'send' || offset === undefined) continue
@@ -96,7 +96,7 @@ export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<
   }
   for (const { sent } of logs.values()) sent.sort(([a], [b]) => a - b)
   let polls = 0
-  const latest = new Map<unknown, Map<string | number, { offset: number; by: LogOperation }>>()
+  const latest = new Map<unknown, Map<string | number, { offset: number; by: PartitionedLogOperation }>>()
   for (const { by, steps: done } of steps) {
     if (done === 'moved') latest.delete(by.process)
     else
@@ -106,10 +106,11 @@ export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<
         poll(by, key, entries)
       }
   }
-  return domainResult(problems, polls > 0)
+  return createDomainResult(problems, polls > 0)
 
-  function poll(by: LogOperation, key: string | number, entries: LogStep['entries']): void {
-    const places = latest.get(by.process) ?? new Map<string | number, { offset: number; by: LogOperation }>()
+  function poll(by: PartitionedLogOperation, key: string | number, entries: LogStep['entries']): void {
+    const places =
+      latest.get(by.process) ?? new Map<string | number, { offset: number; by: PartitionedLogOperation }>()
     latest.set(by.process, places)
     for (const [offset, value] of entries) {
       const before = places.get(key)
@@ -126,21 +127,21 @@ export function checkLogOffsets(history: readonly LogOperation[]): DomainResult<
     if (entries.length < 2) return
     const shown = new Set(entries.map(([offset]) => offset))
     const { sent } = of(key)
-    for (let i = firstWhere(sent, ([offset]) => offset > entries[0][0]); i < sent.length; i++) {
+    for (let i = bisectFirst(sent, ([offset]) => offset > entries[0][0]); i < sent.length; i++) {
       const [offset, send] = sent[i]
       if (offset >= entries[entries.length - 1][0]) break
       if (shown.has(offset)) continue
       problems.push({
         kind: 'lost',
         operations: [send.by, by],
-        description: `lost: operation ${send.by.id} put ${showValue(send.value)} at offset ${offset} of ${key}, but operation ${by.id} went from ${entries[0][0]} to ${entries[entries.length - 1][0]} without it`,
+        description: `lost: operation ${send.by.id} put ${formatRecorded(send.value)} at offset ${offset} of ${key}, but operation ${by.id} went from ${entries[0][0]} to ${entries[entries.length - 1][0]} without it`,
       })
     }
   }
 }
 
 /** Returns how often each value may have been sent to each log. */
-function countSends(history: readonly LogOperation[]): ReadonlyMap<string, number> {
+function countSends(history: readonly PartitionedLogOperation[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()
   for (const { input, outcome } of history as readonly Operation<Record<string, unknown>>[]) {
     if (outcome === 'fail') continue
@@ -158,16 +159,16 @@ function hasSteps(value: unknown): value is readonly unknown[][] {
 }
 
 /** Returns `{ offset }` for the response to a send, or `{}` if the response is not numeric. */
-function offsetIn(answer: unknown): Pick<LogStep, 'offset'> {
-  const offset = numeric(answer)
+function parseOffset(answer: unknown): Pick<LogStep, 'offset'> {
+  const offset = parseNumeric(answer)
   return offset === undefined ? {} : { offset: Number(offset) }
 }
 
 /** @throws InputError unless a poll's response is an array of `[offset, value]` */
-function entriesOf(answer: unknown, { id }: Operation): LogStep['entries'] {
-  const isEntry = (entry: unknown): boolean => Array.isArray(entry) && numeric(entry[0]) !== undefined
+function parsePolledEntries(answer: unknown, { id }: Operation): LogStep['entries'] {
+  const isEntry = (entry: unknown): boolean => Array.isArray(entry) && parseNumeric(entry[0]) !== undefined
   if (!Array.isArray(answer) || !answer.every(isEntry))
-    throw new InputError(`operation ${id}: output`, `${shown(answer)} is not a list of [offset, value]`)
+    throw new InputError(`operation ${id}: output`, `${formatValue(answer)} is not a list of [offset, value]`)
   return (answer as unknown[][]).map(([offset, value]) => [Number(offset), value])
 }
 
@@ -183,8 +184,8 @@ function entriesOf(answer: unknown, { id }: Operation): LogStep['entries'] {
  * @public
  */
 export function logOffsets(options: HistoryCheckOptions = {}): Check {
-  ownOptions('logOffsets', options)
-  return historyCheck(
+  parseCheckOptions('logOffsets', options)
+  return createHistoryCheck(
     {
       name: 'log-offsets',
       judge: checkLogOffsets as never,
@@ -210,7 +211,7 @@ interface LogStep {
 }
 
 /** Operations after which a process may read from an earlier offset again. */
-const moves = new Set(['assign', 'subscribe', 'crash'])
+const SEEK_OPERATIONS = new Set(['assign', 'subscribe', 'crash'])
 
 /**
  * Returns the sends and polls of an acknowledged operation. Besides `send` and `poll` of one key, it accepts the step arrays of Jepsen's
@@ -219,7 +220,7 @@ const moves = new Set(['assign', 'subscribe', 'crash'])
  *
  * @returns `moved` for an operation that changes the read position of its process
  */
-function stepsOf(operation: Operation): readonly LogStep[] | 'moved' {
+function parseLogSteps(operation: Operation): readonly LogStep[] | 'moved' {
   const { input, output, outcome } = operation as Operation<
     {
       f: string
@@ -229,20 +230,23 @@ function stepsOf(operation: Operation): readonly LogStep[] | 'moved' {
     unknown
   >
   const { f, key, value } = input
-  if (moves.has(f)) return 'moved'
+  if (SEEK_OPERATIONS.has(f)) return 'moved'
   if (outcome !== 'ok') return []
   if (hasSteps(value)) {
     const answered = (output ?? value) as readonly unknown[][]
-    return answered.flatMap((step) => stepsOfJepsen(step, operation))
+    return answered.flatMap((step) => parseJepsenStep(step, operation))
   }
-  if (f === 'send') return [{ f, key, value, ...offsetIn(output), entries: [], by: operation }]
+  if (f === 'send') return [{ f, key, value, ...parseOffset(output), entries: [], by: operation }]
   if (f === 'poll' && Array.isArray(output))
-    return [{ f, key, entries: entriesOf(output, operation), by: operation }]
+    return [{ f, key, entries: parsePolledEntries(output, operation), by: operation }]
   return []
 }
 
 /** Returns whether a response step in Jepsen's format repeats its request step. */
-function repeatsStep([f, key, value]: readonly unknown[], [done, first, sent]: readonly unknown[]): boolean {
+function isMatchingLogStep(
+  [f, key, value]: readonly unknown[],
+  [done, first, sent]: readonly unknown[],
+): boolean {
   if (done !== f) return false
   if (f === 'poll') return typeof first === 'object'
   return (
@@ -250,19 +254,19 @@ function repeatsStep([f, key, value]: readonly unknown[], [done, first, sent]: r
   )
 }
 
-function stepsOfJepsen([f, ...given]: readonly unknown[], by: Operation): LogStep[] {
+function parseJepsenStep([f, ...given]: readonly unknown[], by: Operation): LogStep[] {
   if (f === 'send') {
     const [key, sent] = given as [string | number, unknown]
     // Without a response, the step contains only the value.
     if (!Array.isArray(sent)) return [{ f, key: String(key), value: sent, entries: [], by }]
     const [offset, value] = sent as [unknown, unknown]
-    return [{ f, key: String(key), value, ...offsetIn(offset), entries: [], by }]
+    return [{ f, key: String(key), value, ...parseOffset(offset), entries: [], by }]
   }
   if (f !== 'poll' || typeof given[0] !== 'object' || given[0] === null) return []
   return Object.entries(given[0] as Record<string, LogStep['entries']>).map(([key, entries]): LogStep => ({
     f,
     key,
-    entries: entriesOf(entries, by),
+    entries: parsePolledEntries(entries, by),
     by,
   }))
 }

@@ -1,19 +1,19 @@
 import { assertHistory } from '../assert-history.js'
 import type { Operation } from '../../history/operation.js'
 import type { Check } from '../check.js'
-import { sameValue, showValue, structureKey } from '../values.js'
+import { sameValue, formatRecorded, structureKey } from '../values.js'
 import {
-  domainResult,
+  createDomainResult,
   type DomainResult,
-  historyCheck,
+  createHistoryCheck,
   type HistoryCheckOptions,
-  ownOptions,
+  parseCheckOptions,
   type Problem,
-  wrongAnswers,
+  findStepMismatches,
 } from './history-check.js'
 
-type ForkRead = Operation<{ f: string }, Record<string, unknown> | readonly Step[]>
-type Step = readonly [f: string, key: string | number, value: unknown]
+type ForkRead = Operation<{ f: string }, Record<string, unknown> | readonly JepsenReadStep[]>
+type JepsenReadStep = readonly [f: string, key: string | number, value: unknown]
 
 /**
  * Finds long forks, which are allowed under parallel snapshot isolation, but not under snapshot isolation: two reads of the same two keys,
@@ -28,37 +28,42 @@ type Step = readonly [f: string, key: string | number, value: unknown]
  */
 export function checkLongFork(history: readonly ForkRead[]): DomainResult<'long-fork' | 'wrong-answer'> {
   assertHistory(history, { timed: false })
-  const wrong = wrongAnswers(history)
-  if (wrong.length > 0) return domainResult(wrong, true)
-  const all = history.flatMap((read) => snapshotOf(read) ?? [])
-  const groups = new Map<string, Snapshot[]>()
+  const wrong = findStepMismatches(history)
+  if (wrong.length > 0) return createDomainResult(wrong, true)
+  const all = history.flatMap((read) => toReadSnapshot(read) ?? [])
+  const groups = new Map<string, ReadSnapshot[]>()
   for (const snapshot of all) {
     const name = structureKey(snapshot.keys)
     if (!groups.get(name)?.push(snapshot)) groups.set(name, [snapshot])
   }
   // Without a fork, the reads of a group form a chain: a read that shows more writes shows all writes of a read that shows fewer.
   const chains = [...groups.values()].map((chain) => chain.sort((a, b) => a.shows.size - b.shows.size))
-  const within = chains.flatMap((chain) => chain.slice(1).flatMap((more, i) => forkOf(chain[i], more)))
-  return domainResult(within.length > 0 ? within : forksBetween(chains), all.length > 0, rewritten(all))
+  const within = chains.flatMap((chain) => chain.slice(1).flatMap((more, i) => findLongFork(chain[i], more)))
+  return createDomainResult(
+    within.length > 0 ? within : findForksAcrossGroups(chains),
+    all.length > 0,
+    describeRewrittenKey(all),
+  )
 }
 
 /** A read of several keys. */
-interface Snapshot {
+interface ReadSnapshot {
   readonly read: ForkRead
   readonly keys: readonly string[]
   /** The values that the read returned, without unwritten keys. */
   readonly shows: ReadonlyMap<string, unknown>
 }
 
-function snapshotOf(read: ForkRead): Snapshot | undefined {
-  const values = Object.entries((read.outcome === 'ok' && valuesOf(read)) || {})
+function toReadSnapshot(read: ForkRead): ReadSnapshot | undefined {
+  const values = Object.entries((read.outcome === 'ok' && getReadValues(read)) || {})
   if (values.length < 2) return undefined
   const shows = new Map(values.filter(([, value]) => value !== null && value !== undefined))
   return { read, keys: values.map(([key]) => key).sort(), shows }
 }
 
-function forkOf(one: Snapshot, other: Snapshot): Problem<'long-fork'>[] {
-  const onlyIn = (a: Snapshot, b: Snapshot) => b.keys.find((key) => a.shows.has(key) && !b.shows.has(key))
+function findLongFork(one: ReadSnapshot, other: ReadSnapshot): Problem<'long-fork'>[] {
+  const onlyIn = (a: ReadSnapshot, b: ReadSnapshot) =>
+    b.keys.find((key) => a.shows.has(key) && !b.shows.has(key))
   const first = onlyIn(one, other)
   const second = onlyIn(other, one)
   if (first === undefined || second === undefined) return []
@@ -66,17 +71,17 @@ function forkOf(one: Snapshot, other: Snapshot): Problem<'long-fork'>[] {
     {
       kind: 'long-fork',
       operations: [one.read, other.read],
-      description: `long-fork: operation ${one.read.id} read ${showValue(one.read.output)} and operation ${other.read.id} ${showValue(other.read.output)}: the one saw ${first} written before ${second}, the other ${second} before ${first}`,
+      description: `long-fork: operation ${one.read.id} read ${formatRecorded(one.read.output)} and operation ${other.read.id} ${formatRecorded(other.read.output)}: the one saw ${first} written before ${second}, the other ${second} before ${first}`,
     },
   ]
 }
 
 /** Returns a fork between two reads that have only some keys in common. */
-function forksBetween(chains: readonly (readonly Snapshot[])[]): Problem<'long-fork'>[] {
+function findForksAcrossGroups(chains: readonly (readonly ReadSnapshot[])[]): Problem<'long-fork'>[] {
   const readers = new Map<string, number>()
   for (const [{ keys }] of chains) for (const key of keys) readers.set(key, (readers.get(key) ?? 0) + 1)
   /** For each pair of keys, a read that saw the first key written and the second unwritten. */
-  const witnesses = new Map<string, Snapshot>()
+  const witnesses = new Map<string, ReadSnapshot>()
   for (const chain of chains) {
     let missing = chain[0].keys.filter((key) => readers.get(key)! > 1)
     for (const snapshot of chain) {
@@ -84,7 +89,7 @@ function forksBetween(chains: readonly (readonly Snapshot[])[]): Problem<'long-f
       missing = missing.filter((key) => !snapshot.shows.has(key))
       for (const [first, second] of appeared.flatMap((key) => missing.map((other) => [key, other]))) {
         const opposite = witnesses.get(structureKey([second, first]))
-        if (opposite) return forkOf(opposite, snapshot)
+        if (opposite) return findLongFork(opposite, snapshot)
         witnesses.set(structureKey([first, second]), snapshot)
       }
     }
@@ -93,22 +98,22 @@ function forksBetween(chains: readonly (readonly Snapshot[])[]): Problem<'long-f
 }
 
 /** Describes a key that was read with two values. The reads do not show which of them came first. */
-function rewritten(snapshots: readonly Snapshot[]): string | undefined {
+function describeRewrittenKey(snapshots: readonly ReadSnapshot[]): string | undefined {
   const first = new Map<string, unknown>()
   for (const { shows } of snapshots)
     for (const [key, value] of shows) {
       if (!first.has(key)) first.set(key, value)
       else if (!sameValue(first.get(key), value))
-        return `${key} was read as ${showValue(first.get(key))} and as ${showValue(value)}; expected one write for each key, and null before it`
+        return `${key} was read as ${formatRecorded(first.get(key))} and as ${formatRecorded(value)}; expected one write for each key, and null before it`
     }
   return undefined
 }
 
 /** Returns the values of a read by key; undefined for a write. */
-function valuesOf({ input, output }: ForkRead): Record<string, unknown> | undefined {
+function getReadValues({ input, output }: ForkRead): Record<string, unknown> | undefined {
   if (output === undefined || output === null) return undefined
   if (!Array.isArray(output)) return input.f === 'read' ? (output as Record<string, unknown>) : undefined
-  const steps = output as readonly Step[]
+  const steps = output as readonly JepsenReadStep[]
   return steps.every(([f]) => f === 'r')
     ? Object.fromEntries(steps.map(([, key, value]) => [key, value]))
     : undefined
@@ -126,13 +131,13 @@ function valuesOf({ input, output }: ForkRead): Record<string, unknown> | undefi
  * @public
  */
 export function longFork(options: HistoryCheckOptions = {}): Check {
-  ownOptions('longFork', options)
-  return historyCheck(
+  parseCheckOptions('longFork', options)
+  return createHistoryCheck(
     {
       name: 'long-fork',
       judge: checkLongFork as never,
       telling: ['read'],
-      isUsable: (read) => snapshotOf(read as ForkRead) !== undefined,
+      isUsable: (read) => toReadSnapshot(read as ForkRead) !== undefined,
     },
     options,
   )

@@ -1,12 +1,12 @@
 import { type Check, type CheckResult, type NodeView, PASS, type RunView, sometimes } from '../check.js'
-import { giving } from '../answers.js'
-import { orFalse } from '../judged.js'
-import { showValue, structureKey } from '../values.js'
+import { wrapDataCallback } from '../return-values.js'
+import { tryOrFalse } from '../check-coverage.js'
+import { formatRecorded, structureKey } from '../values.js'
 import { invalidValue } from '../../../engine/input/index.js'
-import { ANYTHING, assertOptions } from '../assert-options.js'
+import { ANY_OPTION, assertOptions } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
-import { domainResult, historyCheck, type Problem } from './history-check.js'
-import { Origin } from '../origin.js'
+import { createDomainResult, createHistoryCheck, type Problem } from './history-check.js'
+import { DefinitionSite } from '../definition-site.js'
 
 /**
  * Checks that no two records in these files have the same key, on any disk. A record counts from the moment in which it is written, and
@@ -28,8 +28,8 @@ import { Origin } from '../origin.js'
  * @public
  */
 export function recordedOnce<R = any>(files: string | readonly string[], key: (record: R) => unknown): Check {
-  const origin = new Origin(key)
-  key = giving(key, KEY)
+  const origin = new DefinitionSite(key)
+  key = wrapDataCallback(key, EXPECTED_KEY)
   const all = [files].flat()
   return {
     name: `${all.join('-or-')}-recorded-once`,
@@ -40,7 +40,7 @@ export function recordedOnce<R = any>(files: string | readonly string[], key: (r
       })),
     ],
     monitor(run) {
-      const records = new Records<R>(all, key, run)
+      const records = new RecordKeyIndex<R>(all, key, run)
       return {
         wrote: (node) => records.look(node, node.up),
         end({ faults }) {
@@ -57,13 +57,13 @@ export function recordedOnce<R = any>(files: string | readonly string[], key: (r
   }
 }
 
-const KEY = 'a key, or undefined to leave it out'
+const EXPECTED_KEY = 'a key, or undefined to leave it out'
 
 /** Returns whether any record has a key. Without one, the check would pass vacuously. */
 const hasKey = <R>(records: readonly R[], key: (record: R) => unknown): boolean =>
-  orFalse(() => records.some((record) => key(record) !== undefined))
+  tryOrFalse(() => records.some((record) => key(record) !== undefined))
 
-interface Held {
+interface RecordLocation {
   readonly node: string
   readonly file: string
   /** The time at which the key was first seen in this file, ms. */
@@ -71,7 +71,7 @@ interface Held {
 }
 
 /** The known contents of a file on a node. */
-interface KnownFile {
+interface ScannedFile {
   length: number
   last: unknown
   /** The keys in the file. */
@@ -81,9 +81,9 @@ interface KnownFile {
 }
 
 /** The recorded keys and their locations. */
-class Records<R> {
-  private readonly held = new Map<string, Held>()
-  private readonly places = new Map<string, KnownFile>()
+class RecordKeyIndex<R> {
+  private readonly held = new Map<string, RecordLocation>()
+  private readonly places = new Map<string, ScannedFile>()
 
   constructor(
     private readonly files: readonly string[],
@@ -121,8 +121,8 @@ class Records<R> {
       const first = this.held.get(same)
       if (first !== undefined)
         return first.file === file
-          ? `${showValue(found)} was recorded twice in "${file}": by ${first.node} at ${first.at} ms, and by ${node.id} at ${at} ms`
-          : `${showValue(found)} was recorded in "${first.file}" by ${first.node} at ${first.at} ms, and in "${file}" by ${node.id} at ${at} ms`
+          ? `${formatRecorded(found)} was recorded twice in "${file}": by ${first.node} at ${first.at} ms, and by ${node.id} at ${at} ms`
+          : `${formatRecorded(found)} was recorded in "${first.file}" by ${first.node} at ${first.at} ms, and in "${file}" by ${node.id} at ${at} ms`
       this.held.set(same, { node: node.id, file, at })
       place.keys.push(same)
     }
@@ -131,14 +131,14 @@ class Records<R> {
     return undefined
   }
 
-  private placeOf(name: string): KnownFile {
+  private placeOf(name: string): ScannedFile {
     let place = this.places.get(name)
     if (place === undefined)
       this.places.set(name, (place = { length: 0, last: undefined, keys: [], earlier: new Map() }))
     return place
   }
 
-  private forget(place: KnownFile): void {
+  private forget(place: ScannedFile): void {
     for (const key of place.keys) {
       place.earlier.set(key, this.held.get(key)!.at)
       this.held.delete(key)
@@ -182,11 +182,11 @@ export function leadsToRecord<R = any>(
   to: string | readonly string[],
   options: LeadsToRecordOptions<R>,
 ): Check {
-  assertOptions('leadsToRecord', options, { key: ANYTHING, within: ANYTHING })
+  assertOptions('leadsToRecord', options, { key: ANY_OPTION, within: ANY_OPTION })
   const { within } = options
   if (typeof options.key !== 'function')
     throw invalidValue('leadsToRecord.key', "a function that returns a record's key", options.key)
-  const key = giving(options.key, KEY)
+  const key = wrapDataCallback(options.key, EXPECTED_KEY)
   if (!(within > 0 && within < Infinity))
     throw invalidValue('leadsToRecord.within', 'a positive number of milliseconds', within)
   const targets = [to].flat()
@@ -194,12 +194,12 @@ export function leadsToRecord<R = any>(
   return {
     name,
     fairPhase: within,
-    origin: new Origin(options.key),
+    origin: new DefinitionSite(options.key),
     reaches: [
       sometimes(`a record in ${from}`, () => ({ wrote: (node) => hasKey(node.readDisk<R>(from), key) })),
     ],
     monitor(run) {
-      const missingNow = (): unknown[] => missingKeys(run, from, targets, key)
+      const missingNow = (): unknown[] => findMissingKeys(run, from, targets, key)
       /** The keys without a required record after half of the allowed time. */
       let halfway: ReadonlySet<string> | undefined
       return {
@@ -212,7 +212,7 @@ export function leadsToRecord<R = any>(
           const first = missingNow().find((one) => halfway?.has(structureKey(one)) ?? true)
           if (first === undefined) return PASS
           const where = `in ${targets.map((file) => `"${file}"`).join(' or ')}`
-          const what = `${showValue(first)} is in "${from}"`
+          const what = `${formatRecorded(first)} is in "${from}"`
           const open = (why: string): CheckResult => ({
             verdict: 'undecided',
             reason: `${name}: ${what} and not ${where}, and ${why}`,
@@ -230,7 +230,7 @@ export function leadsToRecord<R = any>(
 }
 
 /** Returns the keys that are in the file, but in none of the targets. */
-function missingKeys<R>(
+function findMissingKeys<R>(
   run: RunView,
   from: string,
   targets: readonly string[],
@@ -267,8 +267,8 @@ function missingKeys<R>(
  * @public
  */
 export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Check {
-  const origin = new Origin(key)
-  key = giving(key, KEY)
+  const origin = new DefinitionSite(key)
+  key = wrapDataCallback(key, EXPECTED_KEY)
   return {
     name: `${kind}-at-most-once`,
     origin,
@@ -289,7 +289,7 @@ export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Ch
           const first = before.get(same)
           const now = `${id} at ${run.now()} ms`
           if (first === undefined) before.set(same, now)
-          return first && `${kind} was noted twice for ${showValue(found)}: by ${first}, and by ${now}`
+          return first && `${kind} was noted twice for ${formatRecorded(found)}: by ${first}, and by ${now}`
         },
       }
     },
@@ -313,7 +313,7 @@ export function atMostOnce<D = any>(kind: string, key: (data: D) => unknown): Ch
  */
 export function atMostOnceAnswered(name: string, key: (operation: Operation) => unknown): Check {
   const asks = key
-  key = giving(key, KEY)
+  key = wrapDataCallback(key, EXPECTED_KEY)
   const judge = (history: readonly Operation[]) => {
     const before = new Map<string, Operation>()
     const problems: Problem<'twice'>[] = []
@@ -327,10 +327,10 @@ export function atMostOnceAnswered(name: string, key: (operation: Operation) => 
         problems.push({
           kind: 'twice',
           operations: [first, operation],
-          description: `${showValue(found)} came twice: ${first.process} was answered at ${first.completed} ms, and ${operation.process} at ${operation.completed} ms`,
+          description: `${formatRecorded(found)} came twice: ${first.process} was answered at ${first.completed} ms, and ${operation.process} at ${operation.completed} ms`,
         })
     }
-    return domainResult(problems, before.size > 0)
+    return createDomainResult(problems, before.size > 0)
   }
-  return historyCheck({ name, judge, asks, isUsable: (operation) => hasKey([operation], key) }, {})
+  return createHistoryCheck({ name, judge, asks, isUsable: (operation) => hasKey([operation], key) }, {})
 }

@@ -1,17 +1,17 @@
 import { withCode } from '../../../engine/input/index.js'
 import type { Operation } from '../../history/operation.js'
-import { UnusableCheck } from '../answers.js'
+import { UnusableCheck } from '../return-values.js'
 import { assertKnownOperations, isModelError, isUnknownOperation, type Model } from '../model.js'
-import { assertModel, rejectsNothing, searchWith } from '../own-model/own-model.js'
-import { decide } from './decide.js'
-import { assertHasAnswers, withEmptyAnswers } from './empty-answers.js'
-import { explained } from './explain.js'
+import { assertModel, isVacuousModel, searchWithModel } from '../own-model/own-model.js'
+import { decidePartition } from './decide.js'
+import { assertHasOutputs, fillEmptyOutputs } from './empty-outputs.js'
+import { explainHistory } from './explain.js'
 import type { Counterexample, LinearizabilityResult, PartitionResult } from './result.js'
-import { Work } from './shrinking.js'
+import { WorkBudget } from './history-shrinker.js'
 import { assertHistory } from '../assert-history.js'
-import { assertOptions, BOOLEAN, STEPS } from '../assert-options.js'
+import { assertOptions, BOOLEAN_OPTION, STEP_BUDGET_OPTION } from '../assert-options.js'
 import { type Check, type CheckResult, PASS, type RunEnd } from '../check.js'
-import { Origin } from '../origin.js'
+import { DefinitionSite } from '../definition-site.js'
 
 /** Options of {@link checkLinearizability}. @public */
 export interface LinearizabilityOptions {
@@ -24,7 +24,7 @@ export interface LinearizabilityOptions {
 }
 
 /** The initial step budget of each partition, in addition to two steps for each operation. Most violations are found quickly in some partition. */
-const FIRST_SLICE = 1_000
+const INITIAL_STEP_BUDGET = 1_000
 
 /**
  * Checks whether a history is linearizable (Herlihy and Wing 1990): whether each operation can be given one instant, between its invocation
@@ -45,31 +45,31 @@ export function checkLinearizability<S, I, O>(
   model: Model<S, I, O>,
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
-  return judgeHistory(operations, model, options, true)
+  return checkHistory(operations, model, options, true)
 }
 
 /** @param warns - whether to print a warning about the model. In a run, the check reports that itself */
-function judgeHistory(
+function checkHistory(
   operations: readonly Operation[],
   model: Model,
   options: LinearizabilityOptions,
   warns: boolean,
 ): LinearizabilityResult {
   assertHistory(operations)
-  assertOptions('checkLinearizability', options, { steps: STEPS, every: BOOLEAN })
+  assertOptions('checkLinearizability', options, { steps: STEP_BUDGET_OPTION, every: BOOLEAN_OPTION })
   const { steps = 20_000_000, every = false } = options
   assertModel('model', model)
-  assertHasAnswers(operations, model)
-  return searchWith(
+  assertHasOutputs(operations, model)
+  return searchWithModel(
     model,
     operations,
     steps,
-    (single, budget) => decideAll(operations, single, budget, every),
+    (single, budget) => checkPartitions(operations, single, budget, every),
     warns,
   )
 }
 
-function decideAll(
+function checkPartitions(
   operations: readonly Operation[],
   deterministic: Model,
   budget: number,
@@ -81,12 +81,12 @@ function decideAll(
   let spent = 0
   let undecided: readonly Partition[] = parts
   // Partitions take turns with growing budgets, so that a difficult partition does not delay the detection of a simple violation.
-  for (let slice = FIRST_SLICE; undecided.length > 0; slice *= 16) {
+  for (let slice = INITIAL_STEP_BUDGET; undecided.length > 0; slice *= 16) {
     const still: Partition[] = []
     for (const part of undecided) {
       // Even a search without backtracking places every operation. A smaller budget would only make it begin again.
       const steps = Math.min(slice + 2 * part.operations.length, budget - spent)
-      const decision = decide(part.operations, deterministic, steps)
+      const decision = decidePartition(part.operations, deterministic, steps)
       spent += decision.steps
       decided.set(part, {
         ...(part.key !== undefined && { partition: part.key }),
@@ -104,10 +104,10 @@ function decideAll(
   }
   // Finding a counterexample costs about as much as finding the verdict, so it gets a similar budget.
   const limit = ({ length }: readonly Operation[]): number => Math.min(budget, 200_000 + spent + 50 * length)
-  return summarize(parts, decided, spent, deterministic, limit)
+  return summarizePartitions(parts, decided, spent, deterministic, limit)
 }
 
-function summarize(
+function summarizePartitions(
   parts: readonly Partition[],
   decided: ReadonlyMap<Partition, PartitionResult>,
   steps: number,
@@ -133,7 +133,7 @@ function summarize(
     ...found,
     // The counterexample is computed on first access, so that callers who need only the verdict do not pay for it.
     get counterexample() {
-      return (explanation ??= explained(conflict, model, new Work(limit(conflict)), {}, bad))
+      return (explanation ??= explainHistory(conflict, model, new WorkBudget(limit(conflict)), {}, bad))
     },
     partitions,
   }
@@ -166,7 +166,7 @@ export interface LinearizableOptions {
   readonly steps?: number
 }
 
-const ACCEPTS_ALL = withCode(
+const ACCEPTS_ALL_WARNING = withCode(
   'model-accepts-everything',
   'has checked nothing: its model accepts any output of these operations. Its step must return undefined for an impossible output',
 )
@@ -186,11 +186,11 @@ const ACCEPTS_ALL = withCode(
  * @public
  */
 export function linearizable<S, I, O>(model: Model<S, I, O>, options: LinearizableOptions = {}): Check {
-  assertOptions('linearizable', options, { steps: STEPS })
+  assertOptions('linearizable', options, { steps: STEP_BUDGET_OPTION })
   assertModel('linearizable', model)
   const judge = (history: RunEnd['history']): LinearizabilityResult | CheckResult => {
     try {
-      return judgeHistory(withEmptyAnswers(history, model), model, options, false)
+      return checkHistory(fillEmptyOutputs(history, model), model, options, false)
     } catch (error) {
       if (isModelError(error)) throw new UnusableCheck(`has an invalid model: ${error.message}`)
       if (!isUnknownOperation(error)) throw error
@@ -199,7 +199,7 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
   }
   return {
     name: 'linearizable',
-    origin: new Origin(),
+    origin: new DefinitionSite(),
     needsClients: true,
     judgesEarly: true,
     modelName: model.name,
@@ -210,7 +210,7 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
     monitor: () => {
       let judged: RunEnd['history'] = []
       return {
-        idle: () => (rejectsNothing(model, judged) ? [ACCEPTS_ALL] : []),
+        idle: () => (isVacuousModel(model, judged) ? [ACCEPTS_ALL_WARNING] : []),
         end({ history }): CheckResult {
           judged = history
           const result = judge(history)

@@ -2,21 +2,21 @@ import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
 import type { Decision } from './result.js'
 import {
-  type Effect,
-  emptyMoments,
-  gatherPassages,
-  inOrderOfEffect,
-  operationsOf,
-  PASS,
-  type Passage,
-  type Passages,
-  PUT,
-  type Stretch,
-  stretches,
-  TAKE,
-  violation,
-} from './passages.js'
-import { overtaken, placeUnanswered, tryUnanswered } from './unanswered.js'
+  type LinearizationPoint,
+  findEmptyTimes,
+  collectLifetimes,
+  sortByEffectTime,
+  listOperations,
+  PASS_THROUGH_PHASE,
+  type ElementLifetime,
+  type CollectionHistory,
+  INSERT_PHASE,
+  type NonEmptyPeriod,
+  findNonEmptyPeriods,
+  REMOVE_PHASE,
+  createViolation,
+} from './element-lifetimes.js'
+import { describeFifoViolation, assignPendingRemovals, searchPendingRemovals } from './pending-removals.js'
 import Heap from 'mnemonist/heap.js'
 
 /**
@@ -30,20 +30,20 @@ export function decideCollection(
   budget: number,
 ): Decision | undefined {
   if (!collection) return undefined
-  const gathered = gatherPassages(operations, collection)
+  const gathered = collectLifetimes(operations, collection)
   if (!gathered || 'verdict' in gathered) return gathered
   switch (collection.order) {
     case 'first-in-first-out':
     case 'any': {
       const inOrder = collection.order === 'first-in-first-out'
-      const placed = placeUnanswered(gathered, inOrder)
+      const placed = assignPendingRemovals(gathered, inOrder)
       if ('verdict' in placed) return placed
-      return inOrder ? decideFirstInFirstOut(placed) : decideByMoment(placed, false)
+      return inOrder ? decideFirstInFirstOut(placed) : decideBagOrPriorityQueue(placed, false)
     }
     case 'last-in-first-out':
-      return tryUnanswered(gathered, budget, decideLastInFirstOut)
+      return searchPendingRemovals(gathered, budget, decideLastInFirstOut)
     case 'smallest':
-      return tryUnanswered(gathered, budget, (passages) => decideByMoment(passages, true))
+      return searchPendingRemovals(gathered, budget, (passages) => decideBagOrPriorityQueue(passages, true))
   }
 }
 
@@ -52,20 +52,22 @@ export function decideCollection(
  * linearizability proofs*, CONCUR 2013): two elements that were removed in the opposite order of their insertion, and a response "empty"
  * although the queue cannot have been empty at any time during the operation.
  */
-function decideFirstInFirstOut({ passages, empty }: Passages): Decision {
-  const early = overtaking(passages)
-  if (early) return violation(operationsOf(early), overtaken(...early))
-  const free = emptyMoments(empty, stretches(passages))
-  if ('conflict' in free) return violation(free.conflict, free.reason)
-  return { verdict: 'ok', steps: 0, order: () => order(passages, free.moments) }
+function decideFirstInFirstOut({ passages, empty }: CollectionHistory): Decision {
+  const early = findFifoViolation(passages)
+  if (early) return createViolation(listOperations(early), describeFifoViolation(...early))
+  const free = findEmptyTimes(empty, findNonEmptyPeriods(passages))
+  if ('conflict' in free) return createViolation(free.conflict, free.reason)
+  return { verdict: 'ok', steps: 0, order: () => linearizeQueue(passages, free.moments) }
 }
 
 /** Finds a FIFO violation: an element that was enqueued before another one, but dequeued after it or never. */
-function overtaking(passages: readonly Passage[]): [Passage, Passage] | undefined {
+function findFifoViolation(
+  passages: readonly ElementLifetime[],
+): [ElementLifetime, ElementLifetime] | undefined {
   const byReturn = [...passages].sort((a, b) => a.putTo - b.putTo)
   const byCall = [...passages].sort((a, b) => a.putFrom - b.putFrom)
   // The element that was dequeued last, among all that were enqueued so far.
-  let latest: Passage | undefined
+  let latest: ElementLifetime | undefined
   let r = 0
   for (const after of byCall) {
     for (; r < byReturn.length && byReturn[r].putTo < after.putFrom; r++) {
@@ -80,8 +82,11 @@ function overtaking(passages: readonly Passage[]): [Passage, Passage] | undefine
  * Returns a legal order. Elements are in an order that neither their insertions nor their removals forbid, and each takes effect as early
  * as possible. A response "empty" is treated as an element that is inserted and removed at the same moment.
  */
-function order(passages: readonly Passage[], moments: ReadonlyMap<Operation, number>): Operation[] {
-  const found = [...moments].map(([operation, at]): Passage => ({
+function linearizeQueue(
+  passages: readonly ElementLifetime[],
+  moments: ReadonlyMap<Operation, number>,
+): Operation[] {
+  const found = [...moments].map(([operation, at]): ElementLifetime => ({
     element: null,
     put: operation,
     putFrom: at,
@@ -89,25 +94,30 @@ function order(passages: readonly Passage[], moments: ReadonlyMap<Operation, num
     takeFrom: at,
     takeTo: at,
   }))
-  const effects: Effect[] = []
+  const effects: LinearizationPoint[] = []
   let putAt = -Infinity
   let takeAt = -Infinity
-  for (const [rank, { put, take, putFrom, takeFrom }] of inLine([...passages, ...found]).entries()) {
+  for (const [rank, { put, take, putFrom, takeFrom }] of sortInQueueOrder([
+    ...passages,
+    ...found,
+  ]).entries()) {
     putAt = Math.max(putAt, putFrom)
     takeAt = Math.max(takeAt, takeFrom, putAt)
     effects.push({ at: putAt, phase: rank, rank: 0, operation: put })
     if (take) effects.push({ at: takeAt, phase: rank, rank: 1, operation: take })
   }
-  return inOrderOfEffect(effects)
+  return sortByEffectTime(effects)
 }
 
 /** Sorts the elements: each comes before those that must be inserted or removed after it. */
-function inLine(passages: readonly Passage[]): Passage[] {
+function sortInQueueOrder(passages: readonly ElementLifetime[]): ElementLifetime[] {
   const byPutFrom = [...passages].sort((a, b) => a.putFrom - b.putFrom)
   const byPutTo = [...passages].sort((a, b) => a.putTo - b.putTo)
   const byTakeTo = [...passages].sort((a, b) => a.takeTo - b.takeTo)
-  const placed = new Set<Passage>()
-  const ready = new Heap<Passage>((a, b) => (a.takeFrom < b.takeFrom ? -1 : a.takeFrom > b.takeFrom ? 1 : 0))
+  const placed = new Set<ElementLifetime>()
+  const ready = new Heap<ElementLifetime>((a, b) =>
+    a.takeFrom < b.takeFrom ? -1 : a.takeFrom > b.takeFrom ? 1 : 0,
+  )
   let next = 0
   let firstPut = 0
   let firstTake = 0
@@ -133,18 +143,20 @@ function inLine(passages: readonly Passage[]): Passage[] {
  * stack can be empty. Within a period in which it cannot be empty, one element must be at the bottom all the time. If an element can be, it
  * is chosen, and the elements above it form a smaller problem of the same kind. If none can be, there is no legal order.
  */
-function decideLastInFirstOut({ passages, empty }: Passages, budget: number): Decision {
-  const whole = stretches(passages)
-  const free = emptyMoments(empty, whole)
-  if ('conflict' in free) return violation(free.conflict, free.reason)
-  const effects: Effect[] = []
+function decideLastInFirstOut({ passages, empty }: CollectionHistory, budget: number): Decision {
+  const whole = findNonEmptyPeriods(passages)
+  const free = findEmptyTimes(empty, whole)
+  if ('conflict' in free) return createViolation(free.conflict, free.reason)
+  const effects: LinearizationPoint[] = []
   /** The work stack. An item is a period in which the stack is never empty, or the pop of its bottom elements. */
-  const work: (Stretch | { readonly pop: readonly Passage[]; readonly at: number })[] = [...whole].reverse()
+  const work: (NonEmptyPeriod | { readonly pop: readonly ElementLifetime[]; readonly at: number })[] = [
+    ...whole,
+  ].reverse()
   let looked = 0
   for (let item = work.pop(); item; item = work.pop()) {
     if ('pop' in item) {
       for (const { take } of [...item.pop].reverse())
-        if (take) effects.push({ at: item.at, phase: TAKE, rank: effects.length, operation: take })
+        if (take) effects.push({ at: item.at, phase: REMOVE_PHASE, rank: effects.length, operation: take })
       continue
     }
     const { from, to } = item
@@ -152,35 +164,37 @@ function decideLastInFirstOut({ passages, empty }: Passages, budget: number): De
     // Checking one element counts as a sixteenth of a step of the general search.
     if (looked >>> 4 > budget) return { verdict: 'unknown', steps: looked >>> 4, order: () => [] }
     const bottom = item.passages.filter(({ putFrom, takeTo }) => putFrom <= from && takeTo >= to)
-    if (bottom.length === 0) return { ...violation(operationsOf(item.passages)), steps: looked >>> 4 }
-    for (const { put } of bottom) effects.push({ at: from, phase: PUT, rank: effects.length, operation: put })
+    if (bottom.length === 0) return { ...createViolation(listOperations(item.passages)), steps: looked >>> 4 }
+    for (const { put } of bottom)
+      effects.push({ at: from, phase: INSERT_PHASE, rank: effects.length, operation: put })
     work.push({ pop: bottom, at: to })
     const above = new Set(bottom)
-    work.push(...stretches(item.passages.filter((passage) => !above.has(passage))).reverse())
+    work.push(...findNonEmptyPeriods(item.passages.filter((passage) => !above.has(passage))).reverse())
   }
   return {
     verdict: 'ok',
     steps: looked >>> 4,
-    order: () => inOrderOfEffect([...effects, ...passing(passages), ...finding(free.moments)]),
+    order: () =>
+      sortByEffectTime([...effects, ...listPushPopPoints(passages), ...listEmptyReadPoints(free.moments)]),
   }
 }
 
 /** Returns the effects of elements that are pushed and popped at the same moment. */
-function passing(passages: readonly Passage[]): Effect[] {
+function listPushPopPoints(passages: readonly ElementLifetime[]): LinearizationPoint[] {
   return passages.flatMap((passage, i) =>
     passage.putTo < passage.takeFrom
       ? []
-      : operationsOf([passage]).map((operation, end) => ({
+      : listOperations([passage]).map((operation, end) => ({
           at: passage.takeFrom,
-          phase: PASS,
+          phase: PASS_THROUGH_PHASE,
           rank: 2 * i + end,
           operation,
         })),
   )
 }
 
-function finding(moments: ReadonlyMap<Operation, number>): Effect[] {
-  return [...moments].map(([operation, at]) => ({ at, phase: PASS, rank: -1, operation }))
+function listEmptyReadPoints(moments: ReadonlyMap<Operation, number>): LinearizationPoint[] {
+  return [...moments].map(([operation, at]) => ({ at, phase: PASS_THROUGH_PHASE, rank: -1, operation }))
 }
 
 /**
@@ -191,9 +205,9 @@ function finding(moments: ReadonlyMap<Operation, number>): Effect[] {
  * beginning with the smallest element, each is inserted as late and removed as early as possible. The moments in between are closed for
  * larger elements, and for operations that found the collection empty. If any element may be returned, they are closed only for the latter.
  */
-function decideByMoment({ passages, empty }: Passages, smallest: boolean): Decision {
-  const moments = new Moments(passages, empty)
-  const effects: Effect[] = []
+function decideBagOrPriorityQueue({ passages, empty }: CollectionHistory, smallest: boolean): Decision {
+  const moments = new FreeTimeIndex(passages, empty)
+  const effects: LinearizationPoint[] = []
   const add = (at: number, phase: number, operation: Operation): void => {
     effects.push({ at, phase, rank: effects.length, operation })
   }
@@ -203,33 +217,34 @@ function decideByMoment({ passages, empty }: Passages, smallest: boolean): Decis
   for (const [i, passage] of ascending.entries()) {
     const { put, take, putTo, takeFrom, takeTo } = passage
     const out = smallest ? moments.firstFree(takeFrom) : takeFrom
-    if (out > takeTo) return violation(upTo(takeTo, ascending.slice(0, i + 1)))
+    if (out > takeTo) return createViolation(listOperationsUpTo(takeTo, ascending.slice(0, i + 1)))
     const into = Math.min(putTo, out)
     moments.close(into, out)
-    add(into, into < out ? PUT : PASS, put)
-    if (take) add(out, into < out ? TAKE : PASS, take)
+    add(into, into < out ? INSERT_PHASE : PASS_THROUGH_PHASE, put)
+    if (take) add(out, into < out ? REMOVE_PHASE : PASS_THROUGH_PHASE, take)
   }
   for (const operation of empty) {
     const at = moments.firstFree(operation.invoked)
-    if (at > operation.completed!) return violation([operation, ...upTo(operation.completed!, ascending)])
-    add(at, PASS, operation)
+    if (at > operation.completed!)
+      return createViolation([operation, ...listOperationsUpTo(operation.completed!, ascending)])
+    add(at, PASS_THROUGH_PHASE, operation)
   }
-  return { verdict: 'ok', steps: 0, order: () => inOrderOfEffect(effects) }
+  return { verdict: 'ok', steps: 0, order: () => sortByEffectTime(effects) }
 }
 
 /** Returns the insertions and removals of all elements whose insertion was invoked by `moment`. */
-function upTo(moment: number, passages: readonly Passage[]): Operation[] {
-  return operationsOf(passages.filter(({ putFrom }) => putFrom <= moment))
+function listOperationsUpTo(moment: number, passages: readonly ElementLifetime[]): Operation[] {
+  return listOperations(passages.filter(({ putFrom }) => putFrom <= moment))
 }
 
 /** The times at which operations begin or end, and which of these times no stored element blocks yet. */
-class Moments {
+class FreeTimeIndex {
   private readonly at: Float64Array
   private readonly index = new Map<number, number>()
   /** Union-find links: for each time, an equal or later one that is closer to the next unblocked time. */
   private readonly onward: Int32Array
 
-  constructor(passages: readonly Passage[], empty: readonly Operation[]) {
+  constructor(passages: readonly ElementLifetime[], empty: readonly Operation[]) {
     const times = new Set([Infinity])
     for (const { putTo, takeFrom } of passages) times.add(putTo).add(takeFrom)
     for (const { invoked } of empty) times.add(invoked)

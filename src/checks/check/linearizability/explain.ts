@@ -1,8 +1,14 @@
 import type { Operation } from '../../history/operation.js'
 import { describeCall, type Model, nondeterministic } from '../model.js'
-import { firstImpossible, type Impossible } from './first-impossible.js'
+import { findShortestIllegalPrefix, type IllegalPrefix } from './illegal-prefix.js'
 import type { Counterexample, Decision, EssentialOperation } from './result.js'
-import { type Judgement, MANY, Shrinking, type Shrunk, Work } from './shrinking.js'
+import {
+  type VerdictWithConflict,
+  MAX_TESTED_PENDING_OPERATIONS,
+  HistoryShrinker,
+  type ShrunkHistory,
+  WorkBudget,
+} from './history-shrinker.js'
 
 /** Options of {@link explain}. @public */
 export interface ExplainOptions {
@@ -33,7 +39,7 @@ export function explain(
   model: Model,
   options: ExplainOptions = {},
 ): Counterexample {
-  return explained(operations, model, new Work(5_000_000), options)
+  return explainHistory(operations, model, new WorkBudget(5_000_000), options)
 }
 
 /**
@@ -41,24 +47,24 @@ export function explain(
  *
  * @param decision the checker's result for these operations, if it is already known
  */
-export function explained(
+export function explainHistory(
   operations: readonly Operation[],
   model: Model,
-  work: Work,
+  work: WorkBudget,
   { drop = 'outcome', steps = 200_000 }: ExplainOptions = {},
   decision?: Decision,
 ): Counterexample {
   const deterministic: Model = model.steps ? nondeterministic(model as Required<Model>) : model
-  const shrinking = new Shrinking(deterministic, drop, steps, work)
+  const shrinking = new HistoryShrinker(deterministic, drop, steps, work)
   const { shrunk, notion } =
     drop === 'operation'
       ? { shrunk: shrinking.run(operations, decision), notion: 'operation' as const }
-      : withoutDeletions(operations, shrinking, decision)
-  const all = inOrder(shrunk)
+      : shrinkToMinimal(operations, shrinking, decision)
+  const all = listOperationsById(shrunk)
   const core =
     notion === 'operation' || work.isOver
       ? all
-      : inOrder(new Shrinking(deterministic, 'operation', steps, work).run(all))
+      : listOperationsById(new HistoryShrinker(deterministic, 'operation', steps, work).run(all))
 
   const describer = new ViolationDescriber(deterministic, drop)
   const essential = shrunk.kept.map((operation): EssentialOperation => {
@@ -74,8 +80,8 @@ export function explained(
   if (legalWithout === undefined) {
     // The budget ended before all later operations were removed. The original operations may be easier, because fewer of them are open.
     const attempt = (some: readonly Operation[]): Decision => shrinking.attemptAnyway(some)
-    const found = firstImpossible(all, attempt) ?? firstImpossible(operations, attempt)
-    if (found !== undefined) return unshrunk(found, describer, shrinking.reason)
+    const found = findShortestIllegalPrefix(all, attempt) ?? findShortestIllegalPrefix(operations, attempt)
+    if (found !== undefined) return createUnshrunkCounterexample(found, describer, shrinking.reason)
   }
   const prefix = shrinking.attemptAnyway(all.filter((operation) => operation !== blocked)).order()
   const summary =
@@ -94,8 +100,8 @@ export function explained(
 }
 
 /** Builds a non-minimal counterexample when only the first impossible response is known. */
-function unshrunk(
-  { operations: found, blocked, order }: Impossible,
+function createUnshrunkCounterexample(
+  { operations: found, blocked, order }: IllegalPrefix,
   describer: ViolationDescriber,
   reason: string | undefined,
 ): Counterexample {
@@ -121,7 +127,7 @@ function unshrunk(
   }
 }
 
-function inOrder({ kept, helpers }: Shrunk): readonly Operation[] {
+function listOperationsById({ kept, helpers }: ShrunkHistory): readonly Operation[] {
   return [...kept, ...helpers].sort((a, b) => a.id - b.id)
 }
 
@@ -129,16 +135,17 @@ function inOrder({ kept, helpers }: Shrunk): readonly Operation[] {
  * Shrinks until deleting any operation (and not only its outcome) leaves a history that is linearizable, or that contains a
  * response that no write explains. `notion` is absent if the budget was too small to decide this.
  */
-function withoutDeletions(
+function shrinkToMinimal(
   operations: readonly Operation[],
-  shrinking: Shrinking,
+  shrinking: HistoryShrinker,
   decision: Decision | undefined,
-): { shrunk: Shrunk; notion?: Counterexample['notion'] } {
-  const briefly = (some: readonly Operation[]): Judgement | undefined => shrinking.judge(some, 20_000)
+): { shrunk: ShrunkHistory; notion?: Counterexample['notion'] } {
+  const briefly = (some: readonly Operation[]): VerdictWithConflict | undefined =>
+    shrinking.judge(some, 20_000)
   let shrunk = shrinking.run(operations, decision)
   for (;;) {
     // If many operations with unknown outcome remain, each is needed as the only source of some response.
-    const many = shrunk.helpers.length > MANY
+    const many = shrunk.helpers.length > MAX_TESTED_PENDING_OPERATIONS
     let notion: Counterexample['notion'] | undefined = many ? 'outcome' : 'operation'
     const all = [...shrunk.helpers, ...shrunk.kept]
     let smaller: readonly Operation[] | undefined
@@ -147,7 +154,7 @@ function withoutDeletions(
       const decision = shrinking.judge(rest)
       if (decision?.verdict === 'ok') continue
       // If the budget runs out here, there may be many operations, and further attempts would take too long.
-      const unfounded = decision?.verdict === 'violation' && hasUnfoundedAnswer(rest, briefly)
+      const unfounded = decision?.verdict === 'violation' && hasUnexplainedOutput(rest, briefly)
       if (decision?.verdict === 'violation' && unfounded === false) {
         smaller = rest
         break
@@ -160,7 +167,7 @@ function withoutDeletions(
 }
 
 /** The maximum number of operations in an order that a summary lists completely. */
-const MOST_NAMED = 8
+const MAX_LISTED_OPERATIONS = 8
 
 /** Formats the summary and the reasons of a linearizability counterexample. */
 class ViolationDescriber {
@@ -186,7 +193,7 @@ class ViolationDescriber {
   }
 
   summary(operations: readonly Operation[], prefix: readonly Operation[], blocked: Operation): string {
-    if (prefix.length > MOST_NAMED) {
+    if (prefix.length > MAX_LISTED_OPERATIONS) {
       const last = prefix.slice(-2).map((operation) => this.name(operation))
       const example = `such as the one that ends with ${last.join(', then ')}`
       return `no valid order exists for these ${operations.length} operations: ${this.name(blocked)} cannot happen in any legal order of the others, ${example}`
@@ -217,9 +224,9 @@ class ViolationDescriber {
  *
  * @param attempt checks a sub-history; returns undefined if that costs too much
  */
-function hasUnfoundedAnswer(
+function hasUnexplainedOutput(
   operations: readonly Operation[],
-  attempt: (operations: readonly Operation[]) => Judgement | undefined,
+  attempt: (operations: readonly Operation[]) => VerdictWithConflict | undefined,
 ): boolean | 'unknown' {
   let undecided = false
   for (const operation of operations) {

@@ -1,8 +1,17 @@
 import type { Operation } from '../../history/operation.js'
 import type { GrowthView } from '../model.js'
-import { showValue, valueIdentity } from '../values.js'
+import { formatRecorded, toMapKey } from '../values.js'
 import type { Decision } from './result.js'
-import { ALWAYS, type Bound, contradiction, earlier, from, later, NEVER, until } from './bound.js'
+import {
+  NO_LOWER_BOUND,
+  type TimeBound,
+  createContradiction,
+  pickEarlier,
+  getLowerBound,
+  pickLater,
+  NO_UPPER_BOUND,
+  getUpperBound,
+} from './time-bound.js'
 
 /** Checks linearizability of an append-only log with unique entries. */
 export function decideGrowingLog(operations: readonly Operation[], view: GrowthView): Decision | undefined {
@@ -12,40 +21,40 @@ export function decideGrowingLog(operations: readonly Operation[], view: GrowthV
   return log.decide()
 }
 
-interface Entry {
+interface AppendedEntry {
   readonly value: unknown
   add?: Operation
   /** The entry's position in the log, if known. `shownBy` is the operation that reveals it. */
   position: number
   shownBy?: Operation
   /** The time by which the entry is certainly in the log. */
-  until: Bound
+  until: TimeBound
 }
 
-interface Read {
+interface LogRead {
   readonly operation: Operation
   readonly from: number
   /** The length of the log; or its largest possible length, if the response is empty. */
   readonly length: number
-  readonly entries: readonly Entry[]
+  readonly entries: readonly AppendedEntry[]
 }
 
 /** A linearization point. Points are sorted by time, then by log length, then by phase. */
-type Effect = readonly [at: number, length: number, phase: number, operation: Operation]
+type LogLinearizationPoint = readonly [at: number, length: number, phase: number, operation: Operation]
 
-const READ = 0
-const ADD = 1
+const READ_PHASE = 0
+const APPEND_PHASE = 1
 
 class GrowingLog {
-  private readonly entries = new Map<unknown, Entry>()
-  private readonly reads: Read[] = []
-  private readonly empty: Read[] = []
+  private readonly entries = new Map<unknown, AppendedEntry>()
+  private readonly reads: LogRead[] = []
+  private readonly empty: LogRead[] = []
   /** Reads with unknown responses, which may be anything. */
   private readonly free: Operation[] = []
   /** The entries by position, as far as it is known. */
-  private readonly places: Entry[] = []
+  private readonly places: AppendedEntry[] = []
   /** Completed appends that follow all known positions, in an order that no read reveals. */
-  private readonly tail: Entry[] = []
+  private readonly tail: AppendedEntry[] = []
   /** The times at which the known entries are added. */
   private readonly at: number[] = []
 
@@ -58,14 +67,14 @@ class GrowingLog {
       const entry = this.entry(view.element(input))
       if (entry.add) return false
       entry.add = operation
-      entry.until = earlier(entry.until, until(operation))
+      entry.until = pickEarlier(entry.until, getUpperBound(operation))
       return outcome !== 'ok' || typeof output !== 'number' || isPosition(output)
     }
     if (outcome !== 'ok') return true
     if (output === undefined) return this.free.push(operation) > 0
     const first = view.from?.(input) ?? 0
     if (!Array.isArray(output) || !isPosition(first)) return false
-    const returned = until(operation)
+    const returned = getUpperBound(operation)
     const entries = output.map((value) => this.entry(value))
     for (const entry of entries) if (returned.at < entry.until.at) entry.until = returned
     const read = { operation, from: first, length: first + entries.length, entries }
@@ -73,11 +82,11 @@ class GrowingLog {
     return true
   }
 
-  private entry(value: unknown): Entry {
-    const key = valueIdentity(value)
+  private entry(value: unknown): AppendedEntry {
+    const key = toMapKey(value)
     let entry = this.entries.get(key)
     if (!entry) {
-      entry = { value, position: -1, until: NEVER }
+      entry = { value, position: -1, until: NO_UPPER_BOUND }
       this.entries.set(key, entry)
     }
     return entry
@@ -95,7 +104,7 @@ class GrowingLog {
     for (const { value, add, until: shown } of this.entries.values()) {
       if (add && shown.at >= add.invoked) continue
       const when = add ? 'before it was appended' : 'but was never appended'
-      return contradiction([shown.by!], [], `${showValue(value)} was read, ${when}`)
+      return createContradiction([shown.by!], [], `${formatRecorded(value)} was read, ${when}`)
     }
     return undefined
   }
@@ -115,7 +124,7 @@ class GrowingLog {
       const how = lost.until.by === lost.add ? 'appended' : 'read'
       return this.contradiction(
         [lost.until.by!, operation],
-        `${showValue(lost.value)} was ${how} and is missing from ${every ? 'every' : 'a'} later read`,
+        `${formatRecorded(lost.value)} was ${how} and is missing from ${every ? 'every' : 'a'} later read`,
       )
     }
     return undefined
@@ -137,10 +146,10 @@ class GrowingLog {
     return undefined
   }
 
-  private place(entry: Entry, position: number, shownBy: Operation): Decision | undefined {
-    const other = this.places[position] as Entry | undefined
+  private place(entry: AppendedEntry, position: number, shownBy: Operation): Decision | undefined {
+    const other = this.places[position] as AppendedEntry | undefined
     if (other === entry) return undefined
-    const name = showValue(entry.value)
+    const name = formatRecorded(entry.value)
     if (entry.shownBy) {
       const twice = `${name} is there twice, at ${entry.position} and ${position}, and was appended once`
       return this.contradiction([entry.shownBy, shownBy], twice)
@@ -148,7 +157,7 @@ class GrowingLog {
     if (other)
       return this.contradiction(
         [other.shownBy!, shownBy],
-        `both ${showValue(other.value)} and ${name} are at position ${position}`,
+        `both ${formatRecorded(other.value)} and ${name} are at position ${position}`,
       )
     this.places[position] = entry
     entry.position = position
@@ -163,7 +172,7 @@ class GrowingLog {
    */
   private filled(): boolean {
     const length = Math.max(this.places.length, ...this.reads.map((read) => read.length))
-    const open: Entry[] = []
+    const open: AppendedEntry[] = []
     for (const entry of this.entries.values())
       if (entry.position === -1) (entry.add!.outcome === 'ok' ? this.tail : open).push(entry)
     open.sort((a, b) => a.add!.invoked - b.add!.invoked)
@@ -179,34 +188,34 @@ class GrowingLog {
   /** Finds the first moment at which each entry can be appended. */
   private inTime(): Decision | undefined {
     const { places } = this
-    const since = [...places.map(() => ALWAYS), ALWAYS]
-    const shown = places.map(({ add }) => until(add!))
+    const since = [...places.map(() => NO_LOWER_BOUND), NO_LOWER_BOUND]
+    const shown = places.map(({ add }) => getUpperBound(add!))
     for (const { length, operation } of this.reads) {
-      since[length] = later(since[length], from(operation))
-      shown[length - 1] = earlier(shown[length - 1], until(operation))
+      since[length] = pickLater(since[length], getLowerBound(operation))
+      shown[length - 1] = pickEarlier(shown[length - 1], getUpperBound(operation))
     }
     for (const { length, operation } of this.empty)
-      if (length < places.length) since[length] = later(since[length], from(operation))
-    let reached = ALWAYS
+      if (length < places.length) since[length] = pickLater(since[length], getLowerBound(operation))
+    let reached = NO_LOWER_BOUND
     for (const [p, entry] of places.entries()) {
-      reached = later(later(reached, since[p]), from(entry.add!))
+      reached = pickLater(pickLater(reached, since[p]), getLowerBound(entry.add!))
       if (reached.at > shown[p].at) return this.late(entry, shown[p].by!, reached.by!)
       this.at.push(reached.at)
     }
-    reached = later(reached, since[places.length])
+    reached = pickLater(reached, since[places.length])
     for (const entry of this.tail)
       if (reached.at > entry.until.at) return this.late(entry, entry.add!, reached.by!)
     return this.beyond()
   }
 
   /** Returns a violation: an entry was in the log before another one that must precede it. */
-  private late(entry: Entry, shown: Operation, after: Operation): Decision {
-    const name = showValue(entry.value)
+  private late(entry: AppendedEntry, shown: Operation, after: Operation): Decision {
+    const name = formatRecorded(entry.value)
     const other = [...this.entries.values()].find(({ add }) => add === after)
     if (!other)
       return this.contradiction([shown, after], `${name} was there and is missing from a later read`, [entry])
     const how = entry.position === -1 ? `is missing from a read that has it` : `comes after it`
-    const reason = `${name} was there before ${showValue(other.value)} was appended, and ${how}`
+    const reason = `${name} was there before ${formatRecorded(other.value)} was appended, and ${how}`
     return this.contradiction([shown], reason, [entry, other])
   }
 
@@ -218,7 +227,7 @@ class GrowingLog {
       const firstLater = known + this.tail.filter(({ until: { at } }) => at < operation.invoked).length
       if (length < known || firstLater <= length) continue
       const reason = `a read found nothing from position ${length} on, though ${firstLater} entries had been appended`
-      return { ...contradiction(this.operations, [], reason) }
+      return { ...createContradiction(this.operations, [], reason) }
     }
     return undefined
   }
@@ -229,7 +238,7 @@ class GrowingLog {
   private contradiction(
     operations: readonly Operation[],
     reason: string,
-    placed: readonly Entry[] = [],
+    placed: readonly AppendedEntry[] = [],
   ): Decision {
     const named = [...operations, ...placed.flatMap(({ shownBy }) => shownBy ?? [])]
     const reads = [...this.reads, ...this.empty].filter(({ operation }) => named.includes(operation))
@@ -238,10 +247,10 @@ class GrowingLog {
     const isPartial = reads.some((read) => read.from > 0)
     const isAfterAll = placed.some(({ position }) => position === -1)
     if (isPartial || (isAfterAll && placed.some(({ add, shownBy }) => add && add === shownBy)))
-      return contradiction(this.operations, [], reason)
+      return createContradiction(this.operations, [], reason)
     const length = Math.max(0, ...placed.map(({ position }) => position))
     const before = [...reads.flatMap(({ entries }) => entries), ...this.places.slice(0, length), ...placed]
-    return contradiction(
+    return createContradiction(
       named,
       before.flatMap(({ add }) => add ?? []),
       reason,
@@ -250,13 +259,18 @@ class GrowingLog {
 
   private order(): Operation[] {
     const { at, places } = this
-    const effects = this.free.map((operation): Effect => [operation.invoked, 0, READ, operation])
-    for (const [p, { add }] of places.entries()) effects.push([at[p], p, ADD, add!])
-    for (const { add } of this.tail) effects.push([add!.completed!, places.length, ADD, add!])
+    const effects = this.free.map((operation): LogLinearizationPoint => [
+      operation.invoked,
+      0,
+      READ_PHASE,
+      operation,
+    ])
+    for (const [p, { add }] of places.entries()) effects.push([at[p], p, APPEND_PHASE, add!])
+    for (const { add } of this.tail) effects.push([add!.completed!, places.length, APPEND_PHASE, add!])
     for (const { operation, length } of this.reads)
-      effects.push([Math.max(at[length - 1], operation.invoked), length, READ, operation])
+      effects.push([Math.max(at[length - 1], operation.invoked), length, READ_PHASE, operation])
     for (const { operation, length } of this.empty)
-      effects.push([operation.invoked, Math.min(length, places.length), READ, operation])
+      effects.push([operation.invoked, Math.min(length, places.length), READ_PHASE, operation])
     return effects
       .sort((a, b) => a[0] - b[0] || a[1] - b[1] || a[2] - b[2])
       .map(([, , , operation]) => operation)

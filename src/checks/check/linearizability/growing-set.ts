@@ -1,9 +1,18 @@
 import { isSet } from '../../../engine/input/any-realm.js'
 import type { Operation } from '../../history/operation.js'
 import type { GrowthView } from '../model.js'
-import { showValue, valueIdentity } from '../values.js'
+import { formatRecorded, toMapKey } from '../values.js'
 import type { Decision } from './result.js'
-import { ALWAYS, type Bound, contradiction, earlier, from, later, NEVER, until } from './bound.js'
+import {
+  NO_LOWER_BOUND,
+  type TimeBound,
+  createContradiction,
+  pickEarlier,
+  getLowerBound,
+  pickLater,
+  NO_UPPER_BOUND,
+  getUpperBound,
+} from './time-bound.js'
 
 /** Checks linearizability of a grow-only set. */
 export function decideGrowingSet(operations: readonly Operation[], view: GrowthView): Decision | undefined {
@@ -13,13 +22,13 @@ export function decideGrowingSet(operations: readonly Operation[], view: GrowthV
   return set.decide()
 }
 
-interface Element {
+interface SetElement {
   readonly value: unknown
   /** The addition that can have inserted the element: the one that returned true, or else the one invoked first. */
   first?: Operation
   /** The earliest time at which the element can have been added. */
-  since: Bound
-  until: Bound
+  since: TimeBound
+  until: TimeBound
   /** The index of the smallest read result that contains the element; the number of results if none does. */
   slot: number
   /** The index of the last processed read that contains the element. */
@@ -28,32 +37,33 @@ interface Element {
   at: number
 }
 
-interface Read {
+interface SetRead {
   readonly operation: Operation
-  readonly elements: readonly Element[]
+  readonly elements: readonly SetElement[]
 }
 
 /** Reads with the same response. */
-interface Slot {
-  readonly reads: Read[]
+interface EqualReadGroup {
+  readonly reads: SetRead[]
   /** The elements that the next smaller read result lacks. */
-  readonly added: readonly Element[]
+  readonly added: readonly SetElement[]
 }
 
 /** A linearization point. Points are sorted by time, then by slot, then by phase. */
-type Effect = readonly [at: number, slot: number, phase: number, operation: Operation]
+type SetLinearizationPoint = readonly [at: number, slot: number, phase: number, operation: Operation]
 
-const ABSENT = 0
-const FIRST = 1
-const PRESENT = 2
-const READ = 3
+const ABSENT_PHASE = 0
+const FIRST_ADD_PHASE = 1
+const PRESENT_PHASE = 2
+const READ_PHASE = 3
 
 class GrowingSet {
-  private readonly elements = new Map<unknown, Element>()
-  private readonly reads: Read[] = []
-  private readonly slots: Slot[] = []
+  private readonly elements = new Map<unknown, SetElement>()
+  private readonly reads: SetRead[] = []
+  private readonly slots: EqualReadGroup[] = []
   /** Completed additions and lookups, each with its element. */
-  private readonly others: { readonly operation: Operation; readonly element: Element; phase: number }[] = []
+  private readonly others: { readonly operation: Operation; readonly element: SetElement; phase: number }[] =
+    []
   /** Reads with unknown responses, which may be anything. */
   private readonly free: Operation[] = []
   /** A violation: two additions reported that the same element was new. */
@@ -67,23 +77,26 @@ class GrowingSet {
     if (kind === 'read') return !completed || this.gatherRead(operation)
     const element = this.element(view.element(input))
     if (kind === 'add') {
-      element.until = earlier(element.until, until(operation))
-      if (completed) this.others.push({ operation, element, phase: PRESENT })
+      element.until = pickEarlier(element.until, getUpperBound(operation))
+      if (completed) this.others.push({ operation, element, phase: PRESENT_PHASE })
       const { first } = element
       if (completed && output === false) return true
-      if (first && madeNew(first) && madeNew(operation)) {
-        const reason = `${showValue(element.value)} was new to two additions`
-        this.twice ??= contradiction([first, operation], [], reason)
+      if (first && hasAddedNewElement(first) && hasAddedNewElement(operation)) {
+        const reason = `${formatRecorded(element.value)} was new to two additions`
+        this.twice ??= createContradiction([first, operation], [], reason)
       }
-      if (!first || (!madeNew(first) && (madeNew(operation) || operation.invoked < first.invoked)))
+      if (
+        !first ||
+        (!hasAddedNewElement(first) && (hasAddedNewElement(operation) || operation.invoked < first.invoked))
+      )
         element.first = operation
       return true
     }
     if (!completed) return true
     if (output !== undefined && typeof output !== 'boolean') return false
-    if (output === true) element.until = earlier(element.until, until(operation))
-    if (output === false) element.since = later(element.since, from(operation))
-    this.others.push({ operation, element, phase: output === true ? PRESENT : ABSENT })
+    if (output === true) element.until = pickEarlier(element.until, getUpperBound(operation))
+    if (output === false) element.since = pickLater(element.since, getLowerBound(operation))
+    this.others.push({ operation, element, phase: output === true ? PRESENT_PHASE : ABSENT_PHASE })
     return true
   }
 
@@ -91,8 +104,8 @@ class GrowingSet {
     const { output } = operation
     if (output === undefined) return this.free.push(operation) > 0
     if (!Array.isArray(output) && !isSet(output)) return false
-    const returned = until(operation)
-    const elements = new Set<Element>()
+    const returned = getUpperBound(operation)
+    const elements = new Set<SetElement>()
     for (const value of output as Iterable<unknown>) {
       const element = this.element(value)
       elements.add(element)
@@ -102,11 +115,11 @@ class GrowingSet {
     return true
   }
 
-  private element(value: unknown): Element {
-    const key = valueIdentity(value)
+  private element(value: unknown): SetElement {
+    const key = toMapKey(value)
     let element = this.elements.get(key)
     if (!element) {
-      element = { value, since: ALWAYS, until: NEVER, slot: -1, seenIn: -1, at: Infinity }
+      element = { value, since: NO_LOWER_BOUND, until: NO_UPPER_BOUND, slot: -1, seenIn: -1, at: Infinity }
       this.elements.set(key, element)
     }
     return element
@@ -125,7 +138,7 @@ class GrowingSet {
   private unfounded(): Decision | undefined {
     for (const { value, first, until: shown } of this.elements.values())
       if (!first && shown.by)
-        return contradiction([shown.by], [], `${showValue(value)} was there, but was never added`)
+        return createContradiction([shown.by], [], `${formatRecorded(value)} was there, but was never added`)
     return undefined
   }
 
@@ -134,7 +147,7 @@ class GrowingSet {
     this.reads.sort((a, b) => a.elements.length - b.elements.length)
     let seen = 0
     for (const [i, read] of this.reads.entries()) {
-      const added: Element[] = []
+      const added: SetElement[] = []
       for (const element of read.elements) {
         element.seenIn = i
         if (element.slot === -1) added.push(element)
@@ -153,15 +166,15 @@ class GrowingSet {
   }
 
   /** Returns a violation: each of two responses contains an element that the other one lacks. */
-  private torn(one: Read, other: Read, added: readonly Element[], i: number): Decision {
-    const earliest = (elements: readonly Element[]): Element =>
+  private torn(one: SetRead, other: SetRead, added: readonly SetElement[], i: number): Decision {
+    const earliest = (elements: readonly SetElement[]): SetElement =>
       elements.reduce((a, b) => (b.until.at < a.until.at ? b : a))
     const lost = earliest(one.elements.filter(({ seenIn }) => seenIn !== i))
     const found = earliest(added)
     if (lost.until.at < other.operation.invoked) return this.missing(lost)
     if (found.until.at < one.operation.invoked) return this.missing(found)
-    const a = showValue(lost.value)
-    const b = showValue(found.value)
+    const a = formatRecorded(lost.value)
+    const b = formatRecorded(found.value)
     return this.contradiction(
       [one.operation, other.operation],
       `one read has ${a} and not ${b}, another has ${b} and not ${a}`,
@@ -171,10 +184,10 @@ class GrowingSet {
   /** Finds the first moment at which each element can be added. */
   private inTime(): Decision | undefined {
     for (const element of this.elements.values())
-      if (element.first) element.since = later(element.since, from(element.first))
+      if (element.first) element.since = pickLater(element.since, getLowerBound(element.first))
     const unread = [...this.elements.values()].filter(({ slot, until: { by } }) => slot === -1 && by)
     for (const element of unread) element.slot = this.slots.length
-    let reached = ALWAYS
+    let reached = NO_LOWER_BOUND
     for (const { added, reads } of [...this.slots, { added: unread, reads: [] }]) {
       let next = reached
       for (const element of added) {
@@ -182,22 +195,22 @@ class GrowingSet {
         if (reached.at > shown.at) return this.late(element, reached.by!)
         if (since.at > shown.at) return this.early(element)
         element.at = Math.max(reached.at, since.at)
-        next = later(next, since)
+        next = pickLater(next, since)
       }
-      for (const { operation } of reads) next = later(next, from(operation))
+      for (const { operation } of reads) next = pickLater(next, getLowerBound(operation))
       reached = next
     }
     return undefined
   }
 
   /** Returns a violation: an element was in the set before an operation whose response lacks it. */
-  private late(element: Element, after: Operation): Decision {
+  private late(element: SetElement, after: Operation): Decision {
     const isRead = this.reads.some(({ operation }) => operation === after)
     if (isRead) return this.missing(element)
     const other = [...this.elements.values()].find(({ since }) => since.by === after)!
     const between = this.slots[other.slot].reads[0].operation
-    const a = showValue(element.value)
-    const b = showValue(other.value)
+    const a = formatRecorded(element.value)
+    const b = formatRecorded(other.value)
     return this.contradiction(
       [element.until.by!, between, ...(other.first === after ? [] : [after])],
       `${a} was there before ${b} was added, and is missing from a read that has ${b}`,
@@ -205,31 +218,31 @@ class GrowingSet {
   }
 
   /** Returns a violation: an element was in the set before its addition was invoked. */
-  private early({ value, first, since, until: shown }: Element): Decision {
-    const name = showValue(value)
+  private early({ value, first, since, until: shown }: SetElement): Decision {
+    const name = formatRecorded(value)
     if (since.by !== first)
       return this.contradiction(
         [shown.by!, since.by!],
         `${name} was there, and a later lookup did not find it`,
       )
-    if (first && madeNew(first))
+    if (first && hasAddedNewElement(first))
       return this.contradiction(
         [shown.by!, first],
         `${name} was there before an addition to which it was new`,
       )
-    return contradiction([shown.by!], [], `${name} was there before it was added`)
+    return createContradiction([shown.by!], [], `${name} was there before it was added`)
   }
 
-  private missing(element: Element): Decision {
+  private missing(element: SetElement): Decision {
     const shown = element.until.by!
-    const isLater = (read: Read): boolean => read.operation.invoked > element.until.at
+    const isLater = (read: SetRead): boolean => read.operation.invoked > element.until.at
     const how = this.reads.some(({ operation: other }) => other === shown) ? 'read' : 'added'
     const later = this.reads.filter(isLater)
     const without = later.filter((read) => !read.elements.includes(element))
     return this.contradiction(
       // The smallest response depends on the fewest other operations.
       [shown, without[0].operation],
-      `${showValue(element.value)} was ${how} and is missing from ${without.length === later.length ? 'every' : 'a'} later read`,
+      `${formatRecorded(element.value)} was ${how} and is missing from ${without.length === later.length ? 'every' : 'a'} later read`,
     )
   }
 
@@ -237,16 +250,21 @@ class GrowingSet {
   private contradiction(operations: readonly Operation[], reason: string): Decision {
     const read = this.reads.filter(({ operation }) => operations.includes(operation))
     const sources = read.flatMap(({ elements }) => elements.flatMap(({ first }) => first ?? []))
-    return contradiction(operations, sources, reason)
+    return createContradiction(operations, sources, reason)
   }
 
   private order(): Operation[] {
-    const effects = this.free.map((operation): Effect => [operation.invoked, 0, ABSENT, operation])
+    const effects = this.free.map((operation): SetLinearizationPoint => [
+      operation.invoked,
+      0,
+      ABSENT_PHASE,
+      operation,
+    ])
     for (const { first, at, slot, until: shown } of this.elements.values())
-      if (first && shown.by) effects.push([at, slot, FIRST, first])
+      if (first && shown.by) effects.push([at, slot, FIRST_ADD_PHASE, first])
     for (const { operation, element, phase } of this.others) {
       if (operation === element.first) continue
-      const at = phase === ABSENT ? operation.invoked : Math.max(element.at, operation.invoked)
+      const at = phase === ABSENT_PHASE ? operation.invoked : Math.max(element.at, operation.invoked)
       effects.push([at, element.slot, phase, operation])
     }
     let reached = -Infinity
@@ -255,7 +273,7 @@ class GrowingSet {
       let next = reached
       for (const { operation } of reads) {
         const at = Math.max(reached, operation.invoked)
-        effects.push([at, slot, READ, operation])
+        effects.push([at, slot, READ_PHASE, operation])
         next = Math.max(next, at)
       }
       reached = next
@@ -267,6 +285,6 @@ class GrowingSet {
 }
 
 /** Returns whether an addition reported that the element was new. */
-function madeNew({ outcome, output }: Operation): boolean {
+function hasAddedNewElement({ outcome, output }: Operation): boolean {
   return outcome === 'ok' && output === true
 }

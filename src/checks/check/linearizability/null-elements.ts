@@ -5,7 +5,7 @@ import type { Model } from '../model.js'
  * Returns a model without `pure` if the history puts `null` into its collection. A removal that returns `null` may then have taken that
  * element, instead of having found the collection empty.
  */
-export function forNullElements(model: Model, operations: readonly Operation[]): Model {
+export function adaptToNullElements(model: Model, operations: readonly Operation[]): Model {
   const { collection } = model
   const hasNull =
     collection !== undefined &&

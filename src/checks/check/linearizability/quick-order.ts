@@ -2,10 +2,10 @@ import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
 
 /** The maximum number of completed operations, and of pending ones. Each set must fit into a small integer as a bit mask. */
-const MOST = 30
+const MAX_OPERATIONS = 30
 
 /** The number of operations that the search may place for each one in the history, including backtracking. */
-const TRIES = 3
+const MAX_TRIES_PER_OPERATION = 3
 
 /**
  * Returns whether a short search finds a legal order of a few operations. False means only that it found none.
@@ -13,16 +13,16 @@ const TRIES = 3
  * Shrinking a counterexample checks hundreds of short histories, and most have a legal order that is easy to find. For these, preparing the
  * complete search costs far more than searching.
  */
-export function hasQuickOrder(operations: readonly Operation[], model: Model): boolean {
+export function canLinearizeQuickly(operations: readonly Operation[], model: Model): boolean {
   const answered: Operation[] = []
   const open: Operation[] = []
   for (const operation of operations) {
     if (operation.outcome === 'ok') answered.push(operation)
     else if (operation.outcome !== 'fail') open.push(operation)
   }
-  if (answered.length > MOST || open.length > MOST) return false
+  if (answered.length > MAX_OPERATIONS || open.length > MAX_OPERATIONS) return false
   answered.sort((a, b) => a.completed! - b.completed!)
-  const search = new QuickSearch(answered, open, model, TRIES * operations.length)
+  const search = new QuickSearch(answered, open, model, MAX_TRIES_PER_OPERATION * operations.length)
   return search.extend(model.init(), (1 << answered.length) - 1, (1 << open.length) - 1, 0)
 }
 
@@ -47,10 +47,10 @@ class QuickSearch {
     if (waiting === 0) return true
     if (--this.tries < 0) return false
     const { answered, open, model } = this
-    const until = answered[lowest(waiting)].completed!
+    const until = answered[findLowestBit(waiting)].completed!
     let impossible = 0
     for (let rest = waiting & ~skipped; rest !== 0; rest &= rest - 1) {
-      const i = lowest(rest)
+      const i = findLowestBit(rest)
       const operation = answered[i]
       if (operation.invoked > until) continue
       const after: unknown = model.step(state, operation.input, operation.output)
@@ -60,7 +60,7 @@ class QuickSearch {
     }
     if (impossible === 0) return false
     for (let rest = unused; rest !== 0; rest &= rest - 1) {
-      const i = lowest(rest)
+      const i = findLowestBit(rest)
       const operation = open[i]
       if (operation.invoked > until) continue
       const after: unknown = model.step(state, operation.input, undefined)
@@ -72,6 +72,6 @@ class QuickSearch {
 }
 
 /** Returns the position of the lowest bit that is set. */
-function lowest(bits: number): number {
+function findLowestBit(bits: number): number {
   return 31 - Math.clz32(bits & -bits)
 }

@@ -1,10 +1,16 @@
-import { Effect, type OperationClass, type Problem, type RegisterClasses, UNMENTIONED } from './problem.js'
-import { askStep, type Model } from '../model.js'
-import { valueIdentity } from '../values.js'
+import {
+  RegisterEffect,
+  type OperationClass,
+  type SearchProblem,
+  type RegisterClassifier,
+  UNOBSERVED_VALUE,
+} from './search-problem.js'
+import { callModelStep, type Model } from '../model.js'
+import { toMapKey } from '../values.js'
 
 /**
- * The states of a register, for a search. It replaces `Transitions` and `Foresight`, which work for any model but are slower. A state is
- * the number of the value. It becomes `UNMENTIONED` when no remaining operation compares the register with that value.
+ * The states of a register, for a search. It replaces `TransitionCache` and `Foresight`, which work for any model but are slower. A state is
+ * the number of the value. It becomes `UNOBSERVED_VALUE` when no remaining operation compares the register with that value.
  */
 export class RegisterStates {
   /** For each value, the number of remaining operations that compare the register with it. */
@@ -17,8 +23,8 @@ export class RegisterStates {
   private readonly crashedLeaving = new Map<number, number[]>()
 
   constructor(
-    private readonly classes: RegisterClasses,
-    private readonly problem: Problem,
+    private readonly classes: RegisterClassifier,
+    private readonly problem: SearchProblem,
     private readonly crashedUsed: Int32Array,
   ) {
     const { classOf, completed, crashed } = problem
@@ -43,34 +49,34 @@ export class RegisterStates {
     return this.settle(this.classes.initial)
   }
 
-  /** Returns the state after an operation of class `classId`, or `IMPOSSIBLE`. */
+  /** Returns the state after an operation of class `classId`, or `ILLEGAL_TRANSITION`. */
   step(state: number, classId: number): number {
     const compared = this.classes.compared[classId]
     switch (this.classes.effects[classId]) {
-      case Effect.Nothing:
+      case RegisterEffect.Nothing:
         return state
-      case Effect.Read:
-        return state === compared ? state : IMPOSSIBLE
-      case Effect.Write:
+      case RegisterEffect.Read:
+        return state === compared ? state : ILLEGAL_TRANSITION
+      case RegisterEffect.Write:
         return this.classes.left[classId]
-      case Effect.Swapped:
-        return state === compared ? this.classes.left[classId] : IMPOSSIBLE
-      case Effect.Refused:
-        return state === compared ? IMPOSSIBLE : state
-      case Effect.PerhapsSwapped:
+      case RegisterEffect.Swapped:
+        return state === compared ? this.classes.left[classId] : ILLEGAL_TRANSITION
+      case RegisterEffect.Refused:
+        return state === compared ? ILLEGAL_TRANSITION : state
+      case RegisterEffect.PerhapsSwapped:
         return state === compared ? this.classes.left[classId] : state
     }
   }
 
   settle(state: number): number {
-    return state !== UNMENTIONED && this.comparisons[state] > 0 ? state : UNMENTIONED
+    return state !== UNOBSERVED_VALUE && this.comparisons[state] > 0 ? state : UNOBSERVED_VALUE
   }
 
   /** Returns whether completed operation `i` can still become possible, from `state` or after an operation that is not placed yet. */
   alive(i: number, state: number): boolean {
     const classId = this.problem.classOf[i]
     const effect = this.classes.effects[classId]
-    if (effect !== Effect.Read && effect !== Effect.Swapped) return true
+    if (effect !== RegisterEffect.Read && effect !== RegisterEffect.Swapped) return true
     const needed = this.classes.compared[classId]
     if (state === needed) return true
     const rank = this.problem.returnRank[i]
@@ -87,7 +93,7 @@ export class RegisterStates {
     const classId = this.problem.classOf[i]
     this.comparisons[this.classes.compared[classId]]--
     const value = this.classes.left[classId]
-    if (value === UNMENTIONED) return
+    if (value === UNOBSERVED_VALUE) return
     const before = this.previous[i]
     const after = this.next[i]
     if (before === -1) this.first[value] = after
@@ -100,7 +106,7 @@ export class RegisterStates {
     const classId = this.problem.classOf[i]
     this.comparisons[this.classes.compared[classId]]++
     const value = this.classes.left[classId]
-    if (value === UNMENTIONED) return
+    if (value === UNOBSERVED_VALUE) return
     const before = this.previous[i]
     const after = this.next[i]
     if (before === -1) this.first[value] = i
@@ -114,7 +120,7 @@ export class RegisterStates {
   }
 
   private link(i: number, value: number): void {
-    if (value === UNMENTIONED) return
+    if (value === UNOBSERVED_VALUE) return
     const successor = this.first[value]
     this.next[i] = successor
     if (successor !== -1) this.previous[successor] = i
@@ -128,16 +134,16 @@ export class RegisterStates {
   }
 }
 
-/** The result of {@link Transitions.step} for an impossible operation. */
-export const IMPOSSIBLE = -1
+/** The result of {@link TransitionCache.step} for an impossible operation. */
+export const ILLEGAL_TRANSITION = -1
 
-const UNKNOWN_YET = -2
+const UNCACHED_TRANSITION = -2
 
 /**
  * Numbers the states of a search and stores every transition between them. The code of the model therefore runs only once for each pair of
  * a state and a class of operations.
  */
-export class Transitions {
+export class TransitionCache {
   readonly states: unknown[] = []
   private readonly numbers = new Map<unknown, number>()
   private readonly identity: (state: unknown) => unknown
@@ -149,7 +155,7 @@ export class Transitions {
     private readonly model: Model,
     private readonly classes: readonly OperationClass[],
   ) {
-    this.identity = model.identity?.bind(model) ?? valueIdentity
+    this.identity = model.identity?.bind(model) ?? toMapKey
   }
 
   /** Returns the id of `state`. Equal states have equal ids. */
@@ -169,14 +175,14 @@ export class Transitions {
     return this.states.push(state) - 1
   }
 
-  /** Returns the number of the state after an operation of class `classId`, or {@link IMPOSSIBLE}. */
+  /** Returns the number of the state after an operation of class `classId`, or {@link ILLEGAL_TRANSITION}. */
   step(state: number, classId: number): number {
     const key = state * this.classes.length + classId
     const at = this.locate(key)
-    if (this.keys[at] === key && this.values[at] !== UNKNOWN_YET) return this.values[at]
+    if (this.keys[at] === key && this.values[at] !== UNCACHED_TRANSITION) return this.values[at]
     const { input, output } = this.classes[classId]
-    const after = askStep(this.model, this.states[state], input, output)
-    const number = after === undefined ? IMPOSSIBLE : this.number(after)
+    const after = callModelStep(this.model, this.states[state], input, output)
+    const number = after === undefined ? ILLEGAL_TRANSITION : this.number(after)
     this.set(key, number)
     return number
   }

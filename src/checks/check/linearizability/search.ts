@@ -1,23 +1,23 @@
 import type { Operation } from '../../history/operation.js'
-import { Foresight } from './foresight.js'
-import type { Problem } from './problem.js'
-import { IMPOSSIBLE, RegisterStates, Transitions } from './register-states.js'
+import { DeadEndDetector } from './dead-end-detector.js'
+import type { SearchProblem } from './search-problem.js'
+import { ILLEGAL_TRANSITION, RegisterStates, TransitionCache } from './register-states.js'
 import type { Decision } from './result.js'
-import { Visited } from './visited.js'
+import { VisitedConfigurations } from './visited.js'
 
 /**
  * Checks linearizability of one partition by a depth-first search over linearizations that remembers visited configurations (Wing and Gong 1993, Lowe 2017).
  * `budget` is the number of operations that it may place before it returns `unknown`.
  */
-export function search(problem: Problem, budget: number): Decision {
-  return new Search(problem).run(budget)
+export function searchLinearization(problem: SearchProblem, budget: number): Decision {
+  return new LinearizationSearch(problem).run(budget)
 }
 
-class Search {
+class LinearizationSearch {
   private readonly n: number
-  private readonly transitions: Transitions | RegisterStates
-  private readonly foresight: Foresight | RegisterStates | undefined
-  private readonly visited: Visited
+  private readonly transitions: TransitionCache | RegisterStates
+  private readonly foresight: DeadEndDetector | RegisterStates | undefined
+  private readonly visited: VisitedConfigurations
   private readonly placed: Uint8Array
   private readonly mask: Int32Array
   private readonly crashedUsed: Int32Array
@@ -40,7 +40,7 @@ class Search {
   /** The number of moves that the stack still shares with `furthestMoves`. Only the others are copied, or long histories take quadratic time. */
   private shared = 0
 
-  constructor(private readonly problem: Problem) {
+  constructor(private readonly problem: SearchProblem) {
     const n = (this.n = problem.completed.length)
     const { model, classes, crashed } = problem
     let capacity = n + 1
@@ -48,7 +48,7 @@ class Search {
     this.placed = new Uint8Array(n)
     this.mask = new Int32Array((problem.slots + 31) >>> 5)
     this.crashedUsed = new Int32Array(crashed.length)
-    this.visited = new Visited(this.mask.length, crashed.length)
+    this.visited = new VisitedConfigurations(this.mask.length, crashed.length)
     this.next = new Int32Array(n + 1)
     this.previous = new Int32Array(n + 1)
     for (let i = 0; i <= n; i++) {
@@ -65,9 +65,9 @@ class Search {
       this.state = states.initial
       return
     }
-    const transitions = (this.transitions = new Transitions(model, classes))
-    if (model.lookahead && Foresight.pays(model.lookahead, problem)) {
-      this.foresight = new Foresight(model.lookahead, problem, transitions, this.crashedUsed)
+    const transitions = (this.transitions = new TransitionCache(model, classes))
+    if (model.lookahead && DeadEndDetector.isWorthwhile(model.lookahead, problem)) {
+      this.foresight = new DeadEndDetector(model.lookahead, problem, transitions, this.crashedUsed)
     }
     this.state = transitions.number(model.init())
     if (this.foresight) this.state = this.foresight.settle(this.state)
@@ -87,7 +87,7 @@ class Search {
         if (this.frontier === n) {
           const { problem } = this
           const moves = this.moves.slice(0, this.depth)
-          return { verdict: 'ok', steps: this.spent, order: () => orderOf(problem, moves) }
+          return { verdict: 'ok', steps: this.spent, order: () => decodeMoves(problem, moves) }
         }
         if (this.spent > budget) {
           this.noteFurthest()
@@ -96,7 +96,7 @@ class Search {
         entering = false
         cursor =
           this.dead() || !this.visited.add(this.frontier, this.state, this.mask, this.crashedUsed)
-            ? EXHAUSTED
+            ? NO_MOVES_LEFT
             : this.next[n]
       }
       const after = this.advance(cursor)
@@ -115,7 +115,7 @@ class Search {
 
   /** Makes the first legal move at or after `cursor`: completed operations first, then groups with unknown outcome (`n + 1 + g`). */
   private advance(cursor: number): boolean {
-    if (cursor === EXHAUSTED) return false
+    if (cursor === NO_MOVES_LEFT) return false
     const { n, problem, transitions, state } = this
     const { crashed } = problem
     if (cursor <= n) {
@@ -124,7 +124,7 @@ class Search {
       for (; i < invoked; i = this.next[i]) {
         if (this.twinFirst(i, invoked)) continue
         const after = transitions.step(state, problem.classOf[i])
-        if (after !== IMPOSSIBLE && !this.makesCrashedUseless(problem.classOf[i], after)) {
+        if (after !== ILLEGAL_TRANSITION && !this.makesCrashedUseless(problem.classOf[i], after)) {
           this.place(i, after, 0)
           return true
         }
@@ -137,7 +137,8 @@ class Search {
       if (used === group.operations.length || group.availableFrom[used] > this.frontier) continue
       const after = transitions.step(state, group.classId)
       // An operation without any effect is kept for later.
-      if (after === IMPOSSIBLE || after === state || this.makesCrashedUseless(group.classId, after)) continue
+      if (after === ILLEGAL_TRANSITION || after === state || this.makesCrashedUseless(group.classId, after))
+        continue
       this.placeCrashed(g, after)
       return true
     }
@@ -262,7 +263,7 @@ class Search {
   /** Returns the longest legal order that was found. It is constructed only on request. */
   private furthestOrder(): () => Operation[] {
     const { problem, furthestMoves } = this
-    return () => orderOf(problem, furthestMoves)
+    return () => decodeMoves(problem, furthestMoves)
   }
 
   /** Returns the violation for an operation that cannot be placed before it returns. */
@@ -279,11 +280,11 @@ class Search {
 }
 
 /** Converts the search's encoded moves to operations. */
-function orderOf({ completed, crashed }: Problem, moves: ArrayLike<number>): Operation[] {
+function decodeMoves({ completed, crashed }: SearchProblem, moves: ArrayLike<number>): Operation[] {
   const used = new Int32Array(crashed.length)
   return Array.from(moves, (move) =>
     move >= 0 ? completed[move] : crashed[-1 - move].operations[used[-1 - move]++],
   )
 }
 
-const EXHAUSTED = -1
+const NO_MOVES_LEFT = -1

@@ -1,5 +1,5 @@
 import type { Operation } from '../../history/operation.js'
-import { type GrowthView, type Model, nextStates } from '../model.js'
+import { type GrowthView, type Model, listNextStates } from '../model.js'
 import type { LinearizabilityResult } from './result.js'
 import { structureKey } from '../values.js'
 
@@ -76,7 +76,7 @@ export function verifyLinearization(
       return `operation ${id} comes after one that was invoked when it had returned`
     latestInvocation = Math.max(latestInvocation, invoked)
     const answer = outcome === 'ok' ? output : undefined
-    states = states.flatMap((state) => nextStates(model, state, input, answer))
+    states = states.flatMap((state) => listNextStates(model, state, input, answer))
     if (states.length === 0) return `operation ${id} is impossible where it stands`
   }
   const missing = history.find((operation) => operation.outcome === 'ok' && !placed.has(operation))
@@ -119,15 +119,15 @@ export function verifyViolation(
   }
 
   // The optional parts of the model are used only if there are too many configurations to check all of them.
-  const possible = hasLinearization(sub, model) ?? byOtherParts(sub, model)
-  if (possible === undefined) return TOO_MANY
+  const possible = hasLinearization(sub, model) ?? verifyWithModelHints(sub, model)
+  if (possible === undefined) return TOO_MANY_TO_VERIFY
   return possible ? 'the operations have a linearization' : undefined
 }
 
 /** The result of {@link verifyViolation} if it cannot decide. */
-export const TOO_MANY = 'the operations are too many to verify that they have no linearization'
+export const TOO_MANY_TO_VERIFY = 'the operations are too many to verify that they have no linearization'
 
-function byOtherParts(sub: readonly Operation[], model: Model): boolean | undefined {
+function verifyWithModelHints(sub: readonly Operation[], model: Model): boolean | undefined {
   const { growth, lookahead, proven } = model
   const contradictory = growth && proven === model.step ? isContradictory(sub, growth) : undefined
   if (contradictory !== undefined) return !contradictory
@@ -135,7 +135,7 @@ function byOtherParts(sub: readonly Operation[], model: Model): boolean | undefi
 }
 
 /** The maximum number of configurations that the verifier explores with the model's `step` alone. */
-const MOST = 5_000
+const MAX_CONFIGURATIONS = 5_000
 
 /** Returns whether the operations have a linearization; `undefined` if there are too many configurations. */
 function hasLinearization(
@@ -151,7 +151,7 @@ function hasLinearization(
   const identity = model.identity?.bind(model) ?? structureKey
   const returned = new Set<number>()
   /** States that no remaining observation can distinguish get the same key. */
-  const stateKey = ({ state, taken }: Configuration): string | number => {
+  const stateKey = ({ state, taken }: SearchConfiguration): string | number => {
     const observed =
       !lookahead ||
       sub.some(({ id, input, output, outcome }: Operation<unknown, unknown>) => {
@@ -162,12 +162,18 @@ function hasLinearization(
     return observed ? identity(state) : 'spent'
   }
 
-  let possible: Configuration[] = [{ state: model.init(), taken: [], usedUp: [] }]
+  let possible: SearchConfiguration[] = [{ state: model.init(), taken: [], usedUp: [] }]
   const invoked: Operation[] = []
   for (const { order, operation } of events) {
     if (order === 0) invoked.push(operation)
     else {
-      const reached = closure(possible, invoked, model, stateKey, lookahead ? 40 * MOST : MOST)
+      const reached = expandConfigurations(
+        possible,
+        invoked,
+        model,
+        stateKey,
+        lookahead ? 40 * MAX_CONFIGURATIONS : MAX_CONFIGURATIONS,
+      )
       if (!reached) return undefined
       possible = reached.filter(({ taken }) => taken.includes(operation.id))
       for (const configuration of possible)
@@ -179,7 +185,7 @@ function hasLinearization(
   return possible.length > 0
 }
 
-interface Configuration {
+interface SearchConfiguration {
   readonly state: unknown
   /** The ids of operations that took effect but have not returned, sorted. */
   taken: readonly number[]
@@ -192,16 +198,16 @@ interface Configuration {
  * configurations differ only in the used operations with unknown outcome, the one that has used more is omitted, because the other one has
  * all of its possibilities.
  */
-function closure(
-  from: readonly Configuration[],
+function expandConfigurations(
+  from: readonly SearchConfiguration[],
   invoked: readonly Operation<unknown, unknown>[],
   model: Model,
-  stateKey: (configuration: Configuration) => string | number,
+  stateKey: (configuration: SearchConfiguration) => string | number,
   most: number,
-): Configuration[] | undefined {
-  const found = new Map<string, Configuration[]>()
-  const queue: Configuration[] = []
-  const add = (configuration: Configuration): void => {
+): SearchConfiguration[] | undefined {
+  const found = new Map<string, SearchConfiguration[]>()
+  const queue: SearchConfiguration[] = []
+  const add = (configuration: SearchConfiguration): void => {
     const key = `${stateKey(configuration)} ${configuration.taken.join()}`
     const alike = found.get(key) ?? []
     if (alike.some(({ usedUp }) => usedUp.every((id) => configuration.usedUp.includes(id)))) return
@@ -214,7 +220,7 @@ function closure(
     for (const operation of invoked) {
       if (taken.includes(operation.id) || usedUp.includes(operation.id)) continue
       const { id, input, output, outcome } = operation
-      for (const after of nextStates(model, state, input, outcome === 'ok' ? output : undefined)) {
+      for (const after of listNextStates(model, state, input, outcome === 'ok' ? output : undefined)) {
         if (outcome === 'ok') add({ state: after, taken: [...taken, id].sort((a, b) => a - b), usedUp })
         else add({ state: after, taken, usedUp: [...usedUp, id] })
       }
@@ -265,13 +271,13 @@ function isContradictory(operations: readonly Operation[], view: GrowthView): bo
   for (const before of operations)
     for (const after of before.outcome === 'ok' ? operations : [])
       if (before.completed! < after.invoked) successors.get(before)!.add(after)
-  return hasCircle(successors)
+  return hasCycle(successors)
 }
 
 /**
  * Returns whether there is a cycle. It removes operations without predecessors, until nothing is left, or only cycles and their successors.
  */
-function hasCircle(successors: ReadonlyMap<Operation, ReadonlySet<Operation>>): boolean {
+function hasCycle(successors: ReadonlyMap<Operation, ReadonlySet<Operation>>): boolean {
   const predecessors = new Map<Operation, number>()
   for (const after of [...successors.values()].flatMap((all) => [...all]))
     predecessors.set(after, (predecessors.get(after) ?? 0) + 1)

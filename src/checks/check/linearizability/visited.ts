@@ -5,7 +5,7 @@
  * Keys are compared exactly. A configuration also counts as visited if another visited one differs only in having used *fewer* crashed
  * operations, because everything that can follow the new one can also follow the visited one.
  */
-export class Visited {
+export class VisitedConfigurations {
   /**
    * The number of entries compared so far. If configurations differ in many operations with unknown outcome, these comparisons dominate
    * the cost of the search.

@@ -14,7 +14,7 @@ import type { Decision } from './result.js'
  */
 export function decideByZones(operations: readonly Operation[], model: Model): Decision | undefined {
   if (!model.register) return undefined
-  const clusters = gather(operations, model.register, model.register.initial(model.init()))
+  const clusters = groupReadsByWrite(operations, model.register, model.register.initial(model.init()))
   if (!clusters) return undefined
   const conflict = clusters.unfounded() ?? clusters.crossing()
   if (conflict) return { verdict: 'violation', steps: 0, order: () => [], conflict }
@@ -22,10 +22,10 @@ export function decideByZones(operations: readonly Operation[], model: Model): D
 }
 
 /** The index of the initial value's cluster (a write and its reads). That value counts as written before all invocations. */
-const INITIAL = 0
+const INITIAL_VALUE_CLUSTER = 0
 
 /** Groups each write with the reads of its value, in parallel arrays. Stores each group's earliest completion and latest invocation. */
-class Clusters {
+class WriteClusters {
   count = 1
   private readonly writes: (Operation | undefined)[] = [undefined]
   private readonly earliest: Float64Array
@@ -41,7 +41,7 @@ class Clusters {
   ) {
     this.earliest = new Float64Array(operations.length + 1).fill(Infinity)
     this.latest = new Float64Array(operations.length + 1).fill(-Infinity)
-    this.earliest[INITIAL] = -Infinity
+    this.earliest[INITIAL_VALUE_CLUSTER] = -Infinity
   }
 
   add(): number {
@@ -53,7 +53,7 @@ class Clusters {
   }
 
   isWritten(cluster: number): boolean {
-    return cluster === INITIAL || this.writes[cluster] !== undefined
+    return cluster === INITIAL_VALUE_CLUSTER || this.writes[cluster] !== undefined
   }
 
   join(cluster: number, operation: Operation, write: boolean): void {
@@ -138,7 +138,10 @@ class Clusters {
     const rank = new Int32Array(this.count)
     const isForward = (c: number) => (earliest[c] < latest[c] ? 1 : 0)
     const sorted = Array.from(rank.keys()).sort(
-      (a, b) => compare(point[a], point[b]) || isForward(a) - isForward(b) || compare(latest[a], latest[b]),
+      (a, b) =>
+        compareNumbers(point[a], point[b]) ||
+        isForward(a) - isForward(b) ||
+        compareNumbers(latest[a], latest[b]),
     )
     sorted.forEach((c, i) => (rank[c] = i))
     const placed: number[] = []
@@ -159,24 +162,24 @@ class Clusters {
 
   /** Returns whether a write has an unknown outcome and no reader, so that it may never have taken effect. */
   private isIdle(c: number): boolean {
-    return c !== INITIAL && this.writes[c]!.outcome !== 'ok' && this.firstRead[c] === undefined
+    return c !== INITIAL_VALUE_CLUSTER && this.writes[c]!.outcome !== 'ok' && this.firstRead[c] === undefined
   }
 }
 
-function compare(a: number, b: number): number {
+function compareNumbers(a: number, b: number): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
 
-function gather(
+function groupReadsByWrite(
   operations: readonly Operation[],
   view: RegisterView,
   initial: unknown,
-): Clusters | undefined {
+): WriteClusters | undefined {
   // Exits early: operations other than reads and writes usually occur near the start of a history.
   for (const { input } of operations) if (view.kind(input) === 'other') return undefined
   const clusterOf = new Int32Array(operations.length).fill(-1)
-  const clusters = new Clusters(operations, clusterOf)
-  const byValue = new Map<unknown, number>([[initial, INITIAL]])
+  const clusters = new WriteClusters(operations, clusterOf)
+  const byValue = new Map<unknown, number>([[initial, INITIAL_VALUE_CLUSTER]])
   for (let i = 0; i < operations.length; i++) {
     const operation = operations[i]
     if (operation.outcome === 'fail') continue

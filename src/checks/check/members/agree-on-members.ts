@@ -1,21 +1,21 @@
-import { shown } from '../../../engine/input/index.js'
-import { giving, UnusableCheck, WrongAnswer } from '../answers.js'
+import { formatValue } from '../../../engine/input/index.js'
+import { wrapDataCallback, UnusableCheck, InvalidReturnValue } from '../return-values.js'
 import { type Check, type NodeView, PASS, type RunView } from '../check.js'
-import { canJudge } from '../judged.js'
-import { Origin } from '../origin.js'
-import { isCollection, listed } from '../values.js'
+import { canJudge } from '../check-coverage.js'
+import { DefinitionSite } from '../definition-site.js'
+import { isCollection, formatShortList } from '../values.js'
 import {
-  afterFaults,
-  connected,
+  formatTimeSinceFaults,
+  listConnectedMembers,
   type MemberOptions,
-  membersIn,
-  obstacleIn,
-  stateOf,
-  timeLimitOf,
+  selectMembers,
+  findUndecidedResult,
+  getMemberState,
+  parseMemberTimeLimit,
 } from './members.js'
 
-const NAME = 'agree-on-members'
-const EXPECTED = 'an array or a Set of member names, such as ["n1", "n3"]'
+const CHECK_NAME = 'agree-on-members'
+const EXPECTED_RETURN_VALUE = 'an array or a Set of member names, such as ["n1", "n3"]'
 
 /**
  * Checks that membership lists converge `within` ms after the faults. Each member must name all members that it can reach, and no member
@@ -37,25 +37,25 @@ export function agreeOnMembers<S = any>(
   alive: (state: S) => Iterable<string>,
   options: MemberOptions = {},
 ): Check {
-  const within = timeLimitOf('agreeOnMembers', alive, '({ peers }) => peers', options)
-  const ask = giving(alive, EXPECTED)
+  const within = parseMemberTimeLimit('agreeOnMembers', alive, '({ peers }) => peers', options)
+  const ask = wrapDataCallback(alive, EXPECTED_RETURN_VALUE)
 
   function namesAt(member: NodeView, { nodes }: RunView): readonly string[] {
-    const answer = ask(stateOf(member) as S)
-    if (!isCollection(answer)) throw new WrongAnswer(answer, EXPECTED)
+    const answer = ask(getMemberState(member) as S)
+    if (!isCollection(answer)) throw new InvalidReturnValue(answer, EXPECTED_RETURN_VALUE)
     const names = [...answer]
     const unknown = names.findIndex((name) => !nodes.some(({ id }) => id === name))
     if (unknown === -1) return names
     throw new UnusableCheck(
-      `returned ${shown(names[unknown])} for ${member.id}, which is no node; expected ${EXPECTED}`,
+      `returned ${formatValue(names[unknown])} for ${member.id}, which is no node; expected ${EXPECTED_RETURN_VALUE}`,
     )
   }
 
-  const gap = canJudge(NAME, 'a list that lacks a member', (run) => {
-    const members = membersIn(run, options)
+  const gap = canJudge(CHECK_NAME, 'a list that lacks a member', (run) => {
+    const members = selectMembers(run, options)
     return {
       changed(node) {
-        const names = members.includes(node) && stateOf(node) !== undefined && namesAt(node, run)
+        const names = members.includes(node) && getMemberState(node) !== undefined && namesAt(node, run)
         return names && members.some((other) => other !== node && !names.includes(other.id))
       },
     }
@@ -63,9 +63,11 @@ export function agreeOnMembers<S = any>(
 
   function mistakesOf(member: NodeView, run: RunView, members: readonly NodeView[]): string[] {
     const names = namesAt(member, run)
-    const missing = connected(run, members).filter((other) => other !== member && !names.includes(other.id))
+    const missing = listConnectedMembers(run, members).filter(
+      (other) => other !== member && !names.includes(other.id),
+    )
     const dead = members.filter(({ id, up }) => !up && names.includes(id))
-    const text = (some: readonly NodeView[]): string => listed(some.map(({ id }) => id))
+    const text = (some: readonly NodeView[]): string => formatShortList(some.map(({ id }) => id))
     return [
       ...(missing.length > 0 ? [`${member.id} does not know that these are alive: ${text(missing)}`] : []),
       ...(dead.length > 0 ? [`${member.id} does not know that these are down: ${text(dead)}`] : []),
@@ -73,24 +75,29 @@ export function agreeOnMembers<S = any>(
   }
 
   return {
-    name: NAME,
-    origin: new Origin(alive),
+    name: CHECK_NAME,
+    origin: new DefinitionSite(alive),
     readsNodes: true,
     // The check waits the full time, because members that have not noticed a fault yet also agree.
     fairPhase: within,
     keepsRecovers: true,
     reaches: [gap],
     monitor(run) {
-      const members = membersIn(run, options)
+      const members = selectMembers(run, options)
       return {
         end() {
-          const obstacle = obstacleIn(NAME, run, members)
+          const obstacle = findUndecidedResult(CHECK_NAME, run, members)
           if (obstacle !== undefined) return obstacle
-          const mistakes = connected(run, members).flatMap((member) => mistakesOf(member, run, members))
+          const mistakes = listConnectedMembers(run, members).flatMap((member) =>
+            mistakesOf(member, run, members),
+          )
           if (mistakes.length === 0) return PASS
           return {
             verdict: 'fail',
-            message: [`the members were still wrong ${afterFaults(run)}`, ...mistakes.slice(0, 5)].join('\n'),
+            message: [
+              `the members were still wrong ${formatTimeSinceFaults(run)}`,
+              ...mistakes.slice(0, 5),
+            ].join('\n'),
           }
         },
       }

@@ -1,6 +1,6 @@
 /** Finds the cluster members of a run and their states, for `oneLeader`, `agreeOnMembers` and `reachesAll`. */
 import { invalidValue, unknownWord } from '../../../engine/input/index.js'
-import { UnusableCheck } from '../answers.js'
+import { UnusableCheck } from '../return-values.js'
 import { assertOptions, type OptionRule } from '../assert-options.js'
 import type { CheckResult, NodeView, RunView } from '../check.js'
 import { isHosted } from '../../../engine/kernel/member-state.js'
@@ -12,7 +12,7 @@ export interface MemberOptions {
   readonly within?: number
 }
 
-const RULES: Record<keyof MemberOptions, OptionRule> = {
+const MEMBER_OPTION_RULES: Record<keyof MemberOptions, OptionRule> = {
   among: [
     'a non-empty array of node names, or "client"',
     (value) => value === 'client' || (Array.isArray(value) && value.length > 0),
@@ -24,7 +24,7 @@ const RULES: Record<keyof MemberOptions, OptionRule> = {
 }
 
 /** Checks the arguments of a check, and returns its time limit. @throws InputError */
-export function timeLimitOf(
+export function parseMemberTimeLimit(
   place: string,
   read: unknown,
   example: string,
@@ -33,11 +33,11 @@ export function timeLimitOf(
 ): number {
   if (typeof read !== 'function')
     throw invalidValue(place, `called with a function, such as ${example}`, read)
-  assertOptions(place, options, { ...RULES, ...more })
+  assertOptions(place, options, { ...MEMBER_OPTION_RULES, ...more })
   return options.within ?? 30_000
 }
 
-export function membersIn({ nodes }: RunView, { among }: MemberOptions): NodeView[] {
+export function selectMembers({ nodes }: RunView, { among }: MemberOptions): NodeView[] {
   const all = nodes.filter(({ twinOf }) => twinOf === undefined)
   if (typeof among !== 'object')
     return all.filter(({ role, isBeside }) => role === (among ?? 'server') && !isBeside)
@@ -50,7 +50,7 @@ export function membersIn({ nodes }: RunView, { among }: MemberOptions): NodeVie
 }
 
 /** Returns a node's state: a cluster member's view, another program's exports, or the process. Undefined while the node is down or starting. */
-export function stateOf({ process }: NodeView): any {
+export function getMemberState({ process }: NodeView): any {
   if (process === null) return undefined
   const program = process as object
   if (!isHosted(program)) return process
@@ -58,40 +58,46 @@ export function stateOf({ process }: NodeView): any {
 }
 
 /** Returns the members that run, and that can reach each other after the faults. */
-export const connected = ({ fairPhase }: RunView, members: readonly NodeView[]): NodeView[] =>
+export const listConnectedMembers = ({ fairPhase }: RunView, members: readonly NodeView[]): NodeView[] =>
   members.filter(({ id, role, up }) => up && (role !== 'server' || fairPhase!.core.includes(id)))
 
 /** Returns an undecided result if the members cannot be compared at the end of the run; otherwise undefined. */
-export function obstacleIn(
+export function findUndecidedResult(
   check: string,
   run: RunView,
   members: readonly NodeView[],
   minMembers: 1 | 2 = 2,
 ): CheckResult | undefined {
-  if (run.fairPhase === undefined) return undecided(check, 'the run had no time without faults')
-  const left = connected(run, members)
+  if (run.fairPhase === undefined) return createUndecidedResult(check, 'the run had no time without faults')
+  const left = listConnectedMembers(run, members)
   if (run.fairPhase.core.length === 0)
-    return undecided(
+    return createUndecidedResult(
       check,
       'fewer servers than the quorum were left. If members may be lost for good, set a smaller quorum',
     )
   if (left.length < minMembers)
-    return vacuous(check, minMembers === 1 ? 'no member was left' : 'fewer than two members were left')
-  const starting = left.find((member) => stateOf(member) === undefined)
-  return starting && undecided(check, `${starting.id} had no state at the end`)
+    return createVacuousResult(
+      check,
+      minMembers === 1 ? 'no member was left' : 'fewer than two members were left',
+    )
+  const starting = left.find((member) => getMemberState(member) === undefined)
+  return starting && createUndecidedResult(check, `${starting.id} had no state at the end`)
 }
 
-export const undecided = (check: string, reason: string): CheckResult & { verdict: 'undecided' } => ({
+export const createUndecidedResult = (
+  check: string,
+  reason: string,
+): CheckResult & { verdict: 'undecided' } => ({
   verdict: 'undecided',
   reason: `${check} judged nothing: ${reason}`,
 })
 
 /** Returns the result for a run with nothing to check. A campaign is undecided only if every run has this result. */
-export const vacuous = (check: string, reason: string): CheckResult => ({
-  ...undecided(check, reason),
+export const createVacuousResult = (check: string, reason: string): CheckResult => ({
+  ...createUndecidedResult(check, reason),
   isVacuous: true,
 })
 
 /** Formats the time since the end of the faults, for the end of a message. */
-export const afterFaults = (run: RunView): string =>
+export const formatTimeSinceFaults = (run: RunView): string =>
   `${Math.round(run.now() - run.fairPhase!.from) / 1000} s after the faults had ended`

@@ -1,49 +1,60 @@
 import { withCode } from '../../../engine/input/index.js'
-import { giving, WrongAnswer } from '../answers.js'
+import { wrapDataCallback, InvalidReturnValue } from '../return-values.js'
 import { type Check, type NodeView, PASS, type RunView } from '../check.js'
-import { canJudge } from '../judged.js'
-import { Origin } from '../origin.js'
-import { type MemberOptions, membersIn, stateOf, timeLimitOf, undecided, vacuous } from './members.js'
+import { canJudge } from '../check-coverage.js'
+import { DefinitionSite } from '../definition-site.js'
+import {
+  type MemberOptions,
+  selectMembers,
+  getMemberState,
+  parseMemberTimeLimit,
+  createUndecidedResult,
+  createVacuousResult,
+} from './members.js'
 
-const NAME = 'one-leader'
-const EXPECTED = 'true or false, or the name of what the member holds, or an array of such names'
+const CHECK_NAME = 'one-leader'
+const EXPECTED_RETURN_VALUE = 'true or false, or the name of what the member holds, or an array of such names'
 
-type Name = string | number
-type Holds<S> = (state: S, member: NodeView) => boolean | Name | readonly Name[] | null | undefined
-type Claim = Name | true
+type TermOrLock = string | number
+type LeadershipCallback<S> = (
+  state: S,
+  member: NodeView,
+) => boolean | TermOrLock | readonly TermOrLock[] | null | undefined
+type LeadershipClaim = TermOrLock | true
 
-const isName = (value: unknown): value is Name => typeof value === 'string' || Number.isFinite(value)
+const isTermOrLock = (value: unknown): value is TermOrLock =>
+  typeof value === 'string' || Number.isFinite(value)
 
-const ZERO =
+const AMBIGUOUS_ZERO_MESSAGE =
   'got 0 from two members at once. 0 may name a term or a lock, or mean that the member holds nothing. Return [0] for the name, or false for nothing'
 
 /** Reads the terms or locks that members hold during one run. 0 counts as a name only if the callback uses another value, such as false, for "none". */
-class Claims<S> {
-  private saysNothing = false
+class LeadershipReader<S> {
+  private hasOtherFalsyValue = false
   private readonly firstAnswers = new Map<NodeView, unknown>()
   /** The members for which the callback last returned 0. */
   private readonly atZero = new Set<NodeView>()
   private hasZeroTwice = false
 
-  constructor(private readonly ask: Holds<S>) {}
+  constructor(private readonly ask: LeadershipCallback<S>) {}
 
-  readonly of = (member: NodeView): readonly Claim[] => {
-    const state = stateOf(member) as S | undefined
+  readonly of = (member: NodeView): readonly LeadershipClaim[] => {
+    const state = getMemberState(member) as S | undefined
     this.atZero.delete(member)
     if (state === undefined) return []
     const answer: unknown = this.ask(state, member)
     if (!this.firstAnswers.has(member)) this.firstAnswers.set(member, answer)
-    if (Array.isArray(answer) && answer.every(isName)) return answer
-    if (answer === true || (answer && isName(answer))) return [answer]
-    if (answer || Number.isNaN(answer)) throw new WrongAnswer(answer, EXPECTED)
-    this.saysNothing ||= answer !== 0
-    if (answer === 0 && this.saysNothing) return [answer]
+    if (Array.isArray(answer) && answer.every(isTermOrLock)) return answer
+    if (answer === true || (answer && isTermOrLock(answer))) return [answer]
+    if (answer || Number.isNaN(answer)) throw new InvalidReturnValue(answer, EXPECTED_RETURN_VALUE)
+    this.hasOtherFalsyValue ||= answer !== 0
+    if (answer === 0 && this.hasOtherFalsyValue) return [answer]
     if (answer === 0 && this.atZero.add(member).size > 1) this.hasZeroTwice = true
     return []
   }
 
   /** Returns how to treat a run in which the callback returned 0 for two members at once. If all members began with 0, it probably means "none". */
-  aboutZero(): 'warn' | 'undecided' | undefined {
+  classifyZero(): 'warn' | 'undecided' | undefined {
     if (!this.hasZeroTwice) return undefined
     return [...this.firstAnswers.values()].every((answer) => answer === 0) ? 'warn' : 'undecided'
   }
@@ -67,52 +78,55 @@ class Claims<S> {
  * ```
  * @public
  */
-export function oneLeader<S = any>(holds: Holds<S>, options: MemberOptions = {}): Check {
-  const within = timeLimitOf('oneLeader', holds, '({ isLeader }) => isLeader', options)
-  const ask = giving(holds, EXPECTED)
-  const secondLeader = canJudge(NAME, 'a second leader', (run) => {
-    const members = membersIn(run, options)
+export function oneLeader<S = any>(holds: LeadershipCallback<S>, options: MemberOptions = {}): Check {
+  const within = parseMemberTimeLimit('oneLeader', holds, '({ isLeader }) => isLeader', options)
+  const ask = wrapDataCallback(holds, EXPECTED_RETURN_VALUE)
+  const secondLeader = canJudge(CHECK_NAME, 'a second leader', (run) => {
+    const members = selectMembers(run, options)
     const leaders = new Set<NodeView>()
-    const claimsOf = new Claims(ask).of
+    const claimsOf = new LeadershipReader(ask).of
     return {
       changed: (node) => members.includes(node) && claimsOf(node).length > 0 && leaders.add(node).size > 1,
     }
   })
   return {
-    name: NAME,
-    origin: new Origin(holds),
+    name: CHECK_NAME,
+    origin: new DefinitionSite(holds),
     readsNodes: true,
     fairPhase: within,
     keepsRecovers: true,
     reaches: [secondLeader],
     monitor(run) {
-      const claims = new Claims(ask)
-      const leaders = new Leaders(run, membersIn(run, options), claims.of, within)
+      const claims = new LeadershipReader(ask)
+      const leaders = new LeaderTracker(run, selectMembers(run, options), claims.of, within)
       return {
         changed: (node) => leaders.changed(node),
         waits: () => (leaders.hasJudged ? leaders.hasRivals() : run.now() < run.fairPhase!.from + within),
-        doubts: () => (claims.aboutZero() === 'warn' ? [withCode('ambiguous-zero', ZERO)] : []),
+        doubts: () =>
+          claims.classifyZero() === 'warn' ? [withCode('ambiguous-zero', AMBIGUOUS_ZERO_MESSAGE)] : [],
         end() {
           const message = leaders.conflict()
           if (message !== undefined) return { verdict: 'fail', message }
-          if (claims.aboutZero() === 'undecided') return { verdict: 'undecided', reason: `${NAME} ${ZERO}` }
-          if (leaders.members.length < 2) return undecided(NAME, 'there are fewer than two members')
-          return leaders.hasJudged ? PASS : vacuous(NAME, 'no member has ever led')
+          if (claims.classifyZero() === 'undecided')
+            return { verdict: 'undecided', reason: `${CHECK_NAME} ${AMBIGUOUS_ZERO_MESSAGE}` }
+          if (leaders.members.length < 2)
+            return createUndecidedResult(CHECK_NAME, 'there are fewer than two members')
+          return leaders.hasJudged ? PASS : createVacuousResult(CHECK_NAME, 'no member has ever led')
         },
       }
     },
   }
 }
 
-class Leaders {
+class LeaderTracker {
   hasJudged = false
   /** For each member, the time at which it was first seen to hold each term or lock. */
-  private readonly since = new Map<NodeView, ReadonlyMap<Claim, number>>()
+  private readonly since = new Map<NodeView, ReadonlyMap<LeadershipClaim, number>>()
 
   constructor(
     private readonly run: RunView,
     readonly members: readonly NodeView[],
-    private readonly claimsOf: (member: NodeView) => readonly Claim[],
+    private readonly claimsOf: (member: NodeView) => readonly LeadershipClaim[],
     private readonly within: number,
   ) {}
 
@@ -137,7 +151,7 @@ class Leaders {
     return new Set(claims).size < claims.length
   }
 
-  private conflictOf(member: NodeView, claims: readonly Claim[]): string | undefined {
+  private conflictOf(member: NodeView, claims: readonly LeadershipClaim[]): string | undefined {
     for (const other of claims.length === 0 ? [] : this.members) {
       const claim = other === member ? undefined : this.claimsOf(other).find((one) => claims.includes(one))
       if (claim === undefined) continue

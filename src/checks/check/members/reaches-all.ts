@@ -1,5 +1,5 @@
-import { truthOf } from '../answers.js'
-import { BOOLEAN, FUNCTION } from '../assert-options.js'
+import { interpretAsBoolean } from '../return-values.js'
+import { BOOLEAN_OPTION, FUNCTION_OPTION } from '../assert-options.js'
 import {
   type Check,
   type CheckResult,
@@ -11,22 +11,22 @@ import {
 } from '../check.js'
 import { isConfirmed } from '../confirmed.js'
 import type { Operation } from '../../history/index.js'
-import { Origin } from '../origin.js'
-import { listed, showValue } from '../values.js'
+import { DefinitionSite } from '../definition-site.js'
+import { formatShortList, formatRecorded } from '../values.js'
 import {
-  afterFaults,
-  connected,
+  formatTimeSinceFaults,
+  listConnectedMembers,
   type MemberOptions,
-  membersIn,
-  obstacleIn,
-  stateOf,
-  timeLimitOf,
-  vacuous,
+  selectMembers,
+  findUndecidedResult,
+  getMemberState,
+  parseMemberTimeLimit,
+  createVacuousResult,
 } from './members.js'
 
-const NAME = 'reaches-all'
+const CHECK_NAME = 'reaches-all'
 
-interface ReachOptions<R> extends MemberOptions {
+interface ReachesAllOptions<R> extends MemberOptions {
   /** Returns whether a request is a write. Default: every request is a write. */
   readonly only?: (request: R) => boolean
   /**
@@ -53,21 +53,21 @@ interface ReachOptions<R> extends MemberOptions {
  */
 export function reachesAll<S = any, R = any>(
   has: (state: S, request: R) => unknown,
-  options: ReachOptions<R> = {},
+  options: ReachesAllOptions<R> = {},
 ): Check {
-  const within = timeLimitOf('reachesAll', has, '({ seen }, { id }) => seen.includes(id)', options, {
-    only: FUNCTION,
-    isDurable: BOOLEAN,
+  const within = parseMemberTimeLimit('reachesAll', has, '({ seen }, { id }) => seen.includes(id)', options, {
+    only: FUNCTION_OPTION,
+    isDurable: BOOLEAN_OPTION,
   })
   return {
-    name: NAME,
-    origin: new Origin(has),
+    name: CHECK_NAME,
+    origin: new DefinitionSite(has),
     readsNodes: true,
     needsClients: true,
     fairPhase: within,
     keepsRecovers: true,
     monitor(run) {
-      const writes = new Writes(run, has, { ...options, within })
+      const writes = new WriteTracker(run, has, { ...options, within })
       return {
         operates: (_, step) => writes.operates(step),
         changed: (node) => writes.changed(node),
@@ -79,7 +79,7 @@ export function reachesAll<S = any, R = any>(
   }
 }
 
-interface Write {
+interface TrackedWrite {
   readonly client: string
   readonly request: any
   readonly begun: number
@@ -91,26 +91,26 @@ interface Write {
 }
 
 /** A member that lacks an acknowledged write. */
-interface Gap {
-  readonly write: Write
+interface MissingWrite {
+  readonly write: TrackedWrite
   readonly member: NodeView
   /** The member whose restart would explain the missing write, if writes are kept only in memory. */
   readonly started: NodeView | undefined
 }
 
-class Writes {
+class WriteTracker {
   private readonly members: readonly NodeView[]
-  private readonly open = new Map<string, Write>()
-  private readonly acknowledged: Write[] = []
+  private readonly open = new Map<string, TrackedWrite>()
+  private readonly acknowledged: TrackedWrite[] = []
   /** For each member, its current incarnation, and the time at which that incarnation finished starting. */
   private readonly starts = new Map<NodeView, { readonly incarnation: number; readonly at: number }>()
 
   constructor(
     private readonly run: RunView,
     private readonly has: (state: any, request: any) => unknown,
-    private readonly options: ReachOptions<any> & { readonly within: number },
+    private readonly options: ReachesAllOptions<any> & { readonly within: number },
   ) {
-    this.members = membersIn(run, options)
+    this.members = selectMembers(run, options)
   }
 
   operates({ client, input, outcome, output }: OperationStep): void {
@@ -133,22 +133,22 @@ class Writes {
     if (
       this.starts.get(node)?.incarnation !== incarnation &&
       this.members.includes(node) &&
-      stateOf(node) !== undefined
+      getMemberState(node) !== undefined
     )
       this.starts.set(node, { incarnation, at: this.run.now() })
     const write = this.open.get(node.id)
     const { only = () => true } = this.options
     if (write === undefined || write.isTelling !== undefined) return
-    const running = this.members.filter((member) => stateOf(member) !== undefined)
+    const running = this.members.filter((member) => getMemberState(member) !== undefined)
     write.isTelling =
-      truthOf(only(write.request)) &&
+      interpretAsBoolean(only(write.request)) &&
       (running.length === 0 || running.some((member) => this.lacks(member, write)))
   }
 
   isAwaited(): boolean {
     const { run, members, options } = this
     if (
-      obstacleIn(NAME, run, members, members.length === 1 ? 1 : 2) !== undefined ||
+      findUndecidedResult(CHECK_NAME, run, members, members.length === 1 ? 1 : 2) !== undefined ||
       this.writes.length === 0
     )
       return run.now() < run.fairPhase!.from + options.within
@@ -157,12 +157,12 @@ class Writes {
 
   result(): CheckResult {
     const { run, members, writes, acknowledged } = this
-    const obstacle = obstacleIn(NAME, run, members, members.length === 1 ? 1 : 2)
+    const obstacle = findUndecidedResult(CHECK_NAME, run, members, members.length === 1 ? 1 : 2)
     if (obstacle !== undefined) return obstacle
-    if (acknowledged.length === 0) return vacuous(NAME, 'no request was acknowledged')
+    if (acknowledged.length === 0) return createVacuousResult(CHECK_NAME, 'no request was acknowledged')
     if (writes.length === 0)
-      return vacuous(
-        NAME,
+      return createVacuousResult(
+        CHECK_NAME,
         'each acknowledged request was no write, or every member had it before it was sent',
       )
     const gaps = this.gaps().filter(({ write }) => this.isDue(write))
@@ -170,35 +170,35 @@ class Writes {
     if (certain.length > 0) return { verdict: 'fail', message: this.describe(certain) + this.hint() }
     if (gaps.length === 0) return PASS
     const question = `${gaps[0].started!.id} has started since. Must writes survive restarts? Give reachesAll the option isDurable: true or false`
-    return { verdict: 'undecided', reason: `${NAME}: ${this.describe(gaps)}. ${question}` }
+    return { verdict: 'undecided', reason: `${CHECK_NAME}: ${this.describe(gaps)}. ${question}` }
   }
 
   private hint(): string {
-    const members = connected(this.run, this.members)
+    const members = listConnectedMembers(this.run, this.members)
     const isNowhere = this.writes.every((write) => members.every((member) => this.lacks(member, write)))
     return isNowhere
       ? '. No member has any write: does the function of reachesAll read the right fields?'
       : ''
   }
 
-  private get writes(): Write[] {
+  private get writes(): TrackedWrite[] {
     return this.acknowledged.filter(({ isTelling }) => isTelling)
   }
 
-  private lacks(member: NodeView, { request }: Write): boolean {
-    return !truthOf(this.has(stateOf(member), request))
+  private lacks(member: NodeView, { request }: TrackedWrite): boolean {
+    return !interpretAsBoolean(this.has(getMemberState(member), request))
   }
 
-  private isDue({ acknowledged }: Write): boolean {
+  private isDue({ acknowledged }: TrackedWrite): boolean {
     return (
       Math.round(this.run.now() - Math.max(acknowledged!, this.run.fairPhase!.from)) >= this.options.within
     )
   }
 
-  private gaps(): Gap[] {
-    const members = connected(this.run, this.members)
+  private gaps(): MissingWrite[] {
+    const members = listConnectedMembers(this.run, this.members)
     // A member that stays cut off cannot pass on its acknowledged writes. One that leaves must hand them over.
-    const isCutOff = ({ answeredBy }: Write): boolean =>
+    const isCutOff = ({ answeredBy }: TrackedWrite): boolean =>
       this.members.some((one) => one.id === answeredBy && !members.includes(one) && !one.isAbsent)
     const owed = this.writes.filter(
       (write) => !isCutOff(write) || members.some((member) => !this.lacks(member, write)),
@@ -212,7 +212,7 @@ class Writes {
   }
 
   /** Returns `member` if it started after the write began. Otherwise returns the acknowledging member, if that has gone down since. */
-  private startedAfter({ begun, answeredBy }: Write, member: NodeView): NodeView | undefined {
+  private startedAfter({ begun, answeredBy }: TrackedWrite, member: NodeView): NodeView | undefined {
     if (this.starts.get(member)!.at > begun) return member
     const origin = this.members.find(({ id }) => id === answeredBy)
     if (origin === undefined) return undefined
@@ -220,13 +220,13 @@ class Writes {
     return origin.up && start?.incarnation === origin.incarnation && start.at <= begun ? undefined : origin
   }
 
-  private describe(gaps: readonly Gap[]): string {
+  private describe(gaps: readonly MissingWrite[]): string {
     const { write } = gaps[0]
     const lacking = gaps.filter((gap) => gap.write === write).map(({ member }) => member.id)
     const others = new Set(gaps.map((gap) => gap.write)).size - 1
     return (
-      `${write.answeredBy ?? write.client} acknowledged ${showValue(write.request)} at ${Math.round(write.acknowledged!)} ms, ` +
-      `but ${listed(lacking)} still lacked it ${afterFaults(this.run)}${others > 0 ? ` (further such writes: ${others})` : ''}`
+      `${write.answeredBy ?? write.client} acknowledged ${formatRecorded(write.request)} at ${Math.round(write.acknowledged!)} ms, ` +
+      `but ${formatShortList(lacking)} still lacked it ${formatTimeSinceFaults(this.run)}${others > 0 ? ` (further such writes: ${others})` : ''}`
     )
   }
 }

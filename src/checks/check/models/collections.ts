@@ -1,4 +1,4 @@
-import { type Model, nondeterministic, unknownOperation } from '../model.js'
+import { type Model, nondeterministic, createUnknownOperationError } from '../model.js'
 import { sameValue, structureKey } from '../values.js'
 
 /** Inputs of {@link queue} and {@link unorderedQueue}. @public */
@@ -15,13 +15,13 @@ export type QueueInput = { f: 'enqueue'; value: unknown } | { f: 'dequeue' }
  * @public
  */
 export function queue(): Model<readonly unknown[], QueueInput, unknown> {
-  return proven<readonly unknown[], QueueInput, unknown>({
+  return markBuiltIn<readonly unknown[], QueueInput, unknown>({
     name: 'queue',
     init: () => [],
     step(elements, input, output) {
       if (input.f === 'enqueue') return [...elements, input.value]
       if (input.f !== 'dequeue')
-        throw unknownOperation('queue', (input as { f: unknown }).f, ['enqueue', 'dequeue'])
+        throw createUnknownOperationError('queue', (input as { f: unknown }).f, ['enqueue', 'dequeue'])
       if (elements.length === 0) return output === undefined || output === null ? elements : undefined
       return output === undefined || sameValue(elements[0], output) ? elements.slice(1) : undefined
     },
@@ -48,13 +48,16 @@ export type PriorityQueueInput = { f: 'insert'; value: number } | { f: 'extract'
  * @public
  */
 export function priorityQueue(): Model<readonly number[], PriorityQueueInput, number | null> {
-  return proven<readonly number[], PriorityQueueInput, number | null>({
+  return markBuiltIn<readonly number[], PriorityQueueInput, number | null>({
     name: 'priority-queue',
     init: () => [],
     step(elements, input, output) {
       if (input.f === 'insert') return [...elements, input.value].sort((a, b) => a - b)
       if (input.f !== 'extract')
-        throw unknownOperation('priority-queue', (input as { f: unknown }).f, ['insert', 'extract'])
+        throw createUnknownOperationError('priority-queue', (input as { f: unknown }).f, [
+          'insert',
+          'extract',
+        ])
       if (elements.length === 0) return output === undefined || output === null ? elements : undefined
       return output === undefined || elements[0] === output ? elements.slice(1) : undefined
     },
@@ -88,7 +91,10 @@ export function unorderedQueue(): Model<readonly (readonly string[])[], QueueInp
         return
       }
       if (input.f !== 'dequeue')
-        throw unknownOperation('unordered-queue', (input as { f: unknown }).f, ['enqueue', 'dequeue'])
+        throw createUnknownOperationError('unordered-queue', (input as { f: unknown }).f, [
+          'enqueue',
+          'dequeue',
+        ])
       if (elements.length === 0 && (output === undefined || output === null)) {
         yield elements
         return
@@ -106,7 +112,7 @@ export function unorderedQueue(): Model<readonly (readonly string[])[], QueueInp
       element: (input) => (input.f === 'enqueue' ? input.value : undefined),
     },
   })
-  return proven(model)
+  return markBuiltIn(model)
 }
 
 /** Inputs of {@link stack}. @public */
@@ -122,12 +128,13 @@ export type StackInput = { f: 'push'; value: unknown } | { f: 'pop' }
  * @public
  */
 export function stack(): Model<readonly unknown[], StackInput, unknown> {
-  return proven<readonly unknown[], StackInput, unknown>({
+  return markBuiltIn<readonly unknown[], StackInput, unknown>({
     name: 'stack',
     init: () => [],
     step(elements, input, output) {
       if (input.f === 'push') return [...elements, input.value]
-      if (input.f !== 'pop') throw unknownOperation('stack', (input as { f: unknown }).f, ['push', 'pop'])
+      if (input.f !== 'pop')
+        throw createUnknownOperationError('stack', (input as { f: unknown }).f, ['push', 'pop'])
       if (elements.length === 0) return output === undefined || output === null ? elements : undefined
       return output === undefined || sameValue(elements.at(-1), output) ? elements.slice(0, -1) : undefined
     },
@@ -160,7 +167,7 @@ export type SetInput =
  * @public
  */
 export function set(): Model<readonly string[], SetInput, unknown> {
-  return proven<readonly string[], SetInput, unknown>({
+  return markBuiltIn<readonly string[], SetInput, unknown>({
     name: 'set',
     init: () => [],
     partition: (input) => (input.f === 'read' ? undefined : structureKey(input.value)),
@@ -186,7 +193,12 @@ export function set(): Model<readonly string[], SetInput, unknown> {
         case 'contains':
           return output === undefined || output === present ? elements : undefined
         default:
-          throw unknownOperation('set', (input as { f: unknown }).f, ['add', 'remove', 'contains', 'read'])
+          throw createUnknownOperationError('set', (input as { f: unknown }).f, [
+            'add',
+            'remove',
+            'contains',
+            'read',
+          ])
       }
     },
     identity: (elements) => elements.join(''),
@@ -213,7 +225,7 @@ export type AppendLogInput = { f: 'append'; value: unknown } | { f: 'read'; from
  * @public
  */
 export function appendLog(): Model<readonly unknown[], AppendLogInput, unknown> {
-  return proven<readonly unknown[], AppendLogInput, unknown>({
+  return markBuiltIn<readonly unknown[], AppendLogInput, unknown>({
     name: 'append-log',
     init: () => [],
     step(entries, input, output) {
@@ -222,7 +234,7 @@ export function appendLog(): Model<readonly unknown[], AppendLogInput, unknown> 
         return [...entries, input.value]
       }
       if (input.f !== 'read')
-        throw unknownOperation('append-log', (input as { f: unknown }).f, ['append', 'read'])
+        throw createUnknownOperationError('append-log', (input as { f: unknown }).f, ['append', 'read'])
       return output === undefined || sameValue(entries.slice(input.from ?? 0), output) ? entries : undefined
     },
     pure: (input) => input.f === 'read',
@@ -246,7 +258,7 @@ export function appendLog(): Model<readonly unknown[], AppendLogInput, unknown> 
 }
 
 /** Marks a built-in model, whose optional fields describe its `step` exactly. The mark does not apply to a copy with another `step`. */
-export function proven<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
+export function markBuiltIn<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
   // eslint-disable-next-line @typescript-eslint/unbound-method -- it is compared, not called
   return { ...model, proven: model.step }
 }

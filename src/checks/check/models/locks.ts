@@ -1,5 +1,5 @@
-import { type Model, unknownOperation } from '../model.js'
-import { proven } from './collections.js'
+import { type Model, createUnknownOperationError } from '../model.js'
+import { markBuiltIn } from './collections.js'
 
 /** Inputs of {@link mutex}. With `owner`, only the owner can release the mutex. @public */
 export type MutexInput = { f: 'acquire' | 'release'; owner?: string | number }
@@ -15,12 +15,12 @@ export type MutexInput = { f: 'acquire' | 'release'; owner?: string | number }
  * @public
  */
 export function mutex(): Model<string, MutexInput, unknown> {
-  return proven({
+  return markBuiltIn({
     name: 'mutex',
     init: () => 'free',
     step(state, input, output) {
       if (input.f !== 'acquire' && input.f !== 'release')
-        throw unknownOperation('mutex', (input as { f: unknown }).f, ['acquire', 'release'])
+        throw createUnknownOperationError('mutex', (input as { f: unknown }).f, ['acquire', 'release'])
       const held = `held by ${input.owner ?? 'someone'}`
       const succeeds = input.f === 'acquire' ? state === 'free' : state === held
       if (output === false) return succeeds ? undefined : state
@@ -50,13 +50,13 @@ export interface FencedLockState {
  * @public
  */
 export function fencedLock(): Model<FencedLockState, FencedLockInput, number> {
-  return proven<FencedLockState, FencedLockInput, number>({
+  return markBuiltIn<FencedLockState, FencedLockInput, number>({
     name: 'fenced-lock',
     init: () => ({ held: false, token: -Infinity }),
     step({ held, token }, input, output) {
       if (input.f === 'release') return held ? { held: false, token } : undefined
       if (input.f !== 'acquire')
-        throw unknownOperation('fenced-lock', (input as { f: unknown }).f, ['acquire', 'release'])
+        throw createUnknownOperationError('fenced-lock', (input as { f: unknown }).f, ['acquire', 'release'])
       if (held) return undefined
       // An unknown token is assumed to be the smallest possible one, which leaves the most possibilities for others.
       if (output === undefined) return { held: true, token: token + 1 }

@@ -1,11 +1,11 @@
 import { distance } from 'fastest-levenshtein'
-import { ANYTHING, assertOptions } from '../assert-options.js'
+import { ANY_OPTION, assertOptions } from '../assert-options.js'
 import type { Model } from '../model.js'
 import { appendLog, priorityQueue, queue, set, stack, unorderedQueue } from './collections.js'
 import { casRegister, counter, kv, multiRegister, register } from './registers.js'
 import { fencedLock, mutex } from './locks.js'
 
-const models: Record<string, (options: { initial?: unknown }) => Model> = {
+const MODEL_FACTORIES: Record<string, (options: { initial?: unknown }) => Model> = {
   register: (options) => register(options),
   'cas-register': (options) => casRegister(options),
   'multi-register': (options) => multiRegister(options),
@@ -22,7 +22,7 @@ const models: Record<string, (options: { initial?: unknown }) => Model> = {
 }
 
 /** The names that {@link modelByName} knows. @public */
-export const modelNames: readonly string[] = Object.keys(models)
+export const modelNames: readonly string[] = Object.keys(MODEL_FACTORIES)
 
 /**
  * Returns the built-in model with a name, such as one from the command line.
@@ -36,8 +36,8 @@ export const modelNames: readonly string[] = Object.keys(models)
  * @public
  */
 export function modelByName(name: string, options: { initial?: unknown } = {}): Model {
-  assertOptions('modelByName', options, { initial: ANYTHING })
-  const make = Object.hasOwn(models, name) ? models[name] : undefined
+  assertOptions('modelByName', options, { initial: ANY_OPTION })
+  const make = Object.hasOwn(MODEL_FACTORIES, name) ? MODEL_FACTORIES[name] : undefined
   if (make) return make(options)
   const nearest = [...modelNames].sort((a, b) => distance(name, a) - distance(name, b))[0]
   throw new Error(`there is no model ${name}; did you mean ${nearest}? Known are ${modelNames.join(', ')}`)

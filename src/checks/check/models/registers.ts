@@ -1,12 +1,12 @@
-import { ANYTHING, assertOptions, NUMBER } from '../assert-options.js'
-import { misfitOfSteps } from '../answered-steps.js'
-import { type Model, unknownOperation } from '../model.js'
-import { sameValue, showValue } from '../values.js'
-import { proven } from './collections.js'
+import { ANY_OPTION, assertOptions, NUMBER_OPTION } from '../assert-options.js'
+import { describeStepMismatch } from '../response-steps.js'
+import { type Model, createUnknownOperationError } from '../model.js'
+import { sameValue, formatRecorded } from '../values.js'
+import { markBuiltIn } from './collections.js'
 
 /** Returns the option `initial` of a model, `null` by default. */
-function initialOf<V>(model: string, options: { initial?: V }): V {
-  assertOptions(model, options, { initial: ANYTHING })
+function parseInitialOption<V>(model: string, options: { initial?: V }): V {
+  assertOptions(model, options, { initial: ANY_OPTION })
   return options.initial ?? (null as V)
 }
 
@@ -24,15 +24,15 @@ export type RegisterInput<V = unknown> = { f: 'read' } | { f: 'write'; value: V 
  * @public
  */
 export function register<V = unknown>(options: { initial?: V } = {}): Model<V, RegisterInput<V>, V> {
-  const initial = initialOf('register', options)
+  const initial = parseInitialOption('register', options)
   const pure = (input: RegisterInput<V>): boolean => input.f === 'read'
-  return proven({
+  return markBuiltIn({
     name: 'register',
     init: () => initial,
     step(state, input, output) {
       if (input.f === 'write') return input.value
       if (input.f === 'read') return output === undefined || sameValue(state, output) ? state : undefined
-      throw unknownOperation('register', (input as { f: unknown }).f, ['read', 'write'])
+      throw createUnknownOperationError('register', (input as { f: unknown }).f, ['read', 'write'])
     },
     pure,
     lookahead: {
@@ -47,10 +47,10 @@ export function register<V = unknown>(options: { initial?: V } = {}): Model<V, R
     },
     describe: (input, output) =>
       input.f === 'write'
-        ? `write ${showValue(input.value)}`
+        ? `write ${formatRecorded(input.value)}`
         : output === undefined
           ? 'read'
-          : `read → ${showValue(output)}`,
+          : `read → ${formatRecorded(output)}`,
   })
 }
 
@@ -74,8 +74,8 @@ export type CasRegisterInput<V = unknown> =
 export function casRegister<V = unknown>(
   options: { initial?: V } = {},
 ): Model<V, CasRegisterInput<V>, V | boolean> {
-  const initial = initialOf('casRegister', options)
-  return proven({
+  const initial = parseInitialOption('casRegister', options)
+  return markBuiltIn({
     name: 'cas-register',
     init: () => initial,
     step(state, input, output) {
@@ -90,7 +90,11 @@ export function casRegister<V = unknown>(
           return succeeds ? input.to : state
         }
         default:
-          throw unknownOperation('cas-register', (input as { f: unknown }).f, ['read', 'write', 'cas'])
+          throw createUnknownOperationError('cas-register', (input as { f: unknown }).f, [
+            'read',
+            'write',
+            'cas',
+          ])
       }
     },
     pure: (input, output) => input.f === 'read' || (input.f === 'cas' && output === false),
@@ -111,9 +115,9 @@ export function casRegister<V = unknown>(
       initial: (state) => state,
     },
     describe(input, output) {
-      if (input.f === 'write') return `write ${showValue(input.value)}`
-      if (input.f === 'read') return output === undefined ? 'read' : `read → ${showValue(output)}`
-      return `cas ${showValue(input.from)} → ${showValue(input.to)}${output === undefined ? '' : output ? '' : ' refused'}`
+      if (input.f === 'write') return `write ${formatRecorded(input.value)}`
+      if (input.f === 'read') return output === undefined ? 'read' : `read → ${formatRecorded(output)}`
+      return `cas ${formatRecorded(input.from)} → ${formatRecorded(input.to)}${output === undefined ? '' : output ? '' : ' refused'}`
     },
   })
 }
@@ -138,23 +142,26 @@ export type MultiRegisterInput = { f: 'txn'; value: readonly RegisterStep[] }
 export function multiRegister(
   options: { initial?: unknown } = {},
 ): Model<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly RegisterStep[]> {
-  const initial = initialOf('multiRegister', options)
-  return proven<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly RegisterStep[]>({
+  const initial = parseInitialOption('multiRegister', options)
+  return markBuiltIn<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly RegisterStep[]>({
     name: 'multi-register',
     init: () => ({}),
     step(state, input, output) {
-      if (input.f !== 'txn') throw unknownOperation('multi-register', (input as { f: unknown }).f, ['txn'])
+      if (input.f !== 'txn')
+        throw createUnknownOperationError('multi-register', (input as { f: unknown }).f, ['txn'])
       let next = state
       for (let i = 0; i < input.value.length; i++) {
         const [f, key, value] = input.value[i]
         if (f !== 'r' && f !== 'w')
-          throw unknownOperation('multi-register', f, ['transactions of the steps r and w'])
+          throw createUnknownOperationError('multi-register', f, ['transactions of the steps r and w'])
         const answer = output?.[i]
         if (f === 'w') next = { ...next, [key]: value }
         else if (answer && !sameValue(Object.hasOwn(next, key) ? next[key] : initial, answer[2]))
           return undefined
       }
-      return output === undefined || misfitOfSteps(input.value, output) === undefined ? next : undefined
+      return output === undefined || describeStepMismatch(input.value, output) === undefined
+        ? next
+        : undefined
     },
     pure: (input) => input.value.every(([f]) => f === 'r'),
   })
@@ -182,8 +189,8 @@ export type KvInput =
  * @public
  */
 export function kv(options: { initial?: unknown } = {}): Model<unknown, KvInput, unknown> {
-  const initial = initialOf('kv', options)
-  return proven({
+  const initial = parseInitialOption('kv', options)
+  return markBuiltIn({
     name: 'kv',
     init: () => initial,
     partition: (input) => input.key,
@@ -194,7 +201,7 @@ export function kv(options: { initial?: unknown } = {}): Model<unknown, KvInput,
         case 'put':
           return input.value
         case 'append':
-          return text(state) + input.value
+          return toAppendableString(state) + input.value
         case 'delete':
           return initial
         case 'cas': {
@@ -203,7 +210,13 @@ export function kv(options: { initial?: unknown } = {}): Model<unknown, KvInput,
           return succeeds ? input.to : state
         }
         default:
-          throw unknownOperation('kv', (input as { f: unknown }).f, ['get', 'put', 'append', 'delete', 'cas'])
+          throw createUnknownOperationError('kv', (input as { f: unknown }).f, [
+            'get',
+            'put',
+            'append',
+            'delete',
+            'cas',
+          ])
       }
     },
     pure: (input, output) => input.f === 'get' || (input.f === 'cas' && output !== undefined && !output),
@@ -216,11 +229,11 @@ export function kv(options: { initial?: unknown } = {}): Model<unknown, KvInput,
       },
       reaches(state, input, output) {
         if (input.f === 'cas') {
-          if (output === undefined || output) return grows(state, input.from)
+          if (output === undefined || output) return canReachByAppending(state, input.from)
           // The appended text has at least one character, so it always changes the value.
           return true
         }
-        return grows(state, output)
+        return canReachByAppending(state, output)
       },
     },
     register: {
@@ -233,32 +246,39 @@ export function kv(options: { initial?: unknown } = {}): Model<unknown, KvInput,
       initial: (state) => state,
     },
     describe(input, output) {
-      const answer = output === undefined ? '' : ` → ${showValue(output)}`
+      const answer = output === undefined ? '' : ` → ${formatRecorded(output)}`
       switch (input.f) {
         case 'get':
           return `get ${input.key}${answer}`
         case 'put':
-          return `put ${input.key} = ${showValue(input.value)}`
+          return `put ${input.key} = ${formatRecorded(input.value)}`
         case 'append':
-          return `append ${input.key} += ${showValue(input.value)}`
+          return `append ${input.key} += ${formatRecorded(input.value)}`
         case 'delete':
           return `delete ${input.key}`
         case 'cas':
-          return `cas ${input.key}: ${showValue(input.from)} → ${showValue(input.to)}${output === undefined || output ? '' : ' refused'}`
+          return `cas ${input.key}: ${formatRecorded(input.from)} → ${formatRecorded(input.to)}${output === undefined || output ? '' : ' refused'}`
       }
     },
   })
 }
 
 /** Returns whether appending can lead from one value to another. */
-function grows(from: unknown, to: unknown): boolean {
+function canReachByAppending(from: unknown, to: unknown): boolean {
   if (typeof from === 'string' && typeof to === 'string') return to.startsWith(from)
   if (sameValue(from, to)) return true
-  return typeof to === 'string' && (typeof from === 'object' ? from === null : to.startsWith(text(from)))
+  return (
+    typeof to === 'string' &&
+    (typeof from === 'object' ? from === null : to.startsWith(toAppendableString(from)))
+  )
 }
 
-function text(value: unknown): string {
-  return value === null || value === undefined ? '' : typeof value === 'string' ? value : showValue(value)
+function toAppendableString(value: unknown): string {
+  return value === null || value === undefined
+    ? ''
+    : typeof value === 'string'
+      ? value
+      : formatRecorded(value)
 }
 
 /** Inputs of {@link counter}. @public */
@@ -276,9 +296,9 @@ export type CounterInput = { f: 'add'; value: number } | { f: 'add-and-get'; val
  * @public
  */
 export function counter(options: { initial?: number } = {}): Model<number, CounterInput, number> {
-  assertOptions('counter', options, { initial: NUMBER })
+  assertOptions('counter', options, { initial: NUMBER_OPTION })
   const { initial = 0 } = options
-  return proven({
+  return markBuiltIn({
     name: 'counter',
     init: () => initial,
     step(count, input, output) {
@@ -290,7 +310,11 @@ export function counter(options: { initial?: number } = {}): Model<number, Count
         case 'read':
           return output === undefined || output === count ? count : undefined
         default:
-          throw unknownOperation('counter', (input as { f: unknown }).f, ['add', 'add-and-get', 'read'])
+          throw createUnknownOperationError('counter', (input as { f: unknown }).f, [
+            'add',
+            'add-and-get',
+            'read',
+          ])
       }
     },
     pure: (input) => input.f === 'read',

@@ -5,7 +5,7 @@ import { structureKey } from '../values.js'
  * Computes string keys that are equal only for model states that `step` cannot tell apart. Unlike `structureKey`, they include classes, and the order of
  * fields, Maps and Sets. An object with private fields equals only itself.
  */
-export class ExactKeys {
+export class ExactStateKeys {
   private readonly numbers = new WeakMap<object, number>()
   private count = 0
 
@@ -30,16 +30,16 @@ export class ExactKeys {
   }
 }
 
-const known = new WeakMap<object, boolean>()
+const privateFieldCache = new WeakMap<object, boolean>()
 
 /** Detects `#private` fields in a class's source. Compilers may have replaced `#name` with calls such as `__privateGet`. */
 function hasPrivateFields(type: object | null): boolean {
   if (type === null) return false
-  if (!known.has(type))
-    known.set(
+  if (!privateFieldCache.has(type))
+    privateFieldCache.set(
       type,
       /\.#\w|__private|__classPrivate/.test(String(type.constructor)) ||
         hasPrivateFields(Object.getPrototypeOf(type) as object | null),
     )
-  return known.get(type)!
+  return privateFieldCache.get(type)!
 }

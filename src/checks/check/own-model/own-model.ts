@@ -1,18 +1,31 @@
-import { InputError, invalidValue, isObject, shown, warn, withCode } from '../../../engine/input/index.js'
+import {
+  InputError,
+  invalidValue,
+  isObject,
+  formatValue,
+  warn,
+  withCode,
+} from '../../../engine/input/index.js'
 import type { Operation } from '../../history/operation.js'
-import { dataOf, truthOf, asInputError, UnusableCheck, WrongAnswer } from '../answers.js'
-import { describeCall, type Model, nondeterministic, sourceOf } from '../model.js'
+import {
+  requireData,
+  interpretAsBoolean,
+  asInputError,
+  UnusableCheck,
+  InvalidReturnValue,
+} from '../return-values.js'
+import { describeCall, type Model, nondeterministic, getOriginalModel } from '../model.js'
 import { structureKey } from '../values.js'
-import { ExactKeys } from './exact-key.js'
-import { probe, type Probed } from './probe.js'
+import { ExactStateKeys } from './exact-key.js'
+import { probeModel, type ModelProbeResult } from './probe.js'
 
 /** The number of initial `step` calls that are all checked for mutating their state. After that, every 16th call is checked. */
-const WATCHED_STEPS = 10_000
+const MUTATION_CHECKED_STEPS = 10_000
 
 /** The step budget of the second search, which compares states exactly. Ten times the first search's steps are added to it. */
-const EXACT_STEPS = 100_000
+const EXACT_SEARCH_BUDGET = 100_000
 
-const warned = new WeakSet<Model>()
+const warnedModels = new WeakSet<Model>()
 
 /** @throws InputError unless `model` has `init`, and `step` or `steps` */
 export function assertModel(field: string, model: unknown): void {
@@ -37,7 +50,7 @@ export function assertModel(field: string, model: unknown): void {
  * @param warns - whether to print a warning, once for each model, if the model seems to ignore outputs
  * @throws InputError if the model returns an invalid value, or mutates a state
  */
-export function searchWith<R extends { readonly verdict: string; readonly steps: number }>(
+export function searchWithModel<R extends { readonly verdict: string; readonly steps: number }>(
   model: Model,
   operations: readonly Operation[],
   budget: number,
@@ -45,40 +58,44 @@ export function searchWith<R extends { readonly verdict: string; readonly steps:
   warns = true,
 ): R {
   assertModel('model', model)
-  if (isStock(model)) return search(single(model), budget)
-  const own = new OwnModel(sourceOf(model))
+  if (isBuiltInModel(model)) return search(toDeterministic(model), budget)
+  const own = new UserModelValidator(getOriginalModel(model))
   const { doubt } = own.test(operations)
-  if (warns && doubt !== undefined && !warned.has(model)) {
-    warned.add(model)
+  if (warns && doubt !== undefined && !warnedModels.has(model)) {
+    warnedModels.add(model)
     warn(withCode('model-ignores-output', `the model ${model.name} ${doubt}`))
   }
-  const first = search(single(own.read(false)), budget)
+  const first = search(toDeterministic(own.read(false)), budget)
   if (first.verdict !== 'violation' || !own.hasMerged) return first
   // If the order within states is irrelevant, the exact search is much larger than the first one, whose verdict is then correct.
-  const exact = search(single(own.read(true)), Math.min(budget, EXACT_STEPS + 10 * first.steps))
+  const exact = search(
+    toDeterministic(own.read(true)),
+    Math.min(budget, EXACT_SEARCH_BUDGET + 10 * first.steps),
+  )
   return exact.verdict === 'ok' ? exact : first
 }
 
 /** Returns whether a user-defined model accepts every output of these operations, even an impossible one. */
-export const rejectsNothing = (model: Model, operations: readonly Operation[]): boolean =>
-  !isStock(model) && !new OwnModel(sourceOf(model)).test(operations).rejects
+export const isVacuousModel = (model: Model, operations: readonly Operation[]): boolean =>
+  !isBuiltInModel(model) && !new UserModelValidator(getOriginalModel(model)).test(operations).rejects
 
-const isStock = (model: Model): boolean => model.proven !== undefined && model.proven === model.step
+const isBuiltInModel = (model: Model): boolean => model.proven !== undefined && model.proven === model.step
 
-const single = (model: Model): Model => (model.steps ? nondeterministic(model as Required<Model>) : model)
+const toDeterministic = (model: Model): Model =>
+  model.steps ? nondeterministic(model as Required<Model>) : model
 
-class OwnModel {
+class UserModelValidator {
   /** Whether the search has treated two different states as equal, because they had the same identity. */
   hasMerged = false
-  private readonly exact = new ExactKeys()
+  private readonly exact = new ExactStateKeys()
   private readonly keys = new WeakMap<object, string>()
   private readonly byIdentity = new Map<unknown, unknown>()
   private steps = 0
 
   constructor(private readonly model: Model) {}
 
-  test(operations: readonly Operation[]): Probed {
-    return this.asking('', () => probe(this.read(true), operations))
+  test(operations: readonly Operation[]): ModelProbeResult {
+    return this.asking('', () => probeModel(this.read(true), operations))
   }
 
   /** Wraps the model, to validate each of its return values. */
@@ -87,15 +104,15 @@ class OwnModel {
     const { name, lookahead, register, collection } = model
     const STATE = 'a state, which may be any data but undefined'
     const state = (answer: unknown): unknown => {
-      if (answer === undefined) throw new WrongAnswer(answer, STATE)
-      return dataOf(answer, STATE)
+      if (answer === undefined) throw new InvalidReturnValue(answer, STATE)
+      return requireData(answer, STATE)
     }
     return {
       name,
       init: () => this.asking('init', () => state(model.init())),
       step: (before, input, output) =>
         this.stepping(before, input, output, () => {
-          const after: unknown = dataOf(
+          const after: unknown = requireData(
             model.step(before, input, output),
             'the next state, or undefined for an impossible output',
           )
@@ -104,15 +121,18 @@ class OwnModel {
         }),
       ...(model.steps && {
         steps: (before: unknown, input: unknown, output: unknown) =>
-          this.stepping(before, input, output, () => listOf(model.steps!(before, input, output)).map(state)),
+          this.stepping(before, input, output, () =>
+            requireStateArray(model.steps!(before, input, output)).map(state),
+          ),
       }),
       identity: (one) => (isExact ? this.keyOf(one) : this.identityOf(one)),
       ...(model.partition && {
-        partition: (input: unknown) => this.asking('partition', () => partOf(model.partition!(input))),
+        partition: (input: unknown) =>
+          this.asking('partition', () => requirePrimitiveKey(model.partition!(input))),
       }),
       ...(model.pure && {
         pure: (input: unknown, output: unknown) =>
-          this.asking('pure', () => truthOf(model.pure!(input, output))),
+          this.asking('pure', () => interpretAsBoolean(model.pure!(input, output))),
       }),
       ...(model.describe && { describe: model.describe.bind(model) }),
       ...(lookahead && { lookahead }),
@@ -123,7 +143,9 @@ class OwnModel {
 
   private stepping<T>(state: unknown, input: unknown, output: unknown, step: () => T): T {
     const isWatched =
-      typeof state === 'object' && state !== null && (++this.steps < WATCHED_STEPS || this.steps % 16 === 0)
+      typeof state === 'object' &&
+      state !== null &&
+      (++this.steps < MUTATION_CHECKED_STEPS || this.steps % 16 === 0)
     const before = isWatched && this.keyOf(state)
     return this.asking('step', () => {
       const after = step()
@@ -142,14 +164,14 @@ class OwnModel {
     const identity = model.identity?.bind(model) ?? structureKey
     if (identity(after) !== identity(before))
       throw new UnusableCheck(
-        `returned another state, ${shown(after)}, for ${describeCall(input, output)}, which the model calls pure`,
+        `returned another state, ${formatValue(after)}, for ${describeCall(input, output)}, which the model calls pure`,
       )
   }
 
   private identityOf(state: unknown): string | number {
     const { model } = this
     const identity = model.identity
-      ? this.asking('identity', () => partOf(model.identity!(state)))
+      ? this.asking('identity', () => requirePrimitiveKey(model.identity!(state)))
       : structureKey(state)
     if (this.hasMerged) return identity
     const earlier = this.byIdentity.get(identity)
@@ -174,14 +196,17 @@ class OwnModel {
   }
 }
 
-function listOf(states: unknown): unknown[] {
+function requireStateArray(states: unknown): unknown[] {
   if (typeof states !== 'object' || states === null || !(Symbol.iterator in states))
-    throw new WrongAnswer(states, 'an array of the next states, which is empty for an impossible output')
+    throw new InvalidReturnValue(
+      states,
+      'an array of the next states, which is empty for an impossible output',
+    )
   return [...(states as Iterable<unknown>)]
 }
 
 /** Rejects objects as partition or identity keys. They would be compared by reference, so no two would be equal. */
-function partOf<T>(answer: T): T {
-  if (Object(answer) === answer) throw new WrongAnswer(answer, 'a string or a number')
+function requirePrimitiveKey<T>(answer: T): T {
+  if (Object(answer) === answer) throw new InvalidReturnValue(answer, 'a string or a number')
   return answer
 }

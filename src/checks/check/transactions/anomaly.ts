@@ -63,7 +63,7 @@ export interface Evidence {
  * Returns the kinds of some anomalies. A cycle of two transactions, in which one saw a write of the other but missed another write of it,
  * is a fractured read as well.
  */
-export function kindsOf(anomalies: readonly Anomaly[]): Set<AnomalyKind> {
+export function getAnomalyKinds(anomalies: readonly Anomaly[]): Set<AnomalyKind> {
   const kinds = new Set(anomalies.map(({ kind }) => kind))
   if (anomalies.some(isFracturedRead)) kinds.add('fractured-read')
   return kinds
@@ -106,7 +106,7 @@ export interface Anomaly {
   readonly description: string
 }
 
-const cycles: Readonly<Record<CycleKind, string>> = {
+const CYCLE_DESCRIPTIONS: Readonly<Record<CycleKind, string>> = {
   G0: 'transactions overwrote each other in a circle',
   G1c: "transactions saw each other's writes in a circle",
   'G-single': 'a transaction missed a write that came before it',
@@ -114,7 +114,7 @@ const cycles: Readonly<Record<CycleKind, string>> = {
   'G2-item': "transactions missed each other's writes",
 }
 
-const others: Readonly<Partial<Record<AnomalyKind, string>>> = {
+const ANOMALY_DESCRIPTIONS: Readonly<Partial<Record<AnomalyKind, string>>> = {
   G1a: 'a transaction read what an aborted transaction had written',
   G1b: 'a transaction read a state in the middle of another transaction',
   internal: 'a read contradicts earlier steps of its own transaction',
@@ -132,7 +132,8 @@ const others: Readonly<Partial<Record<AnomalyKind, string>>> = {
 /** Returns the meaning of an anomaly as one clause. @public */
 export function meaningOf(kind: AnomalyKind): string {
   const [, base, time] = /^(.*?)(-process|-realtime)?$/.exec(kind)!
-  const meaning = base in cycles ? cycles[base as CycleKind] : (others[kind] ?? kind)
+  const meaning =
+    base in CYCLE_DESCRIPTIONS ? CYCLE_DESCRIPTIONS[base as CycleKind] : (ANOMALY_DESCRIPTIONS[kind] ?? kind)
   if (time === undefined) return meaning
   return `${meaning}, by the order ${time === '-process' ? 'in which one process ran its transactions' : 'of real time'}`
 }
@@ -151,19 +152,19 @@ export type ConsistencyLevel =
   | 'strong-session-serializable'
   | 'strict-serializable'
 
-interface Level {
+interface IsolationLevelRule {
   /** The weaker isolation levels that this level implies. */
   readonly includes: readonly ConsistencyLevel[]
   /** The anomalies that this level forbids, beyond those of the weaker levels. */
   readonly forbids: readonly AnomalyKind[]
 }
 
-const variants = (suffix: '-process' | '-realtime', kinds: readonly CycleKind[]): AnomalyKind[] =>
+const addOrderSuffix = (suffix: '-process' | '-realtime', kinds: readonly CycleKind[]): AnomalyKind[] =>
   kinds.map((kind) => `${kind}${suffix}` as const)
-const snapshotCycles = ['G0', 'G1c', 'G-single', 'G-nonadjacent'] as const
-const allCycles = [...snapshotCycles, 'G2-item'] as const
+const SNAPSHOT_CYCLE_KINDS = ['G0', 'G1c', 'G-single', 'G-nonadjacent'] as const
+const ALL_CYCLE_KINDS = [...SNAPSHOT_CYCLE_KINDS, 'G2-item'] as const
 
-const levels: Readonly<Record<ConsistencyLevel, Level>> = {
+const ISOLATION_LEVELS: Readonly<Record<ConsistencyLevel, IsolationLevelRule>> = {
   'read-uncommitted': {
     includes: [],
     forbids: ['G0', 'duplicate-elements', 'garbage-read', 'cyclic-versions'],
@@ -182,28 +183,28 @@ const levels: Readonly<Record<ConsistencyLevel, Level>> = {
   'snapshot-isolation': { includes: ['read-atomic', 'consistent-view'], forbids: ['G-nonadjacent'] },
   'strong-session-snapshot-isolation': {
     includes: ['snapshot-isolation'],
-    forbids: variants('-process', snapshotCycles),
+    forbids: addOrderSuffix('-process', SNAPSHOT_CYCLE_KINDS),
   },
   'strong-snapshot-isolation': {
     includes: ['strong-session-snapshot-isolation'],
-    forbids: variants('-realtime', snapshotCycles),
+    forbids: addOrderSuffix('-realtime', SNAPSHOT_CYCLE_KINDS),
   },
   serializable: { includes: ['snapshot-isolation', 'repeatable-read'], forbids: [] },
   'strong-session-serializable': {
     includes: ['serializable', 'strong-session-snapshot-isolation'],
-    forbids: variants('-process', allCycles),
+    forbids: addOrderSuffix('-process', ALL_CYCLE_KINDS),
   },
   'strict-serializable': {
     includes: ['strong-session-serializable', 'strong-snapshot-isolation'],
-    forbids: variants('-realtime', allCycles),
+    forbids: addOrderSuffix('-realtime', ALL_CYCLE_KINDS),
   },
 }
 
 /** All isolation levels, beginning with the weakest. @public */
-export const consistencyLevels = Object.keys(levels) as readonly ConsistencyLevel[]
+export const consistencyLevels = Object.keys(ISOLATION_LEVELS) as readonly ConsistencyLevel[]
 
 /** The isolation levels that a history satisfies and violates. */
-interface LevelsOf {
+interface LevelClassification {
   /** The strongest isolation levels that hold; none of them implies another. Empty if no level holds. */
   readonly strongest: readonly ConsistencyLevel[]
   /** The violated isolation levels. */
@@ -211,19 +212,20 @@ interface LevelsOf {
 }
 
 /** Returns the isolation levels that hold if only these anomalies were found. */
-export function levelsOf(found: ReadonlySet<AnomalyKind>): LevelsOf {
+export function classifyLevels(found: ReadonlySet<AnomalyKind>): LevelClassification {
   const holds = (name: ConsistencyLevel): boolean =>
-    levels[name].forbids.every((kind) => !found.has(kind)) && levels[name].includes.every(holds)
+    ISOLATION_LEVELS[name].forbids.every((kind) => !found.has(kind)) &&
+    ISOLATION_LEVELS[name].includes.every(holds)
   const holdingLevels = consistencyLevels.filter(holds)
   return {
     strongest: holdingLevels.filter(
-      (name) => !holdingLevels.some((other) => other !== name && includes(other, name)),
+      (name) => !holdingLevels.some((other) => other !== name && isAtLeastLevel(other, name)),
     ),
     broken: consistencyLevels.filter((name) => !holdingLevels.includes(name)),
   }
 }
 
 /** Returns whether one isolation level implies another. Each level implies itself. */
-export function includes(level: ConsistencyLevel, other: ConsistencyLevel): boolean {
-  return level === other || levels[level].includes.some((below) => includes(below, other))
+export function isAtLeastLevel(level: ConsistencyLevel, other: ConsistencyLevel): boolean {
+  return level === other || ISOLATION_LEVELS[level].includes.some((below) => isAtLeastLevel(below, other))
 }

@@ -1,9 +1,9 @@
-import { showValue } from '../values.js'
+import { formatRecorded } from '../values.js'
 import { type Key, type Transaction, TransactionError } from './transaction.js'
 import type { Anomaly } from './anomaly.js'
 
 /** The known contents of the list at one key. */
-export interface ListOfKey {
+export interface ObservedList {
   readonly key: Key
   /** The longest consistent list that was read, with all elements in order. */
   order: readonly unknown[]
@@ -25,7 +25,7 @@ export interface ListOfKey {
 
 /** All lists of a history, and the anomalies within the lists. */
 export interface AppendIndex {
-  readonly lists: ReadonlyMap<Key, ListOfKey>
+  readonly lists: ReadonlyMap<Key, ObservedList>
   readonly anomalies: readonly Anomaly[]
 }
 
@@ -35,9 +35,9 @@ export interface AppendIndex {
  * @throws TransactionError if a value is appended to a key twice
  */
 export function indexAppends(transactions: readonly Transaction[]): AppendIndex {
-  const lists = new Map<Key, ListOfKey>()
+  const lists = new Map<Key, ObservedList>()
   const anomalies: Anomaly[] = []
-  const of = (key: Key): ListOfKey => {
+  const of = (key: Key): ObservedList => {
     let list = lists.get(key)
     if (!list)
       lists.set(
@@ -65,7 +65,7 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
       if (before !== undefined) {
         const other = transactions[before].operation
         throw new TransactionError(
-          `${showValue(value)} is appended to ${key} twice, by operations ${other.id} and ${operation.id}; every append to a key must append another value`,
+          `${formatRecorded(value)} is appended to ${key} twice, by operations ${other.id} and ${operation.id}; every append to a key must append another value`,
           [other, operation],
         )
       }
@@ -80,7 +80,7 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
   }
 
   // The longest read of each key comes first. All others are compared with it.
-  const reads: { list: ListOfKey; value: readonly unknown[]; own: number; transaction: Transaction }[] = []
+  const reads: { list: ObservedList; value: readonly unknown[]; own: number; transaction: Transaction }[] = []
   for (const transaction of transactions) {
     visitReads(transaction, (key, value, own) => {
       const list = of(key)
@@ -92,7 +92,7 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
     })
   }
   for (const list of lists.values()) {
-    const repeated = list.longest && duplicateIn(list.order, list, list.longest)
+    const repeated = list.longest && findDuplicateElement(list.order, list, list.longest)
     if (!repeated) continue
     anomalies.push(repeated)
     list.order = [...new Set(list.order)]
@@ -103,14 +103,14 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
       if (readers.at(-1) !== transaction.index) readers.push(transaction.index)
       continue
     }
-    const repeated = duplicateIn(value, list, transaction)
+    const repeated = findDuplicateElement(value, list, transaction)
     if (repeated) {
       if (!anomalies.some(({ kind, key }) => kind === repeated.kind && key === list.key))
         anomalies.push(repeated)
       continue
     }
     anomalies.push(
-      ...garbageIn(
+      ...findGarbageReads(
         value.filter((element) => !list.writer.has(element) && !list.order.includes(element)),
         list,
         transaction,
@@ -122,13 +122,13 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
       transactions: [transaction, other],
       key: list.key,
       values: [value, list.order],
-      description: `incompatible-order: T${transaction.operation.id} read ${list.key} as ${showValue(value)}, T${other.operation.id} as ${showValue(list.order)}; neither is a beginning of the other`,
+      description: `incompatible-order: T${transaction.operation.id} read ${list.key} as ${formatRecorded(value)}, T${other.operation.id} as ${formatRecorded(list.order)}; neither is a beginning of the other`,
     })
   }
-  const happened = effective(lists, transactions)
+  const happened = createTookEffectTest(lists, transactions)
   for (const list of lists.values()) {
     const seen = new Set(list.order)
-    if (list.longest) anomalies.push(...garbageIn(list.order, list, list.longest))
+    if (list.longest) anomalies.push(...findGarbageReads(list.order, list, list.longest))
     const missing = new Set<number>()
     for (const [value, by] of list.writer) if (!seen.has(value) && happened(by)) missing.add(by)
     const unfinished: number[] = []
@@ -139,7 +139,11 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
   return { lists, anomalies }
 }
 
-function duplicateIn(read: readonly unknown[], { key }: ListOfKey, by: Transaction): Anomaly | undefined {
+function findDuplicateElement(
+  read: readonly unknown[],
+  { key }: ObservedList,
+  by: Transaction,
+): Anomaly | undefined {
   if (new Set(read).size === read.length) return undefined
   const repeated = read.find((value, i) => read.indexOf(value) !== i)
   return {
@@ -147,11 +151,15 @@ function duplicateIn(read: readonly unknown[], { key }: ListOfKey, by: Transacti
     transactions: [by],
     key,
     values: [repeated],
-    description: `duplicate-elements: T${by.operation.id} read ${showValue(repeated)} twice in ${key}: ${showValue(read)}`,
+    description: `duplicate-elements: T${by.operation.id} read ${formatRecorded(repeated)} twice in ${key}: ${formatRecorded(read)}`,
   }
 }
 
-function garbageIn(read: readonly unknown[], { key, writer }: ListOfKey, by: Transaction): Anomaly[] {
+function findGarbageReads(
+  read: readonly unknown[],
+  { key, writer }: ObservedList,
+  by: Transaction,
+): Anomaly[] {
   return read
     .filter((value) => !writer.has(value))
     .map((value) => ({
@@ -159,13 +167,13 @@ function garbageIn(read: readonly unknown[], { key, writer }: ListOfKey, by: Tra
       transactions: [by],
       key,
       values: [value],
-      description: `garbage-read: T${by.operation.id} read ${showValue(value)} in ${key}, which was never appended`,
+      description: `garbage-read: T${by.operation.id} read ${formatRecorded(value)} in ${key}, which was never appended`,
     }))
 }
 
 /** Returns whether a transaction took effect: it committed, or some of its appends were read. */
-function effective(
-  lists: ReadonlyMap<Key, ListOfKey>,
+function createTookEffectTest(
+  lists: ReadonlyMap<Key, ObservedList>,
   transactions: readonly Transaction[],
 ): (index: number) => boolean {
   const observed = new Set<number>()
@@ -209,23 +217,25 @@ function isPrefix(short: readonly unknown[], long: readonly unknown[]): boolean 
 }
 
 /** Finds reads of invalid values: appends of aborted transactions, and intermediate states between two appends of one transaction. */
-export function misreadLists(list: ListOfKey, transactions: readonly Transaction[]): Anomaly[] {
-  return [...abortedReads(list, transactions), ...intermediateReads(list, transactions)]
+export function findInvalidListReads(list: ObservedList, transactions: readonly Transaction[]): Anomaly[] {
+  return [...findAbortedReads(list, transactions), ...findIntermediateReads(list, transactions)]
 }
 
-function abortedReads(list: ListOfKey, transactions: readonly Transaction[]): Anomaly[] {
-  return readsWhere(list, transactions, (by) => by.status === 'aborted').map(({ value, by, reader }) => ({
-    kind: 'G1a',
-    transactions: [by, reader],
-    key: list.key,
-    values: [value],
-    description: `G1a: T${reader.operation.id} read ${showValue(value)} in ${list.key}, which T${by.operation.id} had appended; but T${by.operation.id} was aborted`,
-  }))
+function findAbortedReads(list: ObservedList, transactions: readonly Transaction[]): Anomaly[] {
+  return findReadsByWriter(list, transactions, (by) => by.status === 'aborted').map(
+    ({ value, by, reader }) => ({
+      kind: 'G1a',
+      transactions: [by, reader],
+      key: list.key,
+      values: [value],
+      description: `G1a: T${reader.operation.id} read ${formatRecorded(value)} in ${list.key}, which T${by.operation.id} had appended; but T${by.operation.id} was aborted`,
+    }),
+  )
 }
 
 /** Returns the first read of each element whose writer satisfies a condition. */
-function readsWhere(
-  list: ListOfKey,
+function findReadsByWriter(
+  list: ObservedList,
   transactions: readonly Transaction[],
   condition: (by: Transaction) => boolean,
 ) {
@@ -241,7 +251,7 @@ function readsWhere(
 }
 
 /** Finds reads of a list that contain some appends of a transaction, but not the ones immediately before or after these. */
-function intermediateReads(list: ListOfKey, transactions: readonly Transaction[]): Anomaly[] {
+function findIntermediateReads(list: ObservedList, transactions: readonly Transaction[]): Anomaly[] {
   const { key, order, writer, intermediate, continuing, readers, longest } = list
   if (intermediate.size === 0) return []
   const places = new Map(order.map((value, i) => [value, i]))
@@ -263,29 +273,35 @@ function intermediateReads(list: ListOfKey, transactions: readonly Transaction[]
       return [
         g1b(
           ended,
-          `as it was after ${T} had appended ${showValue(value)}, but ${T} went on to append more to it`,
+          `as it was after ${T} had appended ${formatRecorded(value)}, but ${T} went on to append more to it`,
         ),
       ]
     if (!longest) return []
     const place = (element: unknown) => places.get(element) ?? (element === next ? -1 : Infinity)
     if (longest.index === index)
       return continuing.has(value) && place(previous) > i
-        ? [ownOrder(longest, key, order, [previous, value])]
+        ? [reportReorderedOwnAppends(longest, key, order, [previous, value])]
         : []
     if (next !== undefined && i + 1 < order.length && place(next) < i)
       return [
-        g1b(longest.index, `with ${showValue(value)} of ${T}, and others behind it, not ${showValue(next)}`),
+        g1b(
+          longest.index,
+          `with ${formatRecorded(value)} of ${T}, and others behind it, not ${formatRecorded(next)}`,
+        ),
       ]
     if (previous !== undefined && place(previous) > i)
       return [
-        g1b(longest.index, `with ${showValue(value)} of ${T}, but not ${showValue(previous)} before it`),
+        g1b(
+          longest.index,
+          `with ${formatRecorded(value)} of ${T}, but not ${formatRecorded(previous)} before it`,
+        ),
       ]
     return []
   })
 }
 
 /** Reports a transaction that read its own appends in another order, or the later one without the earlier one. */
-function ownOrder(
+function reportReorderedOwnAppends(
   by: Transaction,
   key: Key,
   read: readonly unknown[],
@@ -296,12 +312,12 @@ function ownOrder(
     transactions: [by],
     key,
     values: [first, second],
-    description: `incompatible-order: T${by.operation.id} read ${key} as ${showValue(read)}, but it had appended ${showValue(first)} before ${showValue(second)}`,
+    description: `incompatible-order: T${by.operation.id} read ${key} as ${formatRecorded(read)}, but it had appended ${formatRecorded(first)} before ${formatRecorded(second)}`,
   }
 }
 
 /** Finds an append of an aborted transaction that is immediately followed by one of another transaction. */
-export function dirtyUpdates(list: ListOfKey, transactions: readonly Transaction[]): Anomaly[] {
+export function findDirtyUpdates(list: ObservedList, transactions: readonly Transaction[]): Anomaly[] {
   for (let i = 0; i + 1 < list.order.length; i++) {
     const a = list.writer.get(list.order[i])
     const b = list.writer.get(list.order[i + 1])
@@ -319,7 +335,7 @@ export function dirtyUpdates(list: ListOfKey, transactions: readonly Transaction
         key: list.key,
         values: [list.order[i], list.order[i + 1]],
         ...(list.longest && { shownBy: list.longest }),
-        description: `dirty-update: T${transactions[b].operation.id} appended ${showValue(list.order[i + 1])} to ${list.key} on top of ${showValue(list.order[i])}, which T${transactions[a].operation.id} had appended; but T${transactions[a].operation.id} was aborted`,
+        description: `dirty-update: T${transactions[b].operation.id} appended ${formatRecorded(list.order[i + 1])} to ${list.key} on top of ${formatRecorded(list.order[i])}, which T${transactions[a].operation.id} had appended; but T${transactions[a].operation.id} was aborted`,
       },
     ]
   }

@@ -1,49 +1,64 @@
 import type { Anomaly, CycleAnomaly, CycleKind, Dependency, Evidence } from './anomaly.js'
 import { CycleSearch, type CycleShape } from './cycle-search.js'
 import {
-  cutOut,
+  extractSubgraph,
   type DependencyGraph,
-  LINK,
-  PROCESS,
-  REALTIME,
-  RW,
-  stronglyConnected,
-  WR,
-  WW,
+  AUXILIARY_EDGE,
+  PROCESS_EDGE,
+  REALTIME_EDGE,
+  RW_EDGE,
+  findStrongComponents,
+  WR_EDGE,
+  WW_EDGE,
   WW_IF_COMMITTED,
 } from './dependency-graph.js'
-import { dependencyOfTime, timeOrder } from './time-order.js'
+import { createTimeDependency, findTimeOrder } from './time-order.js'
 import type { Transaction } from './transaction.js'
 
 /** The reason why one transaction precedes another. */
-export interface Explanation {
+export interface EdgeExplanation {
   readonly reason: string
   readonly evidence?: Evidence
 }
 
 /** Returns the reason why one transaction precedes another, from the label of the edge between them. */
-export type Explain = (
+export type EdgeExplainer = (
   kind: 'ww' | 'wr' | 'rw',
   from: Transaction,
   to: Transaction,
   label: number,
-) => Explanation
+) => EdgeExplanation
 
-const KINDS: readonly {
+const CYCLE_KINDS: readonly {
   kind: CycleKind
   mask: number
   first: number
   antiDependencies: CycleShape['antiDependencies']
 }[] = [
-  { kind: 'G0', mask: WW, first: WW, antiDependencies: 'any' },
-  { kind: 'G1c', mask: WW | WR, first: WR, antiDependencies: 'any' },
-  { kind: 'G-single', mask: WW | WR | RW | LINK, first: RW, antiDependencies: 'first-only' },
-  { kind: 'G-nonadjacent', mask: WW | WR | RW | LINK, first: RW, antiDependencies: 'nonadjacent' },
-  { kind: 'G2-item', mask: WW | WR | RW | LINK, first: RW, antiDependencies: 'any' },
+  { kind: 'G0', mask: WW_EDGE, first: WW_EDGE, antiDependencies: 'any' },
+  { kind: 'G1c', mask: WW_EDGE | WR_EDGE, first: WR_EDGE, antiDependencies: 'any' },
+  {
+    kind: 'G-single',
+    mask: WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE,
+    first: RW_EDGE,
+    antiDependencies: 'first-only',
+  },
+  {
+    kind: 'G-nonadjacent',
+    mask: WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE,
+    first: RW_EDGE,
+    antiDependencies: 'nonadjacent',
+  },
+  {
+    kind: 'G2-item',
+    mask: WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE,
+    first: RW_EDGE,
+    antiDependencies: 'any',
+  },
 ]
 
 /** The extra edges with which each cycle kind is searched: none, process order, and real-time order too. */
-const VARIANTS = [0, PROCESS, PROCESS | REALTIME]
+const TIME_ORDER_MASKS = [0, PROCESS_EDGE, PROCESS_EDGE | REALTIME_EDGE]
 
 /** The special cases of each cycle kind. If one of them was found, the general kind adds no information. */
 const SPECIAL_CASES: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
@@ -54,7 +69,7 @@ const SPECIAL_CASES: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
   'G2-item': ['G-single', 'G-nonadjacent'],
 }
 
-const SHORT = 5
+const SHORT_CYCLE_LENGTH = 5
 
 /**
  * Finds the cycles of each kind, with a shortest one for each component. Each kind is reported in its weakest variant, and also in a
@@ -64,36 +79,36 @@ const SHORT = 5
 export function classifyCycles(
   graph: DependencyGraph,
   transactions: readonly Transaction[],
-  explain: Explain,
+  explain: EdgeExplainer,
 ): Anomaly[] {
   const anomalies: Anomaly[] = []
-  const all = WW | WR | RW | LINK | PROCESS | REALTIME
-  for (const whole of stronglyConnected(graph, all)) {
-    const { graph: own, vertices } = cutOut(graph, whole)
+  const all = WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE | PROCESS_EDGE | REALTIME_EDGE
+  for (const whole of findStrongComponents(graph, all)) {
+    const { graph: own, vertices } = extractSubgraph(graph, whole)
     const members = vertices.slice(0, own.transactions).map((v) => transactions[v])
     const search = new CycleSearch(own)
     // The number of transactions in the shortest cycle of each kind.
     const found = new Map<CycleKind, number>()
     // Cycle kinds whose search exceeded its budget. With more edges, only short cycles are worth another search.
     const lost = new Set<CycleKind>()
-    for (const time of VARIANTS) {
-      for (const { kind, mask, first, antiDependencies } of KINDS) {
+    for (const time of TIME_ORDER_MASKS) {
+      for (const { kind, mask, first, antiDependencies } of CYCLE_KINDS) {
         if (SPECIAL_CASES[kind].some((other) => found.has(other))) continue
-        const shorterThan = found.get(kind) ?? (lost.has(kind) ? SHORT : Infinity)
+        const shorterThan = found.get(kind) ?? (lost.has(kind) ? SHORT_CYCLE_LENGTH : Infinity)
         if (shorterThan <= 2) continue
-        for (const component of stronglyConnected(own, mask | time)) {
+        for (const component of findStrongComponents(own, mask | time)) {
           const { edges, complete } = search.find(component, {
             mask: mask | time,
             first,
             antiDependencies,
             ...(time !== 0 && {
-              time: (from, to) => timeOrder(members[from], members[to], time) !== undefined,
+              time: (from, to) => findTimeOrder(members[from], members[to], time) !== undefined,
             }),
             shorterThan,
           })
           if (!edges && !complete && !found.has(kind)) lost.add(kind)
           if (!edges) continue
-          const anomaly = report(kind, edges, own, members, explain)
+          const anomaly = reportCycle(kind, edges, own, members, explain)
           found.set(kind, anomaly.transactions.length)
           anomalies.push(anomaly)
           break
@@ -104,20 +119,23 @@ export function classifyCycles(
   return anomalies
 }
 
-function report(
+function reportCycle(
   kind: CycleKind,
   edges: readonly number[],
   graph: DependencyGraph,
   transactions: readonly Transaction[],
-  explain: Explain,
+  explain: EdgeExplainer,
 ): Anomaly {
-  const cycle = dependenciesOf(edges, graph, transactions, explain)
+  const cycle = toCycleDependencies(edges, graph, transactions, explain)
   const has = (time: Dependency['kind']) => cycle.some((dependency) => dependency.kind === time)
-  return cycleAnomaly(`${kind}${has('realtime') ? '-realtime' : has('process') ? '-process' : ''}`, cycle)
+  return createCycleAnomaly(
+    `${kind}${has('realtime') ? '-realtime' : has('process') ? '-process' : ''}`,
+    cycle,
+  )
 }
 
 /** Converts a cycle to an anomaly. */
-export function cycleAnomaly(kind: CycleAnomaly, cycle: readonly Dependency[]): Anomaly {
+export function createCycleAnomaly(kind: CycleAnomaly, cycle: readonly Dependency[]): Anomaly {
   const description = `${kind}: ${describeCycle(cycle)}: no order of these transactions is possible`
   return { kind, transactions: cycle.map(({ from }) => from), cycle, description }
 }
@@ -133,19 +151,19 @@ export function describeCycle(cycle: readonly Dependency[]): string {
  * Converts a cycle to dependencies between transactions. If the last edge does not lead back to the first transaction, process or real-time order
  * closes the cycle.
  */
-export function dependenciesOf(
+export function toCycleDependencies(
   edges: readonly number[],
   graph: DependencyGraph,
   transactions: readonly Transaction[],
-  explain: Explain,
+  explain: EdgeExplainer,
 ): Dependency[] {
-  const origin = originOf(edges[0], graph)
+  const origin = findEdgeSource(edges[0], graph)
   const ends = graph.target[edges[edges.length - 1]]
   if (ends !== origin) {
     const from = transactions[ends]
     const to = transactions[origin]
-    const time = dependencyOfTime(timeOrder(from, to, PROCESS | REALTIME)!, from, to)
-    return joined([...dependenciesAlong(edges, to, graph, transactions, explain), time])
+    const time = createTimeDependency(findTimeOrder(from, to, PROCESS_EDGE | REALTIME_EDGE)!, from, to)
+    return mergeTimeDependencies([...toPathDependencies(edges, to, graph, transactions, explain), time])
   }
   // The list begins after an edge that ends at a transaction, so that no dependency is split.
   const begin = edges.findIndex(
@@ -153,16 +171,16 @@ export function dependenciesOf(
   )
   const turned = [...edges.slice(begin), ...edges.slice(0, begin)]
   const home = transactions[graph.target[turned[turned.length - 1]]]
-  return joined(dependenciesAlong(turned, home, graph, transactions, explain))
+  return mergeTimeDependencies(toPathDependencies(turned, home, graph, transactions, explain))
 }
 
 /** Converts consecutive edges to dependencies between transactions, without auxiliary vertices. */
-export function dependenciesAlong(
+export function toPathDependencies(
   edges: readonly number[],
   home: Transaction,
   graph: DependencyGraph,
   transactions: readonly Transaction[],
-  explain: Explain,
+  explain: EdgeExplainer,
 ): Dependency[] {
   const result: Dependency[] = []
   let from = home
@@ -171,39 +189,39 @@ export function dependenciesAlong(
     if (first === -1) first = edge
     if (graph.target[edge] >= graph.transactions) continue
     const to = transactions[graph.target[edge]]
-    result.push(dependencyOf(graph.kind[first], from, to, graph.label[first], explain))
+    result.push(toDependency(graph.kind[first], from, to, graph.label[first], explain))
     from = to
     first = -1
   }
-  return joined(result)
+  return mergeTimeDependencies(result)
 }
 
 /** Converts the kind and the label of an edge to a dependency. */
-export function dependencyOf(
+export function toDependency(
   edgeKind: number,
   from: Transaction,
   to: Transaction,
   label: number,
-  explain: Explain,
+  explain: EdgeExplainer,
 ): Dependency {
-  const kind = nameOf(edgeKind)
+  const kind = getEdgeKindName(edgeKind)
   return kind === 'process' || kind === 'realtime'
-    ? dependencyOfTime(kind, from, to)
+    ? createTimeDependency(kind, from, to)
     : { kind, from, to, ...explain(kind, from, to, label) }
 }
 
 /** Merges consecutive process-order dependencies, and consecutive real-time dependencies. */
-export function joined(dependencies: readonly Dependency[]): Dependency[] {
+export function mergeTimeDependencies(dependencies: readonly Dependency[]): Dependency[] {
   const result: Dependency[] = []
   for (const dependency of dependencies) {
     const last = result.at(-1)
     if (last?.kind !== dependency.kind || dependency.evidence) result.push(dependency)
-    else result.splice(-1, 1, dependencyOfTime(last.kind, last.from, dependency.to))
+    else result.splice(-1, 1, createTimeDependency(last.kind, last.from, dependency.to))
   }
   return result
 }
 
-function originOf(edge: number, { start }: DependencyGraph): number {
+function findEdgeSource(edge: number, { start }: DependencyGraph): number {
   let low = 0
   let high = start.length - 1
   while (high - low > 1) {
@@ -214,8 +232,8 @@ function originOf(edge: number, { start }: DependencyGraph): number {
   return low
 }
 
-function nameOf(kind: number): Dependency['kind'] {
-  if (kind === PROCESS) return 'process'
-  if (kind === REALTIME) return 'realtime'
-  return kind === WW || kind === WW_IF_COMMITTED ? 'ww' : kind === WR ? 'wr' : 'rw'
+function getEdgeKindName(kind: number): Dependency['kind'] {
+  if (kind === PROCESS_EDGE) return 'process'
+  if (kind === REALTIME_EDGE) return 'realtime'
+  return kind === WW_EDGE || kind === WW_IF_COMMITTED ? 'ww' : kind === WR_EDGE ? 'wr' : 'rw'
 }

@@ -1,4 +1,10 @@
-import { LINK, PROCESS, REALTIME, RW, type DependencyGraph } from './dependency-graph.js'
+import {
+  AUXILIARY_EDGE,
+  PROCESS_EDGE,
+  REALTIME_EDGE,
+  RW_EDGE,
+  type DependencyGraph,
+} from './dependency-graph.js'
 
 /** The required properties of a cycle. */
 export interface CycleShape {
@@ -26,9 +32,9 @@ export interface FoundCycle {
 }
 
 /** The length limits of consecutive searches. They increase, so that the first cycle found is one of the shortest. */
-const LENGTHS = [2, 3, 4, 5, 6, 8, 12, 20, Infinity]
+const CYCLE_LENGTH_LIMITS = [2, 3, 4, 5, 6, 8, 12, 20, Infinity]
 /** The maximum number of edges that a search checks in one component, first for a shortest cycle, and then for any cycle. */
-const MOST_EDGE_VISITS = 2_000_000
+const MAX_EDGE_VISITS = 2_000_000
 
 /**
  * Finds short cycles in a graph. The length is the number of transactions, without auxiliary vertices. A *place* is a vertex with the
@@ -60,15 +66,15 @@ export class CycleSearch {
     if (shape.time) {
       // Two real-time edges in one cycle can be replaced by a single one, because real time is an interval order.
       const homes = component.filter((v) => v < this.graph.transactions).map((home) => ({ home, first: -1 }))
-      const { edges } = this.shortest(homes, { ...shape, mask: shape.mask & ~(PROCESS | REALTIME) })
+      const { edges } = this.shortest(homes, { ...shape, mask: shape.mask & ~(PROCESS_EDGE | REALTIME_EDGE) })
       if (edges) return { edges, complete: true }
     }
     return this.shortest(this.firstEdges(component, shape.first), shape)
   }
 
-  private firstEdges(component: readonly number[], kinds: number): Start[] {
+  private firstEdges(component: readonly number[], kinds: number): PathStart[] {
     const { start, kind, target } = this.graph
-    const starts: Start[] = []
+    const starts: PathStart[] = []
     for (const home of component)
       for (let first = start[home]; first < start[home + 1]; first++)
         if ((kind[first] & kinds) !== 0 && this.inside[target[first]] === this.components)
@@ -76,14 +82,14 @@ export class CycleSearch {
     return starts
   }
 
-  private shortest(starts: readonly Start[], shape: CycleShape): FoundCycle {
+  private shortest(starts: readonly PathStart[], shape: CycleShape): FoundCycle {
     this.looks = 0
     this.discarded = false
     const longest = (shape.shorterThan ?? Infinity) - 1
-    for (let round = 0; round < LENGTHS.length; round++) {
+    for (let round = 0; round < CYCLE_LENGTH_LIMITS.length; round++) {
       this.truncated = false
       let best: number[] | undefined
-      let limit = Math.min(LENGTHS[round], longest)
+      let limit = Math.min(CYCLE_LENGTH_LIMITS[round], longest)
       for (const { home, first } of starts) {
         const edges = this.walk(shape, home, first, limit)
         if (edges) {
@@ -91,14 +97,14 @@ export class CycleSearch {
           limit = this.lengthOf(edges, first === -1) - 1
           if (limit < 2) break
         }
-        if (this.looks > MOST_EDGE_VISITS) break
+        if (this.looks > MAX_EDGE_VISITS) break
       }
       if (best) return { edges: best, complete: true }
-      if (LENGTHS[round] >= longest && longest < Infinity) break
-      if (this.looks > MOST_EDGE_VISITS) {
-        if (LENGTHS[round] === Infinity) return { complete: false }
+      if (CYCLE_LENGTH_LIMITS[round] >= longest && longest < Infinity) break
+      if (this.looks > MAX_EDGE_VISITS) {
+        if (CYCLE_LENGTH_LIMITS[round] === Infinity) return { complete: false }
         this.looks = 0
-        round = LENGTHS.length - 2
+        round = CYCLE_LENGTH_LIMITS.length - 2
       } else if (!this.truncated) break
     }
     return { complete: !this.discarded }
@@ -162,7 +168,7 @@ export class CycleSearch {
     const lastRw = (current & 4) !== 0
     const seen = current & 3
     if (counts && ((nonadjacent && lastRw) || (antiDependencies === 'first-only' && seen === 1))) return -1
-    const rwNow = nonadjacent && ((kind[edge] & LINK) !== 0 ? lastRw : (kind[edge] & RW) !== 0)
+    const rwNow = nonadjacent && ((kind[edge] & AUXILIARY_EDGE) !== 0 ? lastRw : (kind[edge] & RW_EDGE) !== 0)
     const now = counts ? Math.min(seen + 1, nonadjacent ? 2 : 1) : seen
     return target[edge] * 8 + (rwNow ? 4 : 0) + now
   }
@@ -187,7 +193,7 @@ export class CycleSearch {
 }
 
 /** The start of a path: a vertex, and its first edge. If `first` is -1, any edge may be the first. */
-interface Start {
+interface PathStart {
   readonly home: number
   readonly first: number
 }

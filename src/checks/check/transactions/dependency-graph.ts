@@ -1,18 +1,18 @@
 import type { Transaction } from './transaction.js'
 
 /** Kinds of edges, as bits. */
-export const WW = 1
-export const WR = 2
-export const RW = 4
-export const PROCESS = 8
-export const REALTIME = 16
+export const WW_EDGE = 1
+export const WR_EDGE = 2
+export const RW_EDGE = 4
+export const PROCESS_EDGE = 8
+export const REALTIME_EDGE = 16
 /** The second half of an edge through an auxiliary vertex. The first half has the kind. */
-export const LINK = 32
+export const AUXILIARY_EDGE = 32
 /**
- * An order of two appends, one of which has an unknown outcome. It counts as `WR`: only a level without dirty reads can conclude from a read
+ * An order of two appends, one of which has an unknown outcome. It counts as `WR_EDGE`: only a level without dirty reads can conclude from a read
  * that both committed.
  */
-export const WW_IF_COMMITTED = WR | 64
+export const WW_IF_COMMITTED = WR_EDGE | 64
 
 /**
  * A transaction dependency graph in parallel arrays. Its first vertices are transactions. Auxiliary vertices may follow, so that orders between many transactions
@@ -102,7 +102,7 @@ interface Subgraph {
 }
 
 /** Extracts a component of a sealed graph, so that the cost of further work depends only on its size. */
-export function cutOut(whole: DependencyGraph, component: readonly number[]): Subgraph {
+export function extractSubgraph(whole: DependencyGraph, component: readonly number[]): Subgraph {
   const vertices = [...component].sort((a, b) => a - b)
   const numbers = new Map(vertices.map((v, i) => [v, i]))
   const graph = new DependencyGraph(vertices.filter((v) => v < whole.transactions).length, vertices.length)
@@ -117,22 +117,22 @@ export function cutOut(whole: DependencyGraph, component: readonly number[]): Su
 }
 
 /** Returns whether a transaction certainly took effect. A transaction with unknown outcome did so if another one depends on it. */
-export function tookEffect({ start }: DependencyGraph, { index, status }: Transaction): boolean {
+export function hasTakenEffect({ start }: DependencyGraph, { index, status }: Transaction): boolean {
   return status === 'committed' || (status === 'unknown' && start[index + 1] > start[index])
 }
 
 /** Returns the transactions that took effect, each after those on which it depends; undefined if there is a cycle. */
-export function topologicalOrder(
+export function sortTransactions(
   graph: DependencyGraph,
   mask: number,
   transactions: readonly Transaction[],
 ): readonly number[] | undefined {
-  const order = topologicalVertices(graph, mask)
-  return order && [...order].filter((v) => v < graph.transactions && tookEffect(graph, transactions[v]))
+  const order = sortTopologically(graph, mask)
+  return order && [...order].filter((v) => v < graph.transactions && hasTakenEffect(graph, transactions[v]))
 }
 
 /** Returns all vertices, each after its predecessors (Kahn 1962); undefined if there is a cycle. */
-export function topologicalVertices(graph: DependencyGraph, mask: number): Int32Array | undefined {
+export function sortTopologically(graph: DependencyGraph, mask: number): Int32Array | undefined {
   const { start, target, kind, vertices } = graph
   const pending = new Int32Array(vertices)
   for (let e = 0; e < target.length; e++) if ((kind[e] & mask) !== 0) pending[target[e]]++
@@ -151,7 +151,7 @@ export function topologicalVertices(graph: DependencyGraph, mask: number): Int32
  * Returns the strongly connected components with more than one vertex, considering only edges of the kinds in `mask` (Tarjan 1972). It has
  * its own stack, so that long chains do not overflow the call stack.
  */
-export function stronglyConnected(graph: DependencyGraph, mask: number): number[][] {
+export function findStrongComponents(graph: DependencyGraph, mask: number): number[][] {
   const { start, target, kind, vertices } = graph
   // 0 means not visited yet.
   const order = new Int32Array(vertices)

@@ -1,27 +1,32 @@
 import type { Anomaly, CycleAnomaly, CycleKind, Dependency } from './anomaly.js'
-import { cycleAnomaly, dependenciesAlong, dependenciesOf, type Explain } from './classify-cycles.js'
+import {
+  createCycleAnomaly,
+  toPathDependencies,
+  toCycleDependencies,
+  type EdgeExplainer,
+} from './classify-cycles.js'
 import { CycleSearch, type CycleShape } from './cycle-search.js'
 import {
   type DependencyGraph,
-  LINK,
-  PROCESS,
-  REALTIME,
-  RW,
-  stronglyConnected,
-  WR,
-  WW,
+  AUXILIARY_EDGE,
+  PROCESS_EDGE,
+  REALTIME_EDGE,
+  RW_EDGE,
+  findStrongComponents,
+  WR_EDGE,
+  WW_EDGE,
 } from './dependency-graph.js'
-import { showValue } from '../values.js'
-import { timeOrder } from './time-order.js'
+import { formatRecorded } from '../values.js'
+import { findTimeOrder } from './time-order.js'
 import type { Transaction } from './transaction.js'
-import type { ClosedGraph, InferredOrder } from './version-inference.js'
+import type { InferredGraph, InferredOrder } from './version-inference.js'
 import type { VersionsOfKey } from './version-index.js'
 
-const SHAPES: readonly Omit<CycleShape, 'time'>[] = [
-  { mask: WW | WR | RW | LINK, first: RW, antiDependencies: 'first-only' },
-  { mask: WW | WR, first: WW | WR, antiDependencies: 'any' },
-  { mask: WW | WR | RW | LINK, first: RW, antiDependencies: 'nonadjacent' },
-  { mask: WW | WR | RW | LINK, first: RW, antiDependencies: 'any' },
+const CYCLE_SHAPES: readonly Omit<CycleShape, 'time'>[] = [
+  { mask: WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE, first: RW_EDGE, antiDependencies: 'first-only' },
+  { mask: WW_EDGE | WR_EDGE, first: WW_EDGE | WR_EDGE, antiDependencies: 'any' },
+  { mask: WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE, first: RW_EDGE, antiDependencies: 'nonadjacent' },
+  { mask: WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE, first: RW_EDGE, antiDependencies: 'any' },
 ]
 
 /**
@@ -30,31 +35,31 @@ const SHAPES: readonly Omit<CycleShape, 'time'>[] = [
  *
  * @param adjacent - whether anti-dependencies may follow each other
  */
-export function inferredCycle(
-  { graph, inferred }: ClosedGraph,
+export function findInferredCycle(
+  { graph, inferred }: InferredGraph,
   mask: number,
   adjacent: boolean,
   keys: readonly VersionsOfKey[],
   transactions: readonly Transaction[],
-  explain: Explain,
+  explain: EdgeExplainer,
 ): Anomaly | undefined {
-  const time = mask & (PROCESS | REALTIME)
+  const time = mask & (PROCESS_EDGE | REALTIME_EDGE)
   const search = new CycleSearch(graph)
   const explained = explainInferred(graph, inferred, mask, keys.length, transactions, explain)
-  for (const shape of adjacent ? SHAPES : SHAPES.slice(0, -1)) {
+  for (const shape of adjacent ? CYCLE_SHAPES : CYCLE_SHAPES.slice(0, -1)) {
     let shortest: readonly Dependency[] | undefined
-    for (const component of stronglyConnected(graph, shape.mask | time)) {
+    for (const component of findStrongComponents(graph, shape.mask | time)) {
       const { edges } = search.find(component, {
         ...shape,
         mask: shape.mask | time,
         ...(time !== 0 && {
-          time: (from, to) => timeOrder(transactions[from], transactions[to], time) !== undefined,
+          time: (from, to) => findTimeOrder(transactions[from], transactions[to], time) !== undefined,
         }),
         shorterThan: shortest?.length ?? Infinity,
       })
-      if (edges) shortest = dependenciesOf(edges, graph, transactions, explained)
+      if (edges) shortest = toCycleDependencies(edges, graph, transactions, explained)
     }
-    if (shortest) return cycleAnomaly(weakestKind([shortest]), shortest)
+    if (shortest) return createCycleAnomaly(findWeakestCycleKind([shortest]), shortest)
   }
   return undefined
 }
@@ -66,12 +71,12 @@ function explainInferred(
   mask: number,
   keys: number,
   transactions: readonly Transaction[],
-  explain: Explain,
-): Explain {
-  const known = new Map<number, ReturnType<Explain>>()
+  explain: EdgeExplainer,
+): EdgeExplainer {
+  const known = new Map<number, ReturnType<EdgeExplainer>>()
   // An inferred version order is explained in full at its first use, and only mentioned after that.
   const brief = new Map<unknown, string>()
-  const explained: Explain = (kind, from, to, label) => {
+  const explained: EdgeExplainer = (kind, from, to, label) => {
     if (label < keys) return explain(kind, from, to, label)
     const before = known.get(label)
     if (before) return before
@@ -80,18 +85,18 @@ function explainInferred(
     const written = ({ steps }: Transaction): unknown =>
       steps.findLast(([f, k]) => f !== 'r' && k === key)?.[2]
     const witness = transactions[order.witness]
-    const [start, end] = order.kind === WW ? [from, witness] : [witness, to]
-    const edges = pathBetween(graph, start.index, end.index, mask, keys + order.restsOn)
-    const path = dependenciesAlong(edges, start, graph, transactions, explained)
+    const [start, end] = order.kind === WW_EDGE ? [from, witness] : [witness, to]
+    const edges = findShortestPath(graph, start.index, end.index, mask, keys + order.restsOn)
+    const path = toPathDependencies(edges, start, graph, transactions, explained)
     const because = path
       .map(
         (step) =>
           `T${step.from.operation.id} precedes T${step.to.operation.id}, because ${brief.get(step.evidence) ?? step.reason}`,
       )
       .join(', and ')
-    const [older, newer] = [written(order.kind === WW ? from : witness), written(to)].map(showValue)
+    const [older, newer] = [written(order.kind === WW_EDGE ? from : witness), written(to)].map(formatRecorded)
     const reason =
-      order.kind === WW
+      order.kind === WW_EDGE
         ? `T${witness.operation.id} read ${key} as the latter's ${newer} when the former had written ${older}`
         : `the former read ${key} as ${older}, and the latter overwrote that with ${newer}`
     const evidence = {
@@ -99,7 +104,7 @@ function explainInferred(
       before: written(start),
       after: written(to),
       order: path,
-      ...(order.kind === WW && { shownBy: witness }),
+      ...(order.kind === WW_EDGE && { shownBy: witness }),
     }
     brief.set(evidence, reason)
     const explanation = { reason: `${reason} (${because})`, evidence }
@@ -110,7 +115,7 @@ function explainInferred(
 }
 
 /** Returns a shortest path between two transactions over edges with labels below a limit. The search is breadth-first. */
-function pathBetween(
+function findShortestPath(
   { start, target, kind, label, vertices, transactions }: DependencyGraph,
   from: number,
   to: number,
@@ -139,10 +144,10 @@ function pathBetween(
   return edges.reverse()
 }
 
-const kinds: readonly CycleKind[] = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item']
+const CYCLE_KINDS: readonly CycleKind[] = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item']
 
 /** Returns the weakest kind among some cycles and those that other orders of their versions would cause. */
-export function weakestKind(cycles: readonly (readonly Dependency[])[]): CycleAnomaly {
+export function findWeakestCycleKind(cycles: readonly (readonly Dependency[])[]): CycleAnomaly {
   const seen = new Set<readonly Dependency[]>()
   let weakest = 0
   let time = 0
@@ -150,17 +155,17 @@ export function weakestKind(cycles: readonly (readonly Dependency[])[]): CycleAn
     if (seen.has(dependencies)) return
     seen.add(dependencies)
     const way = [...dependencies.map(({ kind }) => kind), ...(closing ? [closing] : [])]
-    weakest = Math.max(weakest, kinds.indexOf(shapeOf(way)))
-    if (way.includes('process')) time |= PROCESS
-    if (way.includes('realtime')) time |= REALTIME
+    weakest = Math.max(weakest, CYCLE_KINDS.indexOf(classifyCycle(way)))
+    if (way.includes('process')) time |= PROCESS_EDGE
+    if (way.includes('realtime')) time |= REALTIME_EDGE
     for (const { kind, evidence } of dependencies)
       if (evidence?.order) visit(evidence.order, kind === 'ww' ? 'rw' : 'ww')
   }
   for (const cycle of cycles) visit(cycle)
-  return `${kinds[weakest]}${(time & REALTIME) !== 0 ? '-realtime' : time !== 0 ? '-process' : ''}`
+  return `${CYCLE_KINDS[weakest]}${(time & REALTIME_EDGE) !== 0 ? '-realtime' : time !== 0 ? '-process' : ''}`
 }
 
-function shapeOf(way: readonly Dependency['kind'][]): CycleKind {
+function classifyCycle(way: readonly Dependency['kind'][]): CycleKind {
   const antiDependencies = way.filter((kind) => kind === 'rw').length
   if (antiDependencies === 0) return way.includes('wr') ? 'G1c' : 'G0'
   if (antiDependencies === 1) return 'G-single'

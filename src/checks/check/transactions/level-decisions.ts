@@ -1,13 +1,13 @@
 import type { Anomaly, ConsistencyLevel } from './anomaly.js'
-import type { Explain } from './classify-cycles.js'
+import type { EdgeExplainer } from './classify-cycles.js'
 import type { DependencyGraph } from './dependency-graph.js'
-import { refutationAnomaly } from './refutation.js'
+import { createRefutationAnomaly } from './refutation.js'
 import type { Key, Transaction } from './transaction.js'
 import type { KeyVersion } from './version-history.js'
 import { searchVersions } from './version-search.js'
 
 /** The result of checking one isolation level. At most one field is present; none if the level holds without a search. */
-export interface Decision {
+export interface LevelDecision {
   /** The transactions that took effect, in an order of commits that satisfies the level. */
   readonly order?: readonly number[]
   /** An anomaly that violates the level. */
@@ -17,31 +17,38 @@ export interface Decision {
 }
 
 /** Checks an isolation level that no known anomaly violates. */
-export type Decide = (level: ConsistencyLevel) => Decision
+export type LevelDecider = (level: ConsistencyLevel) => LevelDecision
 
 /** The transactions of a history, with their dependencies and versions. */
-export interface Observed {
+export interface ObservedTransactions {
   readonly graph: DependencyGraph
   readonly transactions: readonly Transaction[]
   readonly lists: boolean
   /** The keys, indexed by edge label. */
   readonly keys: readonly Key[]
-  readonly explain: Explain
+  readonly explain: EdgeExplainer
   /** Returns the initial version of each key, and the versions of the transactions that took effect. The graph is sealed by then. */
   readonly versions: () => readonly KeyVersion[]
 }
 
 /** Returns a memoized function that checks an isolation level by searching for a version order. */
-export function levelDecisions({ graph, transactions, lists, keys, explain, versions }: Observed): Decide {
-  const decisions = new Map<ConsistencyLevel, Decision>([
+export function createLevelDecider({
+  graph,
+  transactions,
+  lists,
+  keys,
+  explain,
+  versions,
+}: ObservedTransactions): LevelDecider {
+  const decisions = new Map<ConsistencyLevel, LevelDecision>([
     // These levels forbid no anti-dependencies, so any order that respects the known dependencies satisfies them.
     ['read-uncommitted', {}],
     ['read-committed', {}],
   ])
-  const search: Decide = (level) => {
+  const search: LevelDecider = (level) => {
     const result = searchVersions({ graph, transactions, lists, versions: versions() }, level)
     return 'refutation' in result
-      ? { anomaly: refutationAnomaly(result.refutation, transactions, keys, explain) }
+      ? { anomaly: createRefutationAnomaly(result.refutation, transactions, keys, explain) }
       : result
   }
   return (level) => {

@@ -1,23 +1,41 @@
 import type { Operation } from '../../history/operation.js'
 import { assertHistory } from '../assert-history.js'
-import { type Anomaly, includes } from './anomaly.js'
-import { DependencyGraph, LINK, RW, topologicalOrder, WR, WW, WW_IF_COMMITTED } from './dependency-graph.js'
-import { dirtyUpdates, indexAppends, type ListOfKey, misreadLists } from './append-index.js'
-import { fracturedReads, lostUpdates, type Versions, writeConflicts } from './partial-views.js'
-import { type Decide, levelDecisions } from './level-decisions.js'
-import { timeOf } from './time-order.js'
+import { type Anomaly, isAtLeastLevel } from './anomaly.js'
+import {
+  DependencyGraph,
+  AUXILIARY_EDGE,
+  RW_EDGE,
+  sortTransactions,
+  WR_EDGE,
+  WW_EDGE,
+  WW_IF_COMMITTED,
+} from './dependency-graph.js'
+import { findDirtyUpdates, indexAppends, type ObservedList, findInvalidListReads } from './append-index.js'
+import {
+  findFracturedReads,
+  findLostUpdates,
+  type VersionLookup,
+  findWriteConflicts,
+} from './partial-views.js'
+import { type LevelDecider, createLevelDecider } from './level-decisions.js'
+import { getTimeOrderMask } from './time-order.js'
 import type { KeyVersion } from './version-history.js'
-import { judge, levelOf, type TransactionOptions, type TransactionResult } from './result.js'
+import {
+  checkIsolation,
+  parseLevelOption,
+  type TransactionOptions,
+  type TransactionResult,
+} from './result.js'
 import {
   type Key,
   type Step,
-  touchesTwice,
+  hasRepeatedKey,
   type Transaction,
   type TransactionInput,
-  transactionsOf,
+  parseTransactions,
 } from './transaction.js'
-import { showValue } from '../values.js'
-import type { Explanation } from './classify-cycles.js'
+import { formatRecorded } from '../values.js'
+import type { EdgeExplanation } from './classify-cycles.js'
 
 /**
  * Checks transactions that append to lists and read them (Kingsbury and Alvaro, *Elle*, VLDB 2020). A list shows the order of its appends,
@@ -39,52 +57,52 @@ export function checkListAppend(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
   options: TransactionOptions = {},
 ): TransactionResult {
-  const level = levelOf('checkListAppend', options)
-  assertHistory(history, { timed: includes(level, 'strong-snapshot-isolation') })
-  const transactions = transactionsOf(history, 'append')
+  const level = parseLevelOption('checkListAppend', options)
+  assertHistory(history, { timed: isAtLeastLevel(level, 'strong-snapshot-isolation') })
+  const transactions = parseTransactions(history, 'append')
   const index = indexAppends(transactions)
-  const direct: Anomaly[] = [...index.anomalies, ...listInternalAnomalies(transactions)]
+  const direct: Anomaly[] = [...index.anomalies, ...findInternalAnomalies(transactions)]
   const graph = new DependencyGraph(transactions.length)
   const keys = [...index.lists.keys()]
   keys.forEach((key, label) => {
     const list = index.lists.get(key)!
     addAppendDependencies(graph, list, transactions, label)
-    direct.push(...misreadLists(list, transactions), ...dirtyUpdates(list, transactions))
+    direct.push(...findInvalidListReads(list, transactions), ...findDirtyUpdates(list, transactions))
   })
-  const versions: Versions = {
+  const versions: VersionLookup = {
     lists: true,
     writerOf: (key, read) => index.lists.get(key)?.writer.get((read as unknown[] | null)?.at(-1)),
     unordered: [...index.lists].map(([key, { unobserved }]) => [key, unobserved] as const),
   }
   direct.push(
-    ...lostUpdates(transactions, versions),
-    ...fracturedReads(transactions, versions),
-    ...writeConflicts(transactions, versions),
+    ...findLostUpdates(transactions, versions),
+    ...findFracturedReads(transactions, versions),
+    ...findWriteConflicts(transactions, versions),
   )
   const explain = (kind: 'ww' | 'wr' | 'rw', from: Transaction, to: Transaction, label: number) =>
-    appendExplanation(kind, from, to, index.lists.get(keys[label])!)
+    explainAppendEdge(kind, from, to, index.lists.get(keys[label])!)
   const observed = {
     graph,
     transactions,
     lists: true,
     keys,
     explain,
-    versions: () => [...index.lists.values()].flatMap(versionsOfList),
+    versions: () => [...index.lists.values()].flatMap(getListVersions),
   }
-  const search = levelDecisions(observed)
+  const search = createLevelDecider(observed)
   const orders = new Map<number, readonly number[] | undefined>()
   // Any order that respects all dependencies of lists is a serial one.
-  const decide: Decide = (name) => {
-    if (!includes(name, 'serializable')) return search(name)
-    const mask = WW | WR | RW | LINK | timeOf(name)
-    if (!orders.has(mask)) orders.set(mask, topologicalOrder(graph, mask, transactions))
+  const decide: LevelDecider = (name) => {
+    if (!isAtLeastLevel(name, 'serializable')) return search(name)
+    const mask = WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE | getTimeOrderMask(name)
+    if (!orders.has(mask)) orders.set(mask, sortTransactions(graph, mask, transactions))
     return orders.get(mask) ? { order: orders.get(mask)! } : search(name)
   }
-  return judge(observed, { direct, decide }, level)
+  return checkIsolation(observed, { direct, decide }, level)
 }
 
 /** Returns the versions of a list whose reads end between the appends of different transactions. */
-function versionsOfList({ order, writer, readers, unobserved }: ListOfKey, label: number): KeyVersion[] {
+function getListVersions({ order, writer, readers, unobserved }: ObservedList, label: number): KeyVersion[] {
   const writers = [undefined, ...order.map((value) => writer.get(value))]
   const read = writers.flatMap((by, length) =>
     length < order.length && by === writers[length + 1]
@@ -97,7 +115,7 @@ function versionsOfList({ order, writer, readers, unobserved }: ListOfKey, label
 /** Adds the dependencies that the list at one key shows. */
 function addAppendDependencies(
   graph: DependencyGraph,
-  list: ListOfKey,
+  list: ObservedList,
   transactions: readonly Transaction[],
   label: number,
 ): void {
@@ -112,8 +130,8 @@ function addAppendDependencies(
   for (let length = order.length; length >= 0; length--) {
     const by = length > 0 ? writer[length - 1] : undefined
     for (const reader of readers[length] ?? []) {
-      if (by !== undefined) graph.add(by, reader, WR, label)
-      if (next !== undefined) graph.add(reader, next, RW, label)
+      if (by !== undefined) graph.add(by, reader, WR_EDGE, label)
+      if (next !== undefined) graph.add(reader, next, RW_EDGE, label)
     }
     next = by ?? next
   }
@@ -125,16 +143,16 @@ function addAppendDependencies(
   const hub = graph.auxiliary()
   for (const reader of longest) {
     // A reader that made an unobserved append gets direct edges to the other writers, so that it does not depend on itself.
-    if (!unread.has(reader)) graph.add(reader, hub, RW, label)
-    else for (const other of unobserved) graph.add(reader, other, RW, label)
+    if (!unread.has(reader)) graph.add(reader, hub, RW_EDGE, label)
+    else for (const other of unobserved) graph.add(reader, other, RW_EDGE, label)
   }
-  for (const other of unobserved) graph.add(hub, other, LINK, label)
+  for (const other of unobserved) graph.add(hub, other, AUXILIARY_EDGE, label)
 }
 
 /** Adds the order of the appends to one key. An append that no read shows comes after all that were read, because lists only grow. */
 function addAppendOrder(
   graph: DependencyGraph,
-  { order, writer, unobserved, unfinished }: ListOfKey,
+  { order, writer, unobserved, unfinished }: ObservedList,
   transactions: readonly Transaction[],
   label: number,
 ): void {
@@ -142,7 +160,7 @@ function addAppendOrder(
   let lastCommitted: number | undefined
   const follow = (by: number): void => {
     const isCommitted = transactions[by].status === 'committed'
-    if (isCommitted && lastCommitted !== undefined) graph.add(lastCommitted, by, WW, label)
+    if (isCommitted && lastCommitted !== undefined) graph.add(lastCommitted, by, WW_EDGE, label)
     if (last !== undefined && (!isCommitted || last !== lastCommitted))
       graph.add(last, by, WW_IF_COMMITTED, label)
   }
@@ -157,15 +175,15 @@ function addAppendOrder(
 }
 
 /** Returns the reason why one transaction precedes another at one key. */
-function appendExplanation(
+function explainAppendEdge(
   kind: 'ww' | 'wr' | 'rw',
   from: Transaction,
   to: Transaction,
-  { key, order, writer, longest }: ListOfKey,
-): Explanation {
+  { key, order, writer, longest }: ObservedList,
+): EdgeExplanation {
   const appends = ({ steps }: Transaction) =>
     steps.filter(([f, k]) => f === 'append' && k === key).map(([, , value]) => value)
-  const words = (values: readonly unknown[]) => values.map(showValue).join(', ')
+  const words = (values: readonly unknown[]) => values.map(formatRecorded).join(', ')
   const by = ({ index }: Transaction) => order.filter((value) => writer.get(value) === index)
   if (kind === 'ww') {
     const reason = `the latter appended ${words(appends(to))} to ${key} after the former's ${words(appends(from))}`
@@ -193,13 +211,13 @@ function appendExplanation(
  * Finds reads that contradict their own transaction: they differ from its earlier reads and appends (`internal`), or contain elements that
  * it appended only later (`future-read`).
  */
-function listInternalAnomalies(transactions: readonly Transaction[]): Anomaly[] {
+function findInternalAnomalies(transactions: readonly Transaction[]): Anomaly[] {
   return transactions
-    .filter(({ status, steps }) => status === 'committed' && touchesTwice(steps))
-    .flatMap(internal)
+    .filter(({ status, steps }) => status === 'committed' && hasRepeatedKey(steps))
+    .flatMap(checkOwnReads)
 }
 
-function internal(transaction: Transaction): Anomaly[] {
+function checkOwnReads(transaction: Transaction): Anomaly[] {
   const { steps, operation } = transaction
   const anomalies: Anomaly[] = []
   // The expected elements of each key: the whole list after a read, or only its end after appends.
@@ -218,18 +236,18 @@ function internal(transaction: Transaction): Anomaly[] {
         transactions: [transaction],
         key,
         values: [later[2]],
-        description: `future-read: T${operation.id} read ${showValue(later[2])} in ${key} before it appended it`,
+        description: `future-read: T${operation.id} read ${formatRecorded(later[2])} in ${key} before it appended it`,
       })
-    } else if (before && !ends(read, before)) {
+    } else if (before && !hasExpectedSuffix(read, before)) {
       const expected = before.whole
-        ? showValue(before.values)
-        : `a list ending in ${before.values.map(showValue).join(', ')}`
+        ? formatRecorded(before.values)
+        : `a list ending in ${before.values.map(formatRecorded).join(', ')}`
       anomalies.push({
         kind: 'internal',
         transactions: [transaction],
         key,
         values: [value],
-        description: `internal: T${operation.id} read ${key} as ${showValue(read)}, but by its own steps it had to be ${expected}`,
+        description: `internal: T${operation.id} read ${key} as ${formatRecorded(read)}, but by its own steps it had to be ${expected}`,
       })
     }
     known.set(key, { values: read, whole: true })
@@ -237,7 +255,7 @@ function internal(transaction: Transaction): Anomaly[] {
   return anomalies
 }
 
-function ends(
+function hasExpectedSuffix(
   read: readonly unknown[],
   { values, whole }: { values: readonly unknown[]; whole: boolean },
 ): boolean {

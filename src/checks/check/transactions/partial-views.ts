@@ -1,9 +1,9 @@
-import { sameValue, showValue } from '../values.js'
+import { sameValue, formatRecorded } from '../values.js'
 import type { Anomaly } from './anomaly.js'
-import { type Key, touchesTwice, type Transaction } from './transaction.js'
+import { type Key, hasRepeatedKey, type Transaction } from './transaction.js'
 
 /** The known versions of keys. */
-export interface Versions {
+export interface VersionLookup {
   /** Whether keys contain lists, which show all appended elements, or registers. */
   readonly lists: boolean
   /** Returns the transaction that wrote the version which a read shows. */
@@ -13,21 +13,21 @@ export interface Versions {
 }
 
 /** The maximum number of pairs of transactions to compare. */
-const MOST_PAIRS = 1_000_000
+const MAX_PAIRS = 1_000_000
 
 /**
  * Finds committed transactions that saw one write of another transaction, but not another write of it: fractured reads (Bailis et al.,
  * *Scalable Atomic Visibility with RAMP Transactions*, SIGMOD 2014).
  */
-export function fracturedReads(transactions: readonly Transaction[], versions: Versions): Anomaly[] {
+export function findFracturedReads(transactions: readonly Transaction[], versions: VersionLookup): Anomaly[] {
   return transactions.flatMap((reader): Anomaly[] => {
-    const reads = firstReads(reader)
+    const reads = getFirstReads(reader)
     if (reads.size < 2) return []
     for (const [key, read] of reads) {
       const by = versions.writerOf(key, read)
       const writer = by === undefined ? undefined : transactions[by]
       if (writer === undefined || writer === reader || writer.status === 'aborted') continue
-      const missed = missedBy(reads, writer, versions)
+      const missed = findMissedWrite(reads, writer, versions)
       if (missed === undefined || missed.key === key) continue
       const [from, to] = [writer, reader].map(({ operation }) => `T${operation.id}`)
       return [
@@ -36,7 +36,7 @@ export function fracturedReads(transactions: readonly Transaction[], versions: V
           transactions: [writer, reader],
           key: missed.key,
           values: [missed.value],
-          description: `fractured-read: ${to} read what ${from} wrote to ${key}, and not the ${showValue(missed.value)} that ${from} wrote to ${missed.key}`,
+          description: `fractured-read: ${to} read what ${from} wrote to ${key}, and not the ${formatRecorded(missed.value)} that ${from} wrote to ${missed.key}`,
         },
       ]
     }
@@ -48,25 +48,29 @@ export function fracturedReads(transactions: readonly Transaction[], versions: V
  * Finds pairs of committed transactions that wrote the same key, and of which neither saw the other's value. The one that wrote later began
  * without seeing the earlier write, and overwrote it.
  */
-export function writeConflicts(transactions: readonly Transaction[], versions: Versions): Anomaly[] {
+export function findWriteConflicts(transactions: readonly Transaction[], versions: VersionLookup): Anomaly[] {
   const anomalies: Anomaly[] = []
   let pairs = 0
   for (const [key, writers] of versions.unordered) {
     const seen = writers
-      .map((index) => ({ by: transactions[index], reads: firstReads(transactions[index]) }))
+      .map((index) => ({ by: transactions[index], reads: getFirstReads(transactions[index]) }))
       .filter(({ reads }) => reads.size > 0)
     for (const [i, one] of seen.entries())
-      for (let j = i + 1; j < seen.length && pairs++ < MOST_PAIRS; j++) {
+      for (let j = i + 1; j < seen.length && pairs++ < MAX_PAIRS; j++) {
         const other = seen[j]
         // If both had read the version before their write, this is a lost update.
         if (one.reads.has(key) && other.reads.has(key)) continue
-        if (!missedBy(one.reads, other.by, versions) || !missedBy(other.reads, one.by, versions)) continue
-        const value = lastWrites(one.by).get(key)
+        if (
+          !findMissedWrite(one.reads, other.by, versions) ||
+          !findMissedWrite(other.reads, one.by, versions)
+        )
+          continue
+        const value = getLastWrites(one.by).get(key)
         anomalies.push({
           kind: 'write-conflict',
           transactions: [one.by, other.by],
           key,
-          values: [value, lastWrites(other.by).get(key)],
+          values: [value, getLastWrites(other.by).get(key)],
           description: `write-conflict: T${one.by.operation.id} and T${other.by.operation.id} both wrote ${key}, and neither saw what the other wrote`,
         })
       }
@@ -75,7 +79,7 @@ export function writeConflicts(transactions: readonly Transaction[], versions: V
 }
 
 /** Returns the values that a committed transaction read from others: its first step at each key, if that is a read. */
-function firstReads({ status, steps }: Transaction): Map<Key, unknown> {
+function getFirstReads({ status, steps }: Transaction): Map<Key, unknown> {
   const reads = new Map<Key, unknown>()
   if (status !== 'committed') return reads
   const touched = new Set<Key>()
@@ -86,7 +90,7 @@ function firstReads({ status, steps }: Transaction): Map<Key, unknown> {
   return reads
 }
 
-function lastWrites({ steps }: Transaction): Map<Key, unknown> {
+function getLastWrites({ steps }: Transaction): Map<Key, unknown> {
   return new Map(steps.flatMap(([f, key, value]) => (f === 'r' ? [] : [[key, value] as const])))
 }
 
@@ -94,15 +98,15 @@ function lastWrites({ steps }: Transaction): Map<Key, unknown> {
  * Returns a write that came after the version that was read: the list lacks it, or the register was empty, or the register contained the
  * value that the writer itself had read.
  */
-function missedBy(
+function findMissedWrite(
   reads: ReadonlyMap<Key, unknown>,
   writer: Transaction,
-  { lists }: Versions,
+  { lists }: VersionLookup,
 ): { readonly key: Key; readonly value: unknown } | undefined {
-  for (const [key, value] of lastWrites(writer)) {
+  for (const [key, value] of getLastWrites(writer)) {
     if (!reads.has(key)) continue
     const read = reads.get(key)
-    const before = firstReads(writer).get(key)
+    const before = getFirstReads(writer).get(key)
     const missed = lists
       ? !((read ?? []) as unknown[]).includes(value)
       : read === null || (before !== undefined && sameValue(before, read) && !sameValue(value, read))
@@ -115,12 +119,12 @@ function missedBy(
  * Finds committed transactions that read the same version of a key and then both wrote it. One of the two updates was made without
  * knowledge of the other.
  */
-export function lostUpdates(transactions: readonly Transaction[], { lists }: Versions): Anomaly[] {
+export function findLostUpdates(transactions: readonly Transaction[], { lists }: VersionLookup): Anomaly[] {
   const readAndWrote = new Map<Key, Map<unknown, { by: Transaction; value: unknown }>>()
   const anomalies: Anomaly[] = []
   for (const transaction of transactions) {
     const { steps, status } = transaction
-    if (status !== 'committed' || !touchesTwice(steps)) continue
+    if (status !== 'committed' || !hasRepeatedKey(steps)) continue
     steps.forEach(([f, key, value], i) => {
       if (f !== 'r' || steps.findIndex(([, k]) => k === key) !== i) return
       if (!steps.some(([g, k], j) => j > i && g !== 'r' && k === key)) return
@@ -138,7 +142,7 @@ export function lostUpdates(transactions: readonly Transaction[], { lists }: Ver
           transactions: [other.by, transaction],
           key,
           values: [value ?? null],
-          description: `lost-update: T${other.by.operation.id} and T${transaction.operation.id} both read ${key} as ${showValue(value ?? null)}, and both wrote it`,
+          description: `lost-update: T${other.by.operation.id} and T${transaction.operation.id} both read ${key} as ${formatRecorded(value ?? null)}, and both wrote it`,
         })
       }
     })

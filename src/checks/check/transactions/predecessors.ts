@@ -1,7 +1,7 @@
-import { PROCESS, type DependencyGraph } from './dependency-graph.js'
+import { PROCESS_EDGE, type DependencyGraph } from './dependency-graph.js'
 
 /** The maximum number of 32-bit words to store: 0.5 GB. */
-const MOST_WORDS = 2 ** 27
+const MAX_STORED_WORDS = 2 ** 27
 
 /**
  * All predecessors of each transaction.
@@ -23,19 +23,19 @@ export interface Predecessors {
  * @param order all vertices, each after its predecessors
  * @returns `undefined` if there are too many transactions
  */
-export function predecessors(
+export function findPredecessors(
   graph: DependencyGraph,
   mask: number,
   order: Int32Array,
 ): Predecessors | undefined {
   const { transactions } = graph
-  const places = placesOf(graph, order)
-  const chains = chainsOf(graph, mask, order)
+  const places = getTopologicalIndexes(graph, order)
+  const chains = splitIntoChains(graph, mask, order)
   const counts = chains.count
   const bits = Math.ceil(transactions / 32)
-  if (Math.min(counts, bits) * transactions > MOST_WORDS) return undefined
+  if (Math.min(counts, bits) * transactions > MAX_STORED_WORDS) return undefined
   if (counts < bits) {
-    const rows = collect(graph, mask, order, counts, {
+    const rows = computePredecessorRows(graph, mask, order, counts, {
       merge(row, from) {
         for (let c = 0; c < counts; c++) if (from[c] > row[c]) row[c] = from[c]
       },
@@ -46,7 +46,7 @@ export function predecessors(
       has: (transaction, other) => rows[transaction * counts + chains.of[other]] >= chains.position[other],
     }
   }
-  const rows = collect(graph, mask, order, bits, {
+  const rows = computePredecessorRows(graph, mask, order, bits, {
     merge(row, from, place) {
       for (let w = 0; w <= place >> 5; w++) row[w] |= from[w]
     },
@@ -61,14 +61,14 @@ export function predecessors(
   }
 }
 
-function placesOf({ transactions }: DependencyGraph, order: Int32Array): Int32Array {
+function getTopologicalIndexes({ transactions }: DependencyGraph, order: Int32Array): Int32Array {
   const places = new Int32Array(transactions)
   let place = 0
   for (const v of order) if (v < transactions) places[v] = place++
   return places
 }
 
-interface Chains {
+interface TransactionChains {
   readonly count: number
   /** For each transaction, its chain, and its position in the chain, from 1. */
   readonly of: Int32Array
@@ -79,14 +79,14 @@ interface Chains {
  * Splits the transactions into chains. A transaction is followed by the next one of its process if that order counts, or else by its first
  * successor that does not yet follow another one.
  */
-function chainsOf(
+function splitIntoChains(
   { transactions, start, target, kind }: DependencyGraph,
   mask: number,
   order: Int32Array,
-): Chains {
+): TransactionChains {
   const of = new Int32Array(transactions).fill(-1)
   const position = new Int32Array(transactions)
-  const linking = (mask & PROCESS) === 0 ? mask : PROCESS
+  const linking = (mask & PROCESS_EDGE) === 0 ? mask : PROCESS_EDGE
   let count = 0
   for (const v of order) {
     if (v >= transactions) continue
@@ -105,19 +105,19 @@ function chainsOf(
   return { count, of, position }
 }
 
-interface Rows {
+interface PredecessorRowEncoding {
   /** Merges the row of a predecessor into another row. `place` is the position of a transaction after all predecessors in `from`. */
   readonly merge: (row: Uint32Array, from: Uint32Array, place: number) => void
   readonly add: (row: Uint32Array, transaction: number) => void
 }
 
 /** Calculates a row of `width` words for each vertex, from the rows of its predecessors. */
-function collect(
+function computePredecessorRows(
   { transactions, vertices, start, target, kind }: DependencyGraph,
   mask: number,
   order: Int32Array,
   width: number,
-  { merge, add }: Rows,
+  { merge, add }: PredecessorRowEncoding,
 ): Uint32Array {
   const rows = new Uint32Array(width * transactions)
   // Rows of auxiliary vertices are needed only until they have been merged into those of their successors.

@@ -1,28 +1,34 @@
-import { showValue } from '../values.js'
+import { formatRecorded } from '../values.js'
 import type { Anomaly, Dependency } from './anomaly.js'
-import { cycleAnomaly, dependencyOf, describeCycle, type Explain, joined } from './classify-cycles.js'
-import { WW } from './dependency-graph.js'
-import { weakestKind } from './inferred-cycles.js'
+import {
+  createCycleAnomaly,
+  toDependency,
+  describeCycle,
+  type EdgeExplainer,
+  mergeTimeDependencies,
+} from './classify-cycles.js'
+import { WW_EDGE } from './dependency-graph.js'
+import { findWeakestCycleKind } from './inferred-cycles.js'
 import type { Key, Transaction } from './transaction.js'
-import { type Link, linkOf, type VersionPair } from './version-history.js'
+import { type DependencyEdge, createVersionEdge, type VersionPair } from './version-history.js'
 import type { Refutation } from './version-search.js'
 
 /** The maximum number of write orders that an anomaly's description lists. */
-const MOST_DESCRIBED = 4
+const MAX_DESCRIBED_CASES = 4
 
 /**
  * Converts a refutation to an anomaly with one cycle for each order of some versions.
  *
  * @param keys - the keys, by the labels of their edges
  */
-export function refutationAnomaly(
+export function createRefutationAnomaly(
   refutation: Refutation,
   transactions: readonly Transaction[],
   keys: readonly Key[],
-  explain: Explain,
+  explain: EdgeExplainer,
 ): Anomaly {
-  const dependency = ({ kind, from, to, label, order }: Link): Dependency =>
-    dependencyOf(
+  const dependency = ({ kind, from, to, label, order }: DependencyEdge): Dependency =>
+    toDependency(
       kind,
       transactions[from],
       transactions[to],
@@ -33,23 +39,25 @@ export function refutationAnomaly(
   const open = [{ refutation, assumed: [] as Dependency[] }]
   for (let next = open.pop(); next; next = open.pop()) {
     if ('cycle' in next.refutation) {
-      const cycle = joined(betweenTransactions(next.refutation.cycle, transactions.length).map(dependency))
+      const cycle = mergeTimeDependencies(
+        removeAuxiliaryVertices(next.refutation.cycle, transactions.length).map(dependency),
+      )
       cases.push({ assumed: next.assumed, cycle })
       continue
     }
     for (const { assumed, refutation: rest } of next.refutation.cases.toReversed())
       open.push({
         refutation: rest,
-        assumed: [...next.assumed, dependency(linkOf(WW, assumed[0].writer!, assumed))],
+        assumed: [...next.assumed, dependency(createVersionEdge(WW_EDGE, assumed[0].writer!, assumed))],
       })
   }
-  const kind = weakestKind(cases.map(({ cycle }) => cycle))
-  if (cases.length === 1) return cycleAnomaly(kind, cases[0].cycle)
+  const kind = findWeakestCycleKind(cases.map(({ cycle }) => cycle))
+  if (cases.length === 1) return createCycleAnomaly(kind, cases[0].cycle)
   const sentences = cases
-    .slice(0, MOST_DESCRIBED)
+    .slice(0, MAX_DESCRIBED_CASES)
     .map(({ assumed, cycle }) => `If ${assumed.map(describeOrder).join(' and ')}: ${describeCycle(cycle)}.`)
-  if (cases.length > MOST_DESCRIBED)
-    sentences.push(`Other orders (${cases.length - MOST_DESCRIBED}) give cycles too.`)
+  if (cases.length > MAX_DESCRIBED_CASES)
+    sentences.push(`Other orders (${cases.length - MAX_DESCRIBED_CASES}) give cycles too.`)
   return {
     kind,
     transactions: [
@@ -65,12 +73,12 @@ function describeOrder({ from, to, evidence }: Dependency): string {
 }
 
 /** Explains the dependencies that follow from an assumed order of two versions. */
-function explainAssumed(order: VersionPair, transactions: readonly Transaction[], key: Key): Explain {
+function explainAssumed(order: VersionPair, transactions: readonly Transaction[], key: Key): EdgeExplainer {
   const [before, after] = order.map(
     ({ writer }) => transactions[writer!].steps.findLast(([f, k]) => f !== 'r' && k === key)![2],
   )
-  const older = showValue(before)
-  const newer = showValue(after)
+  const older = formatRecorded(before)
+  const newer = formatRecorded(after)
   return (kind) => ({
     reason:
       kind === 'ww'
@@ -81,7 +89,7 @@ function explainAssumed(order: VersionPair, transactions: readonly Transaction[]
 }
 
 /** Returns a cycle without auxiliary vertices. A path through them has the kind of its first link. */
-function betweenTransactions(cycle: readonly Link[], transactions: number): Link[] {
+function removeAuxiliaryVertices(cycle: readonly DependencyEdge[], transactions: number): DependencyEdge[] {
   const starts = cycle.filter(({ from }) => from < transactions)
   return starts.map((link, i) => ({ ...link, to: starts[(i + 1) % starts.length].from }))
 }

@@ -1,4 +1,4 @@
-import { refuseUnknownFields, unknownWord } from '../../../engine/input/index.js'
+import { rejectUnknownFields, unknownWord } from '../../../engine/input/index.js'
 import type { Verdict } from '../linearizability/result.js'
 import {
   type Anomaly,
@@ -7,15 +7,15 @@ import {
   consistencyLevels,
   type CycleAnomaly,
   type Dependency,
-  includes,
+  isAtLeastLevel,
   isFracturedRead,
-  kindsOf,
-  levelsOf,
+  getAnomalyKinds,
+  classifyLevels,
 } from './anomaly.js'
 import { classifyCycles } from './classify-cycles.js'
-import type { Decide, Observed } from './level-decisions.js'
+import type { LevelDecider, ObservedTransactions } from './level-decisions.js'
 import { addTimeOrder } from './time-order.js'
-import { isEmpty, type Transaction } from './transaction.js'
+import { isEmptyTransaction, type Transaction } from './transaction.js'
 
 /** Options of the transaction checkers. @public */
 export interface TransactionOptions {
@@ -29,8 +29,8 @@ export interface TransactionOptions {
  * @param place - the function with these options
  * @throws InputError for an unknown option or level
  */
-export function levelOf(place: string, options: TransactionOptions): ConsistencyLevel {
-  refuseUnknownFields(place, options, { level: true })
+export function parseLevelOption(place: string, options: TransactionOptions): ConsistencyLevel {
+  rejectUnknownFields(place, options, { level: true })
   const { level = 'strict-serializable' } = options
   if (!consistencyLevels.includes(level))
     throw unknownWord(`${place}.level`, level, consistencyLevels, 'a level of isolation')
@@ -64,16 +64,16 @@ export interface TransactionResult {
 }
 
 /** What a transaction checker knows about a history, besides its dependency graph. */
-export interface Evidence {
+export interface HistoryEvidence {
   /** The anomalies that are not cycles. */
   readonly direct: readonly Anomaly[]
-  readonly decide: Decide
+  readonly decide: LevelDecider
   /** Returns additional anomalies, given the kinds found so far. */
   furtherAnomalies?(found: ReadonlySet<AnomalyKind>): readonly Anomaly[]
 }
 
 /** For each level, the kind of cycle that violates it and as few other levels as possible. */
-const BROKEN_BY: Readonly<Record<ConsistencyLevel, CycleAnomaly>> = {
+const VIOLATING_CYCLE_BY_LEVEL: Readonly<Record<ConsistencyLevel, CycleAnomaly>> = {
   'read-uncommitted': 'G0',
   'read-committed': 'G1c',
   'read-atomic': 'G1c',
@@ -88,9 +88,9 @@ const BROKEN_BY: Readonly<Record<ConsistencyLevel, CycleAnomaly>> = {
 }
 
 /** Adds process and real-time order to the graph, classifies its cycles, and determines the isolation levels that hold. */
-export function judge(
-  { graph, transactions, explain }: Observed,
-  evidence: Evidence,
+export function checkIsolation(
+  { graph, transactions, explain }: ObservedTransactions,
+  evidence: HistoryEvidence,
   level: ConsistencyLevel,
 ): TransactionResult {
   const { direct, decide } = evidence
@@ -100,13 +100,14 @@ export function judge(
   const cycles = classifyCycles(graph, transactions, explain)
   const hasFracturedCycle = cycles.some(isFracturedRead)
   const known = [...direct.filter(({ kind }) => kind !== 'fractured-read' || !hasFracturedCycle), ...cycles]
-  const found = [...known, ...(evidence.furtherAnomalies?.(kindsOf(known)) ?? [])]
-  const { refutations, undecided, missing } = decideLevels(kindsOf(found), decide, transactions)
-  const anomalies = mostRelevantFirst([...found, ...refutations], level)
-  const kinds = kindsOf(anomalies)
-  const { strongest, broken } = levelsOf(kinds)
-  const atWorst = levelsOf(new Set([...kinds, ...undecided])).strongest
-  const holds = (levels: readonly ConsistencyLevel[]) => levels.some((strong) => includes(strong, level))
+  const found = [...known, ...(evidence.furtherAnomalies?.(getAnomalyKinds(known)) ?? [])]
+  const { refutations, undecided, missing } = decideLevels(getAnomalyKinds(found), decide, transactions)
+  const anomalies = sortByRelevance([...found, ...refutations], level)
+  const kinds = getAnomalyKinds(anomalies)
+  const { strongest, broken } = classifyLevels(kinds)
+  const atWorst = classifyLevels(new Set([...kinds, ...undecided])).strongest
+  const holds = (levels: readonly ConsistencyLevel[]) =>
+    levels.some((strong) => isAtLeastLevel(strong, level))
   const verdict = !holds(strongest) ? 'violation' : holds(atWorst) ? 'ok' : 'unknown'
   let certificate: { readonly found: SerialCertificate | undefined } | undefined
   return {
@@ -122,13 +123,13 @@ export function judge(
     dependencies,
     certificate: () =>
       (certificate ??= {
-        found: certify(atWorst, decide, transactions),
+        found: createSerialCertificate(atWorst, decide, transactions),
       }).found,
   }
 }
 
 /** The results of the searches for a version order. */
-interface Searched {
+interface LevelSearchResults {
   readonly refutations: readonly Anomaly[]
   /** One possible cycle kind for each isolation level whose search exceeded its budget. */
   readonly undecided: readonly CycleAnomaly[]
@@ -138,41 +139,41 @@ interface Searched {
 /** Checks the isolation levels that no known anomaly violates, from the strongest down to those that hold. */
 function decideLevels(
   found: ReadonlySet<AnomalyKind>,
-  decide: Decide,
+  decide: LevelDecider,
   transactions: readonly Transaction[],
-): Searched {
+): LevelSearchResults {
   let refutations: readonly Anomaly[] = []
-  if (transactions.length > 0 && transactions.every(({ operation }) => isEmpty(operation)))
+  if (transactions.length > 0 && transactions.every(({ operation }) => isEmptyTransaction(operation)))
     return { refutations, undecided: ['G0'], missing: 'no transaction of the history has a step' }
   const undecided: CycleAnomaly[] = []
   let missing = ''
   for (;;) {
-    const { strongest } = levelsOf(new Set([...found, ...kindsOf(refutations), ...undecided]))
+    const { strongest } = classifyLevels(new Set([...found, ...getAnomalyKinds(refutations), ...undecided]))
     const unproven = strongest.find((level) => decide(level).anomaly ?? decide(level).steps)
     if (unproven === undefined) return { refutations, undecided, missing }
     const { anomaly, steps } = decide(unproven)
     // The refutation of a weaker level replaces those of the levels that include it.
-    if (anomaly) refutations = [...refutations.filter((other) => !implies(anomaly, other)), anomaly]
+    if (anomaly) refutations = [...refutations.filter((other) => !isAtLeastAsSevere(anomaly, other)), anomaly]
     else {
-      undecided.push(BROKEN_BY[unproven])
+      undecided.push(VIOLATING_CYCLE_BY_LEVEL[unproven])
       missing = `no read shows the order of some writes, and a search of ${steps} steps found neither an order that satisfies the level nor a contradiction`
     }
   }
 }
 
 /** Returns whether an anomaly violates all levels that another one violates. */
-function implies(anomaly: Anomaly, other: Anomaly): boolean {
-  const [broken, others] = [anomaly, other].map((one) => levelsOf(kindsOf([one])).broken)
+function isAtLeastAsSevere(anomaly: Anomaly, other: Anomaly): boolean {
+  const [broken, others] = [anomaly, other].map((one) => classifyLevels(getAnomalyKinds([one])).broken)
   return others.every((level) => broken.includes(level))
 }
 
-function mostRelevantFirst(anomalies: readonly Anomaly[], level: ConsistencyLevel): Anomaly[] {
+function sortByRelevance(anomalies: readonly Anomaly[], level: ConsistencyLevel): Anomaly[] {
   const breaks = new Map<string, boolean>()
   const rank = (anomaly: Anomaly): number => {
-    const kinds = kindsOf([anomaly])
+    const kinds = getAnomalyKinds([anomaly])
     const key = [...kinds].join()
-    if (!breaks.has(key)) breaks.set(key, levelsOf(kinds).broken.includes(level))
-    return involved(anomaly) + (anomaly.cases ? 1e8 : 0) + (breaks.get(key) ? 0 : 1e9)
+    if (!breaks.has(key)) breaks.set(key, classifyLevels(kinds).broken.includes(level))
+    return countInvolvedTransactions(anomaly) + (anomaly.cases ? 1e8 : 0) + (breaks.get(key) ? 0 : 1e9)
   }
   return anomalies
     .map((anomaly) => ({ anomaly, at: rank(anomaly) }))
@@ -181,7 +182,7 @@ function mostRelevantFirst(anomalies: readonly Anomaly[], level: ConsistencyLeve
 }
 
 /** Returns the number of transactions in the evidence of an anomaly, including those that determine the version order. */
-function involved({ transactions, cycle = [] }: Anomaly): number {
+function countInvolvedTransactions({ transactions, cycle = [] }: Anomaly): number {
   const all = new Set(transactions)
   const seen = new Set<readonly Dependency[]>([cycle])
   for (const dependencies of seen) {
@@ -203,16 +204,16 @@ export interface SerialCertificate {
   readonly order: readonly Transaction[]
 }
 
-const certifiable = ['strict-serializable', 'strong-session-serializable', 'serializable'] as const
+const CERTIFIABLE_LEVELS = ['strict-serializable', 'strong-session-serializable', 'serializable'] as const
 
 /** Returns the serial order that proves the strongest isolation level that holds. */
-function certify(
+function createSerialCertificate(
   holdingLevels: readonly ConsistencyLevel[],
-  decide: Decide,
+  decide: LevelDecider,
   transactions: readonly Transaction[],
 ): SerialCertificate | undefined {
-  const level = certifiable.find((name) => holdingLevels.includes(name))
+  const level = CERTIFIABLE_LEVELS.find((name) => holdingLevels.includes(name))
   if (level === undefined) return undefined
-  const shows = consistencyLevels.filter((other) => includes(level, other))
+  const shows = consistencyLevels.filter((other) => isAtLeastLevel(level, other))
   return { level, shows, order: decide(level).order!.map((index) => transactions[index]) }
 }

@@ -1,23 +1,40 @@
 import type { Operation } from '../../history/operation.js'
 import { assertHistory } from '../assert-history.js'
-import { sameValue, showValue } from '../values.js'
-import { type Anomaly, type AnomalyKind, includes } from './anomaly.js'
-import { DependencyGraph, LINK, RW, tookEffect, WR, WW } from './dependency-graph.js'
-import { fracturedReads, lostUpdates, type Versions, writeConflicts } from './partial-views.js'
-import { inferredAnomalies } from './inferred-anomalies.js'
-import { levelDecisions } from './level-decisions.js'
+import { sameValue, formatRecorded } from '../values.js'
+import { type Anomaly, type AnomalyKind, isAtLeastLevel } from './anomaly.js'
+import {
+  DependencyGraph,
+  AUXILIARY_EDGE,
+  RW_EDGE,
+  hasTakenEffect,
+  WR_EDGE,
+  WW_EDGE,
+} from './dependency-graph.js'
+import {
+  findFracturedReads,
+  findLostUpdates,
+  type VersionLookup,
+  findWriteConflicts,
+} from './partial-views.js'
+import { inferAnomalies } from './inferred-anomalies.js'
+import { createLevelDecider } from './level-decisions.js'
 import type { KeyVersion } from './version-history.js'
-import type { Explanation } from './classify-cycles.js'
-import { judge, levelOf, type TransactionOptions, type TransactionResult } from './result.js'
+import type { EdgeExplanation } from './classify-cycles.js'
+import {
+  checkIsolation,
+  parseLevelOption,
+  type TransactionOptions,
+  type TransactionResult,
+} from './result.js'
 import {
   type Key,
   type Step,
-  touchesTwice,
+  hasRepeatedKey,
   type Transaction,
   type TransactionInput,
-  transactionsOf,
+  parseTransactions,
 } from './transaction.js'
-import { indexVersions, type Version, type VersionsOfKey } from './version-index.js'
+import { indexVersions, type RegisterVersion, type VersionsOfKey } from './version-index.js'
 
 /**
  * Checks transactions that read and write registers (Kingsbury and Alvaro, *Elle*, VLDB 2020). A register does not show which of two
@@ -40,12 +57,12 @@ export function checkRwRegister(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
   options: TransactionOptions = {},
 ): TransactionResult {
-  const level = levelOf('checkRwRegister', options)
-  assertHistory(history, { timed: includes(level, 'strong-snapshot-isolation') })
-  const transactions = transactionsOf(history, 'w')
+  const level = parseLevelOption('checkRwRegister', options)
+  assertHistory(history, { timed: isAtLeastLevel(level, 'strong-snapshot-isolation') })
+  const transactions = parseTransactions(history, 'w')
   const { keys, anomalies } = indexVersions(transactions)
-  const direct: Anomaly[] = [...anomalies, ...registerInternalAnomalies(transactions)]
-  const versions: Versions = {
+  const direct: Anomaly[] = [...anomalies, ...findInternalAnomalies(transactions)]
+  const versions: VersionLookup = {
     lists: false,
     writerOf: (key, read) => keys.get(key)?.versions.get(read)?.writer,
     unordered: [...keys].map(([key, { versions }]) => {
@@ -54,20 +71,20 @@ export function checkRwRegister(
     }),
   }
   direct.push(
-    ...lostUpdates(transactions, versions),
-    ...fracturedReads(transactions, versions),
-    ...writeConflicts(transactions, versions),
+    ...findLostUpdates(transactions, versions),
+    ...findFracturedReads(transactions, versions),
+    ...findWriteConflicts(transactions, versions),
   )
   const graph = new DependencyGraph(transactions.length)
   const registers = [...keys.values()]
   registers.forEach((register, label) => {
-    direct.push(...misreads(register, transactions))
-    const cycle = cyclicVersions(register, transactions)
+    direct.push(...findInvalidReads(register, transactions))
+    const cycle = findCyclicVersions(register, transactions)
     if (cycle) direct.push(cycle)
     else addDependencies(graph, register, transactions, label)
   })
   const explain = (kind: 'ww' | 'wr' | 'rw', from: Transaction, to: Transaction, label: number) =>
-    explanation(kind, from, to, registers[label])
+    explainRegisterEdge(kind, from, to, registers[label])
   const observed = {
     graph,
     transactions,
@@ -75,16 +92,16 @@ export function checkRwRegister(
     keys: [...keys.keys()],
     explain,
     versions: () =>
-      registers.flatMap((register, label) => finalVersions(register, label, graph, transactions)),
+      registers.flatMap((register, label) => listFinalVersions(register, label, graph, transactions)),
   }
-  const decide = levelDecisions(observed)
+  const decide = createLevelDecider(observed)
   const furtherAnomalies = (found: ReadonlySet<AnomalyKind>) =>
-    inferredAnomalies(found, registers, observed, decide)
-  return judge(observed, { direct, decide, furtherAnomalies }, level)
+    inferAnomalies(found, registers, observed, decide)
+  return checkIsolation(observed, { direct, decide, furtherAnomalies }, level)
 }
 
 /** Returns the initial version of a register, and the last one of each transaction that took effect. */
-function finalVersions(
+function listFinalVersions(
   { versions }: VersionsOfKey,
   label: number,
   graph: DependencyGraph,
@@ -93,7 +110,7 @@ function finalVersions(
   return [...versions.values()]
     .filter(
       ({ writer, intermediate }) =>
-        writer === undefined || (!intermediate && tookEffect(graph, transactions[writer])),
+        writer === undefined || (!intermediate && hasTakenEffect(graph, transactions[writer])),
     )
     .map(({ writer, readers }) => ({ label, writer, readers, isOrdered: writer === undefined }))
 }
@@ -107,28 +124,28 @@ function addDependencies(
   for (const { writer, readers, laterReaders, later } of versions.values()) {
     if (writer !== undefined) {
       if (transactions[writer].status === 'aborted') continue
-      for (const reader of readers) graph.add(writer, reader, WR, label)
-      for (const reader of laterReaders) graph.add(writer, reader, WR, label)
-      for (const next of later) graph.add(writer, next.writer!, WW, label)
+      for (const reader of readers) graph.add(writer, reader, WR_EDGE, label)
+      for (const reader of laterReaders) graph.add(writer, reader, WR_EDGE, label)
+      for (const next of later) graph.add(writer, next.writer!, WW_EDGE, label)
     }
     if (readers.length * later.length <= readers.length + later.length) {
-      for (const reader of readers) for (const next of later) graph.add(reader, next.writer!, RW, label)
+      for (const reader of readers) for (const next of later) graph.add(reader, next.writer!, RW_EDGE, label)
       continue
     }
     // All readers precede all later writers. An auxiliary vertex between them avoids an edge for each pair.
     const hub = graph.auxiliary()
     const writers = new Set(later.map((version) => version.writer!))
     for (const reader of readers) {
-      if (!writers.has(reader)) graph.add(reader, hub, RW, label)
+      if (!writers.has(reader)) graph.add(reader, hub, RW_EDGE, label)
       // Through the auxiliary vertex, the transaction would precede itself.
-      else for (const next of later) graph.add(reader, next.writer!, RW, label)
+      else for (const next of later) graph.add(reader, next.writer!, RW_EDGE, label)
     }
-    for (const next of writers) graph.add(hub, next, LINK, label)
+    for (const next of writers) graph.add(hub, next, AUXILIARY_EDGE, label)
   }
 }
 
 /** Finds reads of invalid values, such as those of aborted transactions. */
-function misreads({ key, versions }: VersionsOfKey, transactions: readonly Transaction[]): Anomaly[] {
+function findInvalidReads({ key, versions }: VersionsOfKey, transactions: readonly Transaction[]): Anomaly[] {
   return [...versions.values()].flatMap(
     ({ value, writer, readers, laterReaders, intermediate }): Anomaly[] => {
       const isOther = (other: number) => other !== writer
@@ -136,7 +153,7 @@ function misreads({ key, versions }: VersionsOfKey, transactions: readonly Trans
       if (writer === undefined || reader === undefined) return []
       const by = transactions[writer]
       const from = transactions[reader]
-      const read = `T${from.operation.id} read ${showValue(value)} in ${key}, which T${by.operation.id} had written`
+      const read = `T${from.operation.id} read ${formatRecorded(value)} in ${key}, which T${by.operation.id} had written`
       if (by.status === 'aborted') {
         return [
           {
@@ -162,40 +179,40 @@ function misreads({ key, versions }: VersionsOfKey, transactions: readonly Trans
   )
 }
 
-function explanation(
+function explainRegisterEdge(
   kind: 'ww' | 'wr' | 'rw',
   from: Transaction,
   to: Transaction,
   { key, versions }: VersionsOfKey,
-): Explanation {
+): EdgeExplanation {
   const wrote = ({ steps }: Transaction) => steps.findLast(([f, k]) => f !== 'r' && k === key)?.[2]
   const read = ({ steps }: Transaction) => steps.find(([f, k]) => f === 'r' && k === key)?.[2] ?? null
   if (kind === 'wr') {
     const [, , value] = to.steps.find(
       ([f, k, v]) => f === 'r' && k === key && versions.get(v)?.writer === from.index,
     )!
-    const reason = `the latter read in ${key} the former's ${showValue(value)}`
+    const reason = `the latter read in ${key} the former's ${formatRecorded(value)}`
     return { reason, evidence: { key, before: value, after: value } }
   }
   const overwritten = ([f, k, v]: Step) => f === 'r' && k === key && versions.get(v)?.writer === from.index
   const before = kind === 'ww' ? to.steps.find(overwritten)![2] : read(from)
   const evidence = { key, before, after: wrote(to) }
   if (kind === 'ww') {
-    const reason = `the latter wrote ${showValue(wrote(to))} to ${key} over the former's ${showValue(before)}`
+    const reason = `the latter wrote ${formatRecorded(wrote(to))} to ${key} over the former's ${formatRecorded(before)}`
     return { reason, evidence }
   }
   const held =
-    versions.get(before)?.writer === undefined ? 'before it was written' : `as ${showValue(before)}`
-  const reason = `the former read ${key} ${held}, and the latter overwrote that with ${showValue(wrote(to))}`
+    versions.get(before)?.writer === undefined ? 'before it was written' : `as ${formatRecorded(before)}`
+  const reason = `the former read ${key} ${held}, and the latter overwrote that with ${formatRecorded(wrote(to))}`
   return { reason, evidence }
 }
 
 /** Finds versions in a cycle: the writer of each had read the previous one. */
-function cyclicVersions(
+function findCyclicVersions(
   { key, versions }: VersionsOfKey,
   transactions: readonly Transaction[],
 ): Anomaly | undefined {
-  const pending = new Map<Version, number>()
+  const pending = new Map<RegisterVersion, number>()
   for (const version of versions.values())
     for (const next of version.later) pending.set(next, (pending.get(next) ?? 0) + 1)
   const ready = [...versions.values()].filter((version) => !pending.get(version))
@@ -209,23 +226,23 @@ function cyclicVersions(
     }
   }
   if (sorted === versions.size) return undefined
-  const circle = circleAmong([...versions.values()].filter((version) => pending.get(version)))
+  const circle = extractVersionCycle([...versions.values()].filter((version) => pending.get(version)))
   const values = circle.map(({ value }) => value)
   return {
     kind: 'cyclic-versions',
     transactions: circle.map(({ writer }) => transactions[writer!]),
     key,
     values,
-    description: `cyclic-versions: among the versions ${values.map(showValue).join(', ')} of ${key}, each was written by a transaction that had read the one before, and the first by one that had read the last`,
+    description: `cyclic-versions: among the versions ${values.map(formatRecorded).join(', ')} of ${key}, each was written by a transaction that had read the one before, and the first by one that had read the last`,
   }
 }
 
 /** Returns a cycle among the versions that could not be sorted. Each of them follows another one, so a path back always ends in a cycle. */
-function circleAmong(unsorted: readonly Version[]): Version[] {
-  const previous = new Map<Version, Version>()
+function extractVersionCycle(unsorted: readonly RegisterVersion[]): RegisterVersion[] {
+  const previous = new Map<RegisterVersion, RegisterVersion>()
   for (const version of unsorted) for (const next of version.later) previous.set(next, version)
-  const way: Version[] = []
-  const seen = new Set<Version>()
+  const way: RegisterVersion[] = []
+  const seen = new Set<RegisterVersion>()
   let at = unsorted[0]
   for (; !seen.has(at); at = previous.get(at)!) {
     seen.add(at)
@@ -238,13 +255,13 @@ function circleAmong(unsorted: readonly Version[]): Version[] {
  * Finds reads that contradict their own transaction: they differ from its earlier reads and writes (`internal`), or return a value that it
  * wrote only later (`future-read`).
  */
-function registerInternalAnomalies(transactions: readonly Transaction[]): Anomaly[] {
+function findInternalAnomalies(transactions: readonly Transaction[]): Anomaly[] {
   return transactions
-    .filter(({ status, steps }) => status === 'committed' && touchesTwice(steps))
-    .flatMap(internal)
+    .filter(({ status, steps }) => status === 'committed' && hasRepeatedKey(steps))
+    .flatMap(checkOwnReads)
 }
 
-function internal(transaction: Transaction): Anomaly[] {
+function checkOwnReads(transaction: Transaction): Anomaly[] {
   const { steps, operation } = transaction
   const anomalies: Anomaly[] = []
   const known = new Map<Key, unknown>()
@@ -256,7 +273,7 @@ function internal(transaction: Transaction): Anomaly[] {
           transactions: [transaction],
           key,
           values: [value],
-          description: `future-read: T${operation.id} read ${showValue(value)} in ${key} before it wrote it`,
+          description: `future-read: T${operation.id} read ${formatRecorded(value)} in ${key} before it wrote it`,
         })
       } else if (known.has(key) && !sameValue(known.get(key), value)) {
         anomalies.push({
@@ -264,7 +281,7 @@ function internal(transaction: Transaction): Anomaly[] {
           transactions: [transaction],
           key,
           values: [value],
-          description: `internal: T${operation.id} read ${key} as ${showValue(value)}, but by its own steps it had to be ${showValue(known.get(key))}`,
+          description: `internal: T${operation.id} read ${key} as ${formatRecorded(value)}, but by its own steps it had to be ${formatRecorded(known.get(key))}`,
         })
       }
     }

@@ -1,6 +1,6 @@
 import { UNNAMED_PROCESS } from '../../history/operation.js'
-import { PROCESS, REALTIME, type DependencyGraph } from './dependency-graph.js'
-import { type ConsistencyLevel, type Dependency, includes } from './anomaly.js'
+import { PROCESS_EDGE, REALTIME_EDGE, type DependencyGraph } from './dependency-graph.js'
+import { type ConsistencyLevel, type Dependency, isAtLeastLevel } from './anomaly.js'
 import type { Transaction } from './transaction.js'
 
 /**
@@ -14,7 +14,7 @@ export function addTimeOrder(graph: DependencyGraph, transactions: readonly Tran
   committed.sort((a, b) => a.operation.invoked - b.operation.invoked || a.operation.id - b.operation.id)
   for (const { index, operation, status } of committed) {
     const previous = last.get(operation.process)
-    if (previous !== undefined) graph.add(previous, index, PROCESS, -1)
+    if (previous !== undefined) graph.add(previous, index, PROCESS_EDGE, -1)
     // The process did not wait for a transaction with unknown outcome, so later ones do not follow it.
     if (status === 'committed' && operation.process !== UNNAMED_PROCESS) last.set(operation.process, index)
   }
@@ -27,22 +27,22 @@ export function addTimeOrder(graph: DependencyGraph, transactions: readonly Tran
   for (const { index, operation } of committed) {
     for (; r < returned.length && completed[returned[r].index] < operation.invoked; r++) {
       const next = graph.auxiliary()
-      if (barrier !== -1) graph.add(barrier, next, REALTIME, -1)
-      graph.add(returned[r].index, next, REALTIME, -1)
+      if (barrier !== -1) graph.add(barrier, next, REALTIME_EDGE, -1)
+      graph.add(returned[r].index, next, REALTIME_EDGE, -1)
       barrier = next
     }
-    if (barrier !== -1) graph.add(barrier, index, REALTIME, -1)
+    if (barrier !== -1) graph.add(barrier, index, REALTIME_EDGE, -1)
   }
 }
 
 /** Returns the edge mask of the orders that an isolation level respects: process order, real-time order too, or neither. */
-export function timeOf(level: ConsistencyLevel): number {
-  if (includes(level, 'strong-snapshot-isolation')) return PROCESS | REALTIME
-  return includes(level, 'strong-session-snapshot-isolation') ? PROCESS : 0
+export function getTimeOrderMask(level: ConsistencyLevel): number {
+  if (isAtLeastLevel(level, 'strong-snapshot-isolation')) return PROCESS_EDGE | REALTIME_EDGE
+  return isAtLeastLevel(level, 'strong-session-snapshot-isolation') ? PROCESS_EDGE : 0
 }
 
 /** Returns the order in `mask` (process or real-time) by which one transaction precedes another, if any. */
-export function timeOrder(
+export function findTimeOrder(
   from: Transaction,
   to: Transaction,
   mask: number,
@@ -51,13 +51,17 @@ export function timeOrder(
   const a = from.operation
   const b = to.operation
   const first = a.invoked < b.invoked || (a.invoked === b.invoked && a.id < b.id)
-  if ((mask & PROCESS) !== 0 && a.process === b.process && a.process !== UNNAMED_PROCESS && first)
+  if ((mask & PROCESS_EDGE) !== 0 && a.process === b.process && a.process !== UNNAMED_PROCESS && first)
     return 'process'
-  return (mask & REALTIME) !== 0 && (a.completed ?? Infinity) < b.invoked ? 'realtime' : undefined
+  return (mask & REALTIME_EDGE) !== 0 && (a.completed ?? Infinity) < b.invoked ? 'realtime' : undefined
 }
 
 /** Creates a process-order or real-time dependency between two transactions. */
-export function dependencyOfTime(kind: Dependency['kind'], from: Transaction, to: Transaction): Dependency {
+export function createTimeDependency(
+  kind: Dependency['kind'],
+  from: Transaction,
+  to: Transaction,
+): Dependency {
   const { process, completed } = from.operation
   const reason =
     kind === 'process'

@@ -1,13 +1,13 @@
 import type { Operation } from '../../history/operation.js'
-import { areSteps } from '../answered-steps.js'
+import { isStepArray } from '../response-steps.js'
 import { type Check, type CheckResult, PASS, sometimes } from '../check.js'
 import { checkListAppend } from './list-append.js'
 import { type ConsistencyLevel, meaningOf } from './anomaly.js'
-import { levelOf, type TransactionOptions, type TransactionResult } from './result.js'
+import { parseLevelOption, type TransactionOptions, type TransactionResult } from './result.js'
 import { checkRwRegister } from './rw-register.js'
-import { isEmpty, type Step, TransactionError, type TransactionInput } from './transaction.js'
+import { isEmptyTransaction, type Step, TransactionError, type TransactionInput } from './transaction.js'
 
-type History = readonly Operation<TransactionInput, readonly Step[]>[]
+type TransactionHistory = readonly Operation<TransactionInput, readonly Step[]>[]
 
 /**
  * Checks that transactions with appends to lists respect an isolation level. This is `checkListAppend` for a scenario whose clients send
@@ -22,7 +22,7 @@ type History = readonly Operation<TransactionInput, readonly Step[]>[]
  * @public
  */
 export function listAppend(options: TransactionOptions = {}): Check {
-  return transactionCheck(checkListAppend, levelOf('listAppend', options))
+  return createTransactionCheck(checkListAppend, parseLevelOption('listAppend', options))
 }
 
 /**
@@ -38,11 +38,11 @@ export function listAppend(options: TransactionOptions = {}): Check {
  * @public
  */
 export function rwRegister(options: TransactionOptions = {}): Check {
-  return transactionCheck(checkRwRegister, levelOf('rwRegister', options))
+  return createTransactionCheck(checkRwRegister, parseLevelOption('rwRegister', options))
 }
 
-function transactionCheck(
-  judge: (history: History, options: TransactionOptions) => TransactionResult,
+function createTransactionCheck(
+  judge: (history: TransactionHistory, options: TransactionOptions) => TransactionResult,
   level: ConsistencyLevel,
 ): Check {
   return {
@@ -51,15 +51,17 @@ function transactionCheck(
     reaches: [
       sometimes(`an answer that ${level} can judge`, () => ({
         end: ({ history }) =>
-          (history as History).some((operation) => operation.outcome === 'ok' && !isEmpty(operation)),
+          (history as TransactionHistory).some(
+            (operation) => operation.outcome === 'ok' && !isEmptyTransaction(operation),
+          ),
       })),
     ],
     monitor: () => ({
       end({ history }): CheckResult {
         // If every run has only empty transactions, the coverage goal in `reaches` fails the campaign.
-        if ((history as History).every(isEmpty)) return PASS
+        if ((history as TransactionHistory).every(isEmptyTransaction)) return PASS
         try {
-          return checkResultOf(judge((history as History).map(withEmptyReads), { level }))
+          return toCheckResult(judge((history as TransactionHistory).map(fillEmptyReads), { level }))
         } catch (error) {
           if (!(error instanceof TransactionError)) throw error
           return { verdict: 'fail', message: `the history cannot be judged: ${error.message}` }
@@ -70,17 +72,17 @@ function transactionCheck(
 }
 
 /** Replaces `undefined` in reads with `null`. A client in a run that reads `undefined` has found nothing, and its response is not unknown. */
-function withEmptyReads(operation: History[number]): History[number] {
+function fillEmptyReads(operation: TransactionHistory[number]): TransactionHistory[number] {
   const { output } = operation
   const foundNothing = (step: Step): boolean => step[0] === 'r' && step.length > 2 && step[2] === undefined
-  if (!areSteps(output) || !output.some(foundNothing)) return operation
+  if (!isStepArray(output) || !output.some(foundNothing)) return operation
   return {
     ...operation,
     output: output.map((step): Step => (foundNothing(step) ? ['r', step[1], null] : step)),
   }
 }
 
-function checkResultOf({ verdict, level, anomalies, missing = '' }: TransactionResult): CheckResult {
+function toCheckResult({ verdict, level, anomalies, missing = '' }: TransactionResult): CheckResult {
   if (verdict === 'ok') return PASS
   if (verdict === 'unknown') return { verdict: 'undecided', reason: `whether ${level} holds: ${missing}` }
   const [{ kind, description }] = anomalies

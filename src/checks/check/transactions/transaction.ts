@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.js'
-import { areSteps, misfitOfSteps } from '../answered-steps.js'
-import { sameValue, showValue, structureKey } from '../values.js'
+import { isStepArray, describeStepMismatch } from '../response-steps.js'
+import { sameValue, formatRecorded, structureKey } from '../values.js'
 
 /** The key of an object that a transaction accesses. @public */
 export type Key = string | number
@@ -35,48 +35,48 @@ export interface Transaction {
 }
 
 /** The write step that a checker supports, in addition to the read step `r`. */
-type Writes = 'append' | 'w'
+type WriteStepKind = 'append' | 'w'
 
 /**
  * Returns the transactions of a history.
  *
  * @throws TransactionError if an operation is not an array of steps, has a step that the checker does not know, or has a response that does not fit its request
  */
-export function transactionsOf(
+export function parseTransactions(
   history: readonly Operation<TransactionInput, readonly Step[]>[],
-  writes: Writes,
+  writes: WriteStepKind,
 ): Transaction[] {
-  const intern = interned()
+  const intern = createInterner()
   return history.map((operation, index) => {
     const { id, input, output, outcome } = operation
     const steps: unknown =
       outcome === 'ok' && output !== undefined ? output : (input as TransactionInput | undefined)?.value
     if (!Array.isArray(steps) || !steps.every((step) => Array.isArray(step) && step.length >= 2)) {
       throw new TransactionError(
-        `operation ${id}: expected a transaction, a list of steps [f key value]; found ${showValue(steps)}`,
+        `operation ${id}: expected a transaction, a list of steps [f key value]; found ${formatRecorded(steps)}`,
         [operation],
       )
     }
     const status = outcome === 'ok' ? 'committed' : outcome === 'fail' ? 'aborted' : 'unknown'
-    for (const step of steps as Step[]) assertKnown(step, writes, operation)
-    const checked = steps.map((step: Step) => comparable(step, writes, intern))
+    for (const step of steps as Step[]) assertValidStep(step, writes, operation)
+    const checked = steps.map((step: Step) => internStep(step, writes, intern))
     const asked = (input as TransactionInput | undefined)?.value
-    const misfit = steps !== asked && areSteps(asked) ? misfitOfSteps(asked, steps) : undefined
+    const misfit = steps !== asked && isStepArray(asked) ? describeStepMismatch(asked, steps) : undefined
     if (misfit !== undefined) throw new TransactionError(`operation ${id} ${misfit}`, [operation])
     return {
       index,
       operation,
       status,
-      steps: status === 'committed' ? answered(checked, operation) : checked,
+      steps: status === 'committed' ? dropUnknownReads(checked, operation) : checked,
     }
   })
 }
 
 /** Returns the steps of a committed transaction, without reads whose value is unknown. */
-function answered(steps: readonly Step[], operation: Operation): readonly Step[] {
+function dropUnknownReads(steps: readonly Step[], operation: Operation): readonly Step[] {
   if (operation.output === undefined && steps.some(([f]) => f === 'r')) {
     throw new TransactionError(
-      `operation ${operation.id} asked ${showValue(steps)} and ended as ok without an answer; expected its steps, with the values that it read`,
+      `operation ${operation.id} asked ${formatRecorded(steps)} and ended as ok without an answer; expected its steps, with the values that it read`,
       [operation],
     )
   }
@@ -84,41 +84,41 @@ function answered(steps: readonly Step[], operation: Operation): readonly Step[]
   return steps.every(isKnown) ? steps : steps.filter(isKnown)
 }
 
-function assertKnown(step: Step, writes: Writes, operation: Operation): void {
+function assertValidStep(step: Step, writes: WriteStepKind, operation: Operation): void {
   const [f, key, value] = step
   if (f !== 'r' && f !== writes) {
     throw new TransactionError(
-      `operation ${operation.id} has a step ${showValue(f)} (${showValue(step)}); allowed are "r", which reads a key, and ` +
+      `operation ${operation.id} has a step ${formatRecorded(f)} (${formatRecorded(step)}); allowed are "r", which reads a key, and ` +
         (writes === 'w' ? '"w", which writes one' : '"append", which appends to one'),
       [operation],
     )
   }
   if (f === 'r' && writes === 'append' && value !== undefined && value !== null && !Array.isArray(value)) {
     throw new TransactionError(
-      `operation ${operation.id} read ${showValue(value)} in ${showValue(key)}; a read of a list answers a list or null`,
+      `operation ${operation.id} read ${formatRecorded(value)} in ${formatRecorded(key)}; a read of a list answers a list or null`,
       [operation],
     )
   }
   if (f !== 'r' && value === undefined) {
     throw new TransactionError(
-      `operation ${operation.id} has a step ${showValue(f)} without a value for ${showValue(key)}; expected [${f} key value]`,
+      `operation ${operation.id} has a step ${formatRecorded(f)} without a value for ${formatRecorded(key)}; expected [${f} key value]`,
       [operation],
     )
   }
 }
 
 /** Returns a step whose key and values can be compared by identity. */
-function comparable(step: Step, writes: Writes, intern: (value: unknown) => unknown): Step {
+function internStep(step: Step, writes: WriteStepKind, intern: (value: unknown) => unknown): Step {
   const [f, key, value] = step
-  if (!isObject(key) && !isObject(value)) return step
+  if (!isObjectOrArray(key) && !isObjectOrArray(value)) return step
   if (f !== 'r' || writes === 'w' || !Array.isArray(value)) return [f, intern(key) as Key, intern(value)]
-  return [f, intern(key) as Key, value.some(isObject) ? value.map(intern) : value]
+  return [f, intern(key) as Key, value.some(isObjectOrArray) ? value.map(intern) : value]
 }
 
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
+const isObjectOrArray = (value: unknown): value is object => typeof value === 'object' && value !== null
 
 /** Returns whether a transaction has no steps, in its request and in its response. */
-export function isEmpty({
+export function isEmptyTransaction({
   input,
   output,
 }: Operation<TransactionInput | undefined, readonly Step[]>): boolean {
@@ -127,10 +127,10 @@ export function isEmpty({
 }
 
 /** Returns a function that maps objects of the same structure to one object, so that they can be compared by identity. */
-function interned(): (value: unknown) => unknown {
+function createInterner(): (value: unknown) => unknown {
   const objects = new Map<string, unknown>()
   return (value) => {
-    if (!isObject(value)) return value
+    if (!isObjectOrArray(value)) return value
     const structure = structureKey(value)
     if (!objects.has(structure)) objects.set(structure, value)
     return objects.get(structure)
@@ -138,7 +138,7 @@ function interned(): (value: unknown) => unknown {
 }
 
 /** Returns whether a key occurs in two steps. Only such steps can contradict each other. */
-export function touchesTwice(steps: readonly Step[]): boolean {
+export function hasRepeatedKey(steps: readonly Step[]): boolean {
   for (let i = 1; i < steps.length; i++)
     for (let j = 0; j < i; j++) if (steps[i][1] === steps[j][1]) return true
   return false
@@ -148,30 +148,30 @@ export function touchesTwice(steps: readonly Step[]): boolean {
 export type TransactionModel = 'list-append' | 'rw-register'
 
 /** The recorded history against which anomalies are verified. */
-export interface Recorded {
+export interface RecordedTransactions {
   readonly model: TransactionModel
   readonly known: ReadonlySet<Operation>
-  /** The `valueIdentity` of all written values by key. */
+  /** The `toMapKey` of all written values by key. */
   readonly written: ReadonlyMap<unknown, ReadonlySet<unknown>>
 }
 
 /**
  * Returns the recorded steps of a transaction at one key. Reads are included only if the transaction committed and their values are known.
  */
-export function stepsAt({ operation }: Transaction, key: Key): readonly Step[] {
+export function getStepsAtKey({ operation }: Transaction, key: Key): readonly Step[] {
   const committed = operation.outcome === 'ok'
   const steps = (committed && operation.output) || operation.input.value
   return steps.filter(([f, k, value]) => k === key && (f !== 'r' || (committed && value !== undefined)))
 }
 
 /** Returns whether a read of a register returned this value, or a read of a list contains it. */
-export function shows([f, , read]: Step, value: unknown, model: TransactionModel): boolean {
+export function isReadOfValue([f, , read]: Step, value: unknown, model: TransactionModel): boolean {
   if (f !== 'r') return false
-  return model === 'list-append' ? indexIn(read, value) !== -1 : sameValue(read, value)
+  return model === 'list-append' ? findElementIndex(read, value) !== -1 : sameValue(read, value)
 }
 
 /** Returns the position of an element in a list that was read; -1 if it is missing. */
-export function indexIn(list: unknown, value: unknown): number {
+export function findElementIndex(list: unknown, value: unknown): number {
   return ((list ?? []) as unknown[]).findIndex((element) => sameValue(element, value))
 }
 

@@ -1,12 +1,12 @@
-import { sameValue, valueIdentity } from '../values.js'
+import { sameValue, toMapKey } from '../values.js'
 import type { Anomaly } from './anomaly.js'
 import {
-  indexIn,
+  findElementIndex,
   type Key,
-  type Recorded,
-  shows,
+  type RecordedTransactions,
+  isReadOfValue,
   type Step,
-  stepsAt,
+  getStepsAtKey,
   type Transaction,
   type TransactionModel,
 } from './transaction.js'
@@ -17,7 +17,7 @@ import { verifyCases } from './verify-cycle.js'
  *
  * @returns the error, or `undefined` if there is none
  */
-export function verifyAnomaly(anomaly: Anomaly, recorded: Recorded): string | undefined {
+export function verifyAnomaly(anomaly: Anomaly, recorded: RecordedTransactions): string | undefined {
   const { transactions, cycle, cases, key, values = [], shownBy, kind } = anomaly
   const all = [...transactions, ...(shownBy ? [shownBy] : []), ...(cycle ?? []).map(({ from }) => from)]
   const stranger = all.find(({ operation }) => !recorded.known.has(operation))
@@ -32,12 +32,12 @@ function hasEvidence(
   { kind, transactions, shownBy }: Anomaly,
   key: Key,
   [value, second, ...more]: readonly unknown[],
-  { written, model }: Recorded,
+  { written, model }: RecordedTransactions,
 ): boolean {
   const [a, b] = transactions
-  const [first, other] = transactions.map((transaction) => stepsAt(transaction, key))
+  const [first, other] = transactions.map((transaction) => getStepsAtKey(transaction, key))
   const wrote = ([f, , v]: Step): boolean => f !== 'r' && sameValue(v, value)
-  const read = (step: Step): boolean => shows(step, value, model)
+  const read = (step: Step): boolean => isReadOfValue(step, value, model)
   switch (kind) {
     case 'G1a':
       return a.operation.outcome === 'fail' && first.some(wrote) && other.some(read)
@@ -48,7 +48,7 @@ function hasEvidence(
       const at = writes.findIndex((v) => sameValue(v, value))
       const parted = ([, , list]: Step): boolean => {
         if (model === 'rw-register') return at + 1 < writes.length
-        const i = indexIn(list, value)
+        const i = findElementIndex(list, value)
         const differs = (by: number): boolean =>
           at + by in writes && !sameValue((list as unknown[])[i + by], writes[at + by])
         return differs(1) || differs(-1)
@@ -56,20 +56,26 @@ function hasEvidence(
       return a !== b && at !== -1 && other.some((step) => read(step) && parted(step))
     }
     case 'internal':
-      return model === 'rw-register' ? registerContradicts(first) : listContradicts(first)
+      return model === 'rw-register' ? hasInconsistentRegisterRead(first) : hasInconsistentListRead(first)
     case 'future-read':
       return first.some((step, i) => read(step) && first.slice(i + 1).some(wrote))
     case 'dirty-update': {
-      const lists = shownBy ? stepsAt(shownBy, key).filter(read) : []
+      const lists = shownBy ? getStepsAtKey(shownBy, key).filter(read) : []
       const overwrote =
         other.some(([f, , v]) => f !== 'r' && sameValue(v, second)) && b.operation.outcome !== 'fail'
-      const inOrder = ([, , list]: Step): boolean => indexIn(list, value) < indexIn(list, second)
+      const inOrder = ([, , list]: Step): boolean =>
+        findElementIndex(list, value) < findElementIndex(list, second)
       return a.operation.outcome === 'fail' && first.some(wrote) && overwrote && lists.some(inOrder)
     }
     case 'lost-update':
-      return a !== b && [first, other].every((steps) => readsAndWrites(steps, value, model))
+      return a !== b && [first, other].every((steps) => isReadModifyWrite(steps, value, model))
     case 'fractured-read':
-      return a !== b && first.some(wrote) && lacks(other, value, a, key, model) && showsAny(b, a, key, model)
+      return (
+        a !== b &&
+        first.some(wrote) &&
+        hasMissedWrite(other, value, a, key, model) &&
+        hasReadOtherWrite(b, a, key, model)
+      )
     case 'write-conflict': {
       const wroteSecond = ([f, , v]: Step): boolean => f !== 'r' && sameValue(v, second)
       return (
@@ -77,8 +83,8 @@ function hasEvidence(
         first.some(wrote) &&
         other.some(wroteSecond) &&
         [a, b].every(({ operation }) => operation.outcome === 'ok') &&
-        missesAWriteOf(a, b, model) &&
-        missesAWriteOf(b, a, model)
+        hasMissedAnyWrite(a, b, model) &&
+        hasMissedAnyWrite(b, a, model)
       )
     }
     case 'duplicate-elements':
@@ -87,20 +93,22 @@ function hasEvidence(
           f === 'r' && ((list ?? []) as unknown[]).filter((element) => sameValue(element, value)).length > 1,
       )
     case 'incompatible-order':
-      if (transactions.length === 1) return reversesOwn(first, value, second)
-      return first.some((one) => other.some((two) => one[0] === 'r' && two[0] === 'r' && differ(one, two)))
+      if (transactions.length === 1) return hasReorderedOwnAppends(first, value, second)
+      return first.some((one) =>
+        other.some((two) => one[0] === 'r' && two[0] === 'r' && hasDivergentLists(one, two)),
+      )
     case 'garbage-read':
-      return first.some(read) && !written.get(key)?.has(valueIdentity(value))
+      return first.some(read) && !written.get(key)?.has(toMapKey(value))
     case 'cyclic-versions': {
       // Each transaction wrote the value at its position, and had read the previous one.
       const circle = [value, ...(second === undefined ? [] : [second]), ...more]
       return transactions.every((transaction, i) => {
-        const steps = stepsAt(transaction, key)
+        const steps = getStepsAtKey(transaction, key)
         const before = circle[(i + circle.length - 1) % circle.length]
         const last = steps.findLastIndex(([f]) => f !== 'r')
         return (
           sameValue(steps[last]?.[2], circle[i]) &&
-          steps.slice(0, last).some((step) => shows(step, before, model))
+          steps.slice(0, last).some((step) => isReadOfValue(step, before, model))
         )
       })
     }
@@ -110,7 +118,7 @@ function hasEvidence(
 }
 
 /** Returns whether the first step at a key is a read that cannot have seen a write of another transaction. */
-function lacks(
+function hasMissedWrite(
   [first]: readonly Step[],
   value: unknown,
   writer: Transaction,
@@ -119,50 +127,61 @@ function lacks(
 ): boolean {
   if (first?.[0] !== 'r') return false
   const [, , read] = first
-  if (model === 'list-append') return indexIn(read, value) === -1
+  if (model === 'list-append') return findElementIndex(read, value) === -1
   if (read === null) return true
-  const [before] = stepsAt(writer, key)
+  const [before] = getStepsAtKey(writer, key)
   return before[0] === 'r' && sameValue(before[2], read) && !sameValue(read, value)
 }
 
 /** Returns whether a transaction read a value that another one wrote to another key. */
-function showsAny(reader: Transaction, writer: Transaction, but: Key, model: TransactionModel): boolean {
+function hasReadOtherWrite(
+  reader: Transaction,
+  writer: Transaction,
+  but: Key,
+  model: TransactionModel,
+): boolean {
   return writer.steps.some(
     ([f, key, value]) =>
-      f !== 'r' && key !== but && stepsAt(reader, key).some((step) => shows(step, value, model)),
+      f !== 'r' &&
+      key !== but &&
+      getStepsAtKey(reader, key).some((step) => isReadOfValue(step, value, model)),
   )
 }
 
-function missesAWriteOf(reader: Transaction, writer: Transaction, model: TransactionModel): boolean {
+function hasMissedAnyWrite(reader: Transaction, writer: Transaction, model: TransactionModel): boolean {
   return writer.steps.some(
-    ([f, key, value]) => f !== 'r' && lacks(stepsAt(reader, key), value, writer, key, model),
+    ([f, key, value]) => f !== 'r' && hasMissedWrite(getStepsAtKey(reader, key), value, writer, key, model),
   )
 }
 
-function readsAndWrites([first, ...rest]: readonly Step[], value: unknown, model: TransactionModel): boolean {
+function isReadModifyWrite(
+  [first, ...rest]: readonly Step[],
+  value: unknown,
+  model: TransactionModel,
+): boolean {
   if (first?.[0] !== 'r' || !rest.some(([f]) => f !== 'r')) return false
   return model === 'list-append' ? sameValue(first[2] ?? [], value ?? []) : sameValue(first[2], value)
 }
 
 /** Returns whether a transaction appended two elements, and read the second one without the first one before it. */
-function reversesOwn(steps: readonly Step[], first: unknown, second: unknown): boolean {
+function hasReorderedOwnAppends(steps: readonly Step[], first: unknown, second: unknown): boolean {
   const isInOrder = (list: unknown): boolean =>
-    indexIn(list, first) !== -1 && indexIn(list, first) < indexIn(list, second)
+    findElementIndex(list, first) !== -1 && findElementIndex(list, first) < findElementIndex(list, second)
   return (
     isInOrder(steps.filter(([f]) => f !== 'r').map(([, , value]) => value)) &&
-    steps.some(([f, , list]) => f === 'r' && indexIn(list, second) !== -1 && !isInOrder(list))
+    steps.some(([f, , list]) => f === 'r' && findElementIndex(list, second) !== -1 && !isInOrder(list))
   )
 }
 
 /** Returns whether neither list is a prefix of the other. */
-function differ([, , one]: Step, [, , two]: Step): boolean {
+function hasDivergentLists([, , one]: Step, [, , two]: Step): boolean {
   const a = (one ?? []) as unknown[]
   const b = (two ?? []) as unknown[]
   return a.some((value, i) => i < b.length && !sameValue(value, b[i]))
 }
 
 /** Returns whether some read of a register differs from the last value that the same transaction had read or written there. */
-function registerContradicts(steps: readonly Step[]): boolean {
+function hasInconsistentRegisterRead(steps: readonly Step[]): boolean {
   return steps.some(([f, , read], i) => f === 'r' && i > 0 && !sameValue(steps[i - 1][2], read))
 }
 
@@ -170,7 +189,7 @@ function registerContradicts(steps: readonly Step[]): boolean {
  * Returns whether some read of a list differs from the last list that the same transaction had read, followed by its own appends since
  * then.
  */
-function listContradicts(steps: readonly Step[]): boolean {
+function hasInconsistentListRead(steps: readonly Step[]): boolean {
   return steps.some(([f, , read], i) => {
     if (f !== 'r' || i === 0) return false
     const earlier = steps.slice(0, i)

@@ -2,28 +2,32 @@ import { UNNAMED_PROCESS } from '../../history/operation.js'
 import { sameValue } from '../values.js'
 import type { Anomaly, CycleKind, Dependency, Evidence } from './anomaly.js'
 import {
-  indexIn,
-  type Recorded,
-  shows,
+  findElementIndex,
+  type RecordedTransactions,
+  isReadOfValue,
   type Step,
-  stepsAt,
+  getStepsAtKey,
   type Transaction,
   type TransactionModel,
 } from './transaction.js'
 
-type Cases = NonNullable<Anomaly['cases']>
+type WriteOrderCases = NonNullable<Anomaly['cases']>
 
 /**
  * Verifies a cycle for each of some orders of writes. The cases must cover all orders, and the cycles must be of the stated kind.
  *
  * @returns the error, or `undefined` if there is none
  */
-export function verifyCases(kind: string, cases: Cases, recorded: Recorded): string | undefined {
+export function verifyCases(
+  kind: string,
+  cases: WriteOrderCases,
+  recorded: RecordedTransactions,
+): string | undefined {
   if (!coversAllOrders(cases)) return 'its cases do not cover all orders'
   for (const { from, to, evidence } of new Set(cases.flatMap(({ assumed }) => assumed))) {
     if (
       from.operation === to.operation ||
-      ![from, to].every((writer) => installed(writer, evidence?.key, recorded))
+      ![from, to].every((writer) => hasCommittedWrite(writer, evidence?.key, recorded))
     )
       return `T${from.operation.id} and T${to.operation.id} did not both commit a write to ${evidence?.key}`
   }
@@ -32,17 +36,21 @@ export function verifyCases(kind: string, cases: Cases, recorded: Recorded): str
     if (wrong) return wrong
   }
   const cycles = cases.map(({ cycle }) => cycle)
-  return kindOf(cycles, kind, recorded.model) ? undefined : 'its dependencies make a cycle of another kind'
+  return hasCycleKind(cycles, kind, recorded.model)
+    ? undefined
+    : 'its dependencies make a cycle of another kind'
 }
 
 /** Returns whether the cases are the leaves of a binary tree, from left to right, that branches into the two orders of two writes. */
-function coversAllOrders(cases: Cases): boolean {
+function coversAllOrders(cases: WriteOrderCases): boolean {
   const open: (readonly Dependency[])[] = []
   const areSiblings = (a: readonly Dependency[] | undefined, b: readonly Dependency[]): boolean =>
     a?.length === b.length &&
     b.length > 0 &&
     a.every(({ from, to, evidence }, i) =>
-      i + 1 < a.length ? isOrder(b[i], from, to, evidence?.key) : isOrder(b[i], to, from, evidence?.key),
+      i + 1 < a.length
+        ? isSameWriteOrder(b[i], from, to, evidence?.key)
+        : isSameWriteOrder(b[i], to, from, evidence?.key),
     )
   for (let { assumed } of cases) {
     for (; areSiblings(open.at(-1), assumed); open.pop()) assumed = assumed.slice(0, -1)
@@ -51,7 +59,7 @@ function coversAllOrders(cases: Cases): boolean {
   return open.length === 1 && open[0].length === 0
 }
 
-function isOrder(
+function isSameWriteOrder(
   { from, to, evidence }: Dependency,
   first: Transaction,
   second: Transaction,
@@ -61,20 +69,21 @@ function isOrder(
 }
 
 /** Returns whether a transaction wrote a key, and committed: it ended as `ok`, or another one read one of its values. */
-function installed(
+function hasCommittedWrite(
   writer: Transaction,
   key: Evidence['key'] | undefined,
-  { known, model }: Recorded,
+  { known, model }: RecordedTransactions,
 ): boolean {
   const { operation } = writer
-  if (key === undefined || !known.has(operation) || stepsAt(writer, key).every(([f]) => f === 'r'))
+  if (key === undefined || !known.has(operation) || getStepsAtKey(writer, key).every(([f]) => f === 'r'))
     return false
   if (operation.outcome === 'ok' || operation.outcome === 'fail') return operation.outcome === 'ok'
   const answers = [...known].flatMap(({ outcome, output = [] }) =>
     outcome === 'ok' ? (output as readonly Step[]) : [],
   )
   return operation.input.value.some(
-    ([f, k, value]) => f !== 'r' && answers.some((step) => step[1] === k && shows(step, value, model)),
+    ([f, k, value]) =>
+      f !== 'r' && answers.some((step) => step[1] === k && isReadOfValue(step, value, model)),
   )
 }
 
@@ -82,7 +91,7 @@ function installed(
 function verifyCycle(
   cycle: readonly Dependency[],
   assumed: readonly Dependency[],
-  recorded: Recorded,
+  recorded: RecordedTransactions,
 ): string | undefined {
   for (const [i, dependency] of cycle.entries()) {
     const { from, to } = dependency
@@ -91,21 +100,27 @@ function verifyCycle(
       return `${edge}, but what comes before it ends elsewhere`
     if (from.operation === to.operation) return `${edge}, which is the same`
     if (from.operation.outcome === 'fail') return `T${from.operation.id} was aborted`
-    if (!assumed.some((order) => followsFrom(order, dependency)) && !follows(dependency, recorded))
+    if (
+      !assumed.some((order) => isImpliedByOrder(order, dependency)) &&
+      !isImpliedByHistory(dependency, recorded)
+    )
       return `that ${edge} (${dependency.kind}) does not follow`
   }
   return undefined
 }
 
 /** Returns whether a dependency is an assumed order of two writes, or leads from a reader of the first one to the second one. */
-function followsFrom(order: Dependency, { kind, from, to, evidence }: Dependency): boolean {
-  if (!evidence || !isOrder(order, kind === 'ww' ? from : order.from, to, evidence.key)) return false
-  if (!leaves(order.from, evidence.key, evidence.before) || !leaves(to, evidence.key, evidence.after))
+function isImpliedByOrder(order: Dependency, { kind, from, to, evidence }: Dependency): boolean {
+  if (!evidence || !isSameWriteOrder(order, kind === 'ww' ? from : order.from, to, evidence.key)) return false
+  if (
+    !isFinalWrite(order.from, evidence.key, evidence.before) ||
+    !isFinalWrite(to, evidence.key, evidence.after)
+  )
     return false
-  return kind === 'ww' || (kind === 'rw' && readIt(from, evidence, 'rw-register'))
+  return kind === 'ww' || (kind === 'rw' && hasReadValue(from, evidence, 'rw-register'))
 }
 
-function follows(dependency: Dependency, recorded: Recorded): boolean {
+function isImpliedByHistory(dependency: Dependency, recorded: RecordedTransactions): boolean {
   const { kind, from, to, evidence } = dependency
   const { known, model } = recorded
   const a = from.operation
@@ -120,20 +135,22 @@ function follows(dependency: Dependency, recorded: Recorded): boolean {
     )
   if (!evidence) return false
   if (evidence.shownBy && !known.has(evidence.shownBy.operation)) return false
-  if (evidence.order) return model === 'rw-register' && isInOrder(dependency, evidence.order, recorded)
-  if (kind === 'wr') return wrote(from, evidence.key, evidence.before) && readIt(to, evidence, model)
-  if (!wrote(to, evidence.key, evidence.after)) return false
-  if (model === 'rw-register') return overwrote(kind, from, to, evidence)
-  return kind === 'rw' ? readWithout(from, evidence) : appendedBefore(from, evidence)
+  if (evidence.order)
+    return model === 'rw-register' && isValidVersionOrder(dependency, evidence.order, recorded)
+  if (kind === 'wr')
+    return hasWritten(from, evidence.key, evidence.before) && hasReadValue(to, evidence, model)
+  if (!hasWritten(to, evidence.key, evidence.after)) return false
+  if (model === 'rw-register') return hasOverwritten(kind, from, to, evidence)
+  return kind === 'rw' ? hasMissedAppend(from, evidence) : isAppendedBefore(from, evidence)
 }
 
 /**
  * For registers: returns whether two versions are in the order of their writers, or of the writer of one and a later reader of the other.
  */
-function isInOrder(
+function isValidVersionOrder(
   { kind, from, to, evidence }: Dependency,
   order: readonly Dependency[],
-  recorded: Recorded,
+  recorded: RecordedTransactions,
 ): boolean {
   const { key, before, after, shownBy } = evidence!
   const first = order[0]
@@ -141,61 +158,64 @@ function isInOrder(
   const connected = order.every(
     ({ from: here }, i) => i === 0 || here.operation === order[i - 1].to.operation,
   )
-  if (!connected || !order.every((dependency) => follows(dependency, recorded))) return false
-  if (!leaves(first.from, key, before) || !leaves(to, key, after) || sameValue(before, after)) return false
-  if (kind === 'rw') return readIt(from, evidence!, 'rw-register') && last.to.operation === to.operation
+  if (!connected || !order.every((dependency) => isImpliedByHistory(dependency, recorded))) return false
+  if (!isFinalWrite(first.from, key, before) || !isFinalWrite(to, key, after) || sameValue(before, after))
+    return false
+  if (kind === 'rw') return hasReadValue(from, evidence!, 'rw-register') && last.to.operation === to.operation
   return (
     kind === 'ww' &&
     first.from.operation === from.operation &&
     last.to.operation === shownBy?.operation &&
-    stepsAt(shownBy, key).some((step) => shows(step, after, 'rw-register'))
+    getStepsAtKey(shownBy, key).some((step) => isReadOfValue(step, after, 'rw-register'))
   )
 }
 
 /** Returns whether a value is the last one that a transaction wrote to a key. */
-function leaves(transaction: Dependency['from'], key: Evidence['key'], value: unknown): boolean {
-  const last = stepsAt(transaction, key).findLast(([f]) => f !== 'r')
+function isFinalWrite(transaction: Dependency['from'], key: Evidence['key'], value: unknown): boolean {
+  const last = getStepsAtKey(transaction, key).findLast(([f]) => f !== 'r')
   return last !== undefined && sameValue(last[2], value)
 }
 
-function wrote(transaction: Dependency['from'], key: Evidence['key'], value: unknown): boolean {
-  return stepsAt(transaction, key).some(([f, , v]) => f !== 'r' && sameValue(v, value))
+function hasWritten(transaction: Dependency['from'], key: Evidence['key'], value: unknown): boolean {
+  return getStepsAtKey(transaction, key).some(([f, , v]) => f !== 'r' && sameValue(v, value))
 }
 
-function readIt(to: Dependency['to'], { key, before }: Evidence, model: TransactionModel): boolean {
-  return stepsAt(to, key).some((step) => shows(step, before, model))
+function hasReadValue(to: Dependency['to'], { key, before }: Evidence, model: TransactionModel): boolean {
+  return getStepsAtKey(to, key).some((step) => isReadOfValue(step, before, model))
 }
 
 /**
  * For registers: returns whether a transaction overwrote a version. It must have read that version before it wrote another one. The initial
  * version is overwritten by every transaction that writes the key and leaves a value.
  */
-function overwrote(
+function hasOverwritten(
   kind: 'ww' | 'rw',
   from: Dependency['from'],
   to: Dependency['to'],
   { key, before, after }: Evidence,
 ): boolean {
-  const steps = stepsAt(to, key)
+  const steps = getStepsAtKey(to, key)
   const last = steps.findLastIndex(([f]) => f !== 'r')
   if (last === -1 || !sameValue(steps[last][2], after)) return false
-  const isRead = (step: Step): boolean => shows(step, before, 'rw-register')
+  const isRead = (step: Step): boolean => isReadOfValue(step, before, 'rw-register')
   const updates = steps.slice(0, last).some(isRead) && !sameValue(before, after)
-  if (kind === 'ww') return updates && wrote(from, key, before)
-  return (updates || before === null) && stepsAt(from, key).some(isRead)
+  if (kind === 'ww') return updates && hasWritten(from, key, before)
+  return (updates || before === null) && getStepsAtKey(from, key).some(isRead)
 }
 
 /** For lists: returns whether a read lacks an element, which was then appended later, because elements are never removed. */
-function readWithout(from: Dependency['from'], { key, after }: Evidence): boolean {
-  return stepsAt(from, key).some(([f, , list]) => f === 'r' && indexIn(list, after) === -1)
+function hasMissedAppend(from: Dependency['from'], { key, after }: Evidence): boolean {
+  return getStepsAtKey(from, key).some(([f, , list]) => f === 'r' && findElementIndex(list, after) === -1)
 }
 
 /** For lists: returns whether a transaction read a list that contains the first append before the second, or only the first. */
-function appendedBefore(from: Dependency['from'], { key, before, after, shownBy }: Evidence): boolean {
-  if (!shownBy || !wrote(from, key, before)) return false
-  return stepsAt(shownBy, key).some(([f, , list]) => {
-    if (f !== 'r' || indexIn(list, before) === -1) return false
-    return indexIn(list, after) === -1 || indexIn(list, before) < indexIn(list, after)
+function isAppendedBefore(from: Dependency['from'], { key, before, after, shownBy }: Evidence): boolean {
+  if (!shownBy || !hasWritten(from, key, before)) return false
+  return getStepsAtKey(shownBy, key).some(([f, , list]) => {
+    if (f !== 'r' || findElementIndex(list, before) === -1) return false
+    return (
+      findElementIndex(list, after) === -1 || findElementIndex(list, before) < findElementIndex(list, after)
+    )
   })
 }
 
@@ -203,7 +223,11 @@ function appendedBefore(from: Dependency['from'], { key, before, after, shownBy 
  * Returns whether some cycles are of this kind, and use process or real-time order only as its name says. If a version order was inferred, the
  * opposite order would cause another cycle. The name must also cover the kinds of all these cycles.
  */
-function kindOf(cycles: readonly (readonly Dependency[])[], name: string, model: TransactionModel): boolean {
+function hasCycleKind(
+  cycles: readonly (readonly Dependency[])[],
+  name: string,
+  model: TransactionModel,
+): boolean {
   // If an append has an unknown outcome, only a read establishes its order, so the edge counts as `wr`.
   const restsOnRead = ({ kind, from, to }: Dependency): boolean =>
     model === 'list-append' && kind === 'ww' && [from, to].some(({ operation }) => operation.outcome !== 'ok')
@@ -220,8 +244,8 @@ function kindOf(cycles: readonly (readonly Dependency[])[], name: string, model:
   const has = (time: Dependency['kind']) => all.some((kinds) => kinds.includes(time))
   const time = has('realtime') ? '-realtime' : has('process') ? '-process' : undefined
   if (time !== suffix) return false
-  const covered = COVERS[base as CycleKind]
-  const shapes = all.map(shapeOf)
+  const covered = COVERED_CYCLE_KINDS[base as CycleKind]
+  const shapes = all.map(classifyCycle)
   // With at least one anti-dependency, any cycle belongs to the most general kind.
   const shown =
     base === 'G2-item' ? shapes.some((shape) => /^G[-2]/.test(shape)) : shapes.includes(base as CycleKind)
@@ -229,7 +253,7 @@ function kindOf(cycles: readonly (readonly Dependency[])[], name: string, model:
 }
 
 /** For each kind of cycle, the other kinds that are forbidden by every level that forbids it. */
-const COVERS: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
+const COVERED_CYCLE_KINDS: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
   G0: ['G0'],
   G1c: ['G0', 'G1c'],
   'G-single': ['G0', 'G1c', 'G-single'],
@@ -237,7 +261,7 @@ const COVERS: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
   'G2-item': ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'],
 }
 
-function shapeOf(kinds: readonly Dependency['kind'][]): CycleKind {
+function classifyCycle(kinds: readonly Dependency['kind'][]): CycleKind {
   const rws = kinds.filter((kind) => kind === 'rw').length
   if (rws === 0) return kinds.includes('wr') ? 'G1c' : 'G0'
   if (rws === 1) return 'G-single'

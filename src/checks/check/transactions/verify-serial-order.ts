@@ -3,7 +3,7 @@ import { sameValue } from '../values.js'
 import type { SerialCertificate } from './result.js'
 import type { Step, TransactionInput, TransactionModel } from './transaction.js'
 
-type Recorded = Operation<TransactionInput, readonly Step[]>
+type TransactionOperation = Operation<TransactionInput, readonly Step[]>
 
 /**
  * Verifies a serial order by running the transactions in it. Every read must return the current value, and all committed transactions must
@@ -12,14 +12,14 @@ type Recorded = Operation<TransactionInput, readonly Step[]>
  * @returns the error, or `undefined` if there is none
  */
 export function verifySerialOrder(
-  history: readonly Recorded[],
+  history: readonly TransactionOperation[],
   model: TransactionModel,
   { level, order }: SerialCertificate,
 ): string | undefined {
   const known = new Set<Operation>(history)
   const placed = new Set<Operation>()
   const state = new Map<unknown, unknown>()
-  const latest = new Map<string | number, Recorded>()
+  const latest = new Map<string | number, TransactionOperation>()
   // A transaction must not follow one that was invoked after its completion.
   let latestInvocation = -Infinity
   for (const { operation } of order) {
@@ -38,17 +38,17 @@ export function verifySerialOrder(
       process !== UNNAMED_PROCESS &&
       committed &&
       before &&
-      isBefore(operation, before)
+      isInvokedBefore(operation, before)
     )
       return `transaction ${id} comes after ${before.id}, which its process ran later`
-    if (!before || isBefore(before, operation)) latest.set(process, operation)
+    if (!before || isInvokedBefore(before, operation)) latest.set(process, operation)
     for (const [f, key, value] of committed ? (output ?? input.value) : input.value) {
       if (f === 'append') {
         const list = (state.get(key) ?? []) as unknown[]
         list.push(value)
         state.set(key, list)
       } else if (f === 'w') state.set(key, value)
-      else if (committed && value !== undefined && !reads(model, value, state.get(key)))
+      else if (committed && value !== undefined && !isCurrentValue(model, value, state.get(key)))
         return `transaction ${id} reads at ${key} something else than what is there`
     }
   }
@@ -56,11 +56,11 @@ export function verifySerialOrder(
   return missing && `transaction ${missing.id} is missing`
 }
 
-function isBefore(a: Recorded, b: Recorded): boolean {
+function isInvokedBefore(a: TransactionOperation, b: TransactionOperation): boolean {
   return a.invoked < b.invoked || (a.invoked === b.invoked && a.id < b.id)
 }
 
-function reads(model: TransactionModel, value: unknown, held: unknown): boolean {
+function isCurrentValue(model: TransactionModel, value: unknown, held: unknown): boolean {
   if (model === 'rw-register') return sameValue(value, held ?? null)
   const read = (value ?? []) as unknown[]
   const list = (held ?? []) as unknown[]

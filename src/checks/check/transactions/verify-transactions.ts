@@ -1,6 +1,6 @@
 import type { Operation } from '../../history/operation.js'
-import { valueIdentity } from '../values.js'
-import { includes, kindsOf, levelsOf } from './anomaly.js'
+import { toMapKey } from '../values.js'
+import { isAtLeastLevel, getAnomalyKinds, classifyLevels } from './anomaly.js'
 import type { Step, TransactionInput, TransactionModel } from './transaction.js'
 import type { TransactionResult } from './result.js'
 import { verifyAnomaly } from './verify-anomaly.js'
@@ -31,8 +31,8 @@ export function verifyTransactions(
     for (const [f, key, value] of input.value) {
       if (f === 'r') continue
       const values = written.get(key)
-      if (values) values.add(valueIdentity(value))
-      else written.set(key, new Set([valueIdentity(value)]))
+      if (values) values.add(toMapKey(value))
+      else written.set(key, new Set([toMapKey(value)]))
     }
   }
   const known = new Set<Operation>(history)
@@ -40,10 +40,10 @@ export function verifyTransactions(
     const wrong = verifyAnomaly(anomaly, { known, written, model })
     if (wrong) return `${anomaly.kind}: ${wrong}`
   }
-  const found = levelsOf(kindsOf(anomalies))
+  const found = classifyLevels(getAnomalyKinds(anomalies))
   if (found.broken.join() !== broken.join())
     return 'other levels are broken than those that the anomalies break'
-  const possible = levelsOf(new Set([...kindsOf(anomalies), ...undecided]))
+  const possible = classifyLevels(new Set([...getAnomalyKinds(anomalies), ...undecided]))
   const expected = found.broken.includes(level)
     ? 'violation'
     : possible.broken.includes(level)
@@ -52,9 +52,9 @@ export function verifyTransactions(
   if (verdict !== expected) return `the verdict is ${verdict}, but by the anomalies ${expected}`
   const certificate = result.certificate()
   if (!certificate) return undefined
-  if (certificate.shows.some((name) => !includes(certificate.level, name)))
+  if (certificate.shows.some((name) => !isAtLeastLevel(certificate.level, name)))
     return `an order for ${certificate.level} does not show what is said of it`
-  if (broken.some((name) => includes(certificate.level, name)))
+  if (broken.some((name) => isAtLeastLevel(certificate.level, name)))
     return `there is an order for ${certificate.level}, and an anomaly that forbids it`
   return verifySerialOrder(history, model, certificate)
 }

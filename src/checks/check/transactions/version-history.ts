@@ -1,4 +1,4 @@
-import { RW, WR, WW } from './dependency-graph.js'
+import { RW_EDGE, WR_EDGE, WW_EDGE } from './dependency-graph.js'
 
 /** The version of a key that one transaction wrote last. */
 export interface KeyVersion {
@@ -13,7 +13,7 @@ export interface KeyVersion {
 }
 
 /** An edge between two vertices of the graph of dependencies. */
-export interface Link {
+export interface DependencyEdge {
   readonly kind: number
   readonly from: number
   readonly to: number
@@ -25,7 +25,7 @@ export interface Link {
 /** Two versions of one key, the older one first. */
 export type VersionPair = readonly [older: KeyVersion, newer: KeyVersion]
 
-interface Version extends KeyVersion {
+interface InstalledVersion extends KeyVersion {
   /** The version's index among the installed versions of its key. */
   slot: number
 }
@@ -34,11 +34,11 @@ interface Version extends KeyVersion {
 export class VersionHistory {
   /** The number of versions that were visited in searches for cycles. */
   steps = 0
-  private readonly reads: Version[][]
-  private readonly writes: Version[][]
+  private readonly reads: InstalledVersion[][]
+  private readonly writes: InstalledVersion[][]
   /** The installed versions of each key, beginning with the initial one. */
-  private readonly installed: Version[][] = []
-  private readonly trail: Version[] = []
+  private readonly installed: InstalledVersion[][] = []
+  private readonly trail: InstalledVersion[] = []
   private readonly places: number[] = []
 
   constructor(versions: readonly KeyVersion[], transactions: number) {
@@ -89,26 +89,26 @@ export class VersionHistory {
    *
    * @param lists - whether a read shows all earlier versions too
    */
-  fracturedRead(reader: number, lists: boolean): Link[] | undefined {
+  fracturedRead(reader: number, lists: boolean): DependencyEdge[] | undefined {
     const stale = this.staleReads(reader)
     if (stale.size === 0) return undefined
     for (const { label, slot } of this.reads[reader]) {
       for (const { writer } of this.installed[label].slice(lists ? 0 : slot, slot + 1)) {
         const missed = writer === undefined ? undefined : this.missed(reader, stale, writer)
-        if (missed) return [missed, { kind: WR, from: missed.to, to: reader, label }]
+        if (missed) return [missed, { kind: WR_EDGE, from: missed.to, to: reader, label }]
       }
     }
     return undefined
   }
 
   /** Returns a cycle in which the transaction that was installed last missed a write of one on which it depends. */
-  singleAntiDependency(reader: number, place: Int32Array): Link[] | undefined {
+  singleAntiDependency(reader: number, place: Int32Array): DependencyEdge[] | undefined {
     const stale = this.staleReads(reader)
     let earliest = place[reader]
     for (const read of stale.values()) earliest = Math.min(earliest, place[this.next(read)!.writer!])
     if (earliest === place[reader]) return undefined
     // For each transaction on which the reader depends, the first link of a shortest path to the reader.
-    const paths = new Map<number, Link | undefined>([[reader, undefined]])
+    const paths = new Map<number, DependencyEdge | undefined>([[reader, undefined]])
     for (const transaction of paths.keys()) {
       const missed = transaction === reader ? undefined : this.missed(reader, stale, transaction)
       if (missed) {
@@ -123,40 +123,44 @@ export class VersionHistory {
   }
 
   /** Returns the links from the writers of the versions that an installed transaction read or overwrote. */
-  private dependencies(to: number): Link[] {
-    const links: Link[] = []
+  private dependencies(to: number): DependencyEdge[] {
+    const links: DependencyEdge[] = []
     for (const { writer, label } of this.reads[to])
-      if (writer !== undefined) links.push({ kind: WR, from: writer, to, label })
+      if (writer !== undefined) links.push({ kind: WR_EDGE, from: writer, to, label })
     for (const version of this.writes[to]) {
       const older = this.installed[version.label][version.slot - 1]
-      if (older.writer !== undefined) links.push(linkOf(WW, older.writer, [older, version]))
+      if (older.writer !== undefined) links.push(createVersionEdge(WW_EDGE, older.writer, [older, version]))
     }
     this.steps += links.length
     return links
   }
 
   /** Returns the overwritten versions that a transaction read, by key. */
-  private staleReads(reader: number): Map<number, Version> {
+  private staleReads(reader: number): Map<number, InstalledVersion> {
     return new Map(this.reads[reader].filter((read) => this.next(read)).map((read) => [read.label, read]))
   }
 
   /** Returns the link from a reader to an installed transaction that overwrote one of its reads. */
-  private missed(reader: number, stale: ReadonlyMap<number, Version>, writer: number): Link | undefined {
+  private missed(
+    reader: number,
+    stale: ReadonlyMap<number, InstalledVersion>,
+    writer: number,
+  ): DependencyEdge | undefined {
     const newer = this.writes[writer].find(({ label, slot }) => (stale.get(label)?.slot ?? slot) < slot)
-    return newer && linkOf(RW, reader, [stale.get(newer.label)!, newer])
+    return newer && createVersionEdge(RW_EDGE, reader, [stale.get(newer.label)!, newer])
   }
 
-  private next({ label, slot }: Version): Version | undefined {
+  private next({ label, slot }: InstalledVersion): InstalledVersion | undefined {
     return this.installed[label].at(slot + 1)
   }
 
-  private latest({ label }: Version): Version {
+  private latest({ label }: InstalledVersion): InstalledVersion {
     return this.installed[label].at(-1)!
   }
 }
 
 /** Returns the link to the writer of the newer of two versions, from the writer or a reader of the older one. */
-export function linkOf(kind: number, from: number, order: VersionPair): Link {
+export function createVersionEdge(kind: number, from: number, order: VersionPair): DependencyEdge {
   const [{ label, isOrdered }, { writer }] = order
   return { kind, from, to: writer!, label, ...(!isOrdered && { order }) }
 }

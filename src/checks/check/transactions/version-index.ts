@@ -1,9 +1,9 @@
-import { showValue } from '../values.js'
+import { formatRecorded } from '../values.js'
 import { type Key, type Transaction, TransactionError } from './transaction.js'
 import type { Anomaly } from './anomaly.js'
 
 /** The known data about one value of a register. */
-export interface Version {
+export interface RegisterVersion {
   readonly value: unknown
   /** The transaction that wrote this version; undefined for the initial value. */
   writer: number | undefined
@@ -14,14 +14,14 @@ export interface Version {
   /** Committed transactions that read this version after they had read or written another one. `read-committed` allows this. */
   readonly laterReaders: number[]
   /** Versions that certainly come after this one, but not necessarily immediately. */
-  readonly later: Version[]
+  readonly later: RegisterVersion[]
 }
 
 /** The known versions of the register at one key. */
 export interface VersionsOfKey {
   readonly key: Key
-  readonly initial: Version
-  readonly versions: Map<unknown, Version>
+  readonly initial: RegisterVersion
+  readonly versions: Map<unknown, RegisterVersion>
 }
 
 /**
@@ -39,7 +39,7 @@ export function indexVersions(transactions: readonly Transaction[]): {
   const of = (key: Key): VersionsOfKey => {
     let register = keys.get(key)
     if (!register) {
-      const initial: Version = {
+      const initial: RegisterVersion = {
         value: null,
         writer: undefined,
         intermediate: false,
@@ -58,7 +58,7 @@ export function indexVersions(transactions: readonly Transaction[]): {
       const { versions } = of(key)
       const other = versions.get(value)
       if (other) {
-        const written = `operation ${operation.id} writes ${showValue(value)} to ${key}`
+        const written = `operation ${operation.id} writes ${formatRecorded(value)} to ${key}`
         if (other.writer === undefined)
           throw new TransactionError(
             `${written}, which is what a register holds before any write; every write to a key must write a value of its own`,
@@ -66,7 +66,7 @@ export function indexVersions(transactions: readonly Transaction[]): {
           )
         const first = transactions[other.writer].operation
         throw new TransactionError(
-          `${showValue(value)} is written to ${key} twice, by operations ${first.id} and ${operation.id}; every write to a key must write another value`,
+          `${formatRecorded(value)} is written to ${key} twice, by operations ${first.id} and ${operation.id}; every write to a key must write another value`,
           [first, operation],
         )
       }
@@ -89,7 +89,7 @@ export function indexVersions(transactions: readonly Transaction[]): {
           transactions: [transaction],
           key,
           values: [value],
-          description: `garbage-read: T${operation.id} read ${showValue(value)} in ${key}, which was never written`,
+          description: `garbage-read: T${operation.id} read ${formatRecorded(value)} in ${key}, which was never written`,
         })
         continue
       }

@@ -1,17 +1,23 @@
-import { type DependencyGraph, RW, tookEffect, topologicalVertices, WW } from './dependency-graph.js'
-import { predecessors, type Predecessors } from './predecessors.js'
+import {
+  type DependencyGraph,
+  RW_EDGE,
+  hasTakenEffect,
+  sortTopologically,
+  WW_EDGE,
+} from './dependency-graph.js'
+import { findPredecessors, type Predecessors } from './predecessors.js'
 import type { Transaction } from './transaction.js'
 import type { VersionsOfKey } from './version-index.js'
 
 /** An order of two versions that follows from other orders. */
 export interface InferredOrder {
-  /** `WW`: the version of `from` came first. `RW`: `to` overwrote the version that `from` read. */
+  /** `WW_EDGE`: the version of `from` came first. `RW_EDGE`: `to` overwrote the version that `from` read. */
   readonly kind: number
   readonly key: VersionsOfKey
   readonly from: number
   readonly to: number
   /**
-   * `WW`: the transaction that read the version of `to` after that of `from` had been written. `RW`: the writer of the version that was
+   * `WW_EDGE`: the transaction that read the version of `to` after that of `from` had been written. `RW_EDGE`: the writer of the version that was
    * read.
    */
   readonly witness: number
@@ -20,16 +26,16 @@ export interface InferredOrder {
 }
 
 /** A dependency graph, extended with all version orders that follow from it. */
-export interface ClosedGraph {
+export interface InferredGraph {
   readonly graph: DependencyGraph
   /** The inferred orders. Edge labels beyond those of the keys refer to this list. */
   readonly inferred: readonly InferredOrder[]
 }
 
-const ROUNDS = 8
+const MAX_INFERENCE_ROUNDS = 8
 
 /** The transactions that wrote the final versions at one key, and their readers. */
-interface Register {
+interface RegisterAccesses {
   readonly of: VersionsOfKey
   readonly versions: readonly { writer: number; readers: readonly number[] }[]
 }
@@ -45,21 +51,27 @@ export function inferVersions(
   mask: number,
   keys: readonly VersionsOfKey[],
   transactions: readonly Transaction[],
-): ClosedGraph {
-  const registers = keys.map((key) => registerOf(key, base, transactions))
+): InferredGraph {
+  const registers = keys.map((key) => collectRegisterAccesses(key, base, transactions))
   const known = new Set<number>()
   const inferred: InferredOrder[] = []
   let graph = base
   for (let round = 0; ; round++) {
-    const order = topologicalVertices(graph, mask)
+    const order = sortTopologically(graph, mask)
     if (order === undefined) return { graph, inferred }
-    const before = predecessors(graph, mask, order)
+    const before = findPredecessors(graph, mask, order)
     if (before === undefined) return { graph, inferred }
     const restsOn = inferred.length
     let added = 0
     const extended = graph.copy()
-    const infer = (register: Register, kind: number, from: number, to: number, witness: number): void => {
-      const id = (from * transactions.length + to) * 2 + (kind === WW ? 1 : 0)
+    const infer = (
+      register: RegisterAccesses,
+      kind: number,
+      from: number,
+      to: number,
+      witness: number,
+    ): void => {
+      const id = (from * transactions.length + to) * 2 + (kind === WW_EDGE ? 1 : 0)
       if (from === to || before.has(to, from) || known.has(id)) return
       known.add(id)
       extended.add(from, to, kind, keys.length + inferred.length)
@@ -71,13 +83,13 @@ export function inferVersions(
       sorted.forEach((version, i) => {
         const { writer, readers } = version
         // The readers of the immediately preceding versions come before this version's writer.
-        for (const older of latestBefore(writer, sorted, i, before))
-          for (const reader of older.readers) infer(register, RW, reader, writer, older.writer)
+        for (const older of findLatestVersionsBefore(writer, sorted, i, before))
+          for (const reader of older.readers) infer(register, RW_EDGE, reader, writer, older.writer)
         // The latest versions written before a read are not newer than the version that was read.
         for (const reader of readers) {
-          for (const other of latestBefore(reader, sorted, sorted.length, before)) {
+          for (const other of findLatestVersionsBefore(reader, sorted, sorted.length, before)) {
             if (other.writer !== writer && !before.has(other.writer, writer))
-              infer(register, WW, other.writer, writer, reader)
+              infer(register, WW_EDGE, other.writer, writer, reader)
           }
         }
       })
@@ -86,20 +98,20 @@ export function inferVersions(
       extended.seal()
       graph = extended
     }
-    if (added === 0 || round === ROUNDS) return { graph, inferred }
+    if (added === 0 || round === MAX_INFERENCE_ROUNDS) return { graph, inferred }
   }
 }
 
 /**
  * Returns the latest versions, among the first `end`, whose writers precede a transaction.
  */
-function latestBefore(
+function findLatestVersionsBefore(
   transaction: number,
-  sorted: Register['versions'],
+  sorted: RegisterAccesses['versions'],
   end: number,
   before: Predecessors,
-): Register['versions'][number][] {
-  const latest: Register['versions'][number][] = []
+): RegisterAccesses['versions'][number][] {
+  const latest: RegisterAccesses['versions'][number][] = []
   for (let i = end - 1; i >= 0; i--) {
     const { writer } = sorted[i]
     if (!before.has(transaction, writer) || latest.some((later) => before.has(later.writer, writer))) continue
@@ -108,13 +120,13 @@ function latestBefore(
   return latest
 }
 
-function registerOf(
+function collectRegisterAccesses(
   of: VersionsOfKey,
   graph: DependencyGraph,
   transactions: readonly Transaction[],
-): Register {
+): RegisterAccesses {
   const versions = [...of.versions.values()].flatMap(({ writer, readers, intermediate }) =>
-    writer === undefined || intermediate || !tookEffect(graph, transactions[writer])
+    writer === undefined || intermediate || !hasTakenEffect(graph, transactions[writer])
       ? []
       : [{ writer, readers }],
   )

@@ -1,12 +1,25 @@
-import { type ConsistencyLevel, includes } from './anomaly.js'
-import { type DependencyGraph, LINK, RW, tookEffect, WR, WW } from './dependency-graph.js'
+import { type ConsistencyLevel, isAtLeastLevel } from './anomaly.js'
+import {
+  type DependencyGraph,
+  AUXILIARY_EDGE,
+  RW_EDGE,
+  hasTakenEffect,
+  WR_EDGE,
+  WW_EDGE,
+} from './dependency-graph.js'
 import { OrderedGraph } from './ordered-graph.js'
-import { timeOf } from './time-order.js'
+import { getTimeOrderMask } from './time-order.js'
 import type { Transaction } from './transaction.js'
-import { type KeyVersion, type Link, linkOf, VersionHistory, type VersionPair } from './version-history.js'
+import {
+  type KeyVersion,
+  type DependencyEdge,
+  createVersionEdge,
+  VersionHistory,
+  type VersionPair,
+} from './version-history.js'
 
 /** The number of steps after which a search gives up. A step visits one vertex or one edge. */
-const MOST_STEPS = 5_000_000
+const MAX_STEPS = 5_000_000
 const STEPS_PER_TRANSACTION = 500
 
 /** The versions of all keys, and the part of their order that the history shows. */
@@ -22,27 +35,27 @@ export interface KnownVersions {
 
 /** A proof that a level does not hold if the orders in `uses` hold: a cycle, or a proof for each order of two more versions. */
 export type Refutation = { readonly uses: ReadonlySet<VersionPair> } & (
-  | { readonly cycle: readonly Link[] }
-  | { readonly cases: readonly [Case, Case] }
+  | { readonly cycle: readonly DependencyEdge[] }
+  | { readonly cases: readonly [RefutedOrder, RefutedOrder] }
 )
 
-interface Case {
+interface RefutedOrder {
   readonly assumed: VersionPair
   readonly refutation: Refutation
 }
 
 /** An order of commits that satisfies the level, a proof that there is none, or the number of steps after which the search gave up. */
-export type SearchResult =
+export type VersionSearchResult =
   | { readonly order: readonly number[] }
   | { readonly refutation: Refutation }
   | { readonly steps: number }
 
-interface Assumption {
+interface AssumedOrder {
   readonly order: VersionPair
   /** The graph's edge count before this assumption, for backtracking. */
   readonly edges: number
   /** The opposite order, if that is already refuted. */
-  readonly opposite: Case | undefined
+  readonly opposite: RefutedOrder | undefined
 }
 
 /**
@@ -53,7 +66,7 @@ interface Assumption {
  * one breaks the level, it assumes an order of the two versions concerned, and adds the edges that follow. If these close a cycle, it
  * reverses the latest assumption on which the cycle rests.
  */
-export function searchVersions(known: KnownVersions, level: ConsistencyLevel): SearchResult {
+export function searchVersions(known: KnownVersions, level: ConsistencyLevel): VersionSearchResult {
   return new VersionSearch(known, level).run()
 }
 
@@ -67,8 +80,8 @@ class VersionSearch {
   /** For each initial edge, its index in the known graph; -1 for the edge from a transaction's begin to its commit. */
   private readonly knownEdges: number[] = []
   /** The edges that assumed version orders have added. */
-  private readonly assumedEdges: Link[] = []
-  private readonly assumptions: Assumption[] = []
+  private readonly assumedEdges: DependencyEdge[] = []
+  private readonly assumptions: AssumedOrder[] = []
   private readonly assumed = new Map<KeyVersion, Map<KeyVersion, VersionPair>>()
   /** The first unchecked index in the topological order. */
   private cursor = 0
@@ -79,8 +92,8 @@ class VersionSearch {
     private readonly level: ConsistencyLevel,
   ) {
     const { graph, versions } = known
-    if (includes(level, 'repeatable-read')) this.view = 'commit'
-    else if (includes(level, 'snapshot-isolation')) this.view = 'begin'
+    if (isAtLeastLevel(level, 'repeatable-read')) this.view = 'commit'
+    else if (isAtLeastLevel(level, 'snapshot-isolation')) this.view = 'begin'
     else this.view = level === 'consistent-view' ? 'dependencies' : 'writers'
     this.begin = this.view === 'begin' ? graph.vertices : 0
     this.history = new VersionHistory(versions, graph.transactions)
@@ -88,11 +101,11 @@ class VersionSearch {
     this.ordered = new OrderedGraph(vertices, (place) => this.rewind(place))
   }
 
-  run(): SearchResult {
+  run(): VersionSearchResult {
     const { graph, transactions } = this.known
     const { ordered, history } = this
     // For `read-atomic`, the opposite of each assumption is already refuted, so the search never backtracks.
-    const most = this.view === 'writers' ? Infinity : MOST_STEPS + STEPS_PER_TRANSACTION * transactions.length
+    const most = this.view === 'writers' ? Infinity : MAX_STEPS + STEPS_PER_TRANSACTION * transactions.length
     let refutation = this.sort()
     while (refutation ? this.assumptions.length > 0 : this.cursor < ordered.order.length) {
       if (++this.steps + ordered.steps + history.steps > most) return { steps: most }
@@ -100,7 +113,9 @@ class VersionSearch {
     }
     if (refutation) return { refutation }
     return {
-      order: [...ordered.order].filter((v) => v < graph.transactions && tookEffect(graph, transactions[v])),
+      order: [...ordered.order].filter(
+        (v) => v < graph.transactions && hasTakenEffect(graph, transactions[v]),
+      ),
     }
   }
 
@@ -112,7 +127,8 @@ class VersionSearch {
   /** Adds the known edges, and computes the initial topological order. */
   private sort(): Refutation | undefined {
     const { graph, transactions } = this.known
-    const mask = WW | WR | (this.ordersReaders ? RW | LINK : 0) | timeOf(this.level)
+    const mask =
+      WW_EDGE | WR_EDGE | (this.ordersReaders ? RW_EDGE | AUXILIARY_EDGE : 0) | getTimeOrderMask(this.level)
     for (let v = 0; v < graph.vertices; v++) {
       for (let e = graph.start[v]; e < graph.start[v + 1]; e++) {
         if ((graph.kind[e] & mask) === 0) continue
@@ -131,11 +147,13 @@ class VersionSearch {
 
   /** Returns the vertex at which an edge begins. An anti-dependency leads from a begin to a commit, all others from a commit to a begin. */
   private origin(kind: number, from: number): number {
-    return kind === RW ? from + this.begin : from
+    return kind === RW_EDGE ? from + this.begin : from
   }
 
   private target(kind: number, to: number): number {
-    return (kind & (RW | LINK)) !== 0 || to >= this.known.graph.transactions ? to : to + this.begin
+    return (kind & (RW_EDGE | AUXILIARY_EDGE)) !== 0 || to >= this.known.graph.transactions
+      ? to
+      : to + this.begin
   }
 
   /** Checks the vertex at the cursor. Advances if it satisfies the isolation level, and otherwise assumes an order of two versions. */
@@ -181,30 +199,30 @@ class VersionSearch {
   }
 
   /** Breaks a cycle by swapping two versions. If all its version orders are already assumptions, returns the cycle as a refutation. */
-  private avoid(links: readonly Link[]): Refutation | undefined {
+  private avoid(links: readonly DependencyEdge[]): Refutation | undefined {
     const cycle = links.map((link) => {
       const order = link.order && this.assumed.get(link.order[0])?.get(link.order[1])
       return order ? { ...link, order } : link
     })
     const open = cycle.filter((link, i) => link.order && link === links[i])
-    if (open.length === 0) return refutationBy(cycle)
+    if (open.length === 0) return createRefutation(cycle)
     const order = open[0].order!
     return this.assume(
-      reversed(order),
-      open.length === 1 ? { assumed: order, refutation: refutationBy(cycle) } : undefined,
+      reversePair(order),
+      open.length === 1 ? { assumed: order, refutation: createRefutation(cycle) } : undefined,
     )
   }
 
   /** Assumes an order of two versions. Returns the refutation if its edges close a cycle. */
-  private assume(order: VersionPair, opposite?: Case): Refutation | undefined {
+  private assume(order: VersionPair, opposite?: RefutedOrder): Refutation | undefined {
     const [older, newer] = order
     this.assumptions.push({ order, edges: this.ordered.edges, opposite })
     this.assumed.set(older, (this.assumed.get(older) ?? new Map<KeyVersion, VersionPair>()).set(newer, order))
     const readers = this.ordersReaders ? older.readers.filter((reader) => reader !== newer.writer) : []
     this.steps += readers.length
     for (const link of [
-      linkOf(WW, older.writer!, order),
-      ...readers.map((reader) => linkOf(RW, reader, order)),
+      createVersionEdge(WW_EDGE, older.writer!, order),
+      ...readers.map((reader) => createVersionEdge(RW_EDGE, reader, order)),
     ]) {
       this.assumedEdges.push(link)
       const cycle = this.ordered.add(this.origin(link.kind, link.from), this.target(link.kind, link.to))
@@ -221,7 +239,7 @@ class VersionSearch {
     this.assumed.get(order[0])!.delete(order[1])
     if (!refutation.uses.has(order)) return refutation
     const refuted = { assumed: order, refutation }
-    if (!opposite) return this.assume(reversed(order), refuted)
+    if (!opposite) return this.assume(reversePair(order), refuted)
     const uses = new Set([...opposite.refutation.uses, ...refutation.uses])
     this.steps += uses.size
     uses.delete(order)
@@ -236,21 +254,21 @@ class VersionSearch {
 
   private refutationOf(edges: readonly number[]): Refutation {
     const { kind, label, target } = this.known.graph
-    const cycle = edges.flatMap((edge): Link[] => {
+    const cycle = edges.flatMap((edge): DependencyEdge[] => {
       if (edge >= this.knownEdges.length) return [this.assumedEdges[edge - this.knownEdges.length]]
       const e = this.knownEdges[edge]
       if (e === -1) return []
-      const from = this.ordered.originOf(edge) - (kind[e] === RW ? this.begin : 0)
+      const from = this.ordered.originOf(edge) - (kind[e] === RW_EDGE ? this.begin : 0)
       return [{ kind: kind[e], from, to: target[e], label: label[e] }]
     })
-    return refutationBy(cycle)
+    return createRefutation(cycle)
   }
 }
 
-function refutationBy(cycle: readonly Link[]): Refutation {
+function createRefutation(cycle: readonly DependencyEdge[]): Refutation {
   return { cycle, uses: new Set(cycle.flatMap(({ order }) => (order ? [order] : []))) }
 }
 
-function reversed([older, newer]: VersionPair): VersionPair {
+function reversePair([older, newer]: VersionPair): VersionPair {
   return [newer, older]
 }

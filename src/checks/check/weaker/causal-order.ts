@@ -1,22 +1,22 @@
 import { assertHistory } from '../assert-history.js'
-import { firstWhere } from '../../history/first-where.js'
+import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
-import { askStep, assertKnownOperations, type Model } from '../model.js'
-import { sameValue, showValue, structureKey } from '../values.js'
+import { callModelStep, assertKnownOperations, type Model } from '../model.js'
+import { sameValue, formatRecorded, structureKey } from '../values.js'
 
 /**
  * The causal order of a history: the transitive closure of the order of each process and "read from" (Ahamad et al. 1995). It is stored as
  * a vector clock for each access, with the number of accesses of each process in its past.
  */
 export class CausalOrder {
-  private readonly clocks = new Map<Access, Int32Array>()
+  private readonly clocks = new Map<KeyAccess, Int32Array>()
   /** Accesses that precede themselves, if the order has a cycle. */
-  readonly cyclic: readonly Access[]
+  readonly cyclic: readonly KeyAccess[]
 
   constructor({ processes }: SessionOrder) {
     // Each process continues until it reads from a write that is not placed yet.
     const at = processes.map(() => 0)
-    const waiting = new Map<Access, number[]>()
+    const waiting = new Map<KeyAccess, number[]>()
     const ready = processes.map((_, p) => p)
     for (let p = ready.pop(); p !== undefined; p = ready.pop()) {
       while (at[p] < processes[p].length) {
@@ -43,23 +43,23 @@ export class CausalOrder {
   }
 
   /** Returns whether `a` causally precedes `b`. */
-  precedes(a: Access, b: Access): boolean {
+  precedes(a: KeyAccess, b: KeyAccess): boolean {
     return a !== b && this.seen(b, a.process) > a.position
   }
 
   /** Returns the number of accesses of `process` in the past of `access`, including itself. */
-  seen(access: Access, process: number): number {
+  seen(access: KeyAccess, process: number): number {
     return this.clocks.get(access)?.[process] ?? 0
   }
 }
 
 /** The writes of each process to each key, in order, for finding the last write in a read's causal past. */
 export class LastWrites {
-  private readonly lists = new Map<string | number, Map<number, Access[]>>()
+  private readonly lists = new Map<string | number, Map<number, KeyAccess[]>>()
 
   constructor({ writesByKey }: SessionOrder) {
     for (const [key, writes] of writesByKey) {
-      const byProcess = new Map<number, Access[]>()
+      const byProcess = new Map<number, KeyAccess[]>()
       for (const write of writes) {
         const own = byProcess.get(write.process)
         if (own) own.push(write)
@@ -70,17 +70,17 @@ export class LastWrites {
   }
 
   /** Yields the last write to `key` of each process, among its first `seen(process)` accesses. */
-  *before(key: string | number, seen: (process: number) => number): Generator<Access> {
+  *before(key: string | number, seen: (process: number) => number): Generator<KeyAccess> {
     for (const [process, own] of this.lists.get(key) ?? []) {
       const until = seen(process)
-      const count = firstWhere(own, ({ position }) => position >= until)
+      const count = bisectFirst(own, ({ position }) => position >= until)
       if (count > 0) yield own[count - 1]
     }
   }
 }
 
 /** A read or a write of one key, with its position in its process. */
-export interface Access {
+export interface KeyAccess {
   readonly operation: Operation
   readonly kind: 'read' | 'write'
   readonly key: string | number
@@ -88,17 +88,17 @@ export interface Access {
   /** The index of this access within its process. */
   readonly position: number
   /** For reads: the write whose value was returned, or `undefined` for the initial value. */
-  source?: Access | undefined
+  source?: KeyAccess | undefined
   /** The same client's previous access, for a write with unknown outcome that is modelled as a separate process. */
-  readonly after?: Access | undefined
+  readonly after?: KeyAccess | undefined
 }
 
 /** The reads and writes of a history, by process and by key, with the source of each read. */
 export interface SessionOrder {
-  readonly processes: readonly (readonly Access[])[]
-  readonly writesByKey: ReadonlyMap<string | number, readonly Access[]>
+  readonly processes: readonly (readonly KeyAccess[])[]
+  readonly writesByKey: ReadonlyMap<string | number, readonly KeyAccess[]>
   /** Reads of values that were never written. */
-  readonly unfounded: readonly Access[]
+  readonly unfounded: readonly KeyAccess[]
 }
 
 /**
@@ -109,12 +109,15 @@ export interface SessionOrder {
  * @throws Error if the model does not describe registers or does not know an operation, for operations other than reads and writes, or if a
  * value is written to a key twice, because the source of a read would then be ambiguous
  */
-export function sessionOrder(history: readonly Operation<unknown, unknown>[], model: Model): SessionOrder {
+export function buildSessionOrder(
+  history: readonly Operation<unknown, unknown>[],
+  model: Model,
+): SessionOrder {
   const view = model.register
   if (!view)
     throw new Error(`the model ${model.name} does not read as registers; use register, cas-register or kv`)
   assertHistory(history)
-  assertAccesses(history, model)
+  assertReadsAndWrites(history, model)
   const initial = view.initial(model.init())
   const written = new Map<string, Operation>()
   const readValues = new Set<string>()
@@ -122,7 +125,7 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
   for (const operation of [...history].sort((a, b) => a.invoked - b.invoked || a.id - b.id)) {
     if (operation.outcome === 'fail') continue
     const { id, input, output, outcome } = operation
-    const kind = view.kind(input) as Access['kind']
+    const kind = view.kind(input) as KeyAccess['kind']
     if (kind === 'read' && (outcome !== 'ok' || output === undefined)) continue
     const key = model.partition?.(input) ?? 0
     const value = `${typeof key} ${key} ${structureKey(view.value(input, output))}`
@@ -143,10 +146,10 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
   }
 
   const numbers = new Map<string | number, number>()
-  const processes: Access[][] = []
-  const writesByKey = new Map<string | number, Access[]>()
-  const writes = new Map<string, Access>()
-  const reads: { access: Access; value: string; initial: boolean }[] = []
+  const processes: KeyAccess[][] = []
+  const writesByKey = new Map<string | number, KeyAccess[]>()
+  const writes = new Map<string, KeyAccess>()
+  const reads: { access: KeyAccess; value: string; initial: boolean }[] = []
   const lastOf = new Map(kept.map(({ operation }) => [operation.process, operation]))
   for (const { operation, kind, key, value } of kept) {
     if (kind === 'write' && operation.outcome !== 'ok' && !readValues.has(value)) continue
@@ -158,7 +161,7 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
     const isApart = operation.outcome !== 'ok' && lastOf.get(operation.process) !== operation
     const after = isApart ? processes[process].at(-1) : undefined
     if (isApart) process = processes.push([]) - 1
-    const access: Access = { operation, kind, key, process, position: processes[process].length, after }
+    const access: KeyAccess = { operation, kind, key, process, position: processes[process].length, after }
     processes[process].push(access)
     if (kind === 'read')
       reads.push({
@@ -173,7 +176,7 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
       else writesByKey.set(key, [access])
     }
   }
-  const unfounded: Access[] = []
+  const unfounded: KeyAccess[] = []
   for (const { access, value, initial: isInitial } of reads) {
     access.source = writes.get(value)
     if (!access.source && !isInitial) unfounded.push(access)
@@ -187,7 +190,7 @@ export function sessionOrder(history: readonly Operation<unknown, unknown>[], mo
  *
  * @throws Error naming the first operation that `step` does not accept as a read or a write
  */
-function assertAccesses(history: readonly Operation<unknown, unknown>[], model: Model): void {
+function assertReadsAndWrites(history: readonly Operation<unknown, unknown>[], model: Model): void {
   assertKnownOperations(history, model)
   for (const { id, input, outcome } of history) {
     const kind: string = model.register!.kind(input)
@@ -195,7 +198,8 @@ function assertAccesses(history: readonly Operation<unknown, unknown>[], model: 
     const isKnown =
       outcome === 'fail' ||
       (['read', 'write'].includes(kind) &&
-        (model.steps !== undefined || askStep(model, model.init(), input, undefined) !== undefined))
-    if (!isKnown) throw new Error(`operation ${id}: expected a read or a write, found ${showValue(input)}`)
+        (model.steps !== undefined || callModelStep(model, model.init(), input, undefined) !== undefined))
+    if (!isKnown)
+      throw new Error(`operation ${id}: expected a read or a write, found ${formatRecorded(input)}`)
   }
 }

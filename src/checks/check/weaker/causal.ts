@@ -1,10 +1,16 @@
 import { assertHistory } from '../assert-history.js'
-import { assertOptions, BOOLEAN } from '../assert-options.js'
+import { assertOptions, BOOLEAN_OPTION } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
 import { assertKnownOperations, describeCall, type Model } from '../model.js'
-import { DependencyGraph, stronglyConnected } from '../transactions/dependency-graph.js'
-import { type Access, CausalOrder, LastWrites, sessionOrder, type SessionOrder } from './causal-order.js'
-import { showValue, structureKey } from '../values.js'
+import { DependencyGraph, findStrongComponents } from '../transactions/dependency-graph.js'
+import {
+  type KeyAccess,
+  CausalOrder,
+  LastWrites,
+  buildSessionOrder,
+  type SessionOrder,
+} from './causal-order.js'
+import { formatRecorded, structureKey } from '../values.js'
 
 /** A violation of a weak consistency model, such as causal consistency. @public */
 export interface Contradiction {
@@ -38,46 +44,50 @@ export function checkCausalConsistency(
   model: Model,
   options: { convergent?: boolean } = {},
 ): WeakerResult {
-  assertOptions('checkCausalConsistency', options, { convergent: BOOLEAN })
-  const sessions = sessionOrder(history, model)
+  assertOptions('checkCausalConsistency', options, { convergent: BOOLEAN_OPTION })
+  const sessions = buildSessionOrder(history, model)
   const causal = new CausalOrder(sessions)
   const last = new LastWrites(sessions)
   const unfounded = new Set(sessions.unfounded)
-  const contradictions = impossibleReads(sessions, causal)
+  const contradictions = findImpossibleReads(sessions, causal)
   for (const own of sessions.processes) {
     for (const read of own) {
       if (read.kind === 'write' || unfounded.has(read)) continue
-      const found = overwritten(read, causal, last)
+      const found = findOverwrittenRead(read, causal, last)
       if (found) contradictions.push(found)
     }
   }
   if (options.convergent && contradictions.length === 0)
-    contradictions.push(...cyclicConflicts(sessions, causal, last))
-  return weakerResult(contradictions)
+    contradictions.push(...findCyclicConflicts(sessions, causal, last))
+  return toConsistencyResult(contradictions)
 }
 
-export function weakerResult(contradictions: readonly Contradiction[]): WeakerResult {
+export function toConsistencyResult(contradictions: readonly Contradiction[]): WeakerResult {
   return { verdict: contradictions.length > 0 ? 'violation' : 'ok', contradictions }
 }
 
 /** Returns the reads that no consistency model allows: of a value that was never written, or that was written as a consequence of the read. */
-export function impossibleReads({ unfounded }: SessionOrder, { cyclic }: CausalOrder): Contradiction[] {
+export function findImpossibleReads({ unfounded }: SessionOrder, { cyclic }: CausalOrder): Contradiction[] {
   const contradictions: Contradiction[] = unfounded.map((read) => ({
     kind: 'ThinAirRead',
     operations: [read.operation],
-    description: `ThinAirRead: ${name(read)}, which was never written`,
+    description: `ThinAirRead: ${describeAccess(read)}, which was never written`,
   }))
   if (cyclic.length > 0) {
     contradictions.push({
       kind: 'CyclicCO',
       operations: cyclic.map(({ operation }) => operation),
-      description: `CyclicCO: ${cyclic.map(name).join('; ')}: each depends on the others`,
+      description: `CyclicCO: ${cyclic.map(describeAccess).join('; ')}: each depends on the others`,
     })
   }
   return contradictions
 }
 
-function overwritten(read: Access, causal: CausalOrder, last: LastWrites): Contradiction | undefined {
+function findOverwrittenRead(
+  read: KeyAccess,
+  causal: CausalOrder,
+  last: LastWrites,
+): Contradiction | undefined {
   const { source } = read
   for (const other of last.before(read.key, (process) => causal.seen(read, process))) {
     if (other === source) continue
@@ -85,14 +95,14 @@ function overwritten(read: Access, causal: CausalOrder, last: LastWrites): Contr
       return {
         kind: 'WriteCOInitRead',
         operations: [other.operation, read.operation],
-        description: `WriteCOInitRead: ${name(read)}, the initial value, though ${name(other)} is in its past`,
+        description: `WriteCOInitRead: ${describeAccess(read)}, the initial value, though ${describeAccess(other)} is in its past`,
       }
     }
     if (causal.precedes(source, other)) {
       return {
         kind: 'WriteCORead',
         operations: [source.operation, other.operation, read.operation],
-        description: `WriteCORead: ${name(read)}, though ${name(other)} is in its past and came after ${name(source)}`,
+        description: `WriteCORead: ${describeAccess(read)}, though ${describeAccess(other)} is in its past and came after ${describeAccess(source)}`,
       }
     }
   }
@@ -103,7 +113,7 @@ function overwritten(read: Access, causal: CausalOrder, last: LastWrites): Contr
  * Finds processes that cannot agree on one order of writes. If a process reads a write and has another one in its past, the other one must
  * come first.
  */
-function cyclicConflicts(
+function findCyclicConflicts(
   { processes }: SessionOrder,
   causal: CausalOrder,
   last: LastWrites,
@@ -123,17 +133,17 @@ function cyclicConflicts(
     }
   }
   graph.seal()
-  return stronglyConnected(graph, 1).map((component) => {
+  return findStrongComponents(graph, 1).map((component) => {
     const writes = component.map((i) => accesses[i]).filter(({ kind }) => kind === 'write')
     return {
       kind: 'CyclicCF',
       operations: component.map((i) => accesses[i].operation).sort((a, b) => a.id - b.id),
-      description: `CyclicCF: readers saw ${writes.map(name).join('; ')} in orders that contradict each other`,
+      description: `CyclicCF: readers saw ${writes.map(describeAccess).join('; ')} in orders that contradict each other`,
     }
   })
 }
 
-function name({ operation: { process, input, output } }: Access): string {
+function describeAccess({ operation: { process, input, output } }: KeyAccess): string {
   return `${process}: ${describeCall(input, output)}`
 }
 
@@ -180,9 +190,9 @@ export function checkConvergence(
       contradictions.push({
         kind: 'divergence',
         operations: [other, read],
-        description: `divergence: after ${from}, ${other.process} read ${showValue(other.output)}${key === '' ? '' : ` in ${key}`}, and ${read.process} read ${showValue(read.output)}`,
+        description: `divergence: after ${from}, ${other.process} read ${formatRecorded(other.output)}${key === '' ? '' : ` in ${key}`}, and ${read.process} read ${formatRecorded(read.output)}`,
       })
     }
   }
-  return weakerResult(contradictions)
+  return toConsistencyResult(contradictions)
 }

@@ -1,10 +1,10 @@
 import { assertHistory } from '../assert-history.js'
-import { assertOptions, STEPS } from '../assert-options.js'
+import { assertOptions, STEP_BUDGET_OPTION } from '../assert-options.js'
 import type { Operation } from '../../history/operation.js'
-import { askStep, assertKnownOperations, type Model } from '../model.js'
-import { forNullElements } from '../linearizability/null-elements.js'
+import { callModelStep, assertKnownOperations, type Model } from '../model.js'
+import { adaptToNullElements } from '../linearizability/null-elements.js'
 import type { Verdict } from '../linearizability/result.js'
-import { searchWith } from '../own-model/own-model.js'
+import { searchWithModel } from '../own-model/own-model.js'
 import { structureKey } from '../values.js'
 
 /** The result of {@link checkSequentialConsistency}. @public */
@@ -36,11 +36,11 @@ export function checkSequentialConsistency<S, I, O>(
   options: { steps?: number } = {},
 ): SequentialResult {
   assertHistory(operations)
-  assertOptions('checkSequentialConsistency', options, { steps: STEPS })
+  assertOptions('checkSequentialConsistency', options, { steps: STEP_BUDGET_OPTION })
   const { steps: budget = 2_000_000 } = options
-  return searchWith(model, operations, budget, (single, steps) => {
+  return searchWithModel(model, operations, budget, (single, steps) => {
     assertKnownOperations(operations, single)
-    return new Search(operations, forNullElements(single, operations)).run(steps)
+    return new SequentialOrderSearch(operations, adaptToNullElements(single, operations)).run(steps)
   })
 }
 
@@ -48,15 +48,15 @@ export function checkSequentialConsistency<S, I, O>(
  * The operations of one process, in order. An operation with unknown outcome forms its own sequence, and has to wait for `after` operations of
  * `process`.
  */
-interface Line {
+interface ProcessSequence {
   readonly operations: readonly Operation<unknown, unknown>[]
   readonly optional: boolean
   readonly process: number
   readonly after: number
 }
 
-class Search {
-  private readonly lines: Line[] = []
+class SequentialOrderSearch {
+  private readonly lines: ProcessSequence[] = []
   private readonly at: number[]
   private readonly states = new Map<string | number | undefined, unknown>()
   private readonly order: Operation[] = []
@@ -130,7 +130,7 @@ class Search {
       const part = this.split ? this.model.partition?.(input) : undefined
       const before: unknown = this.states.has(part) ? this.states.get(part) : this.model.init()
       const output: unknown = outcome === 'ok' ? operation.output : undefined
-      const state = askStep(this.model, before, input, output)
+      const state = callModelStep(this.model, before, input, output)
       if (state === undefined) continue
       this.steps++
       this.at[l]++

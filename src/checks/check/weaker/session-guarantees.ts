@@ -1,9 +1,15 @@
 import { assertOptions, type OptionRule } from '../assert-options.js'
-import { firstWhere } from '../../history/first-where.js'
+import { bisectFirst } from '../../history/bisect.js'
 import type { Operation } from '../../history/operation.js'
 import { describeCall, type Model } from '../model.js'
-import { impossibleReads, weakerResult, type WeakerResult } from './causal.js'
-import { type Access, CausalOrder, LastWrites, sessionOrder, type SessionOrder } from './causal-order.js'
+import { findImpossibleReads, toConsistencyResult, type WeakerResult } from './causal.js'
+import {
+  type KeyAccess,
+  CausalOrder,
+  LastWrites,
+  buildSessionOrder,
+  type SessionOrder,
+} from './causal-order.js'
 
 /** The four session guarantees (Terry et al., *Session guarantees for weakly consistent replicated data*, 1994). @public */
 export type SessionGuarantee =
@@ -12,16 +18,17 @@ export type SessionGuarantee =
   | 'monotonic-writes'
   | 'writes-follow-reads'
 
-const guarantees: readonly SessionGuarantee[] = [
+const SESSION_GUARANTEES: readonly SessionGuarantee[] = [
   'read-your-writes',
   'monotonic-reads',
   'monotonic-writes',
   'writes-follow-reads',
 ]
 
-const ONLY: OptionRule = [
-  `an array with at least one of ${guarantees.join(', ')}`,
-  (only) => Array.isArray(only) && only.length > 0 && only.every((one) => guarantees.includes(one as never)),
+const GUARANTEES_OPTION: OptionRule = [
+  `an array with at least one of ${SESSION_GUARANTEES.join(', ')}`,
+  (only) =>
+    Array.isArray(only) && only.length > 0 && only.every((one) => SESSION_GUARANTEES.includes(one as never)),
 ]
 
 /**
@@ -44,36 +51,40 @@ export function checkSessionGuarantees(
   model: Model,
   options: { only?: readonly SessionGuarantee[] } = {},
 ): WeakerResult {
-  assertOptions('checkSessionGuarantees', options, { only: ONLY })
-  const { only = guarantees } = options
-  const sessions = sessionOrder(history, model)
+  assertOptions('checkSessionGuarantees', options, { only: GUARANTEES_OPTION })
+  const { only = SESSION_GUARANTEES } = options
+  const sessions = buildSessionOrder(history, model)
   const causal = new CausalOrder(sessions)
   const writes = new LastWrites(sessions)
   const sources = new ReadSources(sessions)
   const unfounded = new Set(sessions.unfounded)
-  const contradictions = impossibleReads(sessions, causal)
+  const contradictions = findImpossibleReads(sessions, causal)
   for (const [process, own] of sessions.processes.entries()) {
     const view = new SessionView(process, writes, sources)
     for (const read of own) {
       for (const guarantee of read.kind === 'write' || unfounded.has(read) ? [] : only) {
         const missed =
-          firstMissed(entitled(guarantee, view, read), read, causal) ??
+          findMissedWrite(listRequiredWrites(guarantee, view, read), read, causal) ??
           (guarantee === 'monotonic-reads' ? view.replacement(read) : undefined)
         if (!missed) continue
         contradictions.push({
           kind: guarantee,
           operations: [missed.operation, read.operation],
-          description: `${guarantee}: ${name(read)}, but it was entitled to ${name(missed)} or later`,
+          description: `${guarantee}: ${describeAccess(read)}, but it was entitled to ${describeAccess(missed)} or later`,
         })
       }
       view.passed(read)
     }
   }
-  return weakerResult(contradictions)
+  return toConsistencyResult(contradictions)
 }
 
 /** Returns the writes to the key of `read` that its session may expect to see. */
-function entitled(guarantee: SessionGuarantee, view: SessionView, read: Access): Iterable<Access> {
+function listRequiredWrites(
+  guarantee: SessionGuarantee,
+  view: SessionView,
+  read: KeyAccess,
+): Iterable<KeyAccess> {
   switch (guarantee) {
     case 'read-your-writes':
       return view.ownWrites(read)
@@ -87,35 +98,35 @@ function entitled(guarantee: SessionGuarantee, view: SessionView, read: Access):
 }
 
 /** Returns a write that is later than the one that was read. */
-function firstMissed(
-  entitlement: Iterable<Access>,
-  { source }: Access,
+function findMissedWrite(
+  entitlement: Iterable<KeyAccess>,
+  { source }: KeyAccess,
   causal: CausalOrder,
-): Access | undefined {
+): KeyAccess | undefined {
   for (const write of entitlement)
     if (write !== source && (source === undefined || causal.precedes(source, write))) return write
   return undefined
 }
 
-function name({ operation: { process, input, output } }: Access): string {
+function describeAccess({ operation: { process, input, output } }: KeyAccess): string {
   return `${process}: ${describeCall(input, output)}`
 }
 
 /** The last write of each process, by key. */
-type Latest = Map<string | number, Map<number, Access>>
+type LatestWritesByKey = Map<string | number, Map<number, KeyAccess>>
 
 /**
  * The versions that one session may expect, while its accesses are processed in order. For each key, only the last write of each process
  * counts: a read that returns it, or a later one, also satisfies the expectations for earlier writes.
  */
 class SessionView {
-  private readonly read: Latest = new Map()
+  private readonly read: LatestWritesByKey = new Map()
   /** For each process, the number of its accesses that preceded a write which this session has read. */
   private readonly before: number[] = []
   /** The version that the session has read last, by key. */
-  private readonly current = new Map<string | number, Access>()
+  private readonly current = new Map<string | number, KeyAccess>()
   /** For each version that the session has read, the different version that it read next. */
-  private readonly replaced = new Map<Access, Access>()
+  private readonly replaced = new Map<KeyAccess, KeyAccess>()
 
   constructor(
     private readonly process: number,
@@ -124,9 +135,9 @@ class SessionView {
   ) {}
 
   /** Updates the session's expectations after one of its accesses. */
-  passed({ source }: Access): void {
+  passed({ source }: KeyAccess): void {
     if (!source) return
-    noteLatest(this.read, source)
+    recordLatestWrite(this.read, source)
     const previous = this.current.get(source.key)
     if (previous && previous !== source) this.replaced.set(previous, source)
     this.current.set(source.key, source)
@@ -135,27 +146,27 @@ class SessionView {
   }
 
   /** If a read returns to an earlier version, returns the version that the session read in between. */
-  replacement({ source }: Access): Access | undefined {
+  replacement({ source }: KeyAccess): KeyAccess | undefined {
     return source && this.replaced.get(source)
   }
 
   /** Returns the session's own last write to the key. */
-  ownWrites({ key, position }: Access): Iterable<Access> {
+  ownWrites({ key, position }: KeyAccess): Iterable<KeyAccess> {
     return this.writes.before(key, (process) => (process === this.process ? position : 0))
   }
 
   /** Returns the writes to the key whose values the session has read. */
-  ownReads({ key }: Access): Iterable<Access> {
+  ownReads({ key }: KeyAccess): Iterable<KeyAccess> {
     return this.read.get(key)?.values() ?? []
   }
 
   /** Returns the writes to the key that preceded a write which the session has read, in the same process. */
-  earlierWrites({ key }: Access): Iterable<Access> {
+  earlierWrites({ key }: KeyAccess): Iterable<KeyAccess> {
     return this.writes.before(key, (process) => this.before[process] ?? 0)
   }
 
   /** Returns the earlier reads of the key by the writers whose values the session has read. */
-  *writersReads({ key }: Access): Generator<Access> {
+  *writersReads({ key }: KeyAccess): Generator<KeyAccess> {
     for (const [process, position] of this.before.entries())
       if (position > 0) yield* this.sources.before(process, key, position)
   }
@@ -163,13 +174,13 @@ class SessionView {
 
 /** Indexes, for each process and key, the latest write of each writer that the process had read by any position. */
 class ReadSources {
-  private readonly lists = new Map<string, Map<number, { positions: number[]; latest: Access[] }>>()
+  private readonly lists = new Map<string, Map<number, { positions: number[]; latest: KeyAccess[] }>>()
 
   constructor({ processes }: SessionOrder) {
     for (const { process, key, position, source } of processes.flat()) {
       if (!source) continue
-      const name = listName(process, key)
-      const byWriter = this.lists.get(name) ?? new Map<number, { positions: number[]; latest: Access[] }>()
+      const name = toProcessKey(process, key)
+      const byWriter = this.lists.get(name) ?? new Map<number, { positions: number[]; latest: KeyAccess[] }>()
       this.lists.set(name, byWriter)
       const list = byWriter.get(source.process) ?? { positions: [], latest: [] }
       byWriter.set(source.process, list)
@@ -181,21 +192,21 @@ class ReadSources {
   }
 
   /** Yields the writes to `key` that `process` had read in its first `until` accesses. */
-  *before(process: number, key: string | number, until: number): Generator<Access> {
-    for (const { positions, latest } of this.lists.get(listName(process, key))?.values() ?? []) {
-      const count = firstWhere(positions, (position) => position >= until)
+  *before(process: number, key: string | number, until: number): Generator<KeyAccess> {
+    for (const { positions, latest } of this.lists.get(toProcessKey(process, key))?.values() ?? []) {
+      const count = bisectFirst(positions, (position) => position >= until)
       if (count > 0) yield latest[count - 1]
     }
   }
 }
 
-function noteLatest(latest: Latest, write: Access): void {
-  const latestForKey = latest.get(write.key) ?? new Map<number, Access>()
+function recordLatestWrite(latest: LatestWritesByKey, write: KeyAccess): void {
+  const latestForKey = latest.get(write.key) ?? new Map<number, KeyAccess>()
   latest.set(write.key, latestForKey)
   const known = latestForKey.get(write.process)
   if (!known || known.position < write.position) latestForKey.set(write.process, write)
 }
 
-function listName(process: number, key: string | number): string {
+function toProcessKey(process: number, key: string | number): string {
   return `${process} ${typeof key} ${key}`
 }

@@ -2,14 +2,14 @@ import { toEDNString, toKeyword } from 'edn-data'
 import type { EDNVal } from 'edn-data/dist/types'
 import { stringify } from 'lossless-json'
 import { isSet } from '../../../engine/input/any-realm.js'
-import { namesOtherValue } from '../import/completion-fit.js'
+import { isWrittenValueMismatch } from '../import/completion-mismatch.js'
 import type { Operation } from '../operation.js'
 
 /** The formats in which a history can be written; see `HistoryReader` for reading them. @public */
 export type ExportFormat = 'json' | 'edn'
 
 /** Names of event fields that the fields of an operation cannot use. */
-const RESERVED = new Set(['index', 'time', 'type', 'process', 'output', 'error'])
+const RESERVED_FIELDS = new Set(['index', 'time', 'type', 'process', 'output', 'error'])
 
 /**
  * Writes a history in Jepsen's format: one line for each invocation and each completion, in order of time. At the same time, invocations
@@ -23,14 +23,14 @@ const RESERVED = new Set(['index', 'time', 'type', 'process', 'output', 'error']
  */
 export function* historyLines(history: readonly Operation[], format: ExportFormat): Generator<string> {
   let index = 0
-  for (const { at, operation, invoke } of eventsInOrder(history)) {
-    const fields = { index: index++, time: at, ...eventFields(operation, invoke) }
+  for (const { at, operation, invoke } of listEventsInOrder(history)) {
+    const fields = { index: index++, time: at, ...toEventFields(operation, invoke) }
     // JSON has no sets, and `JSON.stringify` throws for bigints.
-    yield format === 'json' ? stringify(fields, setsAsArrays)! : edn(fields)
+    yield format === 'json' ? stringify(fields, replaceSetsWithArrays)! : formatEdn(fields)
   }
 }
 
-interface Event {
+interface OperationEvent {
   readonly operation: Operation
   readonly invoke: boolean
   readonly at: number
@@ -39,12 +39,14 @@ interface Event {
 }
 
 /** Returns the invocations and completions of a history in order of time. */
-export function eventsInOrder(history: readonly Operation[]): Event[] {
-  return eventsOf(history).sort((a, b) => a.at - b.at || a.order - b.order || a.operation.id - b.operation.id)
+export function listEventsInOrder(history: readonly Operation[]): OperationEvent[] {
+  return listEvents(history).sort(
+    (a, b) => a.at - b.at || a.order - b.order || a.operation.id - b.operation.id,
+  )
 }
 
-function eventsOf(history: readonly Operation[]): Event[] {
-  const latest = new Map<string | number, { completion: Event; step: number }>()
+function listEvents(history: readonly Operation[]): OperationEvent[] {
+  const latest = new Map<string | number, { completion: OperationEvent; step: number }>()
   return history.flatMap((operation) => {
     const { process, outcome, invoked, completed } = operation
     const before = latest.get(process)
@@ -64,11 +66,11 @@ function eventsOf(history: readonly Operation[]): Event[] {
   })
 }
 
-function setsAsArrays(_name: string, value: unknown): unknown {
+function replaceSetsWithArrays(_name: string, value: unknown): unknown {
   return isSet(value) ? [...value] : value
 }
 
-function eventFields(
+function toEventFields(
   { process, input, outcome, output }: Operation<unknown, unknown>,
   invoke: boolean,
 ): Record<string, unknown> {
@@ -81,7 +83,7 @@ function eventFields(
   const asked = cas ? [others.from, others.to] : (value ?? null)
   const answered = !invoke && outcome === 'ok' && output !== undefined
   // The `value` of a compare-and-set holds its request, so its response needs a separate field. So does a response that looks like another written value.
-  const isApart = cas || (answered && namesOtherValue(String(f), asked, output))
+  const isApart = cas || (answered && isWrittenValueMismatch(String(f), asked, output))
   const known = {
     type: invoke ? 'invoke' : outcome,
     process,
@@ -92,29 +94,32 @@ function eventFields(
     ...(!invoke && outcome !== 'ok' && output !== undefined && output !== false && { error: output }),
   }
   if (cas || !invoke) return known
-  return { ...Object.fromEntries(Object.entries(others).filter(([name]) => !RESERVED.has(name))), ...known }
+  return {
+    ...Object.fromEntries(Object.entries(others).filter(([name]) => !RESERVED_FIELDS.has(name))),
+    ...known,
+  }
 }
 
 /** Formats fields as EDN. Names of fields, types and functions are keywords. */
-function edn(fields: Record<string, unknown>): string {
+function formatEdn(fields: Record<string, unknown>): string {
   const pairs = Object.entries(fields)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) =>
       name === 'type' || name === 'f'
         ? `:${name} :${String(value)}`
-        : `:${name} ${toEDNString(ednValue(value))}`,
+        : `:${name} ${toEDNString(toEdnValue(value))}`,
     )
   return `{${pairs.join(', ')}}`
 }
 
 /** Converts a value to EDN. Objects become maps with keywords as keys. */
-function ednValue(value: unknown): EDNVal {
-  if (Array.isArray(value)) return value.map((item) => ednValue(item ?? null))
-  if (isSet(value)) return new Set([...value].map(ednValue))
+function toEdnValue(value: unknown): EDNVal {
+  if (Array.isArray(value)) return value.map((item) => toEdnValue(item ?? null))
+  if (isSet(value)) return new Set([...value].map(toEdnValue))
   if (typeof value !== 'object' || value === null) return value as EDNVal
   return new Map(
     Object.entries(value)
       .filter(([, part]) => part !== undefined)
-      .map(([name, part]) => [/^[\w.*+!?/-]+$/.test(name) ? toKeyword(name) : name, ednValue(part)]),
+      .map(([name, part]) => [/^[\w.*+!?/-]+$/.test(name) ? toKeyword(name) : name, toEdnValue(part)]),
   )
 }

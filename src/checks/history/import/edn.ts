@@ -3,12 +3,12 @@ import { parse } from 'lossless-json'
 import { assertNesting } from './nesting.js'
 
 /** Syntax that `parseEDNString` reads incorrectly: tagged values, integers beyond 2^53, `##Inf`, and characters such as `\{`. */
-const SPECIAL = /#[\w#:]|\d{16}|\dN|\\/
-const TOKEN =
+const MISPARSED_SYNTAX = /#[\w#:]|\d{16}|\dN|\\/
+const EDN_TOKEN =
   /"(?:[^"\\]|\\.)*"|\\(?:u[\da-fA-F]{4}|[a-z]+|.)|##\w+|(?<![\w.+*!?$%&=<>/:-])[-+]?\d{16,}(?![\w./])/gs
 
 /** Matches a small integer, or a vector of them. Most values in logs have this form, and `JSON.parse` reads them much faster. */
-const NUMBERS = /^(?:(?:0|[1-9]\d{0,14})|\[(?:0|[1-9]\d{0,14})(?: (?:0|[1-9]\d{0,14}))*\])$/
+const SMALL_INTEGERS_PATTERN = /^(?:(?:0|[1-9]\d{0,14})|\[(?:0|[1-9]\d{0,14})(?: (?:0|[1-9]\d{0,14}))*\])$/
 
 /**
  * Reads one EDN value. Keywords, symbols, characters and ratios become strings, lists become arrays, and tagged values lose their tags.
@@ -16,10 +16,10 @@ const NUMBERS = /^(?:(?:0|[1-9]\d{0,14})|\[(?:0|[1-9]\d{0,14})(?: (?:0|[1-9]\d{0
  */
 export function parseEdn(text: string): unknown {
   if (text === 'nil') return null
-  if (NUMBERS.test(text)) return JSON.parse(text.replaceAll(' ', ','))
+  if (SMALL_INTEGERS_PATTERN.test(text)) return JSON.parse(text.replaceAll(' ', ','))
   assertNesting(text)
-  const special = SPECIAL.test(text)
-  const value: unknown = parseEDNString(special ? text.replace(TOKEN, readable) : text, {
+  const special = MISPARSED_SYNTAX.test(text)
+  const value: unknown = parseEDNString(special ? text.replace(EDN_TOKEN, escapeToken) : text, {
     mapAs: 'object',
     keywordAs: 'string',
     symbolAs: 'string',
@@ -29,26 +29,26 @@ export function parseEdn(text: string): unknown {
     objectKeysAs: 'string',
     tagHandlers: { inst: (date) => date },
   })
-  return special ? plain(value) : value
+  return special ? stripTags(value) : value
 }
 
-function readable(token: string): string {
+function escapeToken(token: string): string {
   if (token.startsWith('##') || token.startsWith('\\')) return JSON.stringify(token)
   return /^[-+\d]/.test(token) ? `${token}N` : token
 }
 
-function plain(value: unknown): unknown {
-  if (typeof value === 'bigint') return asNumber(value)
+function stripTags(value: unknown): unknown {
+  if (typeof value === 'bigint') return narrowBigint(value)
   if (typeof value !== 'object' || value === null) return value
-  if (Array.isArray(value)) return value.map(plain)
-  if (value instanceof Set) return new Set([...(value as Set<unknown>)].map(plain))
+  if (Array.isArray(value)) return value.map(stripTags)
+  if (value instanceof Set) return new Set([...(value as Set<unknown>)].map(stripTags))
   const fields = value as Record<string, unknown>
-  if (typeof fields.tag === 'string' && 'val' in fields) return plain(fields.val)
-  return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, plain(field)]))
+  if (typeof fields.tag === 'string' && 'val' in fields) return stripTags(fields.val)
+  return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, stripTags(field)]))
 }
 
 /** Converts a bigint to a number if that is exact, so that `1N` equals `1`. */
-function asNumber(value: bigint): number | bigint {
+function narrowBigint(value: bigint): number | bigint {
   const number = Number(value)
   return Number.isSafeInteger(number) ? number : value
 }
@@ -56,9 +56,9 @@ function asNumber(value: bigint): number | bigint {
 /** Reads one JSON value. Integers beyond 2^53 become bigints. */
 export function parseJson(text: string): unknown {
   assertNesting(text)
-  return /\d{16}/.test(text) ? parse(text, undefined, numberOf) : JSON.parse(text)
+  return /\d{16}/.test(text) ? parse(text, undefined, parseJsonNumber) : JSON.parse(text)
 }
 
-function numberOf(text: string): number | bigint {
-  return /^-?\d+$/.test(text) ? asNumber(BigInt(text)) : Number(text)
+function parseJsonNumber(text: string): number | bigint {
+  return /^-?\d+$/.test(text) ? narrowBigint(BigInt(text)) : Number(text)
 }

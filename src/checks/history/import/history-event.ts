@@ -24,7 +24,7 @@ export interface HistoryEvent {
   readonly unexplained: boolean
 }
 
-const TYPES = ['invoke', 'ok', 'fail', 'info']
+const EVENT_TYPES = ['invoke', 'ok', 'fail', 'info']
 
 /**
  * Checks the fields of one event in any of the formats.
@@ -32,22 +32,24 @@ const TYPES = ['invoke', 'ok', 'fail', 'info']
  * @returns `undefined` for an event of the nemesis, which is not a client
  * @throws Error naming the field, what was found and what is allowed
  */
-export function eventOf(fields: unknown): HistoryEvent | undefined {
+export function parseHistoryEvent(fields: unknown): HistoryEvent | undefined {
   if (typeof fields !== 'object' || fields === null || Array.isArray(fields))
-    throw new Error(`expected an operation with the fields process, type, f and value; found ${show(fields)}`)
+    throw new Error(
+      `expected an operation with the fields process, type, f and value; found ${formatEventValue(fields)}`,
+    )
   const { process, type, f, key, value, output, owner, token, from, time } = fields as Record<string, unknown>
   if (process === 'nemesis' || process === ':nemesis') return undefined
   if (!isAbsent(process) && typeof process !== 'string' && typeof process !== 'number')
-    throw new Error(`process: expected a number or a name, found ${show(process)}`)
-  const plainType = plain(type).toLowerCase()
-  if (!TYPES.includes(plainType))
-    throw new Error(`type: expected invoke, ok, fail or info, found ${show(type)}`)
+    throw new Error(`process: expected a number or a name, found ${formatEventValue(process)}`)
+  const plainType = stripKeywordColon(type).toLowerCase()
+  if (!EVENT_TYPES.includes(plainType))
+    throw new Error(`type: expected invoke, ok, fail or info, found ${formatEventValue(type)}`)
   // Transactions are recognised by their steps, because Elle's histories may omit the name.
-  const plainF = plain(f) || (isAbsent(f) && isTransaction(value) ? 'txn' : '')
-  if (plainF === '') throw new Error(`f: expected the name of an operation, found ${show(f)}`)
+  const plainF = stripKeywordColon(f) || (isAbsent(f) && isTransaction(value) ? 'txn' : '')
+  if (plainF === '') throw new Error(`f: expected the name of an operation, found ${formatEventValue(f)}`)
   const plainKey = typeof key === 'bigint' ? String(key) : key
   if (!isAbsent(plainKey) && typeof plainKey !== 'string' && typeof plainKey !== 'number')
-    throw new Error(`key: expected a number or a string, found ${show(key)}`)
+    throw new Error(`key: expected a number or a string, found ${formatEventValue(key)}`)
   return {
     type: plainType as HistoryEvent['type'],
     process: process ?? undefined,
@@ -74,13 +76,13 @@ function isAbsent(value: unknown): value is null | undefined {
 }
 
 /** Removes the leading colon of an EDN keyword. Only some tools write it. */
-function plain(name: unknown): string {
+function stripKeywordColon(name: unknown): string {
   const text = typeof name === 'string' ? name.trim() : ''
   return text.startsWith(':') ? text.slice(1) : text
 }
 
 /** Formats a value for messages: short, and on one line. */
-export function show(value: unknown): string {
+export function formatEventValue(value: unknown): string {
   if (value === undefined) return 'nothing'
   const text = JSON.stringify(value, (_name, part: unknown) =>
     typeof part === 'bigint' ? String(part) : part instanceof Set ? [...(part as Set<unknown>)] : part,

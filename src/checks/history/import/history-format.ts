@@ -1,7 +1,7 @@
 /** `jepsen-log`: the log of Jepsen, or its `history.txt`; `edn` and `json`: operations in a vector, or one after the other. @public */
 export type HistoryFormat = 'jepsen-log' | 'edn' | 'json'
 
-const BLANK = /(?:[\s,]|;[^\r\n]*[\r\n]|\/\/[^\r\n]*[\r\n])*/y
+const WHITESPACE_AND_COMMENTS = /(?:[\s,]|;[^\r\n]*[\r\n]|\/\/[^\r\n]*[\r\n])*/y
 
 /** Detects the format from the beginning of a text. Returns `undefined` if more text is needed. */
 export function detectFormat(text: string): HistoryFormat | undefined {
@@ -22,7 +22,7 @@ export function detectFormat(text: string): HistoryFormat | undefined {
 }
 
 function skipBlank(text: string, from: number): number {
-  BLANK.lastIndex = from
-  BLANK.test(text)
-  return BLANK.lastIndex
+  WHITESPACE_AND_COMMENTS.lastIndex = from
+  WHITESPACE_AND_COMMENTS.test(text)
+  return WHITESPACE_AND_COMMENTS.lastIndex
 }

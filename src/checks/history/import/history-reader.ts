@@ -1,14 +1,14 @@
 import type { Operation } from '../operation.js'
 import { parseEdn, parseJson } from './edn.js'
-import { eventOf, type HistoryEvent, show } from './history-event.js'
+import { parseHistoryEvent, type HistoryEvent, formatEventValue } from './history-event.js'
 import { detectFormat, type HistoryFormat } from './history-format.js'
-import { FormCutter, HistoryFormatError } from './form-cutter.js'
+import { ElementSplitter, HistoryFormatError } from './element-splitter.js'
 import {
-  answersOtherKey,
-  haveIndependentKeys,
+  hasMismatchedKey,
+  detectIndependentKeys,
   OperationPairs,
-  type Recorded,
-  withIndependentKeys,
+  type ImportedOperation,
+  splitIndependentKeys,
 } from './operation-pairs.js'
 import { JepsenLog } from './jepsen-log.js'
 import { OperationNames } from './operation-names.js'
@@ -35,7 +35,7 @@ export interface HistoryReaderOptions {
 }
 
 /** The allowed values of each option; undefined allows any string. */
-const OPTIONS: Readonly<Record<string, readonly unknown[] | undefined>> = {
+const ALLOWED_OPTION_VALUES: Readonly<Record<string, readonly unknown[] | undefined>> = {
   format: ['jepsen-log', 'edn', 'json'],
   source: undefined,
   independent: [true, false, 'auto'],
@@ -45,13 +45,13 @@ const OPTIONS: Readonly<Record<string, readonly unknown[] | undefined>> = {
 
 function assertOptions(options: HistoryReaderOptions): void {
   for (const [name, value] of Object.entries(options)) {
-    if (!Object.hasOwn(OPTIONS, name))
+    if (!Object.hasOwn(ALLOWED_OPTION_VALUES, name))
       throw new Error(
-        `${show(name)} is not an option of HistoryReader (allowed: ${Object.keys(OPTIONS).join(', ')})`,
+        `${formatEventValue(name)} is not an option of HistoryReader (allowed: ${Object.keys(ALLOWED_OPTION_VALUES).join(', ')})`,
       )
-    if (value !== undefined && OPTIONS[name]?.includes(value) === false)
+    if (value !== undefined && ALLOWED_OPTION_VALUES[name]?.includes(value) === false)
       throw new Error(
-        `HistoryReader.${name} must be one of ${OPTIONS[name].map(show).join(', ')}, but got ${show(value)}.`,
+        `HistoryReader.${name} must be one of ${ALLOWED_OPTION_VALUES[name].map(formatEventValue).join(', ')}, but got ${formatEventValue(value)}.`,
       )
   }
 }
@@ -76,7 +76,7 @@ export class HistoryReader {
   private readonly names: OperationNames | undefined
   private readonly pairs: OperationPairs
   private readonly log = new JepsenLog()
-  private cutter: FormCutter | undefined
+  private cutter: ElementSplitter | undefined
   /** Buffered input: everything until the format is detected, and after that a log's incomplete last line. */
   private pending = ''
   private lines = 0
@@ -115,7 +115,7 @@ export class HistoryReader {
     if (this.format === undefined) return
     if (this.format === 'jepsen-log') return this.readLines()
     const parse = this.format === 'edn' ? parseEdn : parseJson
-    this.cutter = new FormCutter(this.format, this.source, (element, line) =>
+    this.cutter = new ElementSplitter(this.format, this.source, (element, line) =>
       this.element(element, line, parse),
     )
     this.cutter.read(this.pending)
@@ -185,9 +185,9 @@ export class HistoryReader {
   }
 
   /** Splits `[key value]` pairs, if `independent: 'auto'` detects them. */
-  private $withKeys(history: readonly Recorded[]): readonly Operation[] {
+  private $withKeys(history: readonly ImportedOperation[]): readonly Operation[] {
     if (this.options.independent !== 'auto') return history
-    const independent = haveIndependentKeys(history)
+    const independent = detectIndependentKeys(history)
     if (independent === 'unclear')
       throw new HistoryFormatError(
         this.source,
@@ -201,13 +201,13 @@ export class HistoryReader {
         'cas: found a value of [key from to], but not all other values are [key value]; expected one form for all operations',
       )
     if (independent === 'no') return history
-    const wrong = history.find(answersOtherKey)
-    if (wrong === undefined) return withIndependentKeys(history)
+    const wrong = history.find(hasMismatchedKey)
+    if (wrong === undefined) return splitIndependentKeys(history)
     const { process, input, output, completed } = wrong
     throw new HistoryFormatError(
       this.source,
       completed!,
-      `process ${process} completes ${input.f} with ${show(output)}, but invoked it with ${show(input.value)}; expected the same key`,
+      `process ${process} completes ${input.f} with ${formatEventValue(output)}, but invoked it with ${formatEventValue(input.value)}; expected the same key`,
     )
   }
 
@@ -239,8 +239,8 @@ export class HistoryReader {
     this.elements++
     this.add(line, this.elements, () => {
       const fields = parse(text)
-      const message = messageOf(fields)
-      return message === undefined ? eventOf(fields) : this.log.line(message)
+      const message = extractLogMessage(fields)
+      return message === undefined ? parseHistoryEvent(fields) : this.log.line(message)
     })
   }
 
@@ -274,7 +274,7 @@ export class HistoryReader {
 }
 
 /** Returns the message of a log line that Jepsen writes as JSON (`:logging-json?`). */
-function messageOf(fields: unknown): string | undefined {
+function extractLogMessage(fields: unknown): string | undefined {
   const { message, logger_name: logger, type, '@timestamp': time } = (fields ?? {}) as Record<string, unknown>
   return typeof message === 'string' && typeof logger === 'string' && type === undefined
     ? `${typeof time === 'string' ? time : ''} ${logger}: ${message}`

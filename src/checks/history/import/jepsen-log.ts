@@ -1,16 +1,16 @@
 import { parseEdn } from './edn.js'
-import { eventOf, type HistoryEvent } from './history-event.js'
-import { timeInLog } from './stated-time.js'
+import { parseHistoryEvent, type HistoryEvent } from './history-event.js'
+import { extractLogTimestamp } from './timestamp.js'
 
 // INFO  jepsen.util - 3	:invoke	:cas	[1 2]                                       until 2016; spaces in some logs
 // 2021-02-26 11:42:48,914{GMT}	INFO	[jepsen worker 3] jepsen.util: 3	:invoke …    jepsen.log, without the time on screen
-const LOGGED = /\bjepsen\.(?:util|print)(?:(\s+-)|:)\s+(.*)$/s
+const LOGGER_LINE_PATTERN = /\bjepsen\.(?:util|print)(?:(\s+-)|:)\s+(.*)$/s
 // 3	:invoke	:cas	[1 2]	:timeout                                                     history.txt
-const EVENT = /^(\d+|:?[\w.-]+)\s+:([\w-]+)\s+(:?\S+)(?:\s+(.*?))?\s*$/s
+const EVENT_PATTERN = /^(\d+|:?[\w.-]+)\s+:([\w-]+)\s+(:?\S+)(?:\s+(.*?))?\s*$/s
 const BEGINS_LIKE_EVENT = /^(\d+\s+(?::|(?:invoke|ok|fail|info)\s+:)|:nemesis\s)/
 /** A word, or a vector of words. */
-const ONE_FORM = /^(?:[\w:-]*|\[[\w :-]*\])$/
-const TYPES = ['invoke', 'ok', 'fail', 'info']
+const SIMPLE_EDN_VALUE = /^(?:[\w:-]*|\[[\w :-]*\])$/
+const EVENT_TYPES = ['invoke', 'ok', 'fail', 'info']
 
 /** Reads the log of Jepsen, or its `history.txt`, line by line. */
 export class JepsenLog {
@@ -23,25 +23,25 @@ export class JepsenLog {
    * @throws Error with the expected input
    */
   line(line: string): HistoryEvent | undefined {
-    const logged = LOGGED.exec(line)
+    const logged = LOGGER_LINE_PATTERN.exec(line)
     const text = logged?.[2] ?? line
     if (!BEGINS_LIKE_EVENT.test(text)) return this.other(line)
     if ((this.logged ??= logged !== null) !== (logged !== null)) return undefined
-    const match = EVENT.exec(text)
-    if (!match || !TYPES.includes(match[2]))
+    const match = EVENT_PATTERN.exec(text)
+    if (!match || !EVENT_TYPES.includes(match[2]))
       throw new Error(
         `expected "process :type :f value" with a type of :invoke, :ok, :fail or :info; found ${JSON.stringify(text)}`,
       )
     const { 1: process, 2: type, 3: f, 4: rest = '' } = match
     this.errorMayFollow = type === 'fail' || type === 'info'
-    const { value, reason } = valueAndReason(rest)
+    const { value, reason } = splitValueAndReason(rest)
     const timedOut = value === ':timed-out'
-    const event = eventOf({
+    const event = parseHistoryEvent({
       process: /^\d/.test(process) ? Number(process) : process,
       type,
       f: f === 'nil' ? undefined : f,
       value: timedOut || value === '' ? undefined : parseEdn(value),
-      time: logged === null ? undefined : timeInLog(line),
+      time: logged === null ? undefined : extractLogTimestamp(line),
     })
     const unexplained = event?.type === 'fail' && logged?.[1] !== undefined && reason === '' && !timedOut
     return unexplained ? { ...event, unexplained } : event
@@ -55,10 +55,10 @@ export class JepsenLog {
 }
 
 /** Separates the value, which is one EDN form, from the error that Jepsen writes after it. */
-function valueAndReason(text: string): { value: string; reason: string } {
+function splitValueAndReason(text: string): { value: string; reason: string } {
   const tab = text.indexOf('\t')
   if (tab !== -1) return { value: text.slice(0, tab), reason: text.slice(tab + 1).trim() }
-  if (ONE_FORM.test(text)) return { value: text, reason: '' }
+  if (SIMPLE_EDN_VALUE.test(text)) return { value: text, reason: '' }
   let depth = 0
   for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|[[({]|[\])}]|\s/g)) {
     if (/^[[({]/.test(token)) depth++

@@ -1,5 +1,5 @@
 /** The operations of each built-in model, each with its names in other tools. */
-const names: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+const OPERATION_ALIASES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   register: { read: ['r', 'get', 'load'], write: ['w', 'put', 'set', 'store'] },
   'cas-register': {
     read: ['r', 'get', 'load'],
@@ -30,13 +30,13 @@ const names: Readonly<Record<string, Readonly<Record<string, readonly string[]>>
 }
 
 /** The steps of transactions, each with its names in other tools. */
-const steps: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
+const STEP_ALIASES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   'multi-register': { r: ['read', 'get'], w: ['write', 'put', 'set'] },
   'rw-register': { r: ['read', 'get'], w: ['write', 'put', 'set'] },
   'list-append': { r: ['read', 'get'], append: ['a'] },
 }
 
-const sameNames: Readonly<Record<string, string>> = {
+const MODEL_ALIASES: Readonly<Record<string, string>> = {
   'unordered-queue': 'queue',
   'total-queue': 'queue',
   'fenced-lock': 'mutex',
@@ -44,7 +44,7 @@ const sameNames: Readonly<Record<string, string>> = {
 }
 
 /** Operations whose completion always carries a response, even if the invocation carries the same value. */
-const answering = new Set([
+const OPERATIONS_WITH_OUTPUT = new Set([
   ...['read', 'r', 'get', 'load', 'txn', 'add-and-get', 'acquire', 'contains'],
   ...[
     'dequeue',
@@ -61,8 +61,8 @@ const answering = new Set([
 ])
 
 /** Returns whether the completion of an operation carries a response of the system, and not a copy of the request. */
-export function answers(f: string): boolean {
-  return answering.has(f)
+export function hasResponseValue(f: string): boolean {
+  return OPERATIONS_WITH_OUTPUT.has(f)
 }
 
 /** Translates operation names of other tools to those of a built-in model. Unknown names stay. */
@@ -71,12 +71,12 @@ export class OperationNames {
   private readonly steps: ReadonlyMap<string, string>
 
   constructor(model: string) {
-    this.operations = inverse(names[sameNames[model] ?? model])
-    this.steps = inverse(steps[model])
+    this.operations = invertAliases(OPERATION_ALIASES[MODEL_ALIASES[model] ?? model])
+    this.steps = invertAliases(STEP_ALIASES[model])
   }
 
   operation(f: string): string {
-    return this.operations.get(f) ?? this.operations.get(spelled(f)) ?? f
+    return this.operations.get(f) ?? this.operations.get(toKebabCase(f)) ?? f
   }
 
   /** Translates the steps of a transaction. Other values stay. */
@@ -84,20 +84,20 @@ export class OperationNames {
     if (this.steps.size === 0 || !Array.isArray(value)) return value
     return value.map((step: unknown) =>
       Array.isArray(step) && typeof step[0] === 'string'
-        ? [this.steps.get(spelled(step[0])) ?? step[0], ...(step.slice(1) as unknown[])]
+        ? [this.steps.get(toKebabCase(step[0])) ?? step[0], ...(step.slice(1) as unknown[])]
         : step,
     )
   }
 }
 
-function inverse(known: Readonly<Record<string, readonly string[]>> = {}): ReadonlyMap<string, string> {
+function invertAliases(known: Readonly<Record<string, readonly string[]>> = {}): ReadonlyMap<string, string> {
   return new Map(
     Object.entries(known).flatMap(([own, others]) => [own, ...others].map((other) => [other, own] as const)),
   )
 }
 
 /** Normalises the spelling: `compareAndSet`, `compare_and_set` and `:compare-and-set` are the same name. */
-function spelled(name: string): string {
+function toKebabCase(name: string): string {
   return name
     .replace(/^:/, '')
     .replace(/([a-z])([A-Z])/g, '$1-$2')

@@ -1,8 +1,8 @@
 import { type Operation, type Outcome, UNNAMED_PROCESS as UNNAMED } from '../operation.js'
 import { sameValue } from '../same-value.js'
-import { namesOtherValue } from './completion-fit.js'
-import { type HistoryEvent, show } from './history-event.js'
-import { answers } from './operation-names.js'
+import { isWrittenValueMismatch } from './completion-mismatch.js'
+import { type HistoryEvent, formatEventValue } from './history-event.js'
+import { hasResponseValue } from './operation-names.js'
 import { RecordedTimes } from './recorded-times.js'
 
 interface RecordedInput {
@@ -16,13 +16,13 @@ interface RecordedInput {
 }
 
 /** The position of an event: its line, and its number among the events of the file. */
-interface Place {
+interface EventPosition {
   readonly line: number
   readonly number: number
 }
 
 /** Operations that write their value, even if it is nil. */
-const writing = new Set(['write', 'put', 'enqueue', 'push', 'append'])
+const WRITE_OPERATIONS = new Set(['write', 'put', 'enqueue', 'push', 'append'])
 
 /** Combines invocations and completions into operations. */
 export class OperationPairs {
@@ -30,7 +30,7 @@ export class OperationPairs {
   /** Whether the completion of any read has a field for its response; undefined before the first one. */
   readsHaveValues: boolean | undefined
   private readonly recorded: Operation<RecordedInput, unknown>[] = []
-  private readonly open = new Map<string | number, { id: number; place: Place }>()
+  private readonly open = new Map<string | number, { id: number; place: EventPosition }>()
   /** The sequence numbers of the invocation and the completion, at twice the operation's id and the next index. */
   private readonly numbers: number[] = []
   private latest = 0
@@ -62,7 +62,7 @@ export class OperationPairs {
   }
 
   /** @throws Error if the event completes no operation, contradicts its invocation, or invokes an operation while its process has another one open */
-  add(event: HistoryEvent, place: Place): void {
+  add(event: HistoryEvent, place: EventPosition): void {
     if (event.type === 'invoke') this.invoke(event, place)
     else this.complete(event, event.type, place)
   }
@@ -78,7 +78,7 @@ export class OperationPairs {
     return history
   }
 
-  private invoke(event: HistoryEvent, place: Place): void {
+  private invoke(event: HistoryEvent, place: EventPosition): void {
     const { process = UNNAMED } = event
     const open = this.open.get(process)
     if (open)
@@ -99,7 +99,7 @@ export class OperationPairs {
     this.open.set(process, { id, place })
   }
 
-  private complete(event: HistoryEvent, outcome: Outcome, place: Place): void {
+  private complete(event: HistoryEvent, outcome: Outcome, place: EventPosition): void {
     const { process = UNNAMED, f } = event
     const open = this.open.get(process)
     if (!open) {
@@ -121,7 +121,7 @@ export class OperationPairs {
     if (misfit !== undefined) {
       const [field, asked, found] = misfit
       throw new Error(
-        `process ${process} completes ${f} with the ${field} ${show(found)}, but invoked it with ${show(asked)} on ${this.at(open.place)}; expected the same ${field}`,
+        `process ${process} completes ${f} with the ${field} ${formatEventValue(found)}, but invoked it with ${formatEventValue(asked)} on ${this.at(open.place)}; expected the same ${field}`,
       )
     }
     if (outcome === 'ok' && (f === 'read' || f === 'get'))
@@ -157,7 +157,7 @@ export class OperationPairs {
       asked !== undefined && found !== undefined && !sameValue(asked, found)
     if (differ(input.key, key)) return ['key', input.key, key]
     if (event.type !== 'ok') return undefined
-    const asked = askedValue(input)
+    const asked = getRequestValue(input)
     const [written, completed] = this.withoutSameKey(input, value)
     if (input.f === 'cas')
       return Array.isArray(completed) && differ(written, completed) ? ['value', asked, value] : undefined
@@ -165,14 +165,14 @@ export class OperationPairs {
     const fields = input.f === 'acquire' ? (['owner'] as const) : (['owner', 'token', 'from'] as const)
     const field = fields.find((name) => differ(input[name], event[name]))
     if (field !== undefined) return [field, input[field], event[field]]
-    return !event.isOfRun && namesOtherValue(input.f, written, completed, this.model)
+    return !event.isOfRun && isWrittenValueMismatch(input.f, written, completed, this.model)
       ? ['value', asked, value]
       : undefined
   }
 
   /** Returns the values of an invocation and its completion. Strips the key if both may be `[key value]` pairs with the same key. */
   private withoutSameKey(input: RecordedInput, value: unknown): [asked: unknown, completed: unknown] {
-    const asked = askedValue(input)
+    const asked = getRequestValue(input)
     const mayHaveKey = this.independent === 'auto' && (input.f !== 'cas' || Array.isArray(input.to))
     return mayHaveKey && isPair(asked) && isPair(value) && asked[0] === value[0]
       ? [asked[1], value[1]]
@@ -180,7 +180,7 @@ export class OperationPairs {
   }
 
   /** Adds an operation without an invocation. Its invocation can only be placed after the previous operation of the same process. */
-  private completeUninvoked(event: HistoryEvent, outcome: Outcome, place: Place): void {
+  private completeUninvoked(event: HistoryEvent, outcome: Outcome, place: EventPosition): void {
     const { process = UNNAMED, f, value } = event
     const invoked = this.uninvoked.get(process) ?? 0
     const completed = this.timeOf(place)
@@ -208,10 +208,10 @@ export class OperationPairs {
     if (event.from !== undefined) input.from = event.from
     if (f === 'cas') {
       if (!Array.isArray(value) || value.length !== 2)
-        throw new Error(`cas: expected a value of [from to], found ${show(value)}`)
+        throw new Error(`cas: expected a value of [from to], found ${formatEventValue(value)}`)
       input.from = value[0]
       input.to = value[1]
-    } else if (value !== undefined && (value !== null || writing.has(f))) input.value = value
+    } else if (value !== undefined && (value !== null || WRITE_OPERATIONS.has(f))) input.value = value
     return input
   }
 
@@ -221,9 +221,9 @@ export class OperationPairs {
     // In most histories, a failed compare-and-set has the type :fail. In some, the response is whether it succeeded.
     if (input.f === 'cas') return this.withoutSameKey(input, value)[1] !== false
     // A missing field is nil, as in Jepsen. An undefined output would fit every state. Some tools write the response into the invocation.
-    if (value === undefined && answers(input.f) && input.f !== 'acquire' && input.f !== 'txn')
+    if (value === undefined && hasResponseValue(input.f) && input.f !== 'acquire' && input.f !== 'txn')
       return input.value ?? null
-    if (input.value === undefined || answers(input.f)) return value
+    if (input.value === undefined || hasResponseValue(input.f)) return value
     // Most clients repeat the written value in the completion. That is not a response.
     return sameValue(value, input.value) ? undefined : value
   }
@@ -232,12 +232,12 @@ export class OperationPairs {
     if (this.independent !== true) return event
     const { value } = event
     if (!Array.isArray(value) || value.length !== 2)
-      throw new Error(`independent: expected a value of [key value], found ${show(value)}`)
+      throw new Error(`independent: expected a value of [key value], found ${formatEventValue(value)}`)
     const [first, second] = value as [string | number, unknown]
     return { key: first, value: second }
   }
 
-  private timeOf({ line, number }: Place): number {
+  private timeOf({ line, number }: EventPosition): number {
     if (!this.byNumber && line <= this.latest) this.countEvents()
     this.latest = this.byNumber ? number : line
     return this.latest
@@ -257,12 +257,12 @@ export class OperationPairs {
       if (this.uninvoked.has(process)) this.uninvoked.set(process, completed)
   }
 
-  private at({ line, number }: Place): string {
+  private at({ line, number }: EventPosition): string {
     return this.byNumber ? `line ${line} (event ${number})` : `line ${line}`
   }
 }
 
-export type Recorded = Operation<RecordedInput, unknown>
+export type ImportedOperation = Operation<RecordedInput, unknown>
 
 /**
  * Returns whether the values of a history are pairs `[key value]`, as Jepsen's `independent` writes them.
@@ -270,51 +270,51 @@ export type Recorded = Operation<RecordedInput, unknown>
  * `yes`: every value is a pair, and some invocation refers to a key: `:read [3 nil]`, `:cas [3 [0 1]]`. `unclear`: every value is a pair,
  * but the invocations of reads contain their responses, so the pairs may be plain values.
  */
-export function haveIndependentKeys(history: readonly Recorded[]): 'yes' | 'no' | 'unclear' {
+export function detectIndependentKeys(history: readonly ImportedOperation[]): 'yes' | 'no' | 'unclear' {
   let asked = false
   let filled = false
   for (const { input } of history) {
-    const pair = askedValue(input)
+    const pair = getRequestValue(input)
     if (input.key !== undefined || !isPair(pair)) return 'no'
     if (input.f === 'cas' || input.f === 'txn') {
       if (!Array.isArray(pair[1])) return 'no'
       asked = true
     } else if (pair[1] === null) asked = true
-    else if (answers(input.f)) filled = true
+    else if (hasResponseValue(input.f)) filled = true
   }
-  return asked ? 'yes' : filled && !history.some(answersOtherKey) ? 'unclear' : 'no'
+  return asked ? 'yes' : filled && !history.some(hasMismatchedKey) ? 'unclear' : 'no'
 }
 
 /** Returns whether the response to a request `[key value]` begins with another key. */
-export function answersOtherKey({ input, output }: Recorded): boolean {
-  return Array.isArray(output) && output[0] !== (askedValue(input) as unknown[])[0]
+export function hasMismatchedKey({ input, output }: ImportedOperation): boolean {
+  return Array.isArray(output) && output[0] !== (getRequestValue(input) as unknown[])[0]
 }
 
 /** Returns the same operations with the keys separated from their values. */
-export function withIndependentKeys(history: readonly Recorded[]): Recorded[] {
+export function splitIndependentKeys(history: readonly ImportedOperation[]): ImportedOperation[] {
   return history.map((operation) => {
     const { input, output } = operation
-    const [key, value] = askedValue(input) as [unknown, unknown]
+    const [key, value] = getRequestValue(input) as [unknown, unknown]
     const answer: unknown = Array.isArray(output) ? ((output as unknown[])[1] ?? null) : output
     // Transactions keep their form. The key becomes part of the names in their steps.
     const within = (steps: unknown): unknown =>
       (steps as unknown[][]).map(([f, name, ...rest]) => [f, `${String(key)}/${String(name)}`, ...rest])
     return {
       ...operation,
-      input: input.f === 'txn' ? { f: 'txn', value: within(value) } : keyed(input.f, key, value),
+      input: input.f === 'txn' ? { f: 'txn', value: within(value) } : createKeyedInput(input.f, key, value),
       ...(output !== undefined && { output: input.f === 'txn' ? within(answer) : answer }),
     }
   })
 }
 
-function keyed(f: string, name: unknown, value: unknown): RecordedInput {
+function createKeyedInput(f: string, name: unknown, value: unknown): RecordedInput {
   const key = typeof name === 'number' ? name : String(name)
-  if (f !== 'cas') return { f, key, ...((value !== null || writing.has(f)) && { value }) }
+  if (f !== 'cas') return { f, key, ...((value !== null || WRITE_OPERATIONS.has(f)) && { value }) }
   const [from, to] = value as unknown[]
   return { f, key, from, to }
 }
 
-function askedValue(input: RecordedInput): unknown {
+function getRequestValue(input: RecordedInput): unknown {
   return input.f === 'cas' ? [input.from, input.to] : input.value
 }
 

@@ -1,10 +1,10 @@
-import { eventsInOrder } from '../export/history-lines.js'
-import { firstWhere } from '../first-where.js'
+import { listEventsInOrder } from '../export/history-lines.js'
+import { bisectFirst } from '../bisect.js'
 import type { Operation } from '../operation.js'
-import { show } from './history-event.js'
-import { beginsWithDate, readTime } from './stated-time.js'
+import { formatEventValue } from './history-event.js'
+import { beginsWithDate, parseTimestamp } from './timestamp.js'
 
-interface Stamp {
+interface LineTimestamp {
   readonly time: number
   readonly line: number
 }
@@ -30,8 +30,8 @@ export class RecordedTimes {
   private readonly times: number[] = []
   /** Subtracted from all times, because nanoseconds since 1970 do not fit a number. */
   private origin: bigint | undefined
-  private latest: Stamp | undefined
-  private readonly latestOf = new Map<string | number, Stamp>()
+  private latest: LineTimestamp | undefined
+  private readonly latestOf = new Map<string | number, LineTimestamp>()
   private decrease: Omit<TimeConflict, 'isJoined'> | undefined
   /** The first reason why the events cannot be ordered by their times. */
   unusable: { readonly line: number; readonly reason: string } | undefined
@@ -68,14 +68,14 @@ export class RecordedTimes {
   /** Parses a timestamp; undefined if it is absent or invalid. A time zone with an unknown offset is comparable only with itself. */
   private read(given: unknown, line: number): number | bigint | undefined {
     if (given === undefined || given === null || given === '' || this.invalid !== undefined) return undefined
-    const time = readTime(given)
+    const time = parseTimestamp(given)
     if (time === undefined && !beginsWithDate(given)) return void (this.ignored ??= line)
     const first = (this.first ??= { line, given, zone: time?.zone })
     if (time !== undefined && time.zone === first.zone) return time.value
     const reason =
       time === undefined
-        ? `found ${show(given)}; expected a number, or a date with a time such as "2025-06-01T12:00:00.000+02:00"`
-        : `${show(given)} cannot be compared with ${show(first.given)} in line ${first.line}, because the offset of ${time.zone ?? first.zone} is unknown; expected Z, UTC or an offset such as +02:00`
+        ? `found ${formatEventValue(given)}; expected a number, or a date with a time such as "2025-06-01T12:00:00.000+02:00"`
+        : `${formatEventValue(given)} cannot be compared with ${formatEventValue(first.given)} in line ${first.line}, because the offset of ${time.zone ?? first.zone} is unknown; expected Z, UTC or an offset such as +02:00`
     this.invalid = { line, reason }
     return undefined
   }
@@ -114,7 +114,7 @@ export class RecordedTimes {
     }
     return history.map(({ id }) => {
       const completed = this.times[2 * id + 1] ?? Infinity
-      return records[firstWhere(records, ({ time }) => time > completed)]?.position ?? Infinity
+      return records[bisectFirst(records, ({ time }) => time > completed)]?.position ?? Infinity
     })
   }
 
@@ -125,7 +125,7 @@ export class RecordedTimes {
       invoked: this.times[2 * operation.id],
       ...(operation.completed !== undefined && { completed: this.times[2 * operation.id + 1] }),
     }))
-    for (const [i, { operation, invoke }] of eventsInOrder(timed).entries())
+    for (const [i, { operation, invoke }] of listEventsInOrder(timed).entries())
       timed[operation.id][invoke ? 'invoked' : 'completed'] = i + 1
     return timed.sort((a, b) => a.invoked - b.invoked).map((operation, id) => ({ ...operation, id }))
   }

@@ -1,15 +1,15 @@
-import { InputError, invalidArgument, thrownAt, withPlace } from '../../input/index.js'
-import { type Fault, recordOf } from '../fault.js'
+import { InputError, invalidArgument, findThrowLocation, appendLocation } from '../../input/index.js'
+import { type Fault, getFaultSpec } from '../fault.js'
 import type { CustomFault } from '../kinds/custom.js'
-import { type NamedNodes, namesOfNodes, withIds } from '../named-nodes.js'
+import { type NamedNodes, listNodeNames, resolveFaultNodes } from '../named-nodes.js'
 import { validateFault } from '../validate.js'
 import type { FaultDefinition, FaultValues } from './definition.js'
 
 /** The kinds that a custom fault must not cause: they would outlast it, or must be known before the run begins. */
-const REFUSED: ReadonlySet<string> = new Set(['twins', 'setting', 'custom'])
+const FORBIDDEN_CAUSED_KINDS: ReadonlySet<string> = new Set(['twins', 'setting', 'custom'])
 
 /** Returns a custom fault's node and field values, in the form that the definition's callbacks receive. */
-export const valuesOf = ({ node, fields }: CustomFault): FaultValues<any> =>
+export const getFaultValues = ({ node, fields }: CustomFault): FaultValues<any> =>
   Object.freeze({ ...fields, node }) as FaultValues<any>
 
 /**
@@ -18,7 +18,7 @@ export const valuesOf = ({ node, fields }: CustomFault): FaultValues<any> =>
  * @param limitsDowntime - whether the fault model has `mostDown`
  * @throws InputError if `causes` throws, gives two different results, or returns an invalid fault
  */
-export function causedBy(
+export function expandCausedFaults(
   fault: CustomFault,
   definition: FaultDefinition,
   nodes: NamedNodes,
@@ -26,10 +26,10 @@ export function causedBy(
 ): readonly Fault[] {
   if (definition.causes === undefined) return []
   const field = `${fault.kind}.causes`
-  const bounds = { nodes: namesOfNodes(nodes), duration: Infinity }
+  const bounds = { nodes: listNodeNames(nodes), duration: Infinity }
   const read = (): Fault[] =>
-    resultOf(field, () => definition.causes!(valuesOf(fault), nodes)).map((one, i) => {
-      refuseKind(`${field}[${i}]`, one, limitsDowntime)
+    callCauses(field, () => definition.causes!(getFaultValues(fault), nodes)).map((one, i) => {
+      assertCausableKind(`${field}[${i}]`, one, limitsDowntime)
       return validateFault(one, bounds, `${field}[${i}]`)
     })
   const caused = read()
@@ -39,19 +39,19 @@ export function causedBy(
       'two calls for the same fault returned different faults; use only its node and its fields, and let a field hold what is random',
     )
   const end = fault.until ?? Infinity
-  return withIds(caused, nodes).flatMap((one): Fault[] => {
+  return resolveFaultNodes(caused, nodes).flatMap((one): Fault[] => {
     const at = fault.at + one.at
     const until = Math.min(fault.at + (one.until ?? Infinity), end)
     return at >= end ? [] : [{ ...one, at, ...(until < Infinity && { until }) }]
   })
 }
 
-function resultOf(field: string, causes: () => unknown): readonly unknown[] {
+function callCauses(field: string, causes: () => unknown): readonly unknown[] {
   let result: unknown
   try {
     result = causes()
   } catch (error) {
-    throw new InputError(field, withPlace(`it threw ${String(error)}`, thrownAt(error)))
+    throw new InputError(field, appendLocation(`it threw ${String(error)}`, findThrowLocation(error)))
   }
   if (Array.isArray(result)) return result
   throw invalidArgument(
@@ -63,11 +63,11 @@ function resultOf(field: string, causes: () => unknown): readonly unknown[] {
 }
 
 /** Rejects caused faults that would bypass the nemesis's limits on how many servers are down. */
-function refuseKind(field: string, data: unknown, limitsDowntime: boolean): void {
+function assertCausableKind(field: string, data: unknown, limitsDowntime: boolean): void {
   const kind = (data as Partial<Fault> | null)?.fault
   if (typeof kind !== 'string') return
-  const { losesNode, stopsNode } = (recordOf(kind) as ReturnType<typeof recordOf> | undefined) ?? {}
-  if (REFUSED.has(kind) || losesNode)
+  const { losesNode, stopsNode } = (getFaultSpec(kind) as ReturnType<typeof getFaultSpec> | undefined) ?? {}
+  if (FORBIDDEN_CAUSED_KINDS.has(kind) || losesNode)
     throw new InputError(
       field,
       `a custom fault cannot cause "${kind}"; list it in the faults of the scenario`,

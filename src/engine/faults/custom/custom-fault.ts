@@ -1,10 +1,16 @@
 import { InputError, invalidValue, unknownWord } from '../../input/index.js'
 import type { NodeId, RandomStream } from '../../kernel/index.js'
 import type { CustomFault } from '../kinds/custom.js'
-import { logUniform } from '../kinds/kind.js'
-import { type NamedNodes, namesOfNodes, nodesNamed } from '../named-nodes.js'
-import { dataOf, definitionOf, type FaultDefinition, fieldEntries, lasts } from './definition.js'
-import { drawValue, expectedInsteadOf, simplerValues } from './fields.js'
+import { drawLogUniform } from '../kinds/kind.js'
+import { type NamedNodes, listNodeNames, resolveNodeName } from '../named-nodes.js'
+import {
+  createCustomFault,
+  getFaultDefinition,
+  type FaultDefinition,
+  listFaultFields,
+  hasDuration,
+} from './definition.js'
+import { drawValue, describeExpectedValue, shrinkFieldValue } from './fields.js'
 
 /**
  * Resolves the group and role names in each definition's `nodes` to node ids.
@@ -12,16 +18,16 @@ import { drawValue, expectedInsteadOf, simplerValues } from './fields.js'
  * @param field - the field that contains the definitions
  * @throws InputError for an unknown name
  */
-export function withNodeIds(
+export function resolveDefinitionNodes(
   definitions: readonly FaultDefinition[],
   named: NamedNodes,
   field = 'customFaults',
 ): readonly FaultDefinition[] {
   return definitions.map((definition, i) => {
     const nodes = definition.nodes?.flatMap((name) => {
-      const ids = nodesNamed(name, named)
+      const ids = resolveNodeName(name, named)
       if (ids !== undefined) return ids
-      throw unknownWord(`${field}[${i}].nodes`, name, namesOfNodes(named), 'a node or group of this run')
+      throw unknownWord(`${field}[${i}].nodes`, name, listNodeNames(named), 'a node or group of this run')
     })
     return nodes === undefined ? definition : { ...definition, nodes: [...new Set(nodes)] }
   })
@@ -39,15 +45,15 @@ export function validateCustomFault(
   field: string,
 ): CustomFault {
   const { kind, node, at, until, fields = {} } = fault
-  const definition = definitionOf(`${field}.kind`, kind, definitions)
+  const definition = getFaultDefinition(`${field}.kind`, kind, definitions)
   if (definition.nodes?.includes(node) === false)
     throw unknownWord(`${field}.node`, node, definition.nodes, `a node that "${kind}" can target`)
-  if (until !== undefined && !lasts(definition))
+  if (until !== undefined && !hasDuration(definition))
     throw new InputError(
       `${field}.until`,
       `"${kind}" has no duration: its definition has no \`end\` or \`causes\``,
     )
-  const entries = fieldEntries(definition)
+  const entries = listFaultFields(definition)
   const names = entries.map(([name]) => name)
   const unknown = Object.keys(fields).find((name) => !names.includes(name))
   if (unknown !== undefined && names.length === 0)
@@ -55,18 +61,18 @@ export function validateCustomFault(
   if (unknown !== undefined)
     throw unknownWord(`${field}.fields.${unknown}`, unknown, names, `a field of the fault "${kind}"`)
   for (const [name, allowed] of entries) {
-    const expected = expectedInsteadOf(fields[name], allowed)
+    const expected = describeExpectedValue(fields[name], allowed)
     if (expected !== undefined) throw invalidValue(`${field}.fields.${name}`, expected, fields[name])
   }
   const ordered = Object.fromEntries(names.map((name) => [name, fields[name]]))
-  return { at, ...(until !== undefined && { until }), ...dataOf(definition, node, ordered) }
+  return { at, ...(until !== undefined && { until }), ...createCustomFault(definition, node, ordered) }
 }
 
 /** The default maximum number of faults per custom kind and run. */
-const MOST = 3
+const DEFAULT_FAULTS_PER_KIND = 3
 
 /** The constraints for drawing a run's custom faults. */
-interface Limits {
+interface CustomFaultLimits {
   readonly targets: readonly NodeId[]
   /** The time during which faults are injected, ms. */
   readonly duration: number
@@ -78,29 +84,34 @@ interface Limits {
 export function drawCustomFaults(
   random: RandomStream,
   definition: FaultDefinition,
-  { targets, duration, most }: Limits,
+  { targets, duration, most }: CustomFaultLimits,
 ): CustomFault[] {
   const faults: CustomFault[] = []
-  const count = targets.length === 0 ? 0 : random.int(0, Math.min(definition.most ?? MOST, Math.floor(most)))
+  const count =
+    targets.length === 0
+      ? 0
+      : random.int(0, Math.min(definition.most ?? DEFAULT_FAULTS_PER_KIND, Math.floor(most)))
   for (let i = 0; i < count; i++) {
     const at = Math.round(duration * random.between(0.01, 0.95))
-    const length = Math.max(1, Math.round(logUniform(random, duration / 200, duration / 4)))
+    const length = Math.max(1, Math.round(drawLogUniform(random, duration / 200, duration / 4)))
     const until = Math.min(at + length, Math.round(duration * 0.98))
     const node = random.pick(targets)
-    const values = fieldEntries(definition).map(([name, field]) => [name, drawValue(random, field)] as const)
-    const data = dataOf(definition, node, Object.fromEntries(values))
-    if (until > at) faults.push({ at, ...(lasts(definition) && { until }), ...data })
+    const values = listFaultFields(definition).map(
+      ([name, field]) => [name, drawValue(random, field)] as const,
+    )
+    const data = createCustomFault(definition, node, Object.fromEntries(values))
+    if (until > at) faults.push({ at, ...(hasDuration(definition) && { until }), ...data })
   }
   return faults
 }
 
 /** Yields copies of a fault in which one field has a simpler value. */
-export function* withSimplerFields(
+export function* shrinkCustomFields(
   fault: CustomFault,
   definitions: readonly FaultDefinition[],
 ): Iterable<CustomFault> {
   const { fields = {} } = fault
-  for (const [name, field] of fieldEntries(definitionOf('faults', fault.kind, definitions)))
-    for (const value of simplerValues(fields[name], field))
+  for (const [name, field] of listFaultFields(getFaultDefinition('faults', fault.kind, definitions)))
+    for (const value of shrinkFieldValue(fields[name], field))
       yield { ...fault, fields: { ...fields, [name]: value } }
 }

@@ -2,21 +2,21 @@ import {
   InputError,
   invalidArgument,
   invalidValue,
-  refuseUnknownFields,
-  shown,
+  rejectUnknownFields,
+  formatValue,
   unknownWord,
 } from '../../input/index.js'
 import type { Env, NodeId } from '../../kernel/index.js'
-import { type Fault, faultFamilies, plannedKinds } from '../fault.js'
-import { type FieldValue, placeholdersOf } from '../kinds/custom.js'
+import { type Fault, faultFamilies, PLAN_FAULT_KINDS } from '../fault.js'
+import { type FieldValue, findPlaceholders } from '../kinds/custom.js'
 import type { NamedNodes } from '../named-nodes.js'
 import { type FaultField, validateField } from './fields.js'
 
 /** The fields of a custom fault kind, by name. */
-type Fields = Readonly<Record<string, FaultField>>
+type FaultFields = Readonly<Record<string, FaultField>>
 
 /** The argument of a fault definition's callbacks: the target node, and the value of each field. */
-export type FaultValues<F extends Fields = Fields> = { readonly node: NodeId } & {
+export type FaultValues<F extends FaultFields = FaultFields> = { readonly node: NodeId } & {
   readonly [K in keyof F]: F[K] extends readonly (infer Choice)[] ? Choice : number
 }
 
@@ -24,7 +24,7 @@ export type FaultValues<F extends Fields = Fields> = { readonly node: NodeId } &
 type WrittenFault = Omit<Fault, 'until'> & { lasting(ms: number): Fault }
 
 /** A user-defined fault kind; see `defineFault`. @public */
-export interface FaultDefinition<F extends Fields = any, P = any> {
+export interface FaultDefinition<F extends FaultFields = any, P = any> {
   /** The name of the kind in plans and fault statistics, such as `evict-cache`. */
   readonly kind: string
   /** The parameters of each fault, as ranges or arrays of choices. Values are drawn, validated and shrunk accordingly. Default: none. */
@@ -46,7 +46,7 @@ export interface FaultDefinition<F extends Fields = any, P = any> {
   readonly causes?: (fault: FaultValues<F>, nodes: NamedNodes) => readonly (Fault | WrittenFault)[]
 }
 
-const known: Record<keyof FaultDefinition, true> = {
+const DEFINITION_KEYS: Record<keyof FaultDefinition, true> = {
   kind: true,
   fields: true,
   describe: true,
@@ -58,7 +58,7 @@ const known: Record<keyof FaultDefinition, true> = {
 }
 
 /** The upper bound for a definition's `most`, its number of faults per run. */
-const MOST_IN_A_RUN = 1_000
+const MAX_FAULTS_PER_KIND = 1_000
 
 /**
  * Defines a kind of fault. List it in the `customFaults` of a scenario: its nemesis then draws such faults, and they are stored, described
@@ -80,7 +80,7 @@ const MOST_IN_A_RUN = 1_000
  * ```
  * @public
  */
-export function defineFault<const F extends Fields = Record<never, never>, P = any>(
+export function defineFault<const F extends FaultFields = Record<never, never>, P = any>(
   definition: FaultDefinition<F, P>,
 ): FaultDefinition<F, P> {
   validateDefinition('defineFault', definition)
@@ -88,18 +88,19 @@ export function defineFault<const F extends Fields = Record<never, never>, P = a
 }
 
 /** Returns whether a value is a custom fault definition rather than the name of a fault kind. */
-export const isDefinition = (value: unknown): value is FaultDefinition =>
+export const isFaultDefinition = (value: unknown): value is FaultDefinition =>
   typeof value === 'object' && value !== null && 'kind' in value
 
 /** Returns whether faults of this kind have a duration. */
-export const lasts = ({ end, causes }: FaultDefinition): boolean => end !== undefined || causes !== undefined
+export const hasDuration = ({ end, causes }: FaultDefinition): boolean =>
+  end !== undefined || causes !== undefined
 
 /** Returns a definition's fields in declaration order. */
-export const fieldEntries = ({ fields = {} }: FaultDefinition): [string, FaultField][] =>
-  Object.entries(fields as Fields)
+export const listFaultFields = ({ fields = {} }: FaultDefinition): [string, FaultField][] =>
+  Object.entries(fields as FaultFields)
 
 /** Creates the plan entry of a custom fault, without `at` and `until`. */
-export function dataOf(
+export function createCustomFault(
   { kind, describe }: FaultDefinition,
   node: string,
   fields: Readonly<Record<string, FieldValue>>,
@@ -118,7 +119,7 @@ export function dataOf(
  *
  * @throws InputError if the scenario's `customFaults` lack the kind
  */
-export function definitionOf(
+export function getFaultDefinition(
   field: string,
   kind: string,
   definitions: readonly FaultDefinition[] = [],
@@ -128,7 +129,7 @@ export function definitionOf(
   const listed = definitions.map((definition) => definition.kind).join(', ') || 'none'
   throw new InputError(
     field,
-    `${shown(kind)} is not among the customFaults of this scenario (it has ${listed}); add its definition there`,
+    `${formatValue(kind)} is not among the customFaults of this scenario (it has ${listed}); add its definition there`,
   )
 }
 
@@ -138,7 +139,7 @@ export function validateDefinitions(field: string, definitions: unknown): void {
     throw invalidValue(field, 'an array of definitions from defineFault(…)', definitions)
   const kinds = new Set<string>()
   for (const [i, definition] of (definitions as unknown[]).entries()) {
-    if (!isDefinition(definition) || 'fault' in definition)
+    if (!isFaultDefinition(definition) || 'fault' in definition)
       throw invalidValue(`${field}[${i}]`, 'a definition from defineFault(…)', definition)
     validateDefinition(`${field}[${i}]`, definition)
     if (kinds.has(definition.kind))
@@ -148,7 +149,7 @@ export function validateDefinitions(field: string, definitions: unknown): void {
 }
 
 function validateDefinition(place: string, definition: FaultDefinition): void {
-  refuseUnknownFields(place, definition, known)
+  rejectUnknownFields(place, definition, DEFINITION_KEYS)
   const { kind, nodes, most = 1, inject, end, causes } = definition
   const refuse = (field: string, problem: string): never => {
     throw new InputError(`${place}.${field}`, problem)
@@ -159,7 +160,7 @@ function validateDefinition(place: string, definition: FaultDefinition): void {
       'a string of lowercase letters, digits and hyphens, such as "evict-cache"',
       kind,
     )
-  if ((plannedKinds as readonly string[]).includes(kind) || Object.hasOwn(faultFamilies, kind))
+  if ((PLAN_FAULT_KINDS as readonly string[]).includes(kind) || Object.hasOwn(faultFamilies, kind))
     refuse('kind', `"${kind}" is the name of a built-in kind or family of faults; choose another name`)
   for (const [name, value] of Object.entries({ inject, end, causes }))
     if (value !== undefined && typeof value !== 'function')
@@ -170,32 +171,32 @@ function validateDefinition(place: string, definition: FaultDefinition): void {
   const isList = Array.isArray(nodes) && nodes.length > 0 && nodes.every((name) => typeof name === 'string')
   if (nodes !== undefined && !isList)
     throw invalidValue(`${place}.nodes`, 'a non-empty array of node names, such as ["cache"]', nodes)
-  if (!(Number.isInteger(most) && most >= 1 && most <= MOST_IN_A_RUN))
-    throw invalidValue(`${place}.most`, `an integer from 1 to ${MOST_IN_A_RUN}`, most)
+  if (!(Number.isInteger(most) && most >= 1 && most <= MAX_FAULTS_PER_KIND))
+    throw invalidValue(`${place}.most`, `an integer from 1 to ${MAX_FAULTS_PER_KIND}`, most)
   validateFields(place, definition)
-  validateText(`${place}.describe`, definition)
+  validateTemplate(`${place}.describe`, definition)
 }
 
 /** The built-in properties of every custom fault, which cannot be used as field names. */
-const RESERVED: readonly string[] = ['node', 'at', 'until']
+const RESERVED_FIELD_NAMES: readonly string[] = ['node', 'at', 'until']
 
 function validateFields(place: string, definition: FaultDefinition): void {
   const { fields = {} } = definition as { readonly fields?: unknown }
   if (typeof fields !== 'object' || fields === null || Array.isArray(fields))
     throw invalidValue(`${place}.fields`, 'an object, such as { keys: { min: 1, max: 10 } }', fields)
-  for (const [name, field] of fieldEntries(definition)) {
-    if (!/^[A-Za-z]\w*$/.test(name) || RESERVED.includes(name))
+  for (const [name, field] of listFaultFields(definition)) {
+    if (!/^[A-Za-z]\w*$/.test(name) || RESERVED_FIELD_NAMES.includes(name))
       throw invalidArgument(
         `${place}.fields`,
         'a field name',
-        `a letter followed by letters and digits, and none of ${RESERVED.join(', ')}`,
+        `a letter followed by letters and digits, and none of ${RESERVED_FIELD_NAMES.join(', ')}`,
         name,
       )
     validateField(`${place}.fields.${name}`, field)
   }
 }
 
-function validateText(field: string, definition: FaultDefinition): void {
+function validateTemplate(field: string, definition: FaultDefinition): void {
   const { describe } = definition
   if (describe === undefined) return
   if (typeof describe !== 'string' || !/^[^\r\n]+$/.test(describe))
@@ -205,7 +206,7 @@ function validateText(field: string, definition: FaultDefinition): void {
       describe,
       'Use a template, such as "evict {keys} keys at {node}".',
     )
-  const names = ['node', ...fieldEntries(definition).map(([name]) => name)]
-  const unknown = placeholdersOf(describe).find((name) => !names.includes(name))
+  const names = ['node', ...listFaultFields(definition).map(([name]) => name)]
+  const unknown = findPlaceholders(describe).find((name) => !names.includes(name))
   if (unknown !== undefined) throw unknownWord(field, unknown, names, 'a field of this fault')
 }

@@ -1,8 +1,8 @@
 import { isNativePromise } from '../../input/any-realm.js'
 import type { Env, Process, SimNode, World } from '../../kernel/index.js'
 import type { CustomFault } from '../kinds/custom.js'
-import type { Touch } from '../kinds/site.js'
-import { valuesOf } from './causes.js'
+import type { EffectCounter } from '../kinds/site.js'
+import { getFaultValues } from './causes.js'
 import type { FaultDefinition } from './definition.js'
 
 /** The process of a node that hosts a Node program. */
@@ -26,7 +26,7 @@ export function injectCustom(
   world: World,
   fault: CustomFault,
   { inject, end }: FaultDefinition,
-  touch: Touch,
+  touch: EffectCounter,
   faultsHaveEnded: () => boolean,
 ): () => void {
   const node = world.nodeNamed(fault.node)
@@ -36,7 +36,7 @@ export function injectCustom(
     use?: (result: unknown) => void,
   ): unknown =>
     callInNode(world, node, `the fault "${fault.kind}" at ${node.id}`, use, () =>
-      hook(process, valuesOf(fault), node.env as unknown as Env),
+      hook(process, getFaultValues(fault), node.env as unknown as Env),
     )
   let isOver = false
   /** The process on which `inject` has acted. */

@@ -1,78 +1,78 @@
 import type { Micros, NodeClock, RandomStream } from '../../kernel/index.js'
 import {
-  inMs,
-  logUniform,
-  ms,
-  onNode,
-  positive,
-  rounded,
-  short,
-  type FaultRecords,
-  type OnNode,
+  formatMs,
+  drawLogUniform,
+  signedMsSchema,
+  NODE_FAULT_FIELDS,
+  positiveSchema,
+  roundToThousandths,
+  roundForDisplay,
+  type FaultSpecs,
+  type NodeFaultBase,
 } from './kind.js'
-import { every, type Inject } from './site.js'
+import { repeatEvery, type InjectFault } from './site.js'
 
 export type ClockFault =
-  | (OnNode & { readonly fault: 'clock-offset'; readonly by: number })
-  | (OnNode & { readonly fault: 'clock-drift'; readonly rate: number })
-  | (OnNode & { readonly fault: 'clock-jump'; readonly by: number })
-  | (OnNode & { readonly fault: 'clock-strobe'; readonly by: number; readonly every: number })
-  | (OnNode & { readonly fault: 'clock-freeze' })
+  | (NodeFaultBase & { readonly fault: 'clock-offset'; readonly by: number })
+  | (NodeFaultBase & { readonly fault: 'clock-drift'; readonly rate: number })
+  | (NodeFaultBase & { readonly fault: 'clock-jump'; readonly by: number })
+  | (NodeFaultBase & { readonly fault: 'clock-strobe'; readonly by: number; readonly every: number })
+  | (NodeFaultBase & { readonly fault: 'clock-freeze' })
 
-type Steady = Exclude<ClockFault, { fault: 'clock-strobe' }>
+type SteadyClockFault = Exclude<ClockFault, { fault: 'clock-strobe' }>
 
 /** Injects a clock fault. It counts as effective if the node was running. */
-const change: Inject<Steady> = ({ world }, fault, touch) => {
+const injectClockFault: InjectFault<SteadyClockFault> = ({ world }, fault, touch) => {
   const node = world.nodeNamed(fault.node)
   if (node.up) touch.touched++
-  const end = disturb(node.clock, fault, world.now)
+  const end = applyClockFault(node.clock, fault, world.now)
   return end && (() => end(world.now))
 }
 
-export const clockFaults: FaultRecords<ClockFault> = {
+export const clockFaults: FaultSpecs<ClockFault> = {
   'clock-offset': {
-    fields: { ...onNode, by: ms },
-    describe: ({ node, by }) => `put the clock of ${node} off by ${inMs(by)}`,
+    fields: { ...NODE_FAULT_FIELDS, by: signedMsSchema },
+    describe: ({ node, by }) => `put the clock of ${node} off by ${formatMs(by)}`,
     draw: (random, { span, node }) => [{ ...span, fault: 'clock-offset', node, by: drawShift(random) }],
-    inject: change,
+    inject: injectClockFault,
     strike: { role: 'degrades node' },
     amounts: ['by'],
   },
   'clock-drift': {
-    fields: { ...onNode, rate: positive },
-    describe: ({ node, rate }) => `let the clock of ${node} run at ${short(rate)} times its pace`,
+    fields: { ...NODE_FAULT_FIELDS, rate: positiveSchema },
+    describe: ({ node, rate }) => `let the clock of ${node} run at ${roundForDisplay(rate)} times its pace`,
     draw: (_random, { span, node, amount }) => [
-      { ...span, fault: 'clock-drift', node, rate: rounded(0.7 + 0.6 * amount) },
+      { ...span, fault: 'clock-drift', node, rate: roundToThousandths(0.7 + 0.6 * amount) },
     ],
-    inject: change,
+    inject: injectClockFault,
     strike: { role: 'degrades node' },
     amounts: ['rate'],
   },
   'clock-jump': {
-    fields: { ...onNode, by: ms },
-    describe: ({ node, by }) => `let the clock of ${node} jump by ${inMs(by)}`,
+    fields: { ...NODE_FAULT_FIELDS, by: signedMsSchema },
+    describe: ({ node, by }) => `let the clock of ${node} jump by ${formatMs(by)}`,
     draw: (random, { span, node }) => [{ at: span.at, fault: 'clock-jump', node, by: drawShift(random) }],
-    inject: change,
+    inject: injectClockFault,
     amounts: ['by'],
   },
   'clock-strobe': {
-    fields: { ...onNode, by: ms, every: positive },
+    fields: { ...NODE_FAULT_FIELDS, by: signedMsSchema, every: positiveSchema },
     describe: ({ node, by, every }) =>
-      `let the clock of ${node} jump to and fro by ${inMs(by)} every ${inMs(every)}`,
+      `let the clock of ${node} jump to and fro by ${formatMs(by)} every ${formatMs(every)}`,
     draw: (random, { span, node }) => [
       {
         ...span,
         fault: 'clock-strobe',
         node,
-        by: Math.round(logUniform(random, 5, 5_000)),
-        every: Math.round(logUniform(random, 5, 500)),
+        by: Math.round(drawLogUniform(random, 5, 5_000)),
+        every: Math.round(drawLogUniform(random, 5, 500)),
       },
     ],
     inject(site, fault, touch) {
       const { clock, up } = site.world.nodeNamed(fault.node)
       if (up) touch.touched++
       let shifted = 0
-      const stop = every(site, fault.every, (n) => {
+      const stop = repeatEvery(site, fault.every, (n) => {
         const by = n % 2 === 0 ? fault.by : -fault.by
         clock.shift(by)
         shifted += by
@@ -88,38 +88,42 @@ export const clockFaults: FaultRecords<ClockFault> = {
     amounts: ['by', 'every'],
   },
   'clock-freeze': {
-    fields: onNode,
+    fields: NODE_FAULT_FIELDS,
     describe: ({ node }) => `freeze the clock of ${node}`,
     draw: (_random, { span, node }) => [{ ...span, fault: 'clock-freeze', node }],
-    inject: change,
+    inject: injectClockFault,
     strike: { role: 'degrades node' },
   },
 }
 
 /** The largest random clock drift if the fault model has no `mostDrift`. */
-const USUAL_DRIFT = 0.3
+const DEFAULT_MAX_DRIFT = 0.3
 
 const isDrift = (fault: { readonly fault: string }): fault is Extract<ClockFault, { fault: 'clock-drift' }> =>
   fault.fault === 'clock-drift'
 
 /** Scales a random clock drift to the fault model's `mostDrift`. */
-export function withinDrift<F extends { readonly fault: string }>(drawn: F, most: number | undefined): F {
+export function scaleDrift<F extends { readonly fault: string }>(drawn: F, most: number | undefined): F {
   if (most === undefined || !isDrift(drawn)) return drawn
-  return { ...drawn, rate: 1 + Math.round(((drawn.rate - 1) / USUAL_DRIFT) * most * 1e12) / 1e12 }
+  return { ...drawn, rate: 1 + Math.round(((drawn.rate - 1) / DEFAULT_MAX_DRIFT) * most * 1e12) / 1e12 }
 }
 
 /** Returns whether a clock drift exceeds the limit, with a tolerance for rounding errors. */
-export const driftsTooMuch = (fault: { readonly fault: string }, most = Infinity): boolean =>
+export const isDriftTooLarge = (fault: { readonly fault: string }, most = Infinity): boolean =>
   isDrift(fault) && Math.abs(fault.rate - 1) > most + 1e-12
 
 /** Draws a number of ms from 5 to 60,000, with a random sign. */
 function drawShift(random: RandomStream): number {
-  const size = Math.round(logUniform(random, 5, 60_000))
+  const size = Math.round(drawLogUniform(random, 5, 60_000))
   return random.chance(0.5) ? size : -size
 }
 
 /** Applies a clock fault that begins now. Returns a function that ends it, if the fault has an end. */
-export function disturb(clock: NodeClock, fault: Steady, now: Micros): ((now: Micros) => void) | undefined {
+export function applyClockFault(
+  clock: NodeClock,
+  fault: SteadyClockFault,
+  now: Micros,
+): ((now: Micros) => void) | undefined {
   switch (fault.fault) {
     case 'clock-offset':
       clock.shift(fault.by)

@@ -1,11 +1,11 @@
 import * as v from 'valibot'
-import { type FaultRecord, onNode, type OnNode } from './kind.js'
+import { type FaultSpec, NODE_FAULT_FIELDS, type NodeFaultBase } from './kind.js'
 
 /** The value of a field of a custom fault. */
 export type FieldValue = number | string | boolean
 
 /** A fault of a user-defined kind. It contains its own description, so that plans and traces can be printed without the scenario. */
-export interface CustomFault extends OnNode {
+export interface CustomFault extends NodeFaultBase {
   readonly fault: 'custom'
   /** The `kind` that was passed to `defineFault`. */
   readonly kind: string
@@ -17,12 +17,12 @@ export interface CustomFault extends OnNode {
 const PLACEHOLDER = /\{(\w+)\}/g
 
 /** Returns the placeholder names in a template, such as `node` for `{node}`. */
-export const placeholdersOf = (text: string): string[] =>
+export const findPlaceholders = (text: string): string[] =>
   [...text.matchAll(PLACEHOLDER)].map(([, name]) => name)
 
-export const custom: FaultRecord<CustomFault> = {
+export const customFaultSpec: FaultSpec<CustomFault> = {
   fields: {
-    ...onNode,
+    ...NODE_FAULT_FIELDS,
     kind: v.string('the kind of one of the customFaults of the scenario'),
     fields: v.optional(v.record(v.string(), v.unknown(), 'an object with the values of the fields')),
     text: v.optional(v.string('a string')),
@@ -31,7 +31,7 @@ export const custom: FaultRecord<CustomFault> = {
     const values = new Map(Object.entries({ ...fields, node }))
     if (text !== undefined) {
       const filled = text.replace(PLACEHOLDER, (whole, name: string) => String(values.get(name) ?? whole))
-      return placeholdersOf(text).includes('node') ? filled : `${filled} at ${node}`
+      return findPlaceholders(text).includes('node') ? filled : `${filled} at ${node}`
     }
     const listed = Object.entries(fields).map(([name, value]) => `${name} ${value}`)
     return `${kind} at ${node}${listed.length === 0 ? '' : ` (${listed.join(', ')})`}`

@@ -2,27 +2,35 @@
 import * as v from 'valibot'
 import type { RandomStream } from '../../kernel/index.js'
 import { exponential, lognormal, pareto, uniform, type Latency } from '../../network/index.js'
-import { inMs, logUniform, ms, positive, rounderNumbers, short, time } from './kind.js'
+import {
+  formatMs,
+  drawLogUniform,
+  signedMsSchema,
+  positiveSchema,
+  shrinkDigits,
+  roundForDisplay,
+  timeSchema,
+} from './kind.js'
 
-export const latency = v.variant(
+export const latencySchema = v.variant(
   'model',
   [
-    v.strictObject({ model: v.literal('constant'), ms: time }),
-    v.strictObject({ model: v.literal('uniform'), low: time, high: time }),
-    v.strictObject({ model: v.literal('normal'), mean: ms, deviation: positive }),
-    v.strictObject({ model: v.literal('exponential'), mean: positive, least: time }),
-    v.strictObject({ model: v.literal('lognormal'), median: positive, sigma: positive }),
-    v.strictObject({ model: v.literal('pareto'), least: positive, shape: positive }),
+    v.strictObject({ model: v.literal('constant'), ms: timeSchema }),
+    v.strictObject({ model: v.literal('uniform'), low: timeSchema, high: timeSchema }),
+    v.strictObject({ model: v.literal('normal'), mean: signedMsSchema, deviation: positiveSchema }),
+    v.strictObject({ model: v.literal('exponential'), mean: positiveSchema, least: timeSchema }),
+    v.strictObject({ model: v.literal('lognormal'), median: positiveSchema, sigma: positiveSchema }),
+    v.strictObject({ model: v.literal('pareto'), least: positiveSchema, shape: positiveSchema }),
     v.strictObject({
       model: v.literal('empirical'),
-      samples: v.pipe(v.array(time, 'an array of numbers'), v.nonEmpty('a non-empty array of numbers')),
+      samples: v.pipe(v.array(timeSchema, 'an array of numbers'), v.nonEmpty('a non-empty array of numbers')),
     }),
   ],
   'a latency: constant, uniform, normal, exponential, lognormal, pareto or empirical',
 )
 
 export function drawLatency(random: RandomStream): Latency {
-  const typical = Math.round(logUniform(random, 2, 400))
+  const typical = Math.round(drawLogUniform(random, 2, 400))
   const shape = random.int(0, 3)
   return [
     uniform(0, 2 * typical),
@@ -35,29 +43,29 @@ export function drawLatency(random: RandomStream): Latency {
 export function describeLatency(latency: Latency): string {
   switch (latency.model) {
     case 'constant':
-      return inMs(latency.ms)
+      return formatMs(latency.ms)
     case 'uniform':
-      return `${short(latency.low)} to ${inMs(latency.high)}`
+      return `${roundForDisplay(latency.low)} to ${formatMs(latency.high)}`
     case 'empirical':
       return 'measured'
     case 'normal':
     case 'exponential':
-      return `${latency.model}, ${inMs(latency.mean)}`
+      return `${latency.model}, ${formatMs(latency.mean)}`
     case 'lognormal':
-      return `${latency.model}, ${inMs(latency.median)}`
+      return `${latency.model}, ${formatMs(latency.median)}`
     case 'pareto':
-      return `${latency.model}, at least ${inMs(latency.least)}`
+      return `${latency.model}, at least ${formatMs(latency.least)}`
   }
 }
 
 /** Returns shrink candidates: a constant latency instead of a random one, or rounder constants. */
-export function simplerLatencies(latency: Latency): Latency[] {
-  const times = latency.model === 'constant' ? [...rounderNumbers(latency.ms)] : [usual(latency)]
+export function shrinkLatency(latency: Latency): Latency[] {
+  const times = latency.model === 'constant' ? [...shrinkDigits(latency.ms)] : [getTypicalLatency(latency)]
   return times.map((ms) => ({ model: 'constant', ms }))
 }
 
 /** Returns a typical latency of this model, ms. */
-function usual(latency: Latency): number {
+function getTypicalLatency(latency: Latency): number {
   switch (latency.model) {
     case 'constant':
       return latency.ms

@@ -8,134 +8,136 @@ import {
   type Latency,
   type Trouble,
 } from '../../network/index.js'
-import { longestOf } from '../../network/sampler.js'
+import { estimateMaxLatency } from '../../network/sampler.js'
 import {
-  inMs,
-  logUniform,
-  nodeId,
-  nodeIds,
-  onNode,
-  percent,
-  positive,
-  rate,
-  rounded,
-  span,
-  time,
-  whole,
-  type FaultRecord,
-  type FaultRecords,
-  type Harm,
-  type OnNode,
-  type Span,
+  formatMs,
+  drawLogUniform,
+  nodeIdSchema,
+  nodeIdsSchema,
+  NODE_FAULT_FIELDS,
+  formatPercent,
+  positiveSchema,
+  rateSchema,
+  roundToThousandths,
+  SPAN_FIELDS,
+  timeSchema,
+  countSchema,
+  type FaultSpec,
+  type FaultSpecs,
+  type MessageImpact,
+  type NodeFaultBase,
+  type FaultSpan,
 } from './kind.js'
-import { describeLatency, drawLatency, latency, simplerLatencies } from './latencies.js'
-import type { Site, Touch } from './site.js'
+import { describeLatency, drawLatency, latencySchema, shrinkLatency } from './latencies.js'
+import type { Site, EffectCounter } from './site.js'
 
 /** A fault of the links from any node in `from` to any node in `to`. Default for both: all nodes. */
-interface OnLinks extends Span {
+interface LinkFaultBase extends FaultSpan {
   readonly from?: readonly string[]
   readonly to?: readonly string[]
 }
 
-type WithRate<K extends string> = OnLinks & { readonly fault: K; readonly rate: number }
+type RateFault<K extends string> = LinkFaultBase & { readonly fault: K; readonly rate: number }
 
 /** Limits a fault to the messages of one type, such as `vote`, or `call vote` for requests of `env.call`. Default: all messages. */
-interface OfType {
+interface MessageTypeFilter {
   readonly type?: string
 }
 
 export type LinkFault =
-  | (OnLinks & { readonly fault: 'latency'; readonly extra: Latency })
-  | (WithRate<'loss'> & OfType)
-  | WithRate<'duplicate'>
-  | (WithRate<'reorder'> & OfType & { readonly by: number })
-  | (OnLinks & { readonly fault: 'bandwidth'; readonly bytesPerSecond: number })
+  | (LinkFaultBase & { readonly fault: 'latency'; readonly extra: Latency })
+  | (RateFault<'loss'> & MessageTypeFilter)
+  | RateFault<'duplicate'>
+  | (RateFault<'reorder'> & MessageTypeFilter & { readonly by: number })
+  | (LinkFaultBase & { readonly fault: 'bandwidth'; readonly bytesPerSecond: number })
   /** With `underWay`, it holds back only the messages that are in transit when it begins. Later messages overtake them. */
-  | (OnLinks & { readonly fault: 'clog'; readonly underWay?: boolean })
-  | WithRate<'corrupt'>
-  | (Span & { readonly fault: 'rule'; readonly rule: PacketRule })
+  | (LinkFaultBase & { readonly fault: 'clog'; readonly underWay?: boolean })
+  | RateFault<'corrupt'>
+  | (FaultSpan & { readonly fault: 'rule'; readonly rule: PacketRule })
 
 /** A node that lies to others: it repeats old messages, or tells different nodes different things. */
 export type ByzantineFault =
-  | (OnNode & { readonly fault: 'replay'; readonly rate: number })
-  | (OnNode & { readonly fault: 'equivocate'; readonly rate: number })
+  | (NodeFaultBase & { readonly fault: 'replay'; readonly rate: number })
+  | (NodeFaultBase & { readonly fault: 'equivocate'; readonly rate: number })
 
-const rule = v.strictObject({
-  from: v.optional(nodeId),
-  to: v.optional(nodeId),
+const packetRuleSchema = v.strictObject({
+  from: v.optional(nodeIdSchema),
+  to: v.optional(nodeIdSchema),
   type: v.optional(v.string('the type of a message')),
-  nth: v.optional(whole),
+  nth: v.optional(countSchema),
   action: v.picklist(['deliver', 'delay', 'drop', 'hold'], 'one of deliver, delay, drop, hold'),
-  ms: v.optional(time),
+  ms: v.optional(timeSchema),
 })
 
-const links = { ...span, from: v.optional(nodeIds), to: v.optional(nodeIds) }
+const LINK_FAULT_FIELDS = { ...SPAN_FIELDS, from: v.optional(nodeIdsSchema), to: v.optional(nodeIdsSchema) }
 
-const type = v.optional(v.string('the type of a message'))
+const messageTypeSchema = v.optional(v.string('the type of a message'))
 
-const messages = ({ type }: OfType): string => (type === undefined ? 'messages' : `"${type}" messages`)
+const describeMessages = ({ type }: MessageTypeFilter): string =>
+  type === undefined ? 'messages' : `"${type}" messages`
 
 /** A fault that affects each message with a probability. */
-const withRate = <K extends 'loss' | 'duplicate' | 'corrupt'>(
+const defineRateFault = <K extends 'loss' | 'duplicate' | 'corrupt'>(
   kind: K,
   verb: string,
-): FaultRecord<WithRate<K>> => ({
-  fields: { ...links, rate },
-  describe: (fault) => `${verb} ${percent(fault.rate)} of messages${where(fault)}`,
+): FaultSpec<RateFault<K>> => ({
+  fields: { ...LINK_FAULT_FIELDS, rate: rateSchema },
+  describe: (fault) => `${verb} ${formatPercent(fault.rate)} of messages${describeEndpoints(fault)}`,
   draw: (_random, { span, direction, amount }) => [
-    { ...span, fault: kind, ...direction, rate: rounded(0.01 + 0.6 * amount * amount) },
+    { ...span, fault: kind, ...direction, rate: roundToThousandths(0.01 + 0.6 * amount * amount) },
   ],
-  inject: (site, fault, touch) => imposeBetween(site, fault, { kind, rate: fault.rate }, touch),
+  inject: (site, fault, touch) => impairLinksBetween(site, fault, { kind, rate: fault.rate }, touch),
   amounts: ['rate'],
 })
 
-export const linkFaults: FaultRecords<LinkFault> = {
+export const linkFaults: FaultSpecs<LinkFault> = {
   latency: {
-    fields: { ...links, extra: latency },
-    describe: (fault) => `${describeLatency(fault.extra)} more latency${where(fault)}`,
+    fields: { ...LINK_FAULT_FIELDS, extra: latencySchema },
+    describe: (fault) => `${describeLatency(fault.extra)} more latency${describeEndpoints(fault)}`,
     draw: (random, { span, direction }) => [
       { ...span, fault: 'latency', ...direction, extra: drawLatency(random) },
     ],
     inject: (site, fault, touch) =>
-      imposeBetween(site, fault, { kind: 'latency', extra: fault.extra }, touch),
+      impairLinksBetween(site, fault, { kind: 'latency', extra: fault.extra }, touch),
     strike: {
       role: 'degrades links',
       make: (ends, _random, drawDelay) => ({ fault: 'latency', ...ends, extra: drawDelay() }),
     },
     harm: ({ extra }) => ({
       messages: 'late',
-      longestDelay: () => toMillis(longestOf(samplerOf(extra))),
+      longestDelay: () => toMillis(estimateMaxLatency(samplerOf(extra))),
       byChance: extra.model === 'constant' ? undefined : { kind: 'latency', extra },
     }),
-    simpler: (fault) => simplerLatencies(fault.extra).map((extra) => ({ ...fault, extra })),
+    simpler: (fault) => shrinkLatency(fault.extra).map((extra) => ({ ...fault, extra })),
   },
   loss: {
-    ...withRate('loss', 'lose'),
-    fields: { ...links, rate, type },
-    describe: (fault) => `lose ${percent(fault.rate)} of ${messages(fault)}${where(fault)}`,
+    ...defineRateFault('loss', 'lose'),
+    fields: { ...LINK_FAULT_FIELDS, rate: rateSchema, type: messageTypeSchema },
+    describe: (fault) =>
+      `lose ${formatPercent(fault.rate)} of ${describeMessages(fault)}${describeEndpoints(fault)}`,
     inject: (site, fault, touch) =>
-      imposeBetween(site, fault, { kind: 'loss', rate: fault.rate, type: fault.type }, touch),
+      impairLinksBetween(site, fault, { kind: 'loss', rate: fault.rate, type: fault.type }, touch),
     harm: ({ rate, type }) => ({
       messages: 'lost',
       byChance: rate < 1 ? { kind: 'loss', rate, type } : undefined,
     }),
   },
-  duplicate: withRate('duplicate', 'duplicate'),
+  duplicate: defineRateFault('duplicate', 'duplicate'),
   reorder: {
-    fields: { ...links, rate, by: time, type },
+    fields: { ...LINK_FAULT_FIELDS, rate: rateSchema, by: timeSchema, type: messageTypeSchema },
     describe: (fault) =>
-      `reorder ${percent(fault.rate)} of ${messages(fault)} by up to ${inMs(fault.by)}${where(fault)}`,
+      `reorder ${formatPercent(fault.rate)} of ${describeMessages(fault)} by up to ${formatMs(fault.by)}${describeEndpoints(fault)}`,
     draw: (random, { span, direction, amount }) => [
       {
         ...span,
         fault: 'reorder',
         ...direction,
-        rate: rounded(0.05 + 0.9 * amount),
-        by: Math.round(logUniform(random, 5, 800)),
+        rate: roundToThousandths(0.05 + 0.9 * amount),
+        by: Math.round(drawLogUniform(random, 5, 800)),
       },
     ],
     inject: (site, fault, touch) =>
-      imposeBetween(
+      impairLinksBetween(
         site,
         fault,
         { kind: 'reorder', rate: fault.rate, by: fault.by, type: fault.type },
@@ -149,32 +151,36 @@ export const linkFaults: FaultRecords<LinkFault> = {
     amounts: ['rate', 'by'],
   },
   bandwidth: {
-    fields: { ...links, bytesPerSecond: positive },
-    describe: (fault) => `limit bandwidth to ${Math.round(fault.bytesPerSecond)} bytes/s${where(fault)}`,
+    fields: { ...LINK_FAULT_FIELDS, bytesPerSecond: positiveSchema },
+    describe: (fault) =>
+      `limit bandwidth to ${Math.round(fault.bytesPerSecond)} bytes/s${describeEndpoints(fault)}`,
     draw: (random, { span, direction }) => [
       {
         ...span,
         fault: 'bandwidth',
         ...direction,
-        bytesPerSecond: Math.round(logUniform(random, 1_000, 200_000)),
+        bytesPerSecond: Math.round(drawLogUniform(random, 1_000, 200_000)),
       },
     ],
     inject: (site, fault, touch) =>
-      imposeBetween(site, fault, { kind: 'bandwidth', bytesPerSecond: fault.bytesPerSecond }, touch),
+      impairLinksBetween(site, fault, { kind: 'bandwidth', bytesPerSecond: fault.bytesPerSecond }, touch),
     amounts: ['bytesPerSecond'],
   },
   clog: {
-    fields: { ...links, underWay: v.optional(v.boolean('true or false')) },
-    describe: (fault) => `hold back ${fault.underWay ? 'the messages under way' : 'messages'}${where(fault)}`,
+    fields: { ...LINK_FAULT_FIELDS, underWay: v.optional(v.boolean('true or false')) },
+    describe: (fault) =>
+      `hold back ${fault.underWay ? 'the messages under way' : 'messages'}${describeEndpoints(fault)}`,
     draw: (_random, { span, direction }) => [{ ...span, fault: 'clog', ...direction }],
     inject: (site, fault, touch) =>
-      fault.underWay ? holdUnderWay(site, fault, touch) : imposeBetween(site, fault, { kind: 'clog' }, touch),
+      fault.underWay
+        ? delayInFlight(site, fault, touch)
+        : impairLinksBetween(site, fault, { kind: 'clog' }, touch),
     strike: { role: 'blocks links', make: (ends) => ({ fault: 'clog', ...ends }) },
     harm: () => ({ messages: 'late' }),
   },
-  corrupt: withRate('corrupt', 'corrupt'),
+  corrupt: defineRateFault('corrupt', 'corrupt'),
   rule: {
-    fields: { ...span, rule },
+    fields: { ...SPAN_FIELDS, rule: packetRuleSchema },
     describe: (fault) => describeRule(fault.rule),
     draw: (random, { span, node, amount }) => [
       {
@@ -188,41 +194,41 @@ export const linkFaults: FaultRecords<LinkFault> = {
         },
       },
     ],
-    inject: (site, fault, touch) => imposeBetween(site, {}, { kind: 'rule', rule: fault.rule }, touch),
-    harm: (fault) => harmOfRule(fault.rule),
+    inject: (site, fault, touch) => impairLinksBetween(site, {}, { kind: 'rule', rule: fault.rule }, touch),
+    harm: (fault) => getRuleImpact(fault.rule),
   },
 }
 
-const byzantine = <K extends ByzantineFault['fault']>(
+const defineByzantineFault = <K extends ByzantineFault['fault']>(
   kind: K,
   describe: (rate: string, node: string) => string,
-): FaultRecord<OnNode & { readonly fault: K; readonly rate: number }> => ({
-  fields: { ...onNode, rate },
-  describe: (fault) => describe(percent(fault.rate), fault.node),
+): FaultSpec<NodeFaultBase & { readonly fault: K; readonly rate: number }> => ({
+  fields: { ...NODE_FAULT_FIELDS, rate: rateSchema },
+  describe: (fault) => describe(formatPercent(fault.rate), fault.node),
   draw: (_random, { span, node, amount }) => [
-    { ...span, fault: kind, node, rate: rounded(0.02 + 0.4 * amount) },
+    { ...span, fault: kind, node, rate: roundToThousandths(0.02 + 0.4 * amount) },
   ],
   inject: (site, fault, touch) =>
-    imposeBetween(site, { from: [fault.node] }, { kind, rate: fault.rate }, touch),
+    impairLinksBetween(site, { from: [fault.node] }, { kind, rate: fault.rate }, touch),
   amounts: ['rate'],
 })
 
-export const byzantineFaults: FaultRecords<ByzantineFault> = {
-  replay: byzantine('replay', (share, node) => `replay ${share} of what ${node} has sent`),
-  equivocate: byzantine('equivocate', (share, node) => `change ${share} of what ${node} sends`),
+export const byzantineFaults: FaultSpecs<ByzantineFault> = {
+  replay: defineByzantineFault('replay', (share, node) => `replay ${share} of what ${node} has sent`),
+  equivocate: defineByzantineFault('equivocate', (share, node) => `change ${share} of what ${node} sends`),
 }
 
 /** Impairs links, and counts the affected messages. If a node has a twin (second instance), the twin's links are impaired too. */
-function impose(site: Site, named: Iterable<Cut>, trouble: Trouble, touch: Touch): () => void {
+function impairLinks(site: Site, named: Iterable<Cut>, trouble: Trouble, touch: EffectCounter): () => void {
   const condition = Object.assign(touch, { trouble }) as Condition
-  const links = site.world.nodes.some(({ twin }) => twin !== null) ? withTwins(site, named) : named
+  const links = site.world.nodes.some(({ twin }) => twin !== null) ? addTwinLinks(site, named) : named
   for (const [from, to] of links) site.network.impose(from, to, condition)
   return () => {
     for (const [from, to] of links) site.network.lift(from, to, condition)
   }
 }
 
-function withTwins({ world }: Site, links: Iterable<Cut>): Cut[] {
+function addTwinLinks({ world }: Site, links: Iterable<Cut>): Cut[] {
   const instances = (id: string): string[] => [id, ...(world.nodeNamed(id).twin === null ? [] : [twinOf(id)])]
   return [...links].flatMap(([from, to]) =>
     instances(from).flatMap((a) => instances(to).map((b): Cut => [a, b])),
@@ -230,11 +236,11 @@ function withTwins({ world }: Site, links: Iterable<Cut>): Cut[] {
 }
 
 /** Impairs all links from some nodes to some others. @param spares - returns whether a link is exempt */
-export function imposeBetween(
+export function impairLinksBetween(
   site: Site,
-  ends: Pick<OnLinks, 'from' | 'to'>,
+  ends: Pick<LinkFaultBase, 'from' | 'to'>,
   trouble: Trouble,
-  touch: Touch,
+  touch: EffectCounter,
   spares?: (from: string, to: string) => boolean,
 ): () => void {
   const { nodes } = site.world
@@ -244,14 +250,14 @@ export function imposeBetween(
   const isPlain = all.length === nodes.length && [from, to].every((ids) => new Set(ids).size === ids.length)
   if (isPlain) return site.network.imposeBetween(from, to, Object.assign(touch, { trouble }), spares)
   const links = from.flatMap((a) => to.filter((b) => a !== b && !spares?.(a, b)).map((b): Cut => [a, b]))
-  return impose(site, links, trouble, touch)
+  return impairLinks(site, links, trouble, touch)
 }
 
 /** Delays the messages in transit by the length of the fault. */
-function holdUnderWay(
+function delayInFlight(
   { world, duration = 0 }: Site,
-  { at, until = duration, from, to }: OnLinks,
-  touch: Touch,
+  { at, until = duration, from, to }: LinkFaultBase,
+  touch: EffectCounter,
 ): void {
   const by = Math.max(0, toMicros(until - at))
   const [senders, receivers] = [from, to].map((ids) => ids && new Set(ids))
@@ -263,24 +269,24 @@ function holdUnderWay(
   })
 }
 
-function where({ from, to }: OnLinks): string {
+function describeEndpoints({ from, to }: LinkFaultBase): string {
   return `${from === undefined ? '' : ` from ${from.join(' ')}`}${to === undefined ? '' : ` to ${to.join(' ')}`}`
 }
 
-function harmOfRule({ action, ms = 0 }: PacketRule): Harm | undefined {
+function getRuleImpact({ action, ms = 0 }: PacketRule): MessageImpact | undefined {
   if (action === 'deliver') return undefined
   if (action === 'delay') return { messages: 'late', longestDelay: () => ms }
   return { messages: action === 'drop' ? 'lost' : 'late' }
 }
 
 function describeRule({ from, to, type, nth, action, ms: by }: PacketRule): string {
-  const which = `${nth === undefined ? 'every' : `the ${ordinal(nth)}`} ${type ?? 'message'}`
+  const which = `${nth === undefined ? 'every' : `the ${toOrdinal(nth)}`} ${type ?? 'message'}`
   const link = `${from === undefined ? '' : ` from ${from}`}${to === undefined ? '' : ` to ${to}`}`
-  return `${action} ${which}${link}${action === 'delay' && by !== undefined ? ` by ${inMs(by)}` : ''}`
+  return `${action} ${which}${link}${action === 'delay' && by !== undefined ? ` by ${formatMs(by)}` : ''}`
 }
 
 /** Returns `1st`, `2nd` and so on. */
-export function ordinal(n: number): string {
+export function toOrdinal(n: number): string {
   const tens = n % 100
   const suffix = tens >= 11 && tens <= 13 ? 'th' : (['th', 'st', 'nd', 'rd'][n % 10] ?? 'th')
   return `${n}${suffix}`

@@ -1,35 +1,46 @@
 import * as v from 'valibot'
 import { toMicros, type SimNode } from '../../kernel/index.js'
 import { type ConnectionFault, connectionFaults } from './connections.js'
-import { inMs, logUniform, onNode, time, type FaultRecord, type FaultRecords, type OnNode } from './kind.js'
-import { holdDown, restartIfFree, type Site } from './site.js'
+import {
+  formatMs,
+  drawLogUniform,
+  NODE_FAULT_FIELDS,
+  timeSchema,
+  type FaultSpec,
+  type FaultSpecs,
+  type NodeFaultBase,
+} from './kind.js'
+import { holdDown, restartIfAllowed, type Site } from './site.js'
 
 /** The reasons for which clients reject a certificate. */
-const PROBLEMS = ['expired', 'wrong-host', 'self-signed'] as const
+const CERTIFICATE_PROBLEMS = ['expired', 'wrong-host', 'self-signed'] as const
 
 export type MachineFault =
   /** The process is killed, as by an operator or for lack of memory. Its machine keeps running and refuses connections. Everything written to the disk stays. */
-  | (OnNode & { readonly fault: 'exit'; readonly restartAfter?: number })
+  | (NodeFaultBase & { readonly fault: 'exit'; readonly restartAfter?: number })
   /** The process is asked to end, as by SIGTERM, and killed after `grace` ms. */
-  | (OnNode & { readonly fault: 'stop'; readonly grace: number; readonly restartAfter?: number })
+  | (NodeFaultBase & { readonly fault: 'stop'; readonly grace: number; readonly restartAfter?: number })
   /** All connections of the node are reset. */
-  | (OnNode & { readonly fault: 'reset-connections' })
+  | (NodeFaultBase & { readonly fault: 'reset-connections' })
   /** The node refuses new connections. Existing ones continue. */
-  | (OnNode & { readonly fault: 'refuse-connections' })
+  | (NodeFaultBase & { readonly fault: 'refuse-connections' })
   /** The node cannot look up host names. */
-  | (OnNode & { readonly fault: 'dns-failure' })
+  | (NodeFaultBase & { readonly fault: 'dns-failure' })
   /** The process is killed, and restarts on a machine with another address. */
-  | (OnNode & { readonly fault: 'new-address'; readonly restartAfter?: number })
+  | (NodeFaultBase & { readonly fault: 'new-address'; readonly restartAfter?: number })
   /** Clients reject the certificate of the node. */
-  | (OnNode & { readonly fault: 'bad-certificate'; readonly problem: (typeof PROBLEMS)[number] })
+  | (NodeFaultBase & {
+      readonly fault: 'bad-certificate'
+      readonly problem: (typeof CERTIFICATE_PROBLEMS)[number]
+    })
   /** The machine is lost permanently. Unlike after `kill`, the other servers must recover without it, as they should without one of several replicas. */
-  | (OnNode & { readonly fault: 'remove' })
+  | (NodeFaultBase & { readonly fault: 'remove' })
   | ConnectionFault
 
-const restartAfter = v.optional(time)
+const restartAfterSchema = v.optional(timeSchema)
 
-const afterwards = (ms: number | undefined): string =>
-  ms === undefined ? '' : ms === 0 ? ' and restart it at once' : ` and restart it ${inMs(ms)} later`
+const describeRestart = (ms: number | undefined): string =>
+  ms === undefined ? '' : ms === 0 ? ' and restart it at once' : ` and restart it ${formatMs(ms)} later`
 
 /** Kills the process of a node and keeps it down until the returned function is called, or for `ms`. */
 function killProcess(site: Site, node: SimNode, why: string, ms: number | undefined): () => void {
@@ -41,11 +52,11 @@ function killProcess(site: Site, node: SimNode, why: string, ms: number | undefi
 }
 
 /** Defines a fault kind that hosted programs observe whenever they use the network while it is active. */
-const condition = <K extends 'refuse-connections' | 'dns-failure'>(
+const defineNetworkOutage = <K extends 'refuse-connections' | 'dns-failure'>(
   kind: K,
   describe: (node: string) => string,
-): FaultRecord<OnNode & { readonly fault: K }> => ({
-  fields: onNode,
+): FaultSpec<NodeFaultBase & { readonly fault: K }> => ({
+  fields: NODE_FAULT_FIELDS,
   describe: ({ node }) => describe(node),
   draw: (_random, { span, node }) => [{ ...span, fault: kind, node }],
   inject: ({ world }, { node }, touch) => world.nodeNamed(node).impose(kind, true, () => touch.touched++),
@@ -53,10 +64,10 @@ const condition = <K extends 'refuse-connections' | 'dns-failure'>(
 })
 
 /** Faults of the machine and the network services on which a process runs. */
-export const machineFaults: FaultRecords<MachineFault> = {
+export const machineFaults: FaultSpecs<MachineFault> = {
   exit: {
-    fields: { ...onNode, restartAfter },
-    describe: ({ node, restartAfter: ms }) => `kill the process of ${node}${afterwards(ms)}`,
+    fields: { ...NODE_FAULT_FIELDS, restartAfter: restartAfterSchema },
+    describe: ({ node, restartAfter: ms }) => `kill the process of ${node}${describeRestart(ms)}`,
     draw: (random, { span: { at, until }, node }) => [
       // Some faults start at time 0, because many services do not expect a dependency to be down at startup.
       { ...(random.chance(0.25) ? { at: 0, until: until - at } : { at, until }), fault: 'exit', node },
@@ -71,11 +82,11 @@ export const machineFaults: FaultRecords<MachineFault> = {
     isNew: true,
   },
   stop: {
-    fields: { ...onNode, grace: time, restartAfter },
+    fields: { ...NODE_FAULT_FIELDS, grace: timeSchema, restartAfter: restartAfterSchema },
     describe: ({ node, grace, restartAfter: ms }) =>
-      `ask the process of ${node} to end within ${inMs(grace)}${afterwards(ms)}`,
+      `ask the process of ${node} to end within ${formatMs(grace)}${describeRestart(ms)}`,
     draw: (random, { span, node }) => [
-      { ...span, fault: 'stop', node, grace: Math.round(logUniform(random, 10, 10_000)) },
+      { ...span, fault: 'stop', node, grace: Math.round(drawLogUniform(random, 10, 10_000)) },
     ],
     inject(site, { node: id, grace, restartAfter: ms }, touch) {
       const { world } = site
@@ -87,7 +98,7 @@ export const machineFaults: FaultRecords<MachineFault> = {
       world.stopWithin(node, toMicros(grace))
       // The fault may end before the grace period does.
       world.schedule(world.now + toMicros(grace), () => {
-        if (node.incarnation === incarnation) restartIfFree(site, node)
+        if (node.incarnation === incarnation) restartIfAllowed(site, node)
       })
       // The supervisor restarts the process when it has ended.
       if (ms !== undefined) world.schedule(world.now + toMicros(grace + ms), release)
@@ -97,7 +108,7 @@ export const machineFaults: FaultRecords<MachineFault> = {
     isNew: true,
   },
   'reset-connections': {
-    fields: onNode,
+    fields: NODE_FAULT_FIELDS,
     describe: ({ node }) => `reset the connections of ${node}`,
     draw: (_random, { span, node }) => [{ at: span.at, fault: 'reset-connections', node }],
     inject({ world }, { node: id }, touch) {
@@ -109,11 +120,14 @@ export const machineFaults: FaultRecords<MachineFault> = {
     strike: { role: 'interrupts node' },
     isNew: true,
   },
-  'refuse-connections': condition('refuse-connections', (node) => `let ${node} refuse new connections`),
-  'dns-failure': condition('dns-failure', (node) => `let lookups of host names fail at ${node}`),
+  'refuse-connections': defineNetworkOutage(
+    'refuse-connections',
+    (node) => `let ${node} refuse new connections`,
+  ),
+  'dns-failure': defineNetworkOutage('dns-failure', (node) => `let lookups of host names fail at ${node}`),
   'new-address': {
-    fields: { ...onNode, restartAfter },
-    describe: ({ node, restartAfter: ms }) => `move ${node} to another address${afterwards(ms)}`,
+    fields: { ...NODE_FAULT_FIELDS, restartAfter: restartAfterSchema },
+    describe: ({ node, restartAfter: ms }) => `move ${node} to another address${describeRestart(ms)}`,
     draw: (_random, { span, node }) => [{ ...span, fault: 'new-address', node }],
     inject(site, fault, touch) {
       const node = site.world.nodeNamed(fault.node)
@@ -125,17 +139,20 @@ export const machineFaults: FaultRecords<MachineFault> = {
     isNew: true,
   },
   'bad-certificate': {
-    fields: { ...onNode, problem: v.picklist(PROBLEMS, PROBLEMS.map((one) => `"${one}"`).join(' or ')) },
+    fields: {
+      ...NODE_FAULT_FIELDS,
+      problem: v.picklist(CERTIFICATE_PROBLEMS, CERTIFICATE_PROBLEMS.map((one) => `"${one}"`).join(' or ')),
+    },
     describe: ({ node, problem }) => `let ${node} show a certificate that is ${PROBLEM_TEXTS[problem]}`,
     draw: (random, { span, node }) => [
-      { ...span, fault: 'bad-certificate', node, problem: random.pick(PROBLEMS) },
+      { ...span, fault: 'bad-certificate', node, problem: random.pick(CERTIFICATE_PROBLEMS) },
     ],
     inject: ({ world }, { node, problem }, touch) =>
       world.nodeNamed(node).impose('bad-certificate', problem, () => touch.touched++),
     isNew: true,
   },
   remove: {
-    fields: onNode,
+    fields: NODE_FAULT_FIELDS,
     describe: ({ node }) => `remove ${node} for good`,
     draw: (_random, { span, node }) => [{ at: span.at, fault: 'remove', node }],
     inject(site, fault, touch) {
@@ -151,7 +168,7 @@ export const machineFaults: FaultRecords<MachineFault> = {
   ...connectionFaults,
 }
 
-const PROBLEM_TEXTS: Readonly<Record<(typeof PROBLEMS)[number], string>> = {
+const PROBLEM_TEXTS: Readonly<Record<(typeof CERTIFICATE_PROBLEMS)[number], string>> = {
   expired: 'expired',
   'wrong-host': 'for another host',
   'self-signed': 'self-signed',

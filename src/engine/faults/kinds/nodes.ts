@@ -2,34 +2,38 @@ import * as v from 'valibot'
 import { InputError } from '../../input/index.js'
 import { toMicros, type SimNode } from '../../kernel/index.js'
 import {
-  inMs,
-  logUniform,
-  onNode,
-  positive,
-  rounded,
-  time,
-  whole,
-  without,
-  type FaultRecord,
-  type FaultRecords,
-  type OnNode,
+  formatMs,
+  drawLogUniform,
+  NODE_FAULT_FIELDS,
+  positiveSchema,
+  roundToThousandths,
+  timeSchema,
+  countSchema,
+  omitField,
+  type FaultSpec,
+  type FaultSpecs,
+  type NodeFaultBase,
 } from './kind.js'
-import { every, hasten, holdDown, type Site } from './site.js'
+import { repeatEvery, finishSlowEvent, holdDown, type Site } from './site.js'
 
 export type NodeFault =
   /**
    * Crashes a node until `until`. With `afterEffects`, the crash happens right after this many more effects (sends, writes and flushes). With
    * `restartAfter`, the node is down only for this many ms, as if a supervisor restarted the process.
    */
-  | (OnNode & { readonly fault: 'crash'; readonly afterEffects?: number; readonly restartAfter?: number })
+  | (NodeFaultBase & {
+      readonly fault: 'crash'
+      readonly afterEffects?: number
+      readonly restartAfter?: number
+    })
   /** Crashes a node permanently: it does not restart when the faults end. */
-  | (OnNode & { readonly fault: 'kill' })
-  | (OnNode & { readonly fault: 'pause' })
-  | (OnNode & { readonly fault: 'slow'; readonly by: number })
-  | (OnNode & { readonly fault: 'flap'; readonly up: number; readonly down: number })
+  | (NodeFaultBase & { readonly fault: 'kill' })
+  | (NodeFaultBase & { readonly fault: 'pause' })
+  | (NodeFaultBase & { readonly fault: 'slow'; readonly by: number })
+  | (NodeFaultBase & { readonly fault: 'flap'; readonly up: number; readonly down: number })
 
 /** An operator's command to a node. It is not a real fault. The process's method `operate` receives it. */
-export interface OperatorFault extends OnNode {
+export interface OperatorFault extends NodeFaultBase {
   readonly fault: 'operate'
   /** The name of the command, such as `failover` or `repair`. The process defines the commands. */
   readonly command: string
@@ -37,14 +41,18 @@ export interface OperatorFault extends OnNode {
   readonly given?: unknown
 }
 
-export const nodeFaults: FaultRecords<NodeFault> = {
+export const nodeFaults: FaultSpecs<NodeFault> = {
   crash: {
-    fields: { ...onNode, afterEffects: v.optional(whole), restartAfter: v.optional(time) },
+    fields: {
+      ...NODE_FAULT_FIELDS,
+      afterEffects: v.optional(countSchema),
+      restartAfter: v.optional(timeSchema),
+    },
     describe({ node, afterEffects, restartAfter }) {
       const effects = afterEffects === 1 ? 'send or write' : `${afterEffects} sends or writes`
       const when = afterEffects === undefined ? '' : ` after its next ${effects}`
       if (restartAfter === undefined) return `crash ${node}${when}`
-      return `crash ${node}${when} and restart it ${restartAfter === 0 ? 'at once' : `${inMs(restartAfter)} later`}`
+      return `crash ${node}${when} and restart it ${restartAfter === 0 ? 'at once' : `${formatMs(restartAfter)} later`}`
     },
     draw: (random, { span, node, amount }) => [
       { ...span, fault: 'crash', node, ...(amount < 0.4 ? { afterEffects: random.int(1, 12) } : {}) },
@@ -72,7 +80,7 @@ export const nodeFaults: FaultRecords<NodeFault> = {
     *simpler(fault) {
       const { afterEffects } = fault
       if (afterEffects === undefined) return
-      yield without(fault, 'afterEffects')
+      yield omitField(fault, 'afterEffects')
       for (const fewer of [1, Math.ceil(afterEffects / 2), afterEffects - 1])
         if (fewer > 0 && fewer < afterEffects) yield { ...fault, afterEffects: fewer }
     },
@@ -80,7 +88,7 @@ export const nodeFaults: FaultRecords<NodeFault> = {
     weight: 3,
   },
   kill: {
-    fields: onNode,
+    fields: NODE_FAULT_FIELDS,
     describe: ({ node }) => `kill ${node} for good`,
     draw: (_random, { span, node }) => [{ at: span.at, fault: 'kill', node }],
     inject(site, fault, touch) {
@@ -94,7 +102,7 @@ export const nodeFaults: FaultRecords<NodeFault> = {
     losesNode: true,
   },
   pause: {
-    fields: onNode,
+    fields: NODE_FAULT_FIELDS,
     describe: ({ node }) => `pause ${node}`,
     draw: (_random, { span, node }) => [{ ...span, fault: 'pause', node }],
     inject: ({ world }, { node }, touch) =>
@@ -103,10 +111,10 @@ export const nodeFaults: FaultRecords<NodeFault> = {
     strike: { role: 'suspends node', make: (node) => ({ fault: 'pause', node }) },
   },
   slow: {
-    fields: { ...onNode, by: time },
-    describe: ({ node, by }) => `slow ${node} by ${inMs(by)} an event`,
+    fields: { ...NODE_FAULT_FIELDS, by: timeSchema },
+    describe: ({ node, by }) => `slow ${node} by ${formatMs(by)} an event`,
     draw: (random, { span, node }) => [
-      { ...span, fault: 'slow', node, by: rounded(logUniform(random, 0.1, 30)) },
+      { ...span, fault: 'slow', node, by: roundToThousandths(drawLogUniform(random, 0.1, 30)) },
     ],
     inject(site, fault, touch) {
       const node = site.world.nodeNamed(fault.node)
@@ -115,29 +123,30 @@ export const nodeFaults: FaultRecords<NodeFault> = {
       return () => {
         if (node.up) touch.touched++
         node.slowness -= Math.round(fault.by * 1000)
-        hasten(site, node)
+        finishSlowEvent(site, node)
       }
     },
     strike: { role: 'degrades node' },
     amounts: ['by'],
   },
   flap: {
-    fields: { ...onNode, up: positive, down: positive },
-    describe: ({ node, up, down }) => `crash ${node} again and again, up ${inMs(up)}, down ${inMs(down)}`,
+    fields: { ...NODE_FAULT_FIELDS, up: positiveSchema, down: positiveSchema },
+    describe: ({ node, up, down }) =>
+      `crash ${node} again and again, up ${formatMs(up)}, down ${formatMs(down)}`,
     draw: (random, { span, node }) => [
       {
         ...span,
         fault: 'flap',
         node,
-        up: Math.round(logUniform(random, 20, 2_000)),
-        down: Math.round(logUniform(random, 10, 1_000)),
+        up: Math.round(drawLogUniform(random, 20, 2_000)),
+        down: Math.round(drawLogUniform(random, 10, 1_000)),
       },
     ],
     inject(site, fault, touch) {
       const { world } = site
       const node = world.nodeNamed(fault.node)
       let release: (() => void) | null = null
-      const stop = every(site, fault.up + fault.down, () => {
+      const stop = repeatEvery(site, fault.up + fault.down, () => {
         if (node.up) touch.touched++
         world.lifecycle.crash(node, 'the fault "flap"')
         const up = (release = holdDown(site, node))
@@ -154,9 +163,9 @@ export const nodeFaults: FaultRecords<NodeFault> = {
   },
 }
 
-export const operate: FaultRecord<OperatorFault> = {
+export const operatorCommandSpec: FaultSpec<OperatorFault> = {
   fields: {
-    ...onNode,
+    ...NODE_FAULT_FIELDS,
     command: v.pipe(v.string('the name of a command'), v.nonEmpty('the name of a command')),
     given: v.optional(v.unknown()),
   },

@@ -1,9 +1,18 @@
 import * as v from 'valibot'
 import type { RandomStream } from '../../kernel/index.js'
-import { endsOfPartition } from '../../network/condition.js'
-import { inMs, nodeIds, positive, span, without, type Drawn, type FaultRecord, type Span } from './kind.js'
-import { imposeBetween } from './links.js'
-import { every, type Site, type Touch } from './site.js'
+import { getPartitionEndpoints } from '../../network/condition.js'
+import {
+  formatMs,
+  nodeIdsSchema,
+  positiveSchema,
+  SPAN_FIELDS,
+  omitField,
+  type DrawContext,
+  type FaultSpec,
+  type FaultSpan,
+} from './kind.js'
+import { impairLinksBetween } from './links.js'
+import { repeatEvery, type Site, type EffectCounter } from './site.js'
 
 /** The names of partition shapes. A shape is only a label: the partition's `groups` determine its effect. @public */
 export const partitionShapes = [
@@ -22,7 +31,7 @@ export const partitionShapes = [
 export type PartitionShape = (typeof partitionShapes)[number]
 
 /** Two nodes can communicate if a group contains both. Nodes without a group can communicate with all others. */
-export interface PartitionFault extends Span {
+export interface PartitionFault extends FaultSpan {
   readonly fault: 'partition'
   readonly shape: PartitionShape
   readonly groups: readonly (readonly string[])[]
@@ -32,16 +41,16 @@ export interface PartitionFault extends Span {
   readonly flap?: number
 }
 
-export const partition: FaultRecord<PartitionFault> = {
+export const partitionSpec: FaultSpec<PartitionFault> = {
   fields: {
-    ...span,
+    ...SPAN_FIELDS,
     shape: v.picklist(partitionShapes, `one of ${partitionShapes.join(', ')}`),
     groups: v.pipe(
-      v.array(nodeIds, 'an array of groups of nodes'),
+      v.array(nodeIdsSchema, 'an array of groups of nodes'),
       v.minLength(2, 'an array of at least two groups of nodes'),
     ),
     oneWay: v.optional(v.boolean('true or false')),
-    flap: v.optional(positive),
+    flap: v.optional(positiveSchema),
   },
   describe({ groups, oneWay, flap, shape }) {
     const bridges = groups.length === 2 ? groups[0].filter((id) => groups[1].includes(id)) : []
@@ -52,15 +61,15 @@ export const partition: FaultRecord<PartitionFault> = {
     const both = isBridged
       ? `, ${bridges.join(' ')} ${bridges.length === 1 ? 'reaches' : 'reach'} both sides`
       : ''
-    return `partition ${sides}${named}${both}${flap === undefined ? '' : `, cut and healed in turn every ${inMs(flap)}`}`
+    return `partition ${sides}${named}${both}${flap === undefined ? '' : `, cut and healed in turn every ${formatMs(flap)}`}`
   },
-  draw: (random, { span, servers, clients, shapes }: Drawn<PartitionShape>) =>
+  draw: (random, { span, servers, clients, shapes }: DrawContext<PartitionShape>) =>
     // A single server cannot be separated from others.
     servers.length < 2 ? [] : drawPartition(random, random.pick(shapes), servers, clients, span),
   inject(site, fault, touch) {
     if (fault.flap === undefined) return cutLinks(site, fault, touch)
     let heal: (() => void) | null = null
-    const stop = every(site, fault.flap, (n) => {
+    const stop = repeatEvery(site, fault.flap, (n) => {
       if (n % 2 === 0) heal = cutLinks(site, fault, touch)
       else heal?.()
     })
@@ -70,14 +79,14 @@ export const partition: FaultRecord<PartitionFault> = {
     }
   },
   harm: () => ({ messages: 'lost' }),
-  simpler: simplerPartitions,
+  simpler: shrinkPartition,
   amounts: ['flap'],
 }
 
-function* simplerPartitions(fault: PartitionFault): Iterable<PartitionFault> {
+function* shrinkPartition(fault: PartitionFault): Iterable<PartitionFault> {
   const { groups } = fault
-  if (fault.flap !== undefined) yield { ...without(fault, 'flap'), shape: 'custom' }
-  if (fault.oneWay !== undefined) yield { ...without(fault, 'oneWay'), shape: 'custom' }
+  if (fault.flap !== undefined) yield { ...omitField(fault, 'flap'), shape: 'custom' }
+  if (fault.oneWay !== undefined) yield { ...omitField(fault, 'oneWay'), shape: 'custom' }
   if (groups.length > 2)
     for (let i = 0; i < groups.length; i++)
       yield { ...fault, shape: 'custom', groups: groups.filter((_, other) => other !== i) }
@@ -96,16 +105,16 @@ function* simplerPartitions(fault: PartitionFault): Iterable<PartitionFault> {
 }
 
 /** Cuts the links of a partition, and returns a function that heals them. */
-function cutLinks(site: Site, { groups, oneWay }: PartitionFault, touch: Touch): () => void {
+function cutLinks(site: Site, { groups, oneWay }: PartitionFault, touch: EffectCounter): () => void {
   if (groups.length !== 2) {
-    const ends = endsOfPartition(groups, oneWay)
-    return imposeBetween(site, ends, { kind: 'cut' }, touch, ends.spares)
+    const ends = getPartitionEndpoints(groups, oneWay)
+    return impairLinksBetween(site, ends, { kind: 'cut' }, touch, ends.spares)
   }
   const [first, second] = groups.map((group) => new Set(group))
   const from = [...first].filter((id) => !second.has(id))
   const to = [...second].filter((id) => !first.has(id))
   const directions = [{ from, to }, ...(oneWay ? [] : [{ from: to, to: from }])]
-  const heals = directions.map((ends) => imposeBetween(site, ends, { kind: 'cut' }, touch))
+  const heals = directions.map((ends) => impairLinksBetween(site, ends, { kind: 'cut' }, touch))
   return () => heals.forEach((heal) => heal())
 }
 
@@ -120,7 +129,7 @@ export function drawPartition(
   shape: PartitionShape,
   servers: readonly string[],
   clients: readonly string[],
-  span: Drawn['span'],
+  span: DrawContext['span'],
 ): PartitionFault[] {
   const order = random.shuffle(servers)
   const cut = (
@@ -134,7 +143,7 @@ export function drawPartition(
     ...rest,
   })
   const split = (size: number): string[][] =>
-    withClients(random, [order.slice(0, size), order.slice(size)], clients)
+    assignClientsToSides(random, [order.slice(0, size), order.slice(size)], clients)
   const minority = Math.max(1, Math.floor((order.length - 1) / 2))
   switch (shape) {
     case 'halves':
@@ -156,7 +165,7 @@ export function drawPartition(
       ]
     }
     case 'majority-ring': {
-      return order.length > 3 ? [cut(majorityRing(order))] : [cut(split(1))]
+      return order.length > 3 ? [cut(buildMajorityRing(order))] : [cut(split(1))]
     }
     case 'one-way':
       return [cut(split(random.int(1, order.length - 1)), { oneWay: true })]
@@ -167,7 +176,7 @@ export function drawPartition(
         }),
       ]
     case 'swizzle':
-      return swizzle(random, order, span).map((part) =>
+      return drawSwizzle(random, order, span).map((part) =>
         cut([[part.node], order.filter((id) => id !== part.node)], part.span),
       )
     case 'custom':
@@ -179,17 +188,17 @@ export function drawPartition(
  * Returns groups in which each node can communicate with a majority, itself included, and no two nodes with the same one. The majorities
  * consist of neighbours on a ring.
  */
-function majorityRing(order: readonly string[]): string[][] {
+function buildMajorityRing(order: readonly string[]): string[][] {
   const neighbours = Math.ceil(Math.floor(order.length / 2) / 2)
   return order.map((_, i) => Array.from({ length: neighbours + 1 }, (_, k) => order[(i + k) % order.length]))
 }
 
 /** Isolates nodes one by one, and heals them one by one in another order. */
-function swizzle(
+function drawSwizzle(
   random: RandomStream,
   order: readonly string[],
-  { at, until }: Drawn['span'],
-): { node: string; span: Drawn['span'] }[] {
+  { at, until }: DrawContext['span'],
+): { node: string; span: DrawContext['span'] }[] {
   const nodes = order.slice(0, random.int(2, Math.max(2, order.length)))
   const step = (until - at) / (2 * nodes.length + 1)
   const healing = random.shuffle(nodes)
@@ -205,7 +214,11 @@ function swizzle(
   }))
 }
 
-function withClients(random: RandomStream, groups: string[][], clients: readonly string[]): string[][] {
+function assignClientsToSides(
+  random: RandomStream,
+  groups: string[][],
+  clients: readonly string[],
+): string[][] {
   for (const client of clients) groups[random.int(0, groups.length)]?.push(client)
   return groups
 }

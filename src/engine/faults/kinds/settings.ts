@@ -1,12 +1,12 @@
 import * as v from 'valibot'
 import type { SettingValue } from '../../kernel/index.js'
-import { type FaultRecord, percent, rate, span, type Span } from './kind.js'
+import { type FaultSpec, formatPercent, rateSchema, SPAN_FIELDS, type FaultSpan } from './kind.js'
 
 /**
  * A plan entry for a randomised choice of a process: the `value` of a `setting`, or the `probability` with which `rarely` returns true. It
  * is not a real fault. It applies from the start of the run, and its times have no effect.
  */
-export interface SettingFault extends Span {
+export interface SettingFault extends FaultSpan {
   readonly fault: 'setting'
   readonly name: string
   readonly value?: SettingValue
@@ -23,13 +23,13 @@ export const GOROUTINE_DELAYS = { longest: 'longest delay of a goroutine, ms', p
 export const GO_TEST = { check: 'go-test', limits: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000] }
 
 /** Returns the name of the setting for goroutine delays at a location such as `before raft.go:12`. */
-export const settingAt = (place: string): string => `longest delay ${place}, ms`
+export const toDelaySettingName = (place: string): string => `longest delay ${place}, ms`
 
 /** Extracts the source location from the name of a goroutine delay setting. */
-export const placeOf = ({ name }: SettingFault): string => name.replace(/^longest delay |, ms$/g, '')
+export const getDelayLocation = ({ name }: SettingFault): string => name.replace(/^longest delay |, ms$/g, '')
 
 /** Returns the longest delay that no program with this interval of periodic work should notice, ms. A busy machine causes delays of 20 ms. */
-export const shortDelay = (period: number): number => Math.min(Math.ceil(period / 10), 20)
+export const getHarmlessDelay = (period: number): number => Math.min(Math.ceil(period / 10), 20)
 
 /** A delay of a goroutine in a test. */
 export interface GoDelay {
@@ -49,16 +49,16 @@ export interface GoTestDetails {
   readonly delays: readonly GoDelay[]
 }
 
-export const setting: FaultRecord<SettingFault> = {
+export const settingSpec: FaultSpec<SettingFault> = {
   fields: {
-    ...span,
+    ...SPAN_FIELDS,
     name: v.pipe(v.string('the name of a setting'), v.nonEmpty('the name of a setting')),
     value: v.optional(v.union([v.number(), v.string(), v.boolean()], 'a number, a string, true or false')),
-    probability: v.optional(rate),
+    probability: v.optional(rateSchema),
   },
   describe: ({ name, value, probability = 0 }) =>
     value === undefined
-      ? `take the rare path "${name}" in ${percent(probability)} of the cases`
+      ? `take the rare path "${name}" in ${formatPercent(probability)} of the cases`
       : `set "${name}" to ${JSON.stringify(value)}`,
   // Processes define the settings, and read them from `Settings`.
   draw: () => [],

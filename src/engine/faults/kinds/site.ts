@@ -16,7 +16,7 @@ export interface Site {
   /** The nodes that the fault `remove` has taken out permanently. The other nodes must recover without them. @internal */
   readonly removed?: Set<string>
   /** Executes a command that changes the members of a cluster. Returns false for other commands. @internal */
-  changesCluster?: (command: ClusterCommand, touch: Touch) => boolean
+  changesCluster?: (command: ClusterCommand, touch: EffectCounter) => boolean
   /** The time at which all faults end, ms. */
   readonly duration?: number
 }
@@ -28,7 +28,7 @@ export interface ClusterCommand {
 }
 
 /** Creates the initial fault injection state of a world. */
-export function siteOf(world: World, network: Network, disks: Site['disks']): Site {
+export function createFaultSite(world: World, network: Network, disks: Site['disks']): Site {
   return {
     world,
     network,
@@ -41,14 +41,14 @@ export function siteOf(world: World, network: Network, disks: Site['disks']): Si
 }
 
 /** Counts the effects of one fault. */
-export interface Touch {
+export interface EffectCounter {
   touched: number
   /** Whether the fault cannot reach its node. */
   isNotApplied?: boolean
 }
 
 /** Begins a fault. Returns a function that ends it, if the fault has an end. */
-export type Inject<F> = (site: Site, fault: F, touch: Touch) => (() => void) | void
+export type InjectFault<F> = (site: Site, fault: F, touch: EffectCounter) => (() => void) | void
 
 /** Keeps a node down until the returned function is called. The node restarts when no other fault keeps it down. */
 export function holdDown(site: Site, node: SimNode): () => void {
@@ -59,29 +59,29 @@ export function holdDown(site: Site, node: SimNode): () => void {
     if (released) return
     released = true
     heldDown.set(node.id, heldDown.get(node.id)! - 1)
-    restartIfFree(site, node)
+    restartIfAllowed(site, node)
   }
 }
 
 /** Returns whether a node may run: no fault keeps it down, and it was not killed. */
-export function isFree({ heldDown, killed }: Site, { id }: SimNode): boolean {
+export function canNodeRun({ heldDown, killed }: Site, { id }: SimNode): boolean {
   return (heldDown.get(id) ?? 0) === 0 && !killed.has(id)
 }
 
 /** Starts a node that is down, unless a fault keeps it down or has killed it. */
-export function restartIfFree(site: Site, node: SimNode): void {
-  if (!node.up && isFree(site, node)) site.world.lifecycle.start(node)
+export function restartIfAllowed(site: Site, node: SimNode): void {
+  if (!node.up && canNodeRun(site, node)) site.world.lifecycle.start(node)
 }
 
 /** Ends an event that would keep a node busy for too long, unless the node or its disk is still slow. */
-export function hasten({ world, disks }: Site, node: SimNode): void {
+export function finishSlowEvent({ world, disks }: Site, node: SimNode): void {
   const disk = disks.get(node.id)!
   if (node.slowness > 0 || disk.condition('slow') !== undefined) return
   if (world.lifecycle.hasten(node)) disk.hasten(world.now)
 }
 
 /** Calls an action every `ms` with its sequence number, until the returned function is called. */
-export function every({ world }: Site, ms: number, action: (n: number) => void): () => void {
+export function repeatEvery({ world }: Site, ms: number, action: (n: number) => void): () => void {
   let stopped = false
   const step = (n: number): void => {
     if (stopped) return

@@ -1,22 +1,25 @@
 import * as v from 'valibot'
 import { InputError } from '../../input/index.js'
 import { isHosting, type RandomStream } from '../../kernel/index.js'
-import { nodeId, onNode, type FaultRecord, type OnNode } from './kind.js'
-import { restartIfFree } from './site.js'
+import { nodeIdSchema, NODE_FAULT_FIELDS, type FaultSpec, type NodeFaultBase } from './kind.js'
+import { restartIfAllowed } from './site.js'
 
 /**
  * A second instance of a node runs with the same code and the same name, and its own disk. Nodes in the first group communicate only with
  * the first instance, and nodes in the second group only with its twin. All others communicate with both.
  */
-export interface TwinsFault extends OnNode {
+export interface TwinsFault extends NodeFaultBase {
   readonly fault: 'twins'
   readonly groups: readonly [first: readonly string[], second: readonly string[]]
 }
 
-const group = v.array(nodeId, 'an array of node names')
+const nodeGroupSchema = v.array(nodeIdSchema, 'an array of node names')
 
-export const twins: FaultRecord<TwinsFault> = {
-  fields: { ...onNode, groups: v.tuple([group, group], 'two arrays of node names') },
+export const twinsSpec: FaultSpec<TwinsFault> = {
+  fields: {
+    ...NODE_FAULT_FIELDS,
+    groups: v.tuple([nodeGroupSchema, nodeGroupSchema], 'two arrays of node names'),
+  },
   describe({ node, groups: [first, second] }) {
     const sides = [first, second].map((ids) => (ids.length === 0 ? '-' : ids.join(' ')))
     const split = first.length + second.length === 0 ? '' : `: ${sides.join(' | ')}`
@@ -35,17 +38,17 @@ export const twins: FaultRecord<TwinsFault> = {
       groups: [new Set(first), new Set(second)],
       onMessage: () => touch.touched++,
     })
-    restartIfFree(site, twin)
+    restartIfAllowed(site, twin)
     return () => {
       if (!end()) world.killProcess(twin, 'the end of the fault "twins"')
     }
   },
-  simpler: simplerTwins,
+  simpler: shrinkTwins,
   isNew: true,
 }
 
 /** Yields shrink candidates in which all nodes, or one more node, communicate with both instances. */
-function* simplerTwins(fault: TwinsFault): Iterable<TwinsFault> {
+function* shrinkTwins(fault: TwinsFault): Iterable<TwinsFault> {
   const { groups } = fault
   if (groups.flat().length > 1) yield { ...fault, groups: [[], []] }
   for (const id of new Set(groups.flat())) {

@@ -7,23 +7,23 @@ import {
   type World,
 } from '../../kernel/index.js'
 import type { Fault } from '../fault.js'
-import { rounded } from '../kinds/kind.js'
-import { type Moment, Moments } from './moments.js'
-import type { Pace } from './pace.js'
-import type { Scope } from './scope.js'
-import type { Effect, RunContext, Generator } from './run-context.js'
+import { roundToThousandths } from '../kinds/kind.js'
+import { type FaultTrigger, TriggerDetector } from './fault-triggers.js'
+import type { TimeScaleEstimator } from './time-scale.js'
+import type { FaultScope } from './scope.js'
+import type { UntimedFault, RunContext, FaultGenerator } from './run-context.js'
 
 /** A recurring action of a fault generator. */
-interface Series {
+interface RecurringAction {
   due: number
   readonly act: () => number
 }
 
 /** The approximate duration of a run's generated faults, in protocol timeouts. In a longer run, they begin at a random time. */
-const LONGEST_TROUBLE = 64
+const FAULT_WINDOW_IN_TIMEOUTS = 64
 
 /** The smallest step of virtual time, ms. */
-const TICK = 0.001
+const TICK_MS = 0.001
 
 /**
  * Draws faults while a run is in progress. It only watches the run and adds ordinary faults, each for a later time. The same faults in a plan
@@ -35,24 +35,24 @@ export class Adversary implements RunContext {
   origin: Micros = Infinity
   leader: NodeId | undefined
   readonly struck = new Map<NodeId, number>()
-  private readonly series: Series[] = []
+  private readonly series: RecurringAction[] = []
   /** The time at which the next recurring action is due. */
   private due = Infinity
   private readonly messageListeners: Parameters<RunContext['onMessage']>[0][] = []
   private readonly handledListeners: (() => void)[] = []
   private readonly momentListeners: Parameters<RunContext['onMoment']>[0][] = []
   /** The moment detector of each fault target, by node index. Empty unless a generator has called `onMoment`. */
-  private moments: readonly (Moments | undefined)[] = []
+  private moments: readonly (TriggerDetector | undefined)[] = []
   private readsFields = false
   private hasBegun = false
 
   /** @param inject - adds a fault to the run */
   constructor(
-    private readonly generator: Generator,
+    private readonly generator: FaultGenerator,
     private readonly world: World,
     readonly random: RandomStream,
-    readonly scope: Scope,
-    private readonly pace: Pace,
+    readonly scope: FaultScope,
+    private readonly pace: TimeScaleEstimator,
     private readonly inject: (fault: Fault) => void,
   ) {}
 
@@ -72,9 +72,9 @@ export class Adversary implements RunContext {
     return this.pace.longestTimer
   }
 
-  strike(effect: Effect, length: number, lag?: number): boolean {
-    const at = lag === undefined ? Math.floor(this.now) + 1 : rounded(this.now + TICK + lag)
-    const until = Math.min(this.scope.end, Math.ceil(at + Math.max(TICK, length)))
+  strike(effect: UntimedFault, length: number, lag?: number): boolean {
+    const at = lag === undefined ? Math.floor(this.now) + 1 : roundToThousandths(this.now + TICK_MS + lag)
+    const until = Math.min(this.scope.end, Math.ceil(at + Math.max(TICK_MS, length)))
     // In Node 20, fields after a leading spread take twenty times as long.
     const fault = this.scope.admit(Object.assign({}, effect, { at, until }))
     if (fault !== undefined) this.inject(fault)
@@ -94,10 +94,12 @@ export class Adversary implements RunContext {
     this.handledListeners.push(look)
   }
 
-  onMoment(react: (moment: Moment) => void, readsFields = false): void {
+  onMoment(react: (moment: FaultTrigger) => void, readsFields = false): void {
     const { world, scope } = this
     if (this.momentListeners.length === 0)
-      this.moments = world.nodes.map(({ id }) => (scope.isTarget(id) ? new Moments(id, world) : undefined))
+      this.moments = world.nodes.map(({ id }) =>
+        scope.isTarget(id) ? new TriggerDetector(id, world) : undefined,
+      )
     this.momentListeners.push(react)
     this.readsFields ||= readsFields
   }
@@ -139,7 +141,7 @@ export class Adversary implements RunContext {
   private begin(): void {
     if (this.now === 0 || (!this.pace.isKnown && this.now < this.scope.end / 32)) return
     this.hasBegun = true
-    const latestStart = this.scope.end - LONGEST_TROUBLE * this.timeout
+    const latestStart = this.scope.end - FAULT_WINDOW_IN_TIMEOUTS * this.timeout
     if (latestStart <= 0) return this.generator(this)
     this.repeat(latestStart * this.random.next(), () => {
       this.generator(this)

@@ -1,90 +1,140 @@
-import { clientOutages, serverOutage } from './outages.js'
+import { startClientOutages, startServerOutage } from './outages.js'
 import {
-  amnesia,
-  anyReactions,
-  freshReceivers,
-  quickTakeovers,
-  falseStarts,
-  leaderOutages,
-  interruptions,
-  lostFollowers,
-  silences,
-  takeovers,
+  restartAfterSend,
+  reactRandomly,
+  restartBeforeDelivery,
+  partitionNewLeaders,
+  restartInitiators,
+  startLeaderOutages,
+  crashMidHandler,
+  cutOffFollowers,
+  muteLeaderBriefly,
+  disruptNewLeaders,
 } from './reactions.js'
-import { badNetwork, linkPeriods, nodePeriods, partitionPeriods } from './periods.js'
-import { bareQuorums, jitter, lostAnswerers, weakTypes } from './round-trips.js'
-import type { Generator } from './run-context.js'
-import { byRole, heldUnderWay, strikes } from './strikes.js'
+import {
+  createNetworkFaults,
+  startPeriodicLinkFaults,
+  createPeriodicNodeFaults,
+  startPeriodicPartitions,
+} from './periods.js'
+import { forceBareQuorums, startJitter, restartFirstResponders, impairMessageTypes } from './round-trips.js'
+import type { FaultGenerator } from './run-context.js'
+import { ACTIONS_BY_ROLE, IN_FLIGHT_DELAY, FAULT_ACTIONS } from './strikes.js'
 
-const storm = badNetwork(1)
-const noise = badNetwork(0.5)
-const restarts = nodePeriods([
-  strikes.restart,
-  strikes.restart,
-  strikes.crash,
-  strikes.interrupt,
-  ...byRole.suspendNode,
-  ...byRole.interruptNode,
+const heavyNetworkFaults = createNetworkFaults(1)
+const lightNetworkFaults = createNetworkFaults(0.5)
+const periodicRestarts = createPeriodicNodeFaults([
+  FAULT_ACTIONS.restart,
+  FAULT_ACTIONS.restart,
+  FAULT_ACTIONS.crash,
+  FAULT_ACTIONS.interrupt,
+  ...ACTIONS_BY_ROLE.suspendNode,
+  ...ACTIONS_BY_ROLE.interruptNode,
 ])
-const machines = nodePeriods(byRole.degradeNode)
+const periodicDegradation = createPeriodicNodeFaults(ACTIONS_BY_ROLE.degradeNode)
 
 /** Starts each generator with its probability, so that runs have different combinations. */
-function mixOf(...parts: readonly (readonly [probability: number, generator: Generator])[]): Generator {
+function mixGenerators(
+  ...parts: readonly (readonly [probability: number, generator: FaultGenerator])[]
+): FaultGenerator {
   return (context) => {
     for (const [probability, generator] of parts) if (context.random.chance(probability)) generator(context)
   }
 }
 
 /** Returns a fault generator that starts one of the given generators at random. */
-function oneOf(...all: readonly Generator[]): Generator {
+function pickGenerator(...all: readonly FaultGenerator[]): FaultGenerator {
   return (context) => context.random.pick(all)(context)
 }
 
 // Reactive faults need role changes to react to, so each is combined with faults that target the leader.
-const leaderFaults = oneOf(leaderOutages, leaderOutages, silences)
-const successions = mixOf([1, takeovers], [1, leaderOutages], [0.15, interruptions])
-const doubts = mixOf([1, amnesia], [1, oneOf(silences, silences, silences, leaderOutages)])
-const halfDone = mixOf([1, interruptions], [1, leaderFaults])
-const anything = mixOf([1, anyReactions], [0.85, leaderFaults])
+const leaderFaults = pickGenerator(startLeaderOutages, startLeaderOutages, muteLeaderBriefly)
+const leaderChangeMix = mixGenerators(
+  [1, disruptNewLeaders],
+  [1, startLeaderOutages],
+  [0.15, crashMidHandler],
+)
+const restartAfterSendMix = mixGenerators(
+  [1, restartAfterSend],
+  [1, pickGenerator(muteLeaderBriefly, muteLeaderBriefly, muteLeaderBriefly, startLeaderOutages)],
+)
+const midHandlerCrashMix = mixGenerators([1, crashMidHandler], [1, leaderFaults])
+const randomReactionMix = mixGenerators([1, reactRandomly], [0.85, leaderFaults])
 
-const oneReaction = oneOf(successions, successions, doubts, doubts, halfDone, anything, anything)
-const quickSuccessions = mixOf([1, quickTakeovers], [1, leaderOutages])
-const brokenPromises = mixOf([1, freshReceivers], [1, oneOf(lostFollowers, lostFollowers, silences)])
-const lateNews = mixOf([1, falseStarts], [1, oneOf(silences, lostFollowers)])
+const reactiveMix = pickGenerator(
+  leaderChangeMix,
+  leaderChangeMix,
+  restartAfterSendMix,
+  restartAfterSendMix,
+  midHandlerCrashMix,
+  randomReactionMix,
+  randomReactionMix,
+)
+const quickLeaderChangeMix = mixGenerators([1, partitionNewLeaders], [1, startLeaderOutages])
+const receiverRestartMix = mixGenerators(
+  [1, restartBeforeDelivery],
+  [1, pickGenerator(cutOffFollowers, cutOffFollowers, muteLeaderBriefly)],
+)
+const staleBroadcastMix = mixGenerators(
+  [1, restartInitiators],
+  [1, pickGenerator(muteLeaderBriefly, cutOffFollowers)],
+)
 
-const lateAndLost = oneOf(jitter, weakTypes, mixOf([1, jitter], [1, weakTypes]))
+const delayAndLossMix = pickGenerator(
+  startJitter,
+  impairMessageTypes,
+  mixGenerators([1, startJitter], [1, impairMessageTypes]),
+)
 
 /** Starts a random generator that loses or delays individual messages, among those whose fault kinds are allowed. */
-const singleMessages: Generator = (context) => {
+const startMessageFaults: FaultGenerator = (context) => {
   const { scope } = context
   const choices = [
-    ...(scope.allows('loss') || scope.allows('reorder') ? [lateAndLost] : []),
-    ...(scope.allows(heldUnderWay.kind) ? [mixOf([1, bareQuorums], [0.3, jitter])] : []),
+    ...(scope.allows('loss') || scope.allows('reorder') ? [delayAndLossMix] : []),
+    ...(scope.allows(IN_FLIGHT_DELAY.kind) ? [mixGenerators([1, forceBareQuorums], [0.3, startJitter])] : []),
   ]
-  oneOf(...(choices.length > 0 ? choices : [linkPeriods]))(context)
+  pickGenerator(...(choices.length > 0 ? choices : [startPeriodicLinkFaults]))(context)
 }
 
 /** Starts faults whose damage only a specific request reveals. If the servers exchange no messages, there is no leader to target. */
-const beforeProbes: Generator = (context) => {
-  const ofMemory = oneOf(brokenPromises, lateNews)
-  const ofLeaders = [ofMemory, ofMemory, ofMemory, oneOf(lostAnswerers, quickSuccessions), oneReaction]
-  oneOf(...(context.scope.needsClients ? [lostAnswerers, singleMessages, oneReaction] : ofLeaders))(context)
+const startLatentFaults: FaultGenerator = (context) => {
+  const ofMemory = pickGenerator(receiverRestartMix, staleBroadcastMix)
+  const ofLeaders = [
+    ofMemory,
+    ofMemory,
+    ofMemory,
+    pickGenerator(restartFirstResponders, quickLeaderChangeMix),
+    reactiveMix,
+  ]
+  pickGenerator(
+    ...(context.scope.needsClients ? [restartFirstResponders, startMessageFaults, reactiveMix] : ofLeaders),
+  )(context)
 }
 
 /** The generators that draw faults while a run is in progress. */
-export const generators = {
-  links: mixOf([1, linkPeriods], [0.5, restarts], [0.3, leaderOutages], [0.15, machines]),
-  storm: mixOf([1, storm], [0.6, restarts], [0.3, partitionPeriods], [0.15, machines]),
-  rounds: mixOf([1, singleMessages], [0.3, restarts], [0.1, machines]),
-  reactive: mixOf([1, oneReaction], [0.2, noise]),
-  probing: mixOf([1, beforeProbes], [0.1, machines]),
-  outages: mixOf(
-    [0.7, clientOutages],
-    [0.7, serverOutage],
-    [0.3, noise],
-    [0.3, leaderOutages],
-    [0.3, restarts],
+export const FAULT_GENERATORS = {
+  links: mixGenerators(
+    [1, startPeriodicLinkFaults],
+    [0.5, periodicRestarts],
+    [0.3, startLeaderOutages],
+    [0.15, periodicDegradation],
   ),
-} satisfies Record<string, Generator>
+  storm: mixGenerators(
+    [1, heavyNetworkFaults],
+    [0.6, periodicRestarts],
+    [0.3, startPeriodicPartitions],
+    [0.15, periodicDegradation],
+  ),
+  rounds: mixGenerators([1, startMessageFaults], [0.3, periodicRestarts], [0.1, periodicDegradation]),
+  reactive: mixGenerators([1, reactiveMix], [0.2, lightNetworkFaults]),
+  probing: mixGenerators([1, startLatentFaults], [0.1, periodicDegradation]),
+  outages: mixGenerators(
+    [0.7, startClientOutages],
+    [0.7, startServerOutage],
+    [0.3, lightNetworkFaults],
+    [0.3, startLeaderOutages],
+    [0.3, periodicRestarts],
+  ),
+} satisfies Record<string, FaultGenerator>
 
-export type GeneratorName = keyof typeof generators
+export type GeneratorName = keyof typeof FAULT_GENERATORS

@@ -1,25 +1,25 @@
 import type { NodeId } from '../../kernel/index.js'
 import { constant } from '../../network/index.js'
-import { linkKindsThat } from './roles.js'
-import type { RunContext, Generator } from './run-context.js'
-import { allowed, byRole, cut, strikes } from './strikes.js'
+import { findLinkKinds } from './roles.js'
+import type { RunContext, FaultGenerator } from './run-context.js'
+import { filterAllowedActions, ACTIONS_BY_ROLE, createPartition, FAULT_ACTIONS } from './strikes.js'
 
-const blocking = linkKindsThat('blocks links')
+const BLOCKING_LINK_KINDS = findLinkKinds('blocks links')
 
 /** Draws the length of an outage that begins now: a large part of the remaining time, or all of it. */
-function longTime({ random, scope, now }: RunContext): number {
+function drawOutageDuration({ random, scope, now }: RunContext): number {
   return (scope.end - now) * random.between(0.3, 1.1)
 }
 
 /** Cuts a client off from the servers, or blocks its messages. */
-function cutOff(context: RunContext, client: NodeId): void {
+function isolateClient(context: RunContext, client: NodeId): void {
   const { random, scope } = context
   const servers = scope.servers.filter((id) => scope.allowsLink(client, id))
-  const kinds = blocking.filter(({ kind }) => scope.allows(kind))
+  const kinds = BLOCKING_LINK_KINDS.filter(({ kind }) => scope.allows(kind))
   const isCut = kinds.length === 0 || (scope.allows('partition') && !random.chance(0.25))
-  const ms = longTime(context)
+  const ms = drawOutageDuration(context)
   if (servers.length === 0) return
-  if (isCut) return cut([client], servers).forEach((effect) => context.strike(effect, ms, 0))
+  if (isCut) return createPartition([client], servers).forEach((effect) => context.strike(effect, ms, 0))
   // Draw no random number if there is only one kind, so that existing seeds keep their faults.
   const { make } = kinds.length === 1 ? kinds[0] : random.pick(kinds)
   context.strike(
@@ -30,33 +30,43 @@ function cutOff(context: RunContext, client: NodeId): void {
 }
 
 /** Cuts some clients off just when a response is on its way, for long enough to exhaust their retries and sessions. */
-export const clientOutages: Generator = (context) => {
+export const startClientOutages: FaultGenerator = (context) => {
   const { random, scope } = context
   const victims = random.shuffle(scope.clients).slice(0, random.int(1, Math.ceil(scope.clients.length / 2)))
   const due = new Map(
-    victims.map((client) => [client, context.now + (scope.end - context.now) * early(context)]),
+    victims.map((client) => [client, context.now + (scope.end - context.now) * drawEarlyFraction(context)]),
   )
   context.onMessage((_from, to) => {
     if (context.now < (due.get(to) ?? Infinity) || random.chance(0.5)) return
     due.delete(to)
-    cutOff(context, to)
+    isolateClient(context, to)
   })
 }
 
 /** Makes a node unavailable for so long that the others move far ahead. */
-export const serverOutage: Generator = (context) => {
+export const startServerOutage: FaultGenerator = (context) => {
   const { random, scope } = context
-  const { isolate, mute, deafen, crash } = strikes
-  const { blockLinks, suspendNode } = byRole
-  const among = allowed(context, [isolate, mute, mute, deafen, ...blockLinks, crash, ...suspendNode])
+  const { isolate, mute, deafen, crash } = FAULT_ACTIONS
+  const { blockLinks, suspendNode } = ACTIONS_BY_ROLE
+  const among = filterAllowedActions(context, [
+    isolate,
+    mute,
+    mute,
+    deafen,
+    ...blockLinks,
+    crash,
+    ...suspendNode,
+  ])
   if (among.length === 0) return
-  context.repeat((scope.end - context.now) * early(context), () => {
-    random.pick(among).apply(context, { node: random.pick(scope.targets), length: longTime(context) })
+  context.repeat((scope.end - context.now) * drawEarlyFraction(context), () => {
+    random
+      .pick(among)
+      .apply(context, { node: random.pick(scope.targets), length: drawOutageDuration(context) })
     return Infinity
   })
 }
 
 /** Draws a start time as a fraction of the run. Early times are the most likely, because they leave room for a long outage. */
-function early({ random }: RunContext): number {
+function drawEarlyFraction({ random }: RunContext): number {
   return 0.7 * random.next() * random.next()
 }

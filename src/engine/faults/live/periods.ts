@@ -1,26 +1,32 @@
 import type { NodeId } from '../../kernel/index.js'
 import { constant, exponential, type Latency } from '../../network/index.js'
-import { logUniform, rounded } from '../kinds/kind.js'
-import { type LinkKind, linkKindsThat } from './roles.js'
-import { around, type Effect, someOf, type RunContext, type Generator } from './run-context.js'
-import { allowed, cut, type Strike, strikes } from './strikes.js'
+import { drawLogUniform, roundToThousandths } from '../kinds/kind.js'
+import { type LinkFaultFactory, findLinkKinds } from './roles.js'
+import {
+  drawTimeWithMean,
+  type UntimedFault,
+  drawSubset,
+  type RunContext,
+  type FaultGenerator,
+} from './run-context.js'
+import { filterAllowedActions, createPartition, type FaultAction, FAULT_ACTIONS } from './strikes.js'
 
 /** The average number of links that get their own recurring faults in a large cluster. */
-const MOST_LINKS = 32
+const MAX_LINKS = 32
 
 /** Returns the nodes between which messages are disturbed: the servers, and in some runs the clients. */
-function endsOf({ random, scope }: RunContext): readonly NodeId[] {
+function drawAffectedNodes({ random, scope }: RunContext): readonly NodeId[] {
   const needsClients =
     scope.needsClients || scope.servers.length < 2 || scope.targets.some((id) => scope.clients.includes(id))
   return needsClients || random.chance(0.2) ? [...scope.servers, ...scope.clients] : scope.servers
 }
 
 /** Calls back when a directed link first carries a message, so that no fault is spent on links that the protocol does not use. */
-function onFirstUse(context: RunContext, begin: (from: NodeId, to: NodeId) => void): void {
+function onFirstLinkUse(context: RunContext, begin: (from: NodeId, to: NodeId) => void): void {
   const { random, scope } = context
-  const ends = endsOf(context)
+  const ends = drawAffectedNodes(context)
   const unused = new Map(ends.map((from) => [from, new Set(ends)]))
-  const share = MOST_LINKS / (Math.max(1, scope.servers.length) * ends.length)
+  const share = MAX_LINKS / (Math.max(1, scope.servers.length) * ends.length)
   context.onMessage((from, to) => {
     if (unused.get(from)?.delete(to) === true && scope.allowsLink(from, to) && random.chance(share))
       begin(from, to)
@@ -40,34 +46,37 @@ function repeatPeriods(
   strike: (ms: number) => void,
 ): void {
   const { random } = context
-  const gap = (): number => around(random, (length * context.timeout * (1 - share)) / share)
+  const gap = (): number => drawTimeWithMean(random, (length * context.timeout * (1 - share)) / share)
   context.repeat(gap() * random.next(), () => {
-    const ms = around(random, length * context.timeout)
+    const ms = drawTimeWithMean(random, length * context.timeout)
     strike(ms)
     return ms + gap()
   })
 }
 
 /** A cut of links in one direction. */
-const oneWayCut: LinkKind = { kind: 'partition', make: ({ from, to }) => cut(from, to, true)[0] }
+const oneWayCut: LinkFaultFactory = {
+  kind: 'partition',
+  make: ({ from, to }) => createPartition(from, to, true)[0],
+}
 
-const linkKinds = [oneWayCut, oneWayCut, ...linkKindsThat('blocks links'), ...linkKindsThat('degrades links')]
+const linkKinds = [oneWayCut, oneWayCut, ...findLinkKinds('blocks links'), ...findLinkKinds('degrades links')]
 
 /** Makes each directed link alternate between healthy and cut, blocked or degraded, independently of the other links. */
-export const linkPeriods: Generator = (context) => {
+export const startPeriodicLinkFaults: FaultGenerator = (context) => {
   const { random, scope } = context
-  const kinds = someOf(
+  const kinds = drawSubset(
     random,
     linkKinds.filter(({ kind }) => scope.allows(kind)),
   )
   if (kinds.length === 0) return
-  const length = logUniform(random, 0.5, 4)
+  const length = drawLogUniform(random, 0.5, 4)
   const share = random.between(0.2, 0.6)
   const drawDelay = (): Latency => {
-    const late = Math.ceil(context.timeout * logUniform(random, 0.5, 4))
+    const late = Math.ceil(context.timeout * drawLogUniform(random, 0.5, 4))
     return random.pick([constant, exponential])(late)
   }
-  onFirstUse(context, (from, to) =>
+  onFirstLinkUse(context, (from, to) =>
     repeatPeriods(context, length, share, (ms) =>
       context.strike(random.pick(kinds).make({ from: [from], to: [to] }, random, drawDelay), ms),
     ),
@@ -75,11 +84,15 @@ export const linkPeriods: Generator = (context) => {
 }
 
 /** Returns a function that applies a fault to all eligible links among these nodes, until fault injection ends. */
-export function onAllLinks(context: RunContext, ends: readonly NodeId[]): (effect: Effect) => void {
+export function createLinkInjector(
+  context: RunContext,
+  ends: readonly NodeId[],
+): (effect: UntimedFault) => void {
   const targets = ends.filter((id) => context.scope.targets.includes(id))
   const others = ends.filter((id) => !targets.includes(id))
   const links = [{ from: targets, to: ends }, ...(others.length > 0 ? [{ from: others, to: targets }] : [])]
-  return (effect) => links.forEach((between) => context.strike({ ...effect, ...between } as Effect, Infinity))
+  return (effect) =>
+    links.forEach((between) => context.strike({ ...effect, ...between } as UntimedFault, Infinity))
 }
 
 /**
@@ -87,13 +100,14 @@ export function onAllLinks(context: RunContext, ends: readonly NodeId[]): (effec
  *
  * @param strength - 1 for heavy faults, less for background noise beside other faults
  */
-export function badNetwork(strength: number): Generator {
+export function createNetworkFaults(strength: number): FaultGenerator {
   return (context) => {
     const { random } = context
-    const impose = onAllLinks(context, endsOf(context))
-    const rate = (least: number, most: number): number => rounded(strength * random.between(least, most))
+    const impose = createLinkInjector(context, drawAffectedNodes(context))
+    const rate = (least: number, most: number): number =>
+      roundToThousandths(strength * random.between(least, most))
     const ms = (least: number, most: number): number =>
-      Math.ceil(context.timeout * logUniform(random, least, most))
+      Math.ceil(context.timeout * drawLogUniform(random, least, most))
     if (random.chance(0.7)) impose({ fault: 'loss', rate: rate(0.1, 0.5) })
     if (random.chance(0.7)) impose({ fault: 'reorder', rate: rate(0.1, 0.6), by: ms(0.5, 8) })
     if (random.chance(0.3)) impose({ fault: 'duplicate', rate: rate(0.05, 0.3) })
@@ -102,13 +116,13 @@ export function badNetwork(strength: number): Generator {
 }
 
 /** Returns a generator that repeatedly applies a random subset of these fault actions to the target nodes. */
-export function nodePeriods(among: readonly Strike[]): Generator {
+export function createPeriodicNodeFaults(among: readonly FaultAction[]): FaultGenerator {
   return (context) => {
     const { random, scope } = context
-    const chosen = someOf(random, allowed(context, among))
+    const chosen = drawSubset(random, filterAllowedActions(context, among))
     if (chosen.length === 0) return
-    const length = logUniform(random, 1 / 8, 2)
-    const gap = logUniform(random, 1, 8)
+    const length = drawLogUniform(random, 1 / 8, 2)
+    const gap = drawLogUniform(random, 1, 8)
     for (const node of random.shuffle(scope.targets).slice(0, 7))
       repeatPeriods(context, length, length / (length + gap), (ms) =>
         random.pick(chosen).apply(context, { node, length: ms }),
@@ -117,18 +131,23 @@ export function nodePeriods(among: readonly Strike[]): Generator {
 }
 
 /** Injects consecutive partitions. Each lasts about one protocol timeout, or a few. */
-export const partitionPeriods: Generator = (context) => {
+export const startPeriodicPartitions: FaultGenerator = (context) => {
   const { random, scope } = context
-  const chosen = someOf(
+  const chosen = drawSubset(
     random,
-    allowed(context, [strikes.isolate, strikes.split, strikes.mute, strikes.deafen]),
+    filterAllowedActions(context, [
+      FAULT_ACTIONS.isolate,
+      FAULT_ACTIONS.split,
+      FAULT_ACTIONS.mute,
+      FAULT_ACTIONS.deafen,
+    ]),
   )
   if (chosen.length === 0) return
-  const length = logUniform(random, 0.5, 4)
+  const length = drawLogUniform(random, 0.5, 4)
   const rest = random.pick([0, 0, 0.25, 1])
-  context.repeat(around(random, context.timeout), () => {
+  context.repeat(drawTimeWithMean(random, context.timeout), () => {
     const ms = length * context.timeout * random.between(0.5, 1.5)
     random.pick(chosen).apply(context, { node: random.pick(scope.targets), length: ms })
-    return ms + around(random, rest * ms)
+    return ms + drawTimeWithMean(random, rest * ms)
   })
 }

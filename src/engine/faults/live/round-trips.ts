@@ -1,50 +1,53 @@
 /** Fault generators that work at the time scale of round trips, on all links, including client links. */
 import type { NodeId } from '../../kernel/index.js'
-import { labelOf } from '../../kernel/label.js'
-import { logUniform, rounded } from '../kinds/kind.js'
-import { onAllLinks } from './periods.js'
-import type { Generator, RunContext } from './run-context.js'
-import { heldUnderWay, strikes } from './strikes.js'
+import { getMessageLabel } from '../../kernel/label.js'
+import { drawLogUniform, roundToThousandths } from '../kinds/kind.js'
+import { createLinkInjector } from './periods.js'
+import type { FaultGenerator, RunContext } from './run-context.js'
+import { IN_FLIGHT_DELAY, FAULT_ACTIONS } from './strikes.js'
 
 /** The maximum number of message types that are considered in one run. */
-const MOST_TYPES = 24
+const MAX_MESSAGE_TYPES = 24
 
 /** Draws a maximum message delay, ms: from `least` round trips up to a few times the longest timer. */
-function longDelay({ random, roundTrip, longestTimer }: RunContext, least: number): number {
-  return rounded(logUniform(random, least * roundTrip, Math.max(12 * roundTrip, 4 * longestTimer)))
+function drawLongDelay({ random, roundTrip, longestTimer }: RunContext, least: number): number {
+  return roundToThousandths(
+    drawLogUniform(random, least * roundTrip, Math.max(12 * roundTrip, 4 * longestTimer)),
+  )
 }
 
 /** Makes many messages late by a few round trips, and a few by much more. Loses some. */
-export const jitter: Generator = (context) => {
+export const startJitter: FaultGenerator = (context) => {
   const { random, scope, roundTrip } = context
-  const impose = onAllLinks(context, [...scope.servers, ...scope.clients])
-  const rate = (least: number, most: number): number => rounded(logUniform(random, least, most))
-  const by = rounded(roundTrip * logUniform(random, 1.5, 8))
+  const impose = createLinkInjector(context, [...scope.servers, ...scope.clients])
+  const rate = (least: number, most: number): number =>
+    roundToThousandths(drawLogUniform(random, least, most))
+  const by = roundToThousandths(roundTrip * drawLogUniform(random, 1.5, 8))
   if (random.chance(0.9)) impose({ fault: 'reorder', rate: rate(0.2, 0.6), by })
   if (random.chance(0.6)) impose({ fault: 'loss', rate: rate(0.04, 0.3) })
   if (random.chance(0.25)) impose({ fault: 'duplicate', rate: rate(0.05, 0.3) })
   if (random.chance(0.5))
     // A client sets its timer after its first message.
     context.repeat(roundTrip, () => {
-      impose({ fault: 'reorder', rate: rate(0.05, 0.3), by: longDelay(context, 8) })
+      impose({ fault: 'reorder', rate: rate(0.05, 0.3), by: drawLongDelay(context, 8) })
       return Infinity
     })
 }
 
 /** Chooses some types of messages, and loses or delays many of them. Other types stay fast, so that one phase of a protocol can overtake another. */
-export const weakTypes: Generator = (context) => {
+export const impairMessageTypes: FaultGenerator = (context) => {
   const { random, scope } = context
-  const impose = onAllLinks(context, [...scope.servers, ...scope.clients])
+  const impose = createLinkInjector(context, [...scope.servers, ...scope.clients])
   const known = new Set<string>()
   context.onMessage((_from, _to, message) => {
-    if (known.size >= MOST_TYPES) return
-    const type = labelOf(message)
+    if (known.size >= MAX_MESSAGE_TYPES) return
+    const type = getMessageLabel(message)
     if (known.size === known.add(type).size || !random.chance(0.4)) return
-    const rate = rounded(random.between(0.25, 0.7))
+    const rate = roundToThousandths(random.between(0.25, 0.7))
     impose(
       random.chance(0.4)
         ? { fault: 'loss', rate, type }
-        : { fault: 'reorder', rate, by: longDelay(context, 3), type },
+        : { fault: 'reorder', rate, by: drawLongDelay(context, 3), type },
     )
   })
 }
@@ -53,35 +56,35 @@ export const weakTypes: Generator = (context) => {
  * Lets many broadcasts reach only a bare majority at first, and some of them even fewer nodes. Their other messages come much later. Unlike loss,
  * this gives each quorum other members and hardly slows the protocol down.
  */
-export const bareQuorums: Generator = (context) => {
+export const forceBareQuorums: FaultGenerator = (context) => {
   const { random, scope, roundTrip } = context
   const share = random.between(0.6, 1)
-  const unfinished = logUniform(random, 0.05, 0.4)
-  const longest = logUniform(random, 8, 60) * roundTrip
+  const unfinished = drawLogUniform(random, 0.05, 0.4)
+  const longest = drawLogUniform(random, 8, 60) * roundTrip
   onBroadcast(context, (sender, all) => {
     if (!random.chance(share)) return
     // A server usually counts itself towards the quorum.
     const spare = (all.length - Number(!scope.servers.includes(sender))) >> 1
     const late = random.chance(unfinished) ? random.int(spare + 1, all.length) : spare
     for (const to of random.shuffle(all).slice(0, late))
-      context.strike(heldUnderWay.on(sender, to), longest * random.next(), 0)
+      context.strike(IN_FLIGHT_DELAY.on(sender, to), longest * random.next(), 0)
   })
 }
 
 /** Lets some broadcasts reach one server first, which restarts after its response. So a quorum counts a process that no longer exists. */
-export const lostAnswerers: Generator = (context) => {
+export const restartFirstResponders: FaultGenerator = (context) => {
   const { random, scope, latency, roundTrip } = context
-  if (!scope.allows(heldUnderWay.kind) || !scope.allows('reorder')) return
-  const share = logUniform(random, 0.1, 0.8)
+  if (!scope.allows(IN_FLIGHT_DELAY.kind) || !scope.allows('reorder')) return
+  const share = drawLogUniform(random, 0.1, 0.8)
   let due = 0
   onBroadcast(context, (sender, all) => {
     if (context.now < due || !random.chance(share)) return
     const [first, ...others] = random.shuffle(all)
     if (!scope.isTarget(first)) return
     due = context.now + 6 * roundTrip
-    strikes.restart.apply(context, { node: first, length: 0, lag: 2 * latency })
+    FAULT_ACTIONS.restart.apply(context, { node: first, length: 0, lag: 2 * latency })
     for (const to of others)
-      context.strike(heldUnderWay.on(sender, to), logUniform(random, 2, 16) * roundTrip, 0)
+      context.strike(IN_FLIGHT_DELAY.on(sender, to), drawLogUniform(random, 2, 16) * roundTrip, 0)
   })
 }
 

@@ -1,16 +1,16 @@
 import type { NodeId, RandomStream } from '../../kernel/index.js'
 import type { Fault } from '../fault.js'
-import type { Untimed } from '../kinds/kind.js'
-import type { Moment } from './moments.js'
-import type { Scope } from './scope.js'
+import type { WithoutTimes } from '../kinds/kind.js'
+import type { FaultTrigger } from './fault-triggers.js'
+import type { FaultScope } from './scope.js'
 
 /** A fault without its times. */
-export type Effect = Untimed<Fault>
+export type UntimedFault = WithoutTimes<Fault>
 
 /** The interface of a running simulation for fault generators. All times are in ms. */
 export interface RunContext {
   readonly random: RandomStream
-  readonly scope: Scope
+  readonly scope: FaultScope
   readonly now: number
   /** The usual latency of a message. */
   readonly latency: number
@@ -30,7 +30,7 @@ export interface RunContext {
    * @param lag - the time until it begins. With 0, it begins before any later event. Default: until the next whole ms
    * @returns whether the fault was added
    */
-  strike(effect: Effect, length: number, lag?: number): boolean
+  strike(effect: UntimedFault, length: number, lag?: number): boolean
   /** Calls `act` after `first` ms, and then repeatedly. `act` returns the delay until its next call. */
   repeat(first: number, act: () => number): void
   /** Calls back for each message from one node to another. */
@@ -38,23 +38,23 @@ export interface RunContext {
   /** Calls back when a node has handled an event. */
   onHandled(look: () => void): void
   /**
-   * Calls back whenever a target node sends a message or changes its state; see `Moment`.
+   * Calls back whenever a target node sends a message or changes its state; see `FaultTrigger`.
    *
    * @param readsFields - whether to report changes of process fields. Default: only messages
    */
-  onMoment(react: (moment: Moment) => void, readsFields?: boolean): void
+  onMoment(react: (moment: FaultTrigger) => void, readsFields?: boolean): void
 }
 
 /** Starts one pattern of faults in a run. */
-export type Generator = (context: RunContext) => void
+export type FaultGenerator = (context: RunContext) => void
 
 /** Draws a time with this mean, from 0 to four times the mean. Short times are the most likely. */
-export function around(random: RandomStream, mean: number): number {
+export function drawTimeWithMean(random: RandomStream, mean: number): number {
   return 4 * mean * random.next() * random.next()
 }
 
 /** Selects each item with a probability of one half, and at least one if there are any (swarm testing). */
-export function someOf<T>(random: RandomStream, items: readonly T[]): T[] {
+export function drawSubset<T>(random: RandomStream, items: readonly T[]): T[] {
   const some = items.filter(() => random.chance(0.5))
   return some.length > 0 || items.length === 0 ? some : [random.pick(items)]
 }

@@ -1,14 +1,14 @@
 import type { NodeId } from '../../kernel/index.js'
-import { choose } from '../draw-fault.js'
-import { endOf, endsProcess, type Fault, type FaultKind } from '../fault.js'
+import { selectTargets } from '../draw-fault.js'
+import { getFaultEnd, canEndProcess, type Fault, type FaultKind } from '../fault.js'
 import type { FaultModel } from '../fault-model.js'
-import { absenceOf, type Absence } from '../most-down.js'
+import { getDowntime, type Downtime } from '../most-down.js'
 import type { NamedNodes } from '../named-nodes.js'
-import { builtInKindsOf, type NemesisOptions, restarted } from '../nemesis.js'
-import { peersOf, serversTalk, type Usage } from '../usage.js'
+import { getAllowedKinds, type NemesisOptions, applyRestartAfter } from '../nemesis.js'
+import { listPeers, hasServerTraffic, type LinkUsage } from '../link-usage.js'
 
 /** The facts about a run that limit its faults. */
-export interface Bounds extends NamedNodes {
+export interface FaultScopeBounds extends NamedNodes {
   readonly model: FaultModel
   /** The time during which faults are injected, ms. */
   readonly duration: number
@@ -17,14 +17,14 @@ export interface Bounds extends NamedNodes {
   /** The largest number of restarts that are drawn. */
   readonly mostRestarts: number
   /** The traffic measured in a trial run. Without it, servers are assumed to exchange messages. */
-  readonly usage?: Usage | undefined
+  readonly usage?: LinkUsage | undefined
 }
 
 /** The largest number of faults that are drawn during one run. */
-const MOST_FAULTS = 500
+const MAX_FAULTS = 500
 
 /** Decides which faults may be added to a run: it applies the options of a nemesis and the fault model. */
-export class Scope {
+export class FaultScope {
   /** The nodes that faults target. */
   readonly targets: readonly NodeId[]
   /** The servers and the clients that the nemesis option `spare` does not exclude. */
@@ -41,15 +41,15 @@ export class Scope {
   private faultsLeft: number
   private restartsLeft: number
   private readonly mostDown: number
-  private readonly absences: Absence[]
+  private readonly absences: Downtime[]
 
   constructor(
     private readonly options: NemesisOptions,
-    private readonly bounds: Bounds,
+    private readonly bounds: FaultScopeBounds,
   ) {
     const { model, duration, planned, mostRestarts } = bounds
-    const { servers, clients, reach } = choose(options, bounds)
-    const only = builtInKindsOf(options)
+    const { servers, clients, reach } = selectTargets(options, bounds)
+    const only = getAllowedKinds(options)
     this.targets = [...servers, ...clients]
     this.targetSet = new Set(this.targets)
     this.reach = new Set(reach)
@@ -57,12 +57,12 @@ export class Scope {
     this.clients = bounds.clients.filter((id) => this.reach.has(id))
     this.kinds = model.survives.filter((kind) => only === undefined || only.has(kind))
     this.end = Math.round(duration * 0.98)
-    this.needsClients = bounds.usage !== undefined && !serversTalk(bounds.usage, bounds.servers)
+    this.needsClients = bounds.usage !== undefined && !hasServerTraffic(bounds.usage, bounds.servers)
     const builtIn = planned.filter(({ fault }) => fault !== 'custom')
-    this.faultsLeft = options.most === undefined ? MOST_FAULTS : options.most - builtIn.length
+    this.faultsLeft = options.most === undefined ? MAX_FAULTS : options.most - builtIn.length
     this.restartsLeft = mostRestarts
     this.mostDown = Math.min(options.mostDown ?? Infinity, model.mostDown ?? Infinity)
-    this.absences = planned.flatMap((fault) => absenceOf(fault, bounds.servers) ?? [])
+    this.absences = planned.flatMap((fault) => getDowntime(fault, bounds.servers) ?? [])
   }
 
   /** Whether the run has reached its maximum number of faults. */
@@ -77,7 +77,7 @@ export class Scope {
   /** Returns the nodes at the other ends of a node's links: the servers, or else the clients. */
   othersOf(node: NodeId): NodeId[] {
     const { usage } = this.bounds
-    const peers = usage && new Set(peersOf(usage, node))
+    const peers = usage && new Set(listPeers(usage, node))
     const isOther = (id: NodeId): boolean =>
       id !== node && (peers === undefined || peers.size === 0 || peers.has(id))
     const servers = this.servers.filter(isOther)
@@ -97,10 +97,10 @@ export class Scope {
   admit(drawn: Fault): Fault | undefined {
     if (this.isExhausted || !this.allows(drawn.fault) || drawn.at >= this.end) return undefined
     const { restartAfter } = this.options
-    const fault = restartAfter === undefined ? drawn : restarted(drawn, restartAfter)
-    const restarts = endsProcess(fault.fault)
+    const fault = restartAfter === undefined ? drawn : applyRestartAfter(drawn, restartAfter)
+    const restarts = canEndProcess(fault.fault)
     if (restarts && this.restartsLeft === 0) return undefined
-    const absence = absenceOf(fault, this.bounds.servers)
+    const absence = getDowntime(fault, this.bounds.servers)
     if (absence !== undefined && !this.hasRoomFor(absence)) return undefined
     if (absence !== undefined) this.absences.push(absence)
     if (restarts) this.restartsLeft--
@@ -108,9 +108,9 @@ export class Scope {
     return fault
   }
 
-  private hasRoomFor({ fault, node }: Absence): boolean {
+  private hasRoomFor({ fault, node }: Downtime): boolean {
     if (this.mostDown === Infinity) return true
-    const until = endOf(fault) ?? Infinity
+    const until = getFaultEnd(fault) ?? Infinity
     const others = this.absences.filter(
       (other) => other.node !== node && other.fault.at <= until && other.until >= fault.at,
     )

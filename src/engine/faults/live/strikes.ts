@@ -1,13 +1,13 @@
 import type { NodeId, RandomStream } from '../../kernel/index.js'
 import { constant } from '../../network/index.js'
 import type { FaultKind } from '../fault.js'
-import { nodesExcept } from '../named-nodes.js'
-import type { Ends } from '../kinds/kind.js'
-import { type LinkKind, linkKindsThat, type NodeKind, nodeKindsThat } from './roles.js'
-import { type Effect, someOf, type RunContext } from './run-context.js'
+import { excludeNodes } from '../named-nodes.js'
+import type { LinkEndpoints } from '../kinds/kind.js'
+import { type LinkFaultFactory, findLinkKinds, type NodeFaultFactory, findNodeKinds } from './roles.js'
+import { type UntimedFault, drawSubset, type RunContext } from './run-context.js'
 
 /** The target node and the timing of a fault action. */
-export interface Target {
+export interface ActionTarget {
   readonly node: NodeId
   /** The nodes to which the target has just sent a message. Default: none. */
   readonly receivers?: readonly NodeId[]
@@ -18,19 +18,19 @@ export interface Target {
 }
 
 /** A fault action: one way to disrupt a node, with one or more faults. */
-export interface Strike {
+export interface FaultAction {
   /** The fault kinds that must be allowed for this action. */
   readonly kinds: readonly FaultKind[]
-  readonly apply: (context: RunContext, target: Target) => void
+  readonly apply: (context: RunContext, target: ActionTarget) => void
   /** Whether the node recovers immediately. Default: false. */
   readonly isBrief?: boolean
 }
 
 /** Creates a fault action whose faults all last for `target.length`. */
-function strikeOf(
+function createFaultAction(
   kinds: readonly FaultKind[],
-  draw: (context: RunContext, target: Target) => readonly Effect[],
-): Strike {
+  draw: (context: RunContext, target: ActionTarget) => readonly UntimedFault[],
+): FaultAction {
   return {
     kinds,
     apply: (context, target) =>
@@ -39,22 +39,26 @@ function strikeOf(
 }
 
 /** Returns a partition between two groups, or nothing if one is empty. */
-export function cut(one: readonly NodeId[], other: readonly NodeId[], oneWay = false): Effect[] {
+export function createPartition(
+  one: readonly NodeId[],
+  other: readonly NodeId[],
+  oneWay = false,
+): UntimedFault[] {
   if (one.length === 0 || other.length === 0) return []
   return [{ fault: 'partition', shape: 'custom', groups: [one, other], ...(oneWay && { oneWay }) }]
 }
 
-type Way = 'out' | 'in'
+type TrafficDirection = 'out' | 'in'
 
 /** Creates a fault action for a node's outgoing or incoming links, with all or some of its peers. */
-function onLinks(
+function createLinkAction(
   kind: FaultKind,
-  way: Way,
-  effects: (ends: Ends, length: number, random: RandomStream) => readonly Effect[],
-): Strike {
-  return strikeOf([kind], (context, { node, length }) => {
+  way: TrafficDirection,
+  effects: (ends: LinkEndpoints, length: number, random: RandomStream) => readonly UntimedFault[],
+): FaultAction {
+  return createFaultAction([kind], (context, { node, length }) => {
     const others = context.scope.othersOf(node)
-    const peers = context.random.chance(0.6) ? others : someOf(context.random, others)
+    const peers = context.random.chance(0.6) ? others : drawSubset(context.random, others)
     if (peers.length === 0) return []
     return effects(
       way === 'out' ? { from: [node], to: peers } : { from: peers, to: [node] },
@@ -64,43 +68,46 @@ function onLinks(
   })
 }
 
-const oneWay = (way: Way): Strike => onLinks('partition', way, ({ from, to }) => cut(from, to, true))
+const createOneWayCut = (way: TrafficDirection): FaultAction =>
+  createLinkAction('partition', way, ({ from, to }) => createPartition(from, to, true))
 
 /** Creates a fault action from a link fault kind. A latency fault delays all messages by the action's duration, so the receiver sees stale data. */
-const onLinksWith = ({ kind, make }: LinkKind, way: Way): Strike =>
-  onLinks(kind, way, (ends, length, random) => [make(ends, random, () => constant(Math.ceil(length)))])
+const toLinkAction = ({ kind, make }: LinkFaultFactory, way: TrafficDirection): FaultAction =>
+  createLinkAction(kind, way, (ends, length, random) => [
+    make(ends, random, () => constant(Math.ceil(length))),
+  ])
 
-const onNodeWith = ({ kind, make }: NodeKind): Strike =>
-  strikeOf([kind], ({ random }, { node }) => make(node, random))
+const toNodeAction = ({ kind, make }: NodeFaultFactory): FaultAction =>
+  createFaultAction([kind], ({ random }, { node }) => make(node, random))
 
 /** Creates a fault action that cuts a node and `friends` others off from the remaining servers. Sometimes a client is cut off with them. */
-function minority(friends: (context: RunContext, others: number) => number): Strike {
-  return strikeOf(['partition'], (context, { node }) => {
+function createMinorityCut(friends: (context: RunContext, others: number) => number): FaultAction {
+  return createFaultAction(['partition'], (context, { node }) => {
     const { random, scope } = context
     const others = context.scope.othersOf(node)
     const side = [node, ...random.shuffle(others).slice(0, friends(context, others.length))]
-    const rest = nodesExcept(others, side)
-    const clients = nodesExcept(scope.clients, [node, ...others])
+    const rest = excludeNodes(others, side)
+    const clients = excludeNodes(scope.clients, [node, ...others])
     if (clients.length > 1 && random.chance(0.25)) side.push(random.pick(clients))
-    return cut(
+    return createPartition(
       side.filter((id) => rest.every((other) => scope.allowsLink(id, other))),
       rest,
     )
   })
 }
 
-const isolate = minority(() => 0)
-const split = minority(({ random }, others) => random.int(1, Math.max(1, (others - 1) >> 1)))
+const isolate = createMinorityCut(() => 0)
+const split = createMinorityCut(({ random }, others) => random.int(1, Math.max(1, (others - 1) >> 1)))
 
 /** The fault that delays only the messages in transit on a link. */
-export const heldUnderWay = {
+export const IN_FLIGHT_DELAY = {
   kind: 'clog',
-  on: (from: NodeId, to: NodeId): Effect => ({ fault: 'clog', from: [from], to: [to], underWay: true }),
+  on: (from: NodeId, to: NodeId): UntimedFault => ({ fault: 'clog', from: [from], to: [to], underWay: true }),
 } as const
 
 /** Delays the messages that a node has just sent, differently for each peer. The last targeted leader usually receives them last. */
-const straggle: Strike = {
-  kinds: [heldUnderWay.kind, 'reorder'],
+const straggle: FaultAction = {
+  kinds: [IN_FLIGHT_DELAY.kind, 'reorder'],
   isBrief: true,
   apply(context, { node, receivers = [], length, lag }) {
     const peers = [...new Set([...receivers, ...context.scope.othersOf(node)])].filter((id) =>
@@ -109,53 +116,57 @@ const straggle: Strike = {
     for (const peer of peers.slice(0, 4)) {
       const factor = peer === context.leader ? 4 : context.random.pick([0.5, 0.5, 0.5, 2])
       const ms = factor * length * context.random.between(0.1, 1)
-      context.strike(heldUnderWay.on(node, peer), ms, lag)
+      context.strike(IN_FLIGHT_DELAY.on(node, peer), ms, lag)
     }
   },
 }
 
-const crash = strikeOf(['crash'], (_stage, { node }) => [{ fault: 'crash', node }])
+const crash = createFaultAction(['crash'], (_stage, { node }) => [{ fault: 'crash', node }])
 
-const restart: Strike = {
+const restart: FaultAction = {
   ...crash,
   isBrief: true,
   apply: (context, target) => crash.apply(context, { ...target, length: 0 }),
 }
 
 /** Crashes a node between two of its next effects, and restarts it at once. */
-const interrupt: Strike = {
-  ...strikeOf(['crash'], ({ random }, { node }) => [
+const interrupt: FaultAction = {
+  ...createFaultAction(['crash'], ({ random }, { node }) => [
     { fault: 'crash', node, afterEffects: random.int(1, 5), restartAfter: 1 },
   ]),
   isBrief: true,
 }
 
 /** Crashes and restarts some receivers of a node's messages while they handle these messages. */
-const interruptReceivers: Strike = {
+const interruptReceivers: FaultAction = {
   ...interrupt,
   apply(context, { receivers = [], lag }) {
     const targets = receivers.filter((id) => context.scope.isTarget(id))
-    for (const node of someOf(context.random, targets))
+    for (const node of drawSubset(context.random, targets))
       interrupt.apply(context, { node, length: 4 * context.latency, lag })
   },
 }
 
 /** Restarts some of the nodes that are about to get a node's messages. */
-const restartReceivers: Strike = {
+const restartReceivers: FaultAction = {
   ...restart,
   apply(context, { receivers = [], lag }) {
     const targets = receivers.filter((id) => context.scope.isTarget(id))
-    for (const node of someOf(context.random, targets)) restart.apply(context, { node, length: 0, lag })
+    for (const node of drawSubset(context.random, targets)) restart.apply(context, { node, length: 0, lag })
   },
 }
 
 /** Cuts the links between a node and one other. Both still reach the rest. */
-const sever = strikeOf(['partition'], ({ random, scope }, { node }) =>
-  cut([node], random.shuffle(scope.othersOf(node)).slice(0, 1)),
+const sever = createFaultAction(['partition'], ({ random, scope }, { node }) =>
+  createPartition([node], random.shuffle(scope.othersOf(node)).slice(0, 1)),
 )
 
 /** Combines two fault actions. The second starts `wait` ms after the first. */
-function both(first: Strike, second: Strike, wait: (context: RunContext, target: Target) => number): Strike {
+function chainActions(
+  first: FaultAction,
+  second: FaultAction,
+  wait: (context: RunContext, target: ActionTarget) => number,
+): FaultAction {
   return {
     kinds: [...first.kinds, ...second.kinds],
     isBrief: first.isBrief === true && second.isBrief === true,
@@ -168,49 +179,53 @@ function both(first: Strike, second: Strike, wait: (context: RunContext, target:
 }
 
 /** Applies a fault action with a probability of 75 %. */
-function mostly(strike: Strike): Strike {
+function makeProbabilistic(strike: FaultAction): FaultAction {
   return {
     ...strike,
     apply: (context, target) => void (context.random.chance(0.75) && strike.apply(context, target)),
   }
 }
 
-const lateAnswers = onLinks('latency', 'in', (ends, length) => [
+const delayResponses = createLinkAction('latency', 'in', (ends, length) => [
   { fault: 'latency', ...ends, extra: constant(Math.ceil(length)) },
 ])
 
 /** The fault actions that require specific fault kinds. */
-export const strikes = {
+export const FAULT_ACTIONS = {
   isolate,
   split,
   sever,
-  mute: oneWay('out'),
-  deafen: oneWay('in'),
+  mute: createOneWayCut('out'),
+  deafen: createOneWayCut('in'),
   straggle,
   /** The node still receives old responses after the other nodes have timed out on it. */
-  fade: both(lateAnswers, oneWay('out'), ({ random }, { length }) => length * random.between(0.1, 0.5)),
+  fade: chainActions(
+    delayResponses,
+    createOneWayCut('out'),
+    ({ random }, { length }) => length * random.between(0.1, 0.5),
+  ),
   /** The node's messages arrive after it has restarted and forgotten them. */
-  forget: both(straggle, mostly(restart), () => 0),
-  alwaysForget: both(straggle, restart, () => 0),
+  forget: chainActions(straggle, makeProbabilistic(restart), () => 0),
+  alwaysForget: chainActions(straggle, restart, () => 0),
   crash,
   restart,
   interrupt,
   interruptReceivers,
   restartReceivers,
   /** The receivers crash in the middle of the node's messages, and the node is isolated before it can repair their state. */
-  abandon: both(interruptReceivers, isolate, ({ latency }) => 2 * latency),
-} satisfies Record<string, Strike>
+  abandon: chainActions(interruptReceivers, isolate, ({ latency }) => 2 * latency),
+} satisfies Record<string, FaultAction>
 
 /** Fault actions by purpose: `suspendNode` has one for each fault kind that suspends a node. Link faults affect the node's outgoing messages. */
-export const byRole = {
-  blockLinks: linkKindsThat('blocks links').map((one) => onLinksWith(one, 'out')),
-  degradeLinks: linkKindsThat('degrades links').map((one) => onLinksWith(one, 'out')),
-  suspendNode: nodeKindsThat('suspends node').map(onNodeWith),
-  interruptNode: nodeKindsThat('interrupts node').map(onNodeWith),
-  degradeNode: nodeKindsThat('degrades node').map(onNodeWith),
-} satisfies Record<string, readonly Strike[]>
+export const ACTIONS_BY_ROLE = {
+  blockLinks: findLinkKinds('blocks links').map((one) => toLinkAction(one, 'out')),
+  degradeLinks: findLinkKinds('degrades links').map((one) => toLinkAction(one, 'out')),
+  suspendNode: findNodeKinds('suspends node').map(toNodeAction),
+  interruptNode: findNodeKinds('interrupts node').map(toNodeAction),
+  degradeNode: findNodeKinds('degrades node').map(toNodeAction),
+} satisfies Record<string, readonly FaultAction[]>
 
 /** Returns the fault actions whose fault kinds are allowed in this run. */
-export function allowed({ scope }: RunContext, among: readonly Strike[]): Strike[] {
+export function filterAllowedActions({ scope }: RunContext, among: readonly FaultAction[]): FaultAction[] {
   return among.filter(({ kinds }) => kinds.every((kind) => scope.allows(kind)))
 }

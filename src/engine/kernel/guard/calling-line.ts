@@ -1,10 +1,10 @@
-import { frameOf, placeOf, sameInCopies } from '../../input/index.js'
-import { isOwnCode, packageFolderOf } from '../own-code.js'
+import { parseStackFrame, formatFrameLocation, shareClassIdentity } from '../../input/index.js'
+import { isOwnCode, findPackageFolder } from '../own-code.js'
 
-const ENOUGH_FRAMES = 100
+const MAX_STACK_FRAMES = 100
 
 /** The origin of a call that a handler has made. Fields are undefined if the stack does not show them. */
-export interface Caller {
+export interface CallOrigin {
   /** The function of Node that was called, such as `getRandomValues()`. */
   readonly call: string | undefined
   /**
@@ -15,15 +15,15 @@ export interface Caller {
 }
 
 /** Returns the source location of the current call. Call it within `outsideHandlers`, because source map support may run arbitrary code. */
-export function caller(): Caller {
+export function findCallOrigin(): CallOrigin {
   const stacks = Error as { stackTraceLimit?: number }
   const { stackTraceLimit } = stacks
-  Object.assign(stacks, { stackTraceLimit: ENOUGH_FRAMES })
+  Object.assign(stacks, { stackTraceLimit: MAX_STACK_FRAMES })
   const [here = '', ...frames] = (new Error().stack ?? '')
     .split('\n')
-    .filter((frame) => lineOf(frame) !== undefined)
+    .filter((frame) => getFrameLocation(frame) !== undefined)
   Object.assign(stacks, { stackTraceLimit })
-  const isOwn = ownFrames(here)
+  const isOwn = createOwnFrameTest(here)
   const isOuter = (frame: string): boolean => !isOwn(frame) && !frame.includes('node:')
   const first = frames.findIndex(isOuter)
   if (first === -1) return { call: undefined, line: undefined }
@@ -31,35 +31,35 @@ export function caller(): Caller {
   const end = frames.findIndex((frame, i) => i > first && isOwn(frame))
   const outer = frames.slice(first, end === -1 ? undefined : end).filter(isOuter)
   const users = outer.find((frame) => !frame.includes('node_modules'))
-  const inPackage = packageIn(outer[0])
+  const inPackage = getFramePackage(outer[0])
   const through =
     inPackage === undefined ? '' : `, ${users === undefined ? 'in' : 'through'} the package ${inPackage}`
-  return { call: callBefore(frames, first), line: `${lineOf(users ?? outer[0])}${through}` }
+  return { call: findNodeCall(frames, first), line: `${getFrameLocation(users ?? outer[0])}${through}` }
 }
 
 /** The number of stack frames to capture: enough to get past helpers such as `callQuorum`, but not to reach the simulator's caller. */
-const NEAREST_FRAMES = 10
+const SHORT_STACK_FRAMES = 10
 
 /**
  * Returns the stack of the running call without formatting it. Formatting is slow, and few of these stacks are needed.
  *
  * @param more - the number of additional frames
  */
-export function nearStack(more = 0): Error {
+export function captureShortStack(more = 0): Error {
   const stacks = Error as { stackTraceLimit?: number }
   const { stackTraceLimit } = stacks
-  stacks.stackTraceLimit = NEAREST_FRAMES + more
+  stacks.stackTraceLimit = SHORT_STACK_FRAMES + more
   const call = new Error()
   stacks.stackTraceLimit = stackTraceLimit
   return call
 }
 
-/** Returns the frames of the user's code in a stack of `nearStack`, the innermost first. */
-export function usersFrames(call: Error): string[] {
+/** Returns the frames of the user's code in a stack of `captureShortStack`, the innermost first. */
+export function getUserFrames(call: Error): string[] {
   const [, here = '', ...frames] = (call.stack ?? '').split('\n')
   // In a browser bundle, file paths do not distinguish the user's code from seedbed's.
-  if (packageFolderOf(pathIn(here)) === undefined) return []
-  const isOwn = ownFrames(here)
+  if (findPackageFolder(getFramePath(here)) === undefined) return []
+  const isOwn = createOwnFrameTest(here)
   // Frames below the event loop are async frames, not real callers. Vitest omits their prefix `async`.
   const loop = frames.findIndex((frame) => /node:internal\/(?:timers|process\/task_queues):/.test(frame))
   return frames
@@ -68,7 +68,7 @@ export function usersFrames(call: Error): string[] {
 }
 
 /** Returns the function of Node that the frame at a position has called. Functions of this package may stand between them. */
-function callBefore(frames: readonly string[], position: number): string | undefined {
+function findNodeCall(frames: readonly string[], position: number): string | undefined {
   const frame = frames.slice(0, position).findLast((one) => one.includes('node:')) ?? ''
   const [, isNew = '', name, alias] =
     /at (?:async )?(new )?(?:[\w$.]+\.)?([\w$]+)(?: \[as ([\w$]+)\])? \(node:/.exec(frame) ?? []
@@ -76,45 +76,45 @@ function callBefore(frames: readonly string[], position: number): string | undef
 }
 
 /** Returns a predicate that recognises seedbed's own stack frames, given one such frame. */
-function ownFrames(own: string): (frame: string) => boolean {
-  const folder = packageFolderOf(pathIn(own))
-  return (frame) => (folder === undefined ? frame.includes(own) : isOwnCode(pathIn(frame), folder))
+function createOwnFrameTest(own: string): (frame: string) => boolean {
+  const folder = findPackageFolder(getFramePath(own))
+  return (frame) => (folder === undefined ? frame.includes(own) : isOwnCode(getFramePath(frame), folder))
 }
 
-const pathIn = (frame: string): string => frameOf(frame)?.path ?? frame
+const getFramePath = (frame: string): string => parseStackFrame(frame)?.path ?? frame
 
 /** Returns the innermost line of the hosted program that is running. A line of a package is returned only if there is no other. */
-export function programLine(): string | undefined {
-  const [here, ...frames] = wholeStack()
-  const isOwn = ownFrames(here)
+export function findProgramLine(): string | undefined {
+  const [here, ...frames] = captureFullStack()
+  const isOwn = createOwnFrameTest(here)
   const outer = frames.filter((frame) => !isOwn(frame) && !/node:|\(<anonymous>\)/.test(frame))
-  return lineOf(outer.find((frame) => !frame.includes('node_modules')) ?? outer[0])
+  return getFrameLocation(outer.find((frame) => !frame.includes('node_modules')) ?? outer[0])
 }
 
 /** Returns the package whose code has made the running call, unless the program's own code has. */
-export function callingPackage(): string | undefined {
-  const [here, ...frames] = wholeStack()
-  const isOwn = ownFrames(here)
-  return packageIn(frames.find((frame) => !isOwn(frame) && !/node:|\(<anonymous>\)/.test(frame)) ?? '')
+export function findCallingPackage(): string | undefined {
+  const [here, ...frames] = captureFullStack()
+  const isOwn = createOwnFrameTest(here)
+  return getFramePackage(frames.find((frame) => !isOwn(frame) && !/node:|\(<anonymous>\)/.test(frame)) ?? '')
 }
 
 /** Returns the npm package of a stack frame. `node_modules/.vite`, from which Vite serves seedbed, is not a package. */
-const packageIn = (frame: string): string | undefined =>
+const getFramePackage = (frame: string): string | undefined =>
   /.*node_modules[/\\](?!\.vite)((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(frame)?.[1]
 
 /** Returns the function of Node that the running hosted program has called, such as `spawn()`. */
-export function programCall(): string | undefined {
-  const [here, ...frames] = wholeStack()
-  const isOwn = ownFrames(here)
+export function findProgramCall(): string | undefined {
+  const [here, ...frames] = captureFullStack()
+  const isOwn = createOwnFrameTest(here)
   const first = frames.findIndex((frame) => !isOwn(frame) && !/node:|\(<anonymous>\)/.test(frame))
-  return callBefore(frames, first)
+  return findNodeCall(frames, first)
 }
 
 /** Returns the complete stack from here on, including functions of the host. Does not change the stacks that a program sees. */
-export function wholeStack(): string[] {
+export function captureFullStack(): string[] {
   const stacks = Error as { stackTraceLimit?: number; prepareStackTrace?: unknown }
   const { stackTraceLimit, prepareStackTrace } = stacks
-  Object.assign(stacks, { stackTraceLimit: ENOUGH_FRAMES, prepareStackTrace: undefined })
+  Object.assign(stacks, { stackTraceLimit: MAX_STACK_FRAMES, prepareStackTrace: undefined })
   const frames = new Error().stack!.split('\n').slice(1)
   Object.assign(stacks, { stackTraceLimit, prepareStackTrace })
   return frames
@@ -124,29 +124,29 @@ export function wholeStack(): string[] {
  * Returns whether the running code only prepares the report of an error. The package source-map calls `Math.random` while jest formats a
  * stack, and `node:assert` opens the output to ask for its colours.
  */
-export function isReporting(): boolean {
-  return wholeStack().some((frame) => /^[^(]*(prepareStackTrace|\bgetStd(out|err)\b)/.test(frame))
+export function isFormattingError(): boolean {
+  return captureFullStack().some((frame) => /^[^(]*(prepareStackTrace|\bgetStd(out|err)\b)/.test(frame))
 }
 
 /** Returns a string such as ` (shop.js:12)`, or an empty string if the line is unknown. */
-export function atLine(line: string | undefined): string {
+export function formatLineSuffix(line: string | undefined): string {
   return line === undefined ? '' : ` (${line})`
 }
 
 /** Returns a string such as `; the line is shop.js:12`, or an empty string if the line is unknown. */
-export function theLine(line: string | undefined): string {
+export function formatLineClause(line: string | undefined): string {
   return line === undefined ? '' : `; the line is ${line}`
 }
 
-function lineOf(frame: string | undefined): string | undefined {
+function getFrameLocation(frame: string | undefined): string | undefined {
   if (frame === undefined) return undefined
-  const found = frameOf(frame)
+  const found = parseStackFrame(frame)
   // Firefox and Safari write `call@url:line:column`.
-  return found === undefined ? /([^/]+:\d+):\d+$/.exec(frame)?.[1] : placeOf(found)
+  return found === undefined ? /([^/]+:\d+):\d+$/.exec(frame)?.[1] : formatFrameLocation(found)
 }
 
 /** The error for a handler that called a nondeterministic function. It is thrown at the call site. */
 export class NondeterminismError extends Error {
   override readonly name = 'NondeterminismError'
 }
-sameInCopies('NondeterminismError', NondeterminismError)
+shareClassIdentity('NondeterminismError', NondeterminismError)

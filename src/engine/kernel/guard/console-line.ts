@@ -1,13 +1,13 @@
 /** Formats the arguments of `console.log` without calling their methods or getters, which could change the run. */
 import { isMap, isSet } from '../../input/any-realm.js'
-import { builtinModule } from './host.js'
+import { loadBuiltinModule } from './host.js'
 
 /** Node shows objects to this depth too. */
-const DEEPEST = 2
-const MOST_ITEMS = 100
+const MAX_INSPECT_DEPTH = 2
+const MAX_ITEMS = 100
 
-export function consoleLine(given: readonly unknown[]): string {
-  const util = builtinModule<{ inspect(value: unknown, options: object): string }>('node:util')
+export function formatConsoleLine(given: readonly unknown[]): string {
+  const util = loadBuiltinModule<{ inspect(value: unknown, options: object): string }>('node:util')
   const options = { customInspect: false, breakLength: Infinity }
   return given
     .map((value) => (typeof value === 'string' ? value : (util?.inspect(value, options) ?? inspect(value))))
@@ -21,14 +21,14 @@ export function inspect(value: unknown, depth = 0): string {
   if (typeof value === 'bigint') return `${value}n`
   if (typeof value !== 'object' || value === null) return String(value)
   if (value instanceof Error) return `${value.name}: ${value.message}`
-  if (depth > DEEPEST) return Array.isArray(value) ? '[Array]' : '[Object]'
+  if (depth > MAX_INSPECT_DEPTH) return Array.isArray(value) ? '[Array]' : '[Object]'
   const inner = (part: unknown): string => inspect(part, depth + 1)
-  if (Array.isArray(value)) return listed('[', value, inner, ']')
-  if (isSet(value)) return listed(`Set(${value.size}) {`, [...value], inner, '}')
+  if (Array.isArray(value)) return formatItems('[', value, inner, ']')
+  if (isSet(value)) return formatItems(`Set(${value.size}) {`, [...value], inner, '}')
   if (isMap(value))
-    return listed(`Map(${value.size}) {`, [...value], (pair) => pair.map(inner).join(' => '), '}')
+    return formatItems(`Map(${value.size}) {`, [...value], (pair) => pair.map(inner).join(' => '), '}')
   const fields = Object.entries(Object.getOwnPropertyDescriptors(value)).filter(([, one]) => one.enumerable)
-  return listed(
+  return formatItems(
     '{',
     fields,
     ([name, one]) => `${name}: ${'value' in one ? inner(one.value) : '[Getter]'}`,
@@ -36,8 +36,8 @@ export function inspect(value: unknown, depth = 0): string {
   )
 }
 
-function listed<T>(open: string, items: readonly T[], show: (item: T) => string, close: string): string {
-  const more = items.length > MOST_ITEMS ? [`... ${items.length - MOST_ITEMS} more items`] : []
-  const texts = [...items.slice(0, MOST_ITEMS).map(show), ...more]
+function formatItems<T>(open: string, items: readonly T[], show: (item: T) => string, close: string): string {
+  const more = items.length > MAX_ITEMS ? [`... ${items.length - MAX_ITEMS} more items`] : []
+  const texts = [...items.slice(0, MAX_ITEMS).map(show), ...more]
   return texts.length === 0 ? open + close : `${open} ${texts.join(', ')} ${close}`
 }

@@ -1,7 +1,7 @@
-import { builtinModule } from './host.js'
+import { loadBuiltinModule } from './host.js'
 
 /** A nondeterministic function, which handlers must not call. */
-export interface Forbidden {
+export interface ForbiddenFunction {
   readonly holder: Record<string, unknown>
   readonly key: string
   /** The call as a program would write it. */
@@ -9,44 +9,52 @@ export interface Forbidden {
   readonly instead: string
 }
 
-const random = "draw from env.random('…')"
-export const clock = 'ask env.now()'
-const timer = 'use env.setTimer(name, ms) or env.sleep(ms)'
-const network = 'use env.send or env.call'
+const RANDOM_ADVICE = "draw from env.random('…')"
+export const CLOCK_ADVICE = 'ask env.now()'
+const TIMER_ADVICE = 'use env.setTimer(name, ms) or env.sleep(ms)'
+const NETWORK_ADVICE = 'use env.send or env.call'
 
 /** The advice for a member of a cluster that calls a real function of Node. */
-export const IMPORT_FIRST =
+export const IMPORT_ORDER_ADVICE =
   "a module may have saved this function before seedbed replaced it. Import 'seedbed/node' before that module, or let each member load it: cluster(file, { start })"
 
 /** The advice for a process that uses Node's clocks, timers or random numbers. */
-export const RUN_UNCHANGED =
+export const USE_CLUSTER_ADVICE =
   "to run such code unchanged, start it with cluster of 'seedbed/node': servers: cluster(({ id, peers, send, onMessage }) => new YourServer(…))"
 
 /** The forbidden functions: the path of their object from `globalThis`, their names, and the advice. `node:` marks a built-in module. */
-const table: readonly (readonly [path: string, keys: readonly string[], instead: string])[] = [
-  ['Math', ['random'], random],
-  ['performance', ['now'], clock],
+const FORBIDDEN_FUNCTIONS: readonly (readonly [path: string, keys: readonly string[], instead: string])[] = [
+  ['Math', ['random'], RANDOM_ADVICE],
+  ['performance', ['now'], CLOCK_ADVICE],
   [
     'Temporal.Now',
     ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'],
-    clock,
+    CLOCK_ADVICE,
   ],
-  ['process', ['hrtime', 'uptime'], clock],
-  ['process.hrtime', ['bigint'], clock],
-  ['', ['setTimeout', 'setInterval', 'setImmediate', 'requestAnimationFrame', 'requestIdleCallback'], timer],
-  ['crypto', ['getRandomValues', 'randomUUID'], random],
-  ['node:crypto', ['randomBytes', 'randomInt', 'randomUUID', 'randomFillSync', 'getRandomValues'], random],
-  ['node:crypto', ['randomUUIDv7'], random],
-  ['', ['fetch', 'XMLHttpRequest', 'WebSocket', 'EventSource'], network],
-  ['Bun', ['sleep'], timer],
-  ['Bun', ['nanoseconds'], clock],
-  ['Bun', ['randomUUIDv7'], random],
+  ['process', ['hrtime', 'uptime'], CLOCK_ADVICE],
+  ['process.hrtime', ['bigint'], CLOCK_ADVICE],
+  [
+    '',
+    ['setTimeout', 'setInterval', 'setImmediate', 'requestAnimationFrame', 'requestIdleCallback'],
+    TIMER_ADVICE,
+  ],
+  ['crypto', ['getRandomValues', 'randomUUID'], RANDOM_ADVICE],
+  [
+    'node:crypto',
+    ['randomBytes', 'randomInt', 'randomUUID', 'randomFillSync', 'getRandomValues'],
+    RANDOM_ADVICE,
+  ],
+  ['node:crypto', ['randomUUIDv7'], RANDOM_ADVICE],
+  ['', ['fetch', 'XMLHttpRequest', 'WebSocket', 'EventSource'], NETWORK_ADVICE],
+  ['Bun', ['sleep'], TIMER_ADVICE],
+  ['Bun', ['nanoseconds'], CLOCK_ADVICE],
+  ['Bun', ['randomUUIDv7'], RANDOM_ADVICE],
 ]
 
 /** Returns the nondeterministic functions that exist in this runtime. */
-export function forbidden(): Forbidden[] {
-  return table.flatMap(([path, keys, instead]) => {
-    const holder = at(path)
+export function listForbiddenFunctions(): ForbiddenFunction[] {
+  return FORBIDDEN_FUNCTIONS.flatMap(([path, keys, instead]) => {
+    const holder = resolveGlobalPath(path)
     if (holder === undefined) return []
     const name = path.replace(/^node:/, '')
     return keys
@@ -55,8 +63,8 @@ export function forbidden(): Forbidden[] {
   })
 }
 
-function at(path: string): Record<string, unknown> | undefined {
-  if (path.startsWith('node:')) return builtinModule(path)
+function resolveGlobalPath(path: string): Record<string, unknown> | undefined {
+  if (path.startsWith('node:')) return loadBuiltinModule(path)
   let found: unknown = globalThis
   for (const key of path.split('.')) {
     if (key !== '') found = (found as Record<string, unknown> | undefined)?.[key]

@@ -1,5 +1,5 @@
 /** The runtime's globals that the determinism guard uses or traps. Each of them may be missing. */
-export interface Host {
+export interface RuntimeGlobals {
   Date?: DateConstructor
   Intl?: { DateTimeFormat: { prototype: Record<string, unknown> } }
   performance: { now(): number }
@@ -24,7 +24,7 @@ export interface Host {
   }
 }
 
-export const hostGlobals = globalThis as unknown as Host
+export const hostGlobals = globalThis as unknown as RuntimeGlobals
 
 /** The part of Node's `async_hooks` that reports which code started a promise. */
 export interface AsyncHooks {
@@ -44,11 +44,11 @@ const { bun, deno } = hostGlobals.process?.versions ?? {}
  * `Bun` or `Deno`, if that is the runtime. Their async hooks and inspector exist, but report nothing or fail later. Feature detection would
  * slow down all promises in Node, so the name decides.
  */
-export const otherRuntime = bun !== undefined ? 'Bun' : deno !== undefined ? 'Deno' : undefined
+export const nonNodeRuntime = bun !== undefined ? 'Bun' : deno !== undefined ? 'Deno' : undefined
 
 /** Returns a built-in Node module; undefined if the runtime has no working version of it. */
-export function builtinModule<T>(name: string): T | undefined {
-  if (otherRuntime !== undefined && name !== 'node:crypto' && name !== 'node:util') return undefined
+export function loadBuiltinModule<T>(name: string): T | undefined {
+  if (nonNodeRuntime !== undefined && name !== 'node:crypto' && name !== 'node:util') return undefined
   try {
     return hostGlobals.process?.getBuiltinModule?.(name) as T | undefined
   } catch {
@@ -60,7 +60,7 @@ type Realm = typeof globalThis
 
 /** Node's own global object. jest runs each test file with another one. */
 const mainRealm =
-  builtinModule<{ runInThisContext(code: string): Realm }>('node:vm')?.runInThisContext('globalThis') ??
+  loadBuiltinModule<{ runInThisContext(code: string): Realm }>('node:vm')?.runInThisContext('globalThis') ??
   globalThis
 
 /**
@@ -68,33 +68,33 @@ const mainRealm =
  *
  * @param make - creates the value with the classes of the main realm, so that it keeps no sandbox in memory
  */
-export function sharedByRealms<T extends object>(name: string, make: (realm: Realm) => T): T {
+export function shareAcrossRealms<T extends object>(name: string, make: (realm: Realm) => T): T {
   const key = Symbol.for(`seedbed.${name}`)
   if (!(key in mainRealm)) Object.defineProperty(mainRealm, key, { value: make(mainRealm), writable: true })
   return Reflect.get(mainRealm, key) as T
 }
 
-const hooks = builtinModule<AsyncHooks>('node:async_hooks')
-let asked = 0
+const hooks = loadBuiltinModule<AsyncHooks>('node:async_hooks')
+let fallbackResourceCount = 0
 
 /**
  * Returns how many async resources, such as timers and file reads, have been created so far. Each call of this function also adds one. In a
  * browser, it counts only these calls, because the traps find all other work.
  */
-export function startedSoFar(): number {
-  return hooks === undefined ? ++asked : new hooks.AsyncResource('seedbed').asyncId()
+export function countAsyncResources(): number {
+  return hooks === undefined ? ++fallbackResourceCount : new hooks.AsyncResource('seedbed').asyncId()
 }
 
 /** Returns the async ids of the resource whose callback is running, and of the resource that triggered it. */
-export function runningResources(): number[] {
+export function getCurrentAsyncIds(): number[] {
   return hooks === undefined ? [] : [hooks.executionAsyncId(), hooks.triggerAsyncId()]
 }
 
 /**
- * Returns whether promises also consume async ids, as they do with an AsyncLocalStorage. `startedSoFar` is useless then.
+ * Returns whether promises also consume async ids, as they do with an AsyncLocalStorage. `countAsyncResources` is useless then.
  */
-export function promisesAreCounted(): boolean {
-  const before = startedSoFar()
+export function hasPromiseAsyncIds(): boolean {
+  const before = countAsyncResources()
   void Promise.resolve()
-  return startedSoFar() !== before + 1
+  return countAsyncResources() !== before + 1
 }

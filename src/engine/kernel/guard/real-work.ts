@@ -1,6 +1,6 @@
-import { wholeStack } from './calling-line.js'
-import { actingHost } from '../acting.js'
-import { builtinModule } from './host.js'
+import { captureFullStack } from './calling-line.js'
+import { actingHost } from '../active-turn.js'
+import { loadBuiltinModule } from './host.js'
 
 /** A description of real, nondeterministic work, such as I/O, and of what handlers should use instead. */
 export interface RealWork {
@@ -8,29 +8,30 @@ export interface RealWork {
   readonly instead: string
 }
 
-const disk = 'use env.disk'
-const network = 'use env.send or env.call'
-const random = "use env.random('…')"
-const clock = 'ask env.now()'
-const handler = 'do it at once, in the handler'
+const DISK_ADVICE = 'use env.disk'
+const NETWORK_ADVICE = 'use env.send or env.call'
+const RANDOM_ADVICE = "use env.random('…')"
+const CLOCK_ADVICE = 'ask env.now()'
+const SYNC_ADVICE = 'do it at once, in the handler'
 
-const kinds: readonly (readonly [RegExp, what: string, instead: string])[] = [
+const REAL_WORK_KINDS: readonly (readonly [RegExp, what: string, instead: string])[] = [
   [/^(Timeout|Immediate)$/, 'a real timer', 'use env.setTimer(name, ms) or env.sleep(ms)'],
-  [/^(FSREQ|FILEHANDLE|FSEVENT|STATWATCHER|DIRHANDLE)/, 'work on real files', disk],
+  [/^(FSREQ|FILEHANDLE|FSEVENT|STATWATCHER|DIRHANDLE)/, 'work on real files', DISK_ADVICE],
   [
     /^(DNSCHANNEL|GETADDRINFO|GETNAMEINFO|QUERYWRAP|PIPE|TCP|UDP|JSUDP|HTTP2|TLS|QUIC)/,
     'real network traffic',
-    network,
+    NETWORK_ADVICE,
   ],
-  [/^(PROCESSWRAP|WORKER)/, 'a real process or thread', network],
-  [/^(MESSAGEPORT|LOCKS)$/, 'an exchange with real threads', network],
-  [/^SIG(NALWRAP|INTWATCHDOG)$/, 'waiting for real signals', network],
-  [/^(RANDOMBYTES|RANDOMPRIME|KEYPAIRGEN|KEYGEN)/, 'real randomness', random],
-  [/^ELDHISTOGRAM$/, 'measurements by a real clock', clock],
+  [/^(PROCESSWRAP|WORKER)/, 'a real process or thread', NETWORK_ADVICE],
+  [/^(MESSAGEPORT|LOCKS)$/, 'an exchange with real threads', NETWORK_ADVICE],
+  [/^SIG(NALWRAP|INTWATCHDOG)$/, 'waiting for real signals', NETWORK_ADVICE],
+  [/^(RANDOMBYTES|RANDOMPRIME|KEYPAIRGEN|KEYGEN)/, 'real randomness', RANDOM_ADVICE],
+  [/^ELDHISTOGRAM$/, 'measurements by a real clock', CLOCK_ADVICE],
 ]
 
 /** The async resource types that use the thread pool, unless the caller uses their synchronous API. */
-const inThreads = /^(ARGON2|PBKDF2|SCRYPT|HASH|CIPHER|DERIVEBITS|SIGNREQ|VERIFY|KEYEXPORT|CHECKPRIME|ZLIB)/
+const THREAD_POOL_TYPES =
+  /^(ARGON2|PBKDF2|SCRYPT|HASH|CIPHER|DERIVEBITS|SIGNREQ|VERIFY|KEYEXPORT|CHECKPRIME|ZLIB)/
 
 /** The resource types of Node that a handler may start, each with the reason. */
 export const ALLOWED_RESOURCES: Readonly<Record<string, string>> = {
@@ -48,34 +49,34 @@ export const ALLOWED_RESOURCES: Readonly<Record<string, string>> = {
 }
 
 /** Timers, and the resources that Node's native code starts. All other types are names that programs and packages define. */
-const ownTypes = new Set([
+const NODE_RESOURCE_TYPES = new Set([
   'Timeout',
   'Immediate',
   ...Object.keys(
-    builtinModule<{ readonly asyncWrapProviders?: object }>('node:async_hooks')?.asyncWrapProviders ?? {},
+    loadBuiltinModule<{ readonly asyncWrapProviders?: object }>('node:async_hooks')?.asyncWrapProviders ?? {},
   ),
 ])
 
 /**
  * Describes a nondeterministic async resource, such as a timer or a file. Returns undefined for harmless resources.
  */
-export function realWork(type: string): RealWork | undefined {
-  if (!ownTypes.has(type) || type in ALLOWED_RESOURCES) return undefined
-  const kind = kinds.find(([types]) => types.test(type))
+export function classifyRealWork(type: string): RealWork | undefined {
+  if (!NODE_RESOURCE_TYPES.has(type) || type in ALLOWED_RESOURCES) return undefined
+  const kind = REAL_WORK_KINDS.find(([types]) => types.test(type))
   if (kind !== undefined) return { what: kind[1], instead: kind[2] }
-  if (inThreads.test(type))
-    return doneAtOnce(type) ? undefined : { what: 'work in a real thread', instead: handler }
+  if (THREAD_POOL_TYPES.test(type))
+    return isSynchronousWork(type) ? undefined : { what: 'work in a real thread', instead: SYNC_ADVICE }
   // Resource types that a later version of Node adds are reported until they are listed here.
-  return { what: `work of the type ${type}`, instead: handler }
+  return { what: `work of the type ${type}`, instead: SYNC_ADVICE }
 }
 
 /**
  * Functions that always work synchronously, and functions that do so if they get no callback. A callback would run outside of handlers,
  * which is reported separately.
  */
-const atOnce = /Sync \(node:|\bsyncBufferWrapper\b|(OneShot|diffieHellman)\b[^(]* \(node:/
+const SYNC_CALL_PATTERN = /Sync \(node:|\bsyncBufferWrapper\b|(OneShot|diffieHellman)\b[^(]* \(node:/
 
 /** Returns whether the work is done synchronously. The host of a program compresses data synchronously. */
-function doneAtOnce(type: string): boolean {
-  return (type === 'ZLIB' && actingHost() !== null) || atOnce.test(wholeStack().join('\n'))
+function isSynchronousWork(type: string): boolean {
+  return (type === 'ZLIB' && actingHost() !== null) || SYNC_CALL_PATTERN.test(captureFullStack().join('\n'))
 }

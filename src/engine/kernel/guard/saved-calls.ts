@@ -2,14 +2,14 @@
  * Finds calls that no trap sees, because the code has saved the function before the run, as in `const { random } = Math`. Breakpoints on the
  * original functions see them. The engine discards its optimised code for a breakpoint, so only suspicious runs are watched.
  */
-import { type Frame, frameOf, placeOf } from '../../input/stack-frame.js'
-import { actingHost } from '../acting.js'
-import { isOwnCode, packageFolderOf } from '../own-code.js'
-import { isReporting } from './calling-line.js'
-import { currentSite, outsideHandlers, watchedLightly } from './context.js'
-import { clock, forbidden, IMPORT_FIRST } from './forbidden.js'
-import { builtinModule, hostGlobals } from './host.js'
-import { unwrapped } from './wrappers.js'
+import { type StackFrame, parseStackFrame, formatFrameLocation } from '../../input/stack-frame.js'
+import { actingHost } from '../active-turn.js'
+import { isOwnCode, findPackageFolder } from '../own-code.js'
+import { isFormattingError } from './calling-line.js'
+import { getCurrentEvent, outsideHandlers, getLightGuard } from './context.js'
+import { CLOCK_ADVICE, listForbiddenFunctions, IMPORT_ORDER_ADVICE } from './forbidden.js'
+import { loadBuiltinModule, hostGlobals } from './host.js'
+import { unwrapFunction } from './wrappers.js'
 
 /** A detected call of a nondeterministic function. */
 export interface SavedCall {
@@ -19,35 +19,43 @@ export interface SavedCall {
   readonly byHandler: boolean
 }
 
-interface Original {
+interface OriginalFunction {
   readonly holder: object
   readonly call: string
   readonly instead: string
 }
 
-let known: Map<unknown, Original> | undefined
+let cachedOriginals: Map<unknown, OriginalFunction> | undefined
 
 /** Returns the original clock and random functions. Timers and `fetch` are omitted: they create async resources, which every run detects. */
-function originals(): ReadonlyMap<unknown, Original> {
-  if (known !== undefined) return known
-  known = new Map()
-  for (const { holder, key, call, instead } of forbidden())
+function getOriginalFunctions(): ReadonlyMap<unknown, OriginalFunction> {
+  if (cachedOriginals !== undefined) return cachedOriginals
+  cachedOriginals = new Map()
+  for (const { holder, key, call, instead } of listForbiddenFunctions())
     if (holder !== (globalThis as object))
-      known.set(unwrapped(holder[key]), { holder, call: `${call}()`, instead })
+      cachedOriginals.set(unwrapFunction(holder[key]), { holder, call: `${call}()`, instead })
   const { Date: date } = hostGlobals
-  if (date === undefined) return known
-  known.set(unwrapped(Reflect.get(date, 'now')), { holder: date, call: 'Date.now()', instead: clock })
-  return known.set(unwrapped(date), { holder: globalThis, call: 'new Date()', instead: clock })
+  if (date === undefined) return cachedOriginals
+  cachedOriginals.set(unwrapFunction(Reflect.get(date, 'now')), {
+    holder: date,
+    call: 'Date.now()',
+    instead: CLOCK_ADVICE,
+  })
+  return cachedOriginals.set(unwrapFunction(date), {
+    holder: globalThis,
+    call: 'new Date()',
+    instead: CLOCK_ADVICE,
+  })
 }
 
 /** Returns whether a value may be a saved clock or source of randomness. @param holder - the object that has it as a field */
-export function isSaved(value: unknown, holder?: object): boolean {
+export function isSavedClockOrRandom(value: unknown, holder?: object): boolean {
   if (typeof value !== 'function') return false
-  const original = originals().get(unwrapped(value))
+  const original = getOriginalFunctions().get(unwrapFunction(value))
   if (original !== undefined) return original.holder !== holder
   const name: unknown = Object.getOwnPropertyDescriptor(value, 'name')?.value
   const key = typeof name === 'string' && /^bound (\w+)$/.exec(name)?.[1]
-  return Boolean(key) && [...originals().values()].some(({ call }) => call.endsWith(`.${key}()`))
+  return Boolean(key) && [...getOriginalFunctions().values()].some(({ call }) => call.endsWith(`.${key}()`))
 }
 
 interface Inspector {
@@ -63,7 +71,7 @@ interface Vm {
   runInThisContext(code: 'globalThis'): Record<string, unknown>
 }
 
-let watches = 0
+let sessionCount = 0
 
 /**
  * Runs `work` with breakpoints on clock and random functions. Returns the first call by a handler, or else the first call by other user
@@ -79,9 +87,9 @@ export async function findSavedCall(
     // Programs in files load their modules in the simulation, so they cannot have saved a real function.
     const host = actingHost()
     if (found?.byHandler || (host !== null && host.sharesModules !== true)) return
-    const inHandler = watchedLightly()?.handles === true || currentSite() !== null
+    const inHandler = getLightGuard()?.handles === true || getCurrentEvent() !== null
     if (inHandler || found === undefined)
-      found = outsideHandlers(() => callOf(original, inHandler, host !== null)) ?? found
+      found = outsideHandlers(() => describeSavedCall(original, inHandler, host !== null)) ?? found
   })
   if (stop === undefined) return undefined
   try {
@@ -93,15 +101,15 @@ export async function findSavedCall(
 }
 
 /** Sets breakpoints that report each call of a clock or random function. Returns a function that removes them; undefined without an inspector. */
-function breakAtOriginals(onCall: (original: Original) => void): (() => void) | undefined {
-  const inspector = builtinModule<Inspector>('node:inspector')
+function breakAtOriginals(onCall: (original: OriginalFunction) => void): (() => void) | undefined {
+  const inspector = loadBuiltinModule<Inspector>('node:inspector')
   if (inspector === undefined) return undefined
   const session = new inspector.Session()
   // A breakpoint condition runs in the scope of the call, which may shadow common names such as `Symbol`.
-  const name = `seedbed$savedCalls${watches++}`
-  const all = [...originals()]
+  const name = `seedbed$savedCalls${sessionCount++}`
+  const all = [...getOriginalFunctions()]
   // The inspector works in the main context. jest runs tests in another one.
-  const shared = builtinModule<Vm>('node:vm')!.runInThisContext('globalThis')
+  const shared = loadBuiltinModule<Vm>('node:vm')!.runInThisContext('globalThis')
   shared[name] = all.map(([target, original]) => ({
     target,
     // `new Date(value)` reads no clock. This breakpoint condition returns undefined, so it never pauses.
@@ -132,21 +140,25 @@ function breakAtOriginals(onCall: (original: Original) => void): (() => void) | 
   }
 }
 
-const ENOUGH_FRAMES = 40
+const MAX_STACK_FRAMES = 40
 
 /** Describes the call at which a breakpoint has stopped. Returns undefined if seedbed or Node has made it. */
-function callOf({ call, instead }: Original, byHandler: boolean, byMember: boolean): SavedCall | undefined {
+function describeSavedCall(
+  { call, instead }: OriginalFunction,
+  byHandler: boolean,
+  byMember: boolean,
+): SavedCall | undefined {
   const stacks = Error as { stackTraceLimit?: number }
   const { stackTraceLimit } = stacks
-  stacks.stackTraceLimit = ENOUGH_FRAMES
+  stacks.stackTraceLimit = MAX_STACK_FRAMES
   const lines = (new Error().stack ?? '').split('\n')
   stacks.stackTraceLimit = stackTraceLimit
-  const folder = packageFolderOf(frameOf(lines[1] ?? '')?.path ?? '') ?? ''
-  const isOuter = ({ path }: Frame): boolean => !isOwnCode(path, folder) && !path.startsWith('node:')
+  const folder = findPackageFolder(parseStackFrame(lines[1] ?? '')?.path ?? '') ?? ''
+  const isOuter = ({ path }: StackFrame): boolean => !isOwnCode(path, folder) && !path.startsWith('node:')
   // Skip the frames of the breakpoint condition and of the original function.
   const below = lines.slice(lines.findIndex((line) => /^\s+at eval\b/.test(line)) + 2)
-  const frames = below.flatMap((line) => frameOf(line) ?? [])
-  if (isReporting()) return undefined
+  const frames = below.flatMap((line) => parseStackFrame(line) ?? [])
+  if (isFormattingError()) return undefined
   // Skip the frames of proxies that only forward the call.
   while (frames.length > 0 && !isOuter(frames[0]) && /\b(apply|construct)$/.test(frames[0].call ?? ''))
     frames.shift()
@@ -156,8 +168,9 @@ function callOf({ call, instead }: Original, byHandler: boolean, byMember: boole
   const innermost = users ?? (byHandler ? outer.at(0) : undefined)
   if (innermost === undefined) return undefined
   const inPackage = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(outer[0].path)?.[1]
-  const line = `${placeOf(innermost)}${inPackage === undefined ? '' : `, through the package ${inPackage}`}`
-  if (byMember) return { sentence: `a member called the real ${call} (${line}): ${IMPORT_FIRST}`, byHandler }
+  const line = `${formatFrameLocation(innermost)}${inPackage === undefined ? '' : `, through the package ${inPackage}`}`
+  if (byMember)
+    return { sentence: `a member called the real ${call} (${line}): ${IMPORT_ORDER_ADVICE}`, byHandler }
   const sentence = byHandler
     ? `a handler called ${call} (${line}) by a reference that was saved before the run: ${instead}, which the seed decides`
     : `${call} was called outside of handlers (${line}), and the seed does not decide its result`

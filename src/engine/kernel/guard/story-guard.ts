@@ -1,10 +1,10 @@
 import { withCode } from '../../input/index.js'
-import { type Batch, inTurns } from '../macrotask.js'
-import { atLine, caller, NondeterminismError } from './calling-line.js'
-import { enterStory, outsideHandlers, ownsBatches, present } from './context.js'
-import { outlives } from './guard.js'
+import { type BatchHooks, repeatInMacrotasks } from '../macrotask.js'
+import { formatLineSuffix, findCallOrigin, NondeterminismError } from './calling-line.js'
+import { enterStory, outsideHandlers, canGuardPromises, guardState } from './context.js'
+import { keepRejectionHandler } from './guard.js'
 import type { RealWork } from './real-work.js'
-import type { WatchedStory } from './site.js'
+import type { StoryGuardHooks } from './guard-hooks.js'
 
 /** Receives the violations, warnings and errors that the guard detects in a story (scripted test). */
 interface StoryListener {
@@ -15,44 +15,44 @@ interface StoryListener {
 }
 
 /** Maps an `env` method in the advice for handlers to the equivalent advice for stories. */
-const REPLACEMENTS: readonly (readonly [word: string, instead: string])[] = [
+const STORY_ADVICE: readonly (readonly [word: string, instead: string])[] = [
   ['env.random', 'draw from sim.random'],
   ['env.sleep', 'use sim.advance(ms) or sim.until(condition)'],
   ['env.call', 'use sim.ask(client, request)'],
 ]
 
-const forStory = (instead: string): string =>
-  REPLACEMENTS.find(([word]) => instead.includes(word))?.[1] ?? 'do it before the story'
+const toStoryAdvice = (instead: string): string =>
+  STORY_ADVICE.find(([word]) => instead.includes(word))?.[1] ?? 'do it before the story'
 
 /** Checks that a story (scripted test) is deterministic, and catches its unhandled rejections. */
-export class StoryGuard implements WatchedStory {
+export class StoryGuard implements StoryGuardHooks {
   private hasReadClock = false
 
   /** @param world - the guard of the story's world. A light guard counts the async resources that the story creates */
   constructor(
-    private readonly world: Batch,
+    private readonly world: BatchHooks,
     readonly isOn: boolean,
     private readonly listener: StoryListener,
   ) {}
 
   /** Calls `resume`, and guards all code until the story's promises have settled. The runtime runs no unrelated code meanwhile. */
-  batch(resume: () => void, around: Batch): Promise<void> {
+  batch(resume: () => void, around: BatchHooks): Promise<void> {
     const begins = (): void => {
       this.world.begins()
       around.begins()
-      if (ownsBatches) enterStory(this)
+      if (canGuardPromises) enterStory(this)
     }
     const ends = (): void => {
       enterStory(null)
       around.ends()
       this.world.ends()
     }
-    return inTurns(() => (resume(), false), { begins, ends })
+    return repeatInMacrotasks(() => (resume(), false), { begins, ends })
   }
 
   /** Calls a callback of the story, such as a wait condition, under the determinism guard. */
   call<T>(code: () => T): T {
-    const { story, depth } = present
+    const { story, depth } = guardState
     enterStory(this)
     try {
       return code()
@@ -62,8 +62,8 @@ export class StoryGuard implements WatchedStory {
   }
 
   refuse(call: string, instead: string): never {
-    const where = atLine(outsideHandlers(caller).line)
-    const sentence = `the story called ${call}${where}, which the seed does not decide: ${forStory(instead)}`
+    const where = formatLineSuffix(outsideHandlers(findCallOrigin).line)
+    const sentence = `the story called ${call}${where}, which the seed does not decide: ${toStoryAdvice(instead)}`
     this.listener.nondeterministic(sentence)
     throw new NondeterminismError(sentence)
   }
@@ -71,7 +71,7 @@ export class StoryGuard implements WatchedStory {
   readClock(call: string): void {
     if (this.hasReadClock) return
     this.hasReadClock = true
-    const where = atLine(outsideHandlers(caller).line)
+    const where = formatLineSuffix(outsideHandlers(findCallOrigin).line)
     this.listener.doubt(
       withCode(
         'story-reads-real-clock',
@@ -81,10 +81,10 @@ export class StoryGuard implements WatchedStory {
   }
 
   startedRealWork({ what, instead }: RealWork): void {
-    outlives()
-    const where = atLine(outsideHandlers(caller).line)
+    keepRejectionHandler()
+    const where = formatLineSuffix(outsideHandlers(findCallOrigin).line)
     this.listener.nondeterministic(
-      `the story started ${what}${where}, which the seed does not decide: ${forStory(instead)}`,
+      `the story started ${what}${where}, which the seed does not decide: ${toStoryAdvice(instead)}`,
     )
   }
 

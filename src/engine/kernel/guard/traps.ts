@@ -1,18 +1,30 @@
-import { shown } from '../../input/input-error.js'
-import { actingHost, actingTurn } from '../acting.js'
-import { consoleLine } from './console-line.js'
-import { actingStory, currentSite, mayBePage, outsideHandlers, uncounted, watchedLightly } from './context.js'
-import { hasFakeTimersModule, unfaked } from './fake-timers.js'
-import { clock, forbidden, type Forbidden, RUN_UNCHANGED } from './forbidden.js'
-import { builtinModule, hostGlobals } from './host.js'
-import { atLine, caller, isReporting, NondeterminismError } from './calling-line.js'
-import { setFakesAside } from './simulated-clocks.js'
-import { wrapping } from './wrappers.js'
+import { formatValue } from '../../input/input-error.js'
+import { actingHost, actingTurn } from '../active-turn.js'
+import { formatConsoleLine } from './console-line.js'
+import {
+  getActiveStory,
+  getCurrentEvent,
+  canBePageCode,
+  outsideHandlers,
+  runUncounted,
+  getLightGuard,
+} from './context.js'
+import { hasFakeTimersModule, unwrapFakeTimer } from './fake-timers.js'
+import {
+  CLOCK_ADVICE,
+  listForbiddenFunctions,
+  type ForbiddenFunction,
+  USE_CLUSTER_ADVICE,
+} from './forbidden.js'
+import { loadBuiltinModule, hostGlobals } from './host.js'
+import { formatLineSuffix, findCallOrigin, isFormattingError, NondeterminismError } from './calling-line.js'
+import { suspendFakeTimers } from './simulated-clocks.js'
+import { registerWrapper } from './wrappers.js'
 
 /** Drops the console output of the handlers and checks of one run. */
-export class Silence {
+export class ConsoleSilencer {
   /** The run that is active, if its output is dropped. */
-  private static present: Silence | null = null
+  private static present: ConsoleSilencer | null = null
 
   /** Whether any output has been dropped. */
   dropped = false
@@ -22,18 +34,20 @@ export class Silence {
 
   /** Returns whether to drop the current output to the console. @param given - the arguments of a call that prints them */
   static drops(given?: readonly unknown[]): boolean {
-    if (Silence.present === null || mayBePage()) return false
+    if (ConsoleSilencer.present === null || canBePageCode()) return false
     if (given !== undefined)
-      Silence.present.onLine?.(uncounted(() => outsideHandlers(() => consoleLine(given))) as string)
-    return (Silence.present.dropped = true)
+      ConsoleSilencer.present.onLine?.(
+        runUncounted(() => outsideHandlers(() => formatConsoleLine(given))) as string,
+      )
+    return (ConsoleSilencer.present.dropped = true)
   }
 
   begins(): void {
-    Silence.present = this
+    ConsoleSilencer.present = this
   }
 
   ends(): void {
-    Silence.present = null
+    ConsoleSilencer.present = null
   }
 
   /** Drops the console output of `call`. */
@@ -58,50 +72,55 @@ interface Trap {
 type AnyFunction = (this: unknown, ...given: unknown[]) => unknown
 
 /** The traps created so far, by original function. Each function always gets the same trap. */
-const made = new WeakMap<object, unknown>()
-const talking = ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table', 'group', 'assert']
+const trapsByOriginal = new WeakMap<object, unknown>()
+const CONSOLE_METHODS = ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table', 'group', 'assert']
 
-let places: Forbidden[] = []
+let forbiddenFunctions: ForbiddenFunction[] = []
 /** `performance` and `process.hrtime` at the time when `places` was computed. Fake timers replace them, which invalidates `places`. */
-let holders: unknown[] | undefined
-let installed: Trap[] = []
+let lastClockObjects: unknown[] | undefined
+let installedTraps: Trap[] = []
 let restoreFakes: (() => void) | undefined
 
 /** Replaces all nondeterministic functions by traps. Outside of handlers, a trap just calls the original function. */
 export function installTraps(): void {
-  restoreFakes = setFakesAside()
+  restoreFakes = suspendFakeTimers()
   const { process, performance } = hostGlobals
   const current = [performance, process?.hrtime]
-  if (!holders?.every((holder, i) => holder === current[i])) places = forbidden()
-  holders = current
-  for (const place of places) install(place.holder, place.key, (found) => trapOf(found as AnyFunction, place))
-  installInDate(hostGlobals.Date)
-  installInFormats()
-  for (const key of talking) install(hostGlobals.console, key, (found) => aside(found as AnyFunction, key))
+  if (!lastClockObjects?.every((holder, i) => holder === current[i]))
+    forbiddenFunctions = listForbiddenFunctions()
+  lastClockObjects = current
+  for (const place of forbiddenFunctions)
+    installTrap(place.holder, place.key, (found) => createTrap(found as AnyFunction, place))
+  installDateTraps(hostGlobals.Date)
+  installIntlTraps()
+  for (const key of CONSOLE_METHODS)
+    installTrap(hostGlobals.console, key, (found) => wrapConsoleMethod(found as AnyFunction, key))
   if (process !== undefined)
     for (const key of ['exit', 'reallyExit', 'abort'])
-      install(process, key, (found) => ending(found as AnyFunction, key))
-  if (process !== undefined && unfaked(process.nextTick, 'nextTick') !== process.nextTick)
-    install(process, 'nextTick', (found) => realInRuns(found as AnyFunction))
+      installTrap(process, key, (found) => wrapProcessExit(found as AnyFunction, key))
+  if (process !== undefined && unwrapFakeTimer(process.nextTick, 'nextTick') !== process.nextTick)
+    installTrap(process, 'nextTick', (found) => wrapFakeNextTick(found as AnyFunction))
   trapImports()
 }
 
 /** Wraps a fake `nextTick` so that handlers and stories get the real one. The fake would never run their callbacks. */
-function realInRuns(fake: AnyFunction): unknown {
+function wrapFakeNextTick(fake: AnyFunction): unknown {
   return new Proxy(fake, {
     apply(target, self, given: unknown[]) {
-      const isOfRun = actingTurn() !== null || actingStory() !== null
-      return Reflect.apply(isOfRun ? unfaked(target, 'nextTick') : target, self, given)
+      const isOfRun = actingTurn() !== null || getActiveStory() !== null
+      return Reflect.apply(isOfRun ? unwrapFakeTimer(target, 'nextTick') : target, self, given)
     },
   })
 }
 
 /** Wraps a function such as `process.exit`, so that it throws in a handler. In a hosted program, it ends only that program. */
-function ending(original: AnyFunction, name: string): unknown {
+function wrapProcessExit(original: AnyFunction, name: string): unknown {
   return new Proxy(original, {
     apply(target, self, given: unknown[]) {
       if (actingTurn() === null || actingHost() !== null) return Reflect.apply(target, self, given)
-      throw new Error(`process.${name}(${given.map(shown).join(', ')}) was called, which would end seedbed`)
+      throw new Error(
+        `process.${name}(${given.map(formatValue).join(', ')}) was called, which would end seedbed`,
+      )
     },
   })
 }
@@ -113,52 +132,52 @@ function ending(original: AnyFunction, name: string): unknown {
 function trapImports(): void {
   // Node would also copy fake timers into named imports, where they would outlive their test.
   if (hasFakeTimersModule()) return
-  builtinModule<{ syncBuiltinESMExports?(): void }>('node:module')?.syncBuiltinESMExports?.()
+  loadBuiltinModule<{ syncBuiltinESMExports?(): void }>('node:module')?.syncBuiltinESMExports?.()
 }
 
 /** Lets console functions use clocks and timers. The determinism guard ignores these calls. */
-function aside(original: AnyFunction, name: string): unknown {
+function wrapConsoleMethod(original: AnyFunction, name: string): unknown {
   return new Proxy(original, {
     apply(target, self, given: unknown[]) {
-      if (Silence.drops(name === 'assert' && given[0] ? undefined : given)) return undefined
-      return uncounted(() => outsideHandlers(() => Reflect.apply(target, self, given)))
+      if (ConsoleSilencer.drops(name === 'assert' && given[0] ? undefined : given)) return undefined
+      return runUncounted(() => outsideHandlers(() => Reflect.apply(target, self, given)))
     },
   })
 }
 
 /** Traps `Date`. The caller looks it up each time, because a test may have replaced it with a fake clock. */
-function installInDate(date: DateConstructor | undefined): void {
+function installDateTraps(date: DateConstructor | undefined): void {
   if (date === undefined) return
   const members = date as unknown as Record<string, unknown>
-  const now = { holder: members, key: 'now', call: 'Date.now', instead: clock }
-  install(members, 'now', (found) => trapOf(found as AnyFunction, now))
-  const trapFor = (found: unknown): unknown => trapOfDate(found as DateConstructor)
-  install(date.prototype as unknown as Record<string, unknown>, 'constructor', trapFor)
-  install(globalThis, 'Date', trapFor)
+  const now = { holder: members, key: 'now', call: 'Date.now', instead: CLOCK_ADVICE }
+  installTrap(members, 'now', (found) => createTrap(found as AnyFunction, now))
+  const trapFor = (found: unknown): unknown => createDateTrap(found as DateConstructor)
+  installTrap(date.prototype as unknown as Record<string, unknown>, 'constructor', trapFor)
+  installTrap(globalThis, 'Date', trapFor)
 }
 
 /** Traps the functions of `Intl.DateTimeFormat`, which read the clock when they get no date. */
-function installInFormats(): void {
+function installIntlTraps(): void {
   const holder = hostGlobals.Intl?.DateTimeFormat.prototype
   if (holder === undefined) return
-  install(holder, 'formatToParts', (found) => trapOfFormat(found as AnyFunction, 'formatToParts'))
+  installTrap(holder, 'formatToParts', (found) => createIntlTrap(found as AnyFunction, 'formatToParts'))
   // `format` is a getter of a bound function.
   const before: { get?: () => AnyFunction } | undefined = Object.getOwnPropertyDescriptor(holder, 'format')
   const bound = before?.get
   if (bound === undefined) return
   function get(this: unknown): unknown {
     const format = bound!.call(this)
-    if (!made.has(format)) made.set(format, trapOfFormat(format, 'format'))
-    return made.get(format)
+    if (!trapsByOriginal.has(format)) trapsByOriginal.set(format, createIntlTrap(format, 'format'))
+    return trapsByOriginal.get(format)
   }
   Object.defineProperty(holder, 'format', { get })
-  installed.push({ holder, key: 'format', trap: get, before })
+  installedTraps.push({ holder, key: 'format', trap: get, before })
 }
 
-function trapOfFormat(original: AnyFunction, name: string): unknown {
+function createIntlTrap(original: AnyFunction, name: string): unknown {
   return new Proxy(original, {
     apply(target, self, given) {
-      if (given[0] === undefined) refuseInHandlers(`new Intl.DateTimeFormat().${name}()`, clock)
+      if (given[0] === undefined) rejectInHandlers(`new Intl.DateTimeFormat().${name}()`, CLOCK_ADVICE)
       return Reflect.apply(target, self, given)
     },
   })
@@ -166,7 +185,7 @@ function trapOfFormat(original: AnyFunction, name: string): unknown {
 
 /** Restores all functions except those that other code has replaced meanwhile. */
 export function removeTraps(): void {
-  for (const { holder, key, trap, before } of installed.reverse()) {
+  for (const { holder, key, trap, before } of installedTraps.reverse()) {
     // The getter `format` throws when it is read on the prototype itself.
     const now =
       key === 'format' ? (Object.getOwnPropertyDescriptor(holder, key) as { get?: unknown }).get : holder[key]
@@ -177,71 +196,75 @@ export function removeTraps(): void {
     else if (before.writable) holder[key] = before.value
     else Object.defineProperty(holder, key, before)
   }
-  installed = []
+  installedTraps = []
   restoreFakes?.()
 }
 
-function install(holder: Record<string, unknown>, key: string, trapFor: (found: unknown) => unknown): void {
+function installTrap(
+  holder: Record<string, unknown>,
+  key: string,
+  trapFor: (found: unknown) => unknown,
+): void {
   const before = Object.getOwnPropertyDescriptor(holder, key)
   if (before?.configurable === false && !before.writable) return
   const found = holder[key]
   if (typeof found !== 'function') return
-  let trap = made.get(found)
-  if (trap === undefined) made.set(found, (trap = wrapping(found, trapFor(found))))
+  let trap = trapsByOriginal.get(found)
+  if (trap === undefined) trapsByOriginal.set(found, (trap = registerWrapper(found, trapFor(found))))
   // Plain assignment is several times as fast, and every run does this.
   if (before?.writable) holder[key] = trap
   else Object.defineProperty(holder, key, { value: trap, configurable: true, writable: true })
-  installed.push({ holder, key, trap, before })
+  installedTraps.push({ holder, key, trap, before })
 }
 
 /** Wraps a function. Properties of the function, such as `setTimeout[util.promisify.custom]`, and `new` also work on the trap. */
-function trapOf(original: AnyFunction, { call, instead }: Forbidden): unknown {
+function createTrap(original: AnyFunction, { call, instead }: ForbiddenFunction): unknown {
   return new Proxy(original, {
     apply(target, self, given) {
-      refuseInHandlers(`${call}()`, instead)
+      rejectInHandlers(`${call}()`, instead)
       return Reflect.apply(target, self, given)
     },
     construct(target, given, newTarget) {
-      refuseInHandlers(`new ${call}()`, instead)
+      rejectInHandlers(`new ${call}()`, instead)
       return Reflect.construct(target, given, newTarget) as object
     },
   })
 }
 
 /** Wraps `Date`. A handler may create a date from a given value, but not from the clock. */
-function trapOfDate(original: DateConstructor): DateConstructor {
+function createDateTrap(original: DateConstructor): DateConstructor {
   return new Proxy(original, {
     apply(target, self, given) {
-      refuseInHandlers('Date()', clock)
+      rejectInHandlers('Date()', CLOCK_ADVICE)
       return Reflect.apply(target, self, given) as string
     },
     construct(target, given, newTarget) {
-      if (given.length === 0) refuseInHandlers('new Date()', clock)
+      if (given.length === 0) rejectInHandlers('new Date()', CLOCK_ADVICE)
       return Reflect.construct(target, given, newTarget) as object
     },
   })
 }
 
 /** Throws if a handler or a story makes this call. Hosted programs may call whatever their host implements. */
-function refuseInHandlers(call: string, usual: string): void {
-  const story = actingStory()
+function rejectInHandlers(call: string, usual: string): void {
+  const story = getActiveStory()
   if (story !== null) {
-    if (!story.isOn || isReporting()) return
-    return usual === clock ? story.readClock(call) : story.refuse(call, usual)
+    if (!story.isOn || isFormattingError()) return
+    return usual === CLOCK_ADVICE ? story.readClock(call) : story.refuse(call, usual)
   }
   const program = actingHost()
   const instead = program === null ? usual : program.insteadOf?.(call)
   if (instead === undefined) return
-  const guard = watchedLightly()
+  const guard = getLightGuard()
   if (guard?.handles) {
-    if (isReporting()) return
+    if (isFormattingError()) return
     guard.suspect()
     throw new NondeterminismError(`a handler called ${call}: ${instead}, which the seed decides`)
   }
-  const site = currentSite()
-  if (site === null || isReporting()) return
-  const where = atLine(outsideHandlers(caller).line)
+  const site = getCurrentEvent()
+  if (site === null || isFormattingError()) return
+  const where = formatLineSuffix(outsideHandlers(findCallOrigin).line)
   const sentence = `${site.node} called ${call}${where} ${site.during}: ${instead}, which the seed decides`
-  site.world.nondeterministic(site, program === null ? `${sentence}\n${RUN_UNCHANGED}` : sentence)
+  site.world.nondeterministic(site, program === null ? `${sentence}\n${USE_CLUSTER_ADVICE}` : sentence)
   throw new NondeterminismError(sentence)
 }

@@ -1,5 +1,5 @@
-import type { Batch } from '../macrotask.js'
-import type { Roster } from '../roster.js'
+import type { BatchHooks } from '../macrotask.js'
+import type { NodeRegistry } from '../node-registry.js'
 import type { SimNode, WorldListener } from '../sim-node.js'
 import type { Micros } from '../time.js'
 import type { Turn } from '../turn.js'
@@ -7,7 +7,7 @@ import type { Turn } from '../turn.js'
 /** The members of `World` that the determinism guard uses. */
 export interface WatchedWorld {
   readonly turn: Turn
-  readonly roster: Roster
+  readonly roster: NodeRegistry
   readonly listener: WorldListener
   readonly now: Micros
   /** Ends the process of a node, with this reason. */
@@ -15,7 +15,7 @@ export interface WatchedWorld {
 }
 
 /** Checks that the handlers of one world depend only on the seed, and leave no work behind. */
-export interface WorldGuard extends Batch {
+export interface WorldGuard extends BatchHooks {
   /** Whether a light guard suspects nondeterminism, so that the run should be repeated with a close guard. */
   readonly suspected: boolean
   /**

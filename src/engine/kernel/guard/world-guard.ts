@@ -1,41 +1,48 @@
-import { actingHost } from '../acting.js'
+import { actingHost } from '../active-turn.js'
 import { CRASH_SIGNAL } from '../host-env.js'
 import { DiskError } from '../disk.js'
 import { LimitError } from '../limits.js'
-import { macrotask } from '../macrotask.js'
+import { waitForMacrotask } from '../macrotask.js'
 import { NONE } from '../observer.js'
-import { reasonOf } from '../reason-of.js'
-import { atLine, caller, NondeterminismError, programCall, programLine, theLine } from './calling-line.js'
+import { getErrorMessage } from '../error-message.js'
 import {
-  currentSite,
-  enter,
-  leave,
+  formatLineSuffix,
+  findCallOrigin,
+  NondeterminismError,
+  findProgramCall,
+  findProgramLine,
+  formatLineClause,
+} from './calling-line.js'
+import {
+  getCurrentEvent,
+  enterWorld,
+  leaveWorld,
   outsideHandlers,
-  ownsBatches,
-  present,
+  canGuardPromises,
+  guardState,
   tracksPromises,
 } from './context.js'
-import { IMPORT_FIRST } from './forbidden.js'
-import { attended, guarded, outlives } from './guard.js'
+import { IMPORT_ORDER_ADVICE } from './forbidden.js'
+import { runGuarded, runInWorld, keepRejectionHandler } from './guard.js'
 import type { RealWork } from './real-work.js'
-import { startedByRun } from './rejections.js'
-import { Site, type Watched, type WatchedLightly } from './site.js'
+import { recordAsyncIdRange } from './rejections.js'
+import { GuardedEvent, type CloseGuardHooks, type LightGuardHooks } from './guard-hooks.js'
 import type { WatchedWorld, WorldGuard } from './watched-world.js'
 import type { SimNode } from '../sim-node.js'
 import type { Turn } from '../turn.js'
-import { startedSoFar } from './host.js'
+import { countAsyncResources } from './host.js'
 
 /**
  * The precise determinism guard: reports each source of nondeterminism in a world's handlers, with its event and node. It records which
  * handler created each promise.
  */
-class CloseGuard implements WorldGuard, Watched {
+class CloseGuard implements WorldGuard, CloseGuardHooks {
   readonly suspected = false
   hasDeferred = false
   hasStrayError = false
   readonly settlesEach: boolean
-  private last: Site | null = null
-  private outer: Watched | null = null
+  private last: GuardedEvent | null = null
+  private outer: CloseGuardHooks | null = null
   over = false
 
   private world: WatchedWorld | null
@@ -45,43 +52,43 @@ class CloseGuard implements WorldGuard, Watched {
     private readonly on: boolean,
   ) {
     this.world = world
-    this.settlesEach = on && ownsBatches && !tracksPromises
+    this.settlesEach = on && canGuardPromises && !tracksPromises
   }
 
   begins(): void {
-    if (this.settlesEach) this.outer = enter(this)
+    if (this.settlesEach) this.outer = enterWorld(this)
   }
 
   ends(): void {
-    if (this.settlesEach) leave(this.outer)
+    if (this.settlesEach) leaveWorld(this.outer)
   }
 
   spin(loop: () => boolean): boolean {
     // In a browser, the guard may have been suspended after the previous macrotask.
-    if (this.settlesEach) enter(this)
-    return this.on ? guarded(this, loop) : loop()
+    if (this.settlesEach) enterWorld(this)
+    return this.on ? runInWorld(this, loop) : loop()
   }
 
   attend<T>(work: () => Promise<T>): Promise<T> {
-    return attended(work, this.on ? 'close' : 'none')
+    return runGuarded(work, this.on ? 'close' : 'none')
   }
 
   async rest(): Promise<void> {
-    await macrotask()
+    await waitForMacrotask()
     this.over = true
     // Node reuses some resources for other runs, such as its HTTP parsers. Marks on these would keep this run in memory.
     this.world = null
     this.last = null
   }
 
-  site(): Site | null {
+  site(): GuardedEvent | null {
     if (this.world === null) return null
     const { turn, roster, now } = this.world
     const { node, cause, kind } = turn
     if (node === null) return null
     if (this.last !== null && this.last.id === cause) return this.last
     const from = turn.from === NONE ? undefined : roster.nodes[turn.from].id
-    return (this.last = new Site(this, node.id, node.incarnation, cause, kind, from, now))
+    return (this.last = new GuardedEvent(this, node.id, node.incarnation, cause, kind, from, now))
   }
 
   handlerWaits(): void {
@@ -95,35 +102,38 @@ class CloseGuard implements WorldGuard, Watched {
     if (turn?.node?.env?.host === null) this.hasDeferred = turn.unsettled = true
   }
 
-  nondeterministic(site: Site, sentence: string): void {
+  nondeterministic(site: GuardedEvent, sentence: string): void {
     this.world?.listener.nondeterministic?.(site.node, sentence)
   }
 
-  startedRealWork(site: Site, { what, instead }: RealWork): void {
-    outlives()
+  startedRealWork(site: GuardedEvent, { what, instead }: RealWork): void {
+    keepRejectionHandler()
     const started = `${site.node} started ${what}`
     if (actingHost() === null) {
-      const { call, line } = outsideHandlers(caller)
+      const { call, line } = outsideHandlers(findCallOrigin)
       const by = call === undefined ? '' : ` with ${call}`
-      return this.nondeterministic(site, `${started}${by}${atLine(line)}: ${instead} (${site.during})`)
+      return this.nondeterministic(
+        site,
+        `${started}${by}${formatLineSuffix(line)}: ${instead} (${site.during})`,
+      )
     }
-    const call = programCall()
+    const call = findProgramCall()
     const isClient = this.world?.roster.named(site.node).role === 'client'
     const parts = [
-      `${started}${atLine(programLine())}, which no simulation decides (${site.during})`,
+      `${started}${formatLineSuffix(findProgramLine())}, which no simulation decides (${site.during})`,
       ...(call === undefined ? [] : [`the call was ${call}`]),
       ...(isClient ? ['import the packages of clients after seedbed/node'] : []),
       ...(actingHost()?.sharesModules
-        ? [`${IMPORT_FIRST}. import() works only in code that loadModule has loaded`]
+        ? [`${IMPORT_ORDER_ADVICE}. import() works only in code that loadModule has loaded`]
         : []),
     ]
     this.nondeterministic(site, parts.join('; '))
   }
 
   actedOutside(node: string): Error {
-    const site = currentSite()
+    const site = getCurrentEvent()
     const acted = `${node} acted outside of its handlers`
-    const line = theLine(outsideHandlers(caller).line)
+    const line = formatLineClause(outsideHandlers(findCallOrigin).line)
     if (site === null)
       return new Error(
         `${acted}: a promise was started and not returned from the handler, or its environment was kept and used from elsewhere${line}`,
@@ -139,10 +149,10 @@ class CloseGuard implements WorldGuard, Watched {
 
   strayError(): boolean {
     // A callback outside of events comes from real I/O or an unawaited promise. Both have already been reported.
-    return this.on && currentSite() !== null
+    return this.on && getCurrentEvent() !== null
   }
 
-  strayRejection(site: Site, error: unknown, promise: Promise<unknown>): void {
+  strayRejection(site: GuardedEvent, error: unknown, promise: Promise<unknown>): void {
     if (this.world === null || error instanceof LimitError || error instanceof NondeterminismError) return
     const { world } = this
     const node = world.roster.named(site.node)
@@ -157,12 +167,12 @@ class CloseGuard implements WorldGuard, Watched {
       // A handler that was waiting may have been about to await this promise when its node crashed.
       if (error === CRASH_SIGNAL && !site.waits && !node.lastEnv?.host)
         this.nondeterministic(site, `${stray} met the crash of ${node.id}`)
-      else if (cameBeforeCrash(error, node, site)) report()
+      else if (isBugBeforeCrash(error, node, site)) report()
       return
     }
     if (!(error instanceof DiskError)) report()
     this.hasDeferred = true
-    world.exit(node, reasonOf(error))
+    world.exit(node, getErrorMessage(error))
   }
 }
 
@@ -171,7 +181,7 @@ class CloseGuard implements WorldGuard, Watched {
  * and a fault may crash the node before that. The error is ignored if the node went down during its own handler, which may have caused the
  * error.
  */
-function cameBeforeCrash(error: unknown, node: SimNode, { incarnation }: Site): boolean {
+function isBugBeforeCrash(error: unknown, node: SimNode, { incarnation }: GuardedEvent): boolean {
   if (error === CRASH_SIGNAL || error instanceof DiskError || node.lastEnv?.host) return false
   return node.exitReason === null && (node.lastWords?.incarnation ?? 0) < incarnation
 }
@@ -184,7 +194,7 @@ function cameBeforeCrash(error: unknown, node: SimNode, { incarnation }: Site): 
  * therefore not necessary to know which code started which promise. In addition, the host counts the resources that it is asked to start,
  * such as timers and files.
  */
-class LightGuard implements WorldGuard, WatchedLightly {
+class LightGuard implements WorldGuard, LightGuardHooks {
   suspected = false
   readonly hasDeferred = false
   readonly hasStrayError = false
@@ -202,22 +212,22 @@ class LightGuard implements WorldGuard, WatchedLightly {
   }
 
   begins(): void {
-    present.guard = this
-    this.first = this.started = startedSoFar()
+    guardState.guard = this
+    this.first = this.started = countAsyncResources()
   }
 
   ends(): void {
-    present.guard = null
-    const last = startedSoFar()
+    guardState.guard = null
+    const last = countAsyncResources()
     if (last === this.started + 1) return
-    outlives()
-    startedByRun(this.first, last)
+    keepRejectionHandler()
+    recordAsyncIdRange(this.first, last)
     this.suspect()
   }
 
   spin(loop: () => boolean): boolean {
     this.spinning = true
-    present.guard = this
+    guardState.guard = this
     try {
       return loop()
     } finally {
@@ -226,11 +236,11 @@ class LightGuard implements WorldGuard, WatchedLightly {
   }
 
   attend<T>(work: () => Promise<T>): Promise<T> {
-    return attended(work, 'light')
+    return runGuarded(work, 'light')
   }
 
   rest(): Promise<void> {
-    return macrotask()
+    return waitForMacrotask()
   }
 
   handlerWaits(): void {}
@@ -265,6 +275,6 @@ class LightGuard implements WorldGuard, WatchedLightly {
  */
 export type Watch = 'close' | 'light' | 'none'
 
-export function guardOf(world: WatchedWorld, watch: Watch): WorldGuard {
+export function createGuard(world: WatchedWorld, watch: Watch): WorldGuard {
   return watch === 'light' ? new LightGuard(world.turn) : new CloseGuard(world, watch === 'close')
 }

@@ -1,7 +1,7 @@
 import { type Mutant, run, type RunResult, type Scenario, type ScenarioOptions } from 'seedbed'
 import { clientIds, type Failure, serverIds } from 'seedbed/search'
-import { clusterOf } from '../../../engine/kernel/member-state.js'
-import { WITHOUT_SPLITS } from '../../../engine/kernel/splits.js'
+import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
+import { DISABLE_SPLITS_HINT } from '../../../engine/kernel/splits.js'
 import { Wire } from '../../report/wire/wire.js'
 import { causesOfRun, groupOf } from './causes-of-run.js'
 import type { RunCause } from '../../../tools/campaign/findings.js'
@@ -37,7 +37,7 @@ export async function causesIn(result: RunResult, scenario: Scenario, mutant?: M
     .map((cause) => ofAnyClient(ofAnyMember(cause, parts), clients))
 }
 
-export const BY_SPLIT = `needs a split TCP write, which arrives as two chunks; ${WITHOUT_SPLITS}`
+export const BY_SPLIT = `needs a split TCP write, which arrives as two chunks; ${DISABLE_SPLITS_HINT}`
 
 /** The time within which a program reacts to data, ms. */
 const SOON = 100
@@ -68,7 +68,7 @@ function ofAnyClient(cause: RunCause, clients: readonly string[]): RunCause {
 /** Gives a cause the same group at all nodes that run one file. Only with `cluster` the id is the same too, because accepted ids of `programs` name the node. */
 function ofAnyMember(cause: RunCause, { servers }: ScenarioOptions): RunCause {
   const { id, group, server } = cause
-  const members = clusterOf(servers.process)?.members ?? []
+  const members = getClusterMetadata(servers.process)?.members ?? []
   // An id begins with its check and the failing program. The peers of another program stay apart, because it may use each in its own way.
   const own = servers.sameFile?.filter((ids) => ids.includes(id.split(' ')[1]) || ids.includes(members[0]))
   return {

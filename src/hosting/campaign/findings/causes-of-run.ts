@@ -4,7 +4,7 @@ import type { Operation } from '../../../checks/history/index.js'
 import type { Recovery } from '../../../checks/check/index.js'
 import { type Leak, NO_LEAKS } from '../../runs/leaks.js'
 import type { Fault } from '../../../engine/faults/index.js'
-import { firstStatement } from '../../../runs/search/failure-kinds.js'
+import { getFirstStatement } from '../../../runs/search/failure-kinds.js'
 import { LogEntries } from '../../../tools/report/causes/log-entries.js'
 import { neededFaults } from './needed-faults.js'
 import { ofError } from './thrown.js'
@@ -121,7 +121,7 @@ function symptomsOf(violation: Violation, run: Observed): Symptom[] {
   const own = Object.hasOwn(BY_CHECK, check) ? BY_CHECK[check](violation, run) : undefined
   if (own !== undefined) return own
   if (place !== undefined) return ofError(violation, run)
-  const group = withoutValues(firstStatement(message).replace(/"[^"]*"/g, '*'))
+  const group = withoutValues(getFirstStatement(message).replace(/"[^"]*"/g, '*'))
   return [{ text: withoutValues(message.split(/\n|\. /, 1)[0]), group }]
 }
 

@@ -4,13 +4,13 @@ import { NO_LEAKS } from '../../runs/leaks.js'
 import { ANSWERS, groupOf, observedCauses, RECOVERS } from './causes-of-run.js'
 import {
   type RunCause,
-  type Accepted,
-  type Explained,
+  type AcceptedFailures,
+  type ViolationsWithCauses,
   type FailedOutage,
   type FailedSeed,
-  type Finding,
-  type Findings,
-  runsOf,
+  type CauseFinding,
+  type CauseFindings,
+  countFailedRuns,
 } from '../../../tools/campaign/findings.js'
 
 /**
@@ -19,7 +19,7 @@ import {
  */
 const MILDER: readonly string[] = [RECOVERS, NO_LEAKS, ANSWERS]
 
-const causesOf = (run: Explained): readonly RunCause[] =>
+const causesOf = (run: ViolationsWithCauses): readonly RunCause[] =>
   run.violations.length === 0 ? [] : (run.causes ?? observedCauses(run))
 
 /** Returns the lines of a file of accepted causes that match a cause. */
@@ -27,7 +27,7 @@ const acceptedIdsOf = ({ id, idWithClient }: RunCause, accepted: readonly string
   accepted.filter((one) => one === id || one === idWithClient)
 
 /** Returns whether a run has failed, and all its causes are accepted. */
-export function isAccepted(run: Explained, accepted: readonly string[]): boolean {
+export function isAccepted(run: ViolationsWithCauses, accepted: readonly string[]): boolean {
   const causes = accepted.length === 0 ? [] : causesOf(run)
   return causes.length > 0 && causes.every((cause) => acceptedIdsOf(cause, accepted).length > 0)
 }
@@ -37,8 +37,8 @@ export function findingsOf(
   seeds: readonly FailedSeed[],
   outages: readonly FailedOutage[],
   accepted: readonly string[],
-): Finding[] {
-  const byGroup = new Map<string, Finding>()
+): CauseFinding[] {
+  const byGroup = new Map<string, CauseFinding>()
   const runs = [...seeds.toSorted((a, b) => a.seed - b.seed), ...outages]
   // A cause whose faults strike several servers joins the first one of its group that has one server.
   const servers = new Map<string, string | undefined>()
@@ -59,16 +59,18 @@ export function findingsOf(
       if ('seed' in run) finding.seeds.add(run.seed)
       else finding.outages.add(`${run.node} ${run.outage}`)
     }
-  const rankOf = ({ violation }: Finding): number => MILDER.indexOf(violation.check)
-  return [...byGroup.values()].sort((a, b) => rankOf(a) - rankOf(b) || runsOf(b) - runsOf(a))
+  const rankOf = ({ violation }: CauseFinding): number => MILDER.indexOf(violation.check)
+  return [...byGroup.values()].sort(
+    (a, b) => rankOf(a) - rankOf(b) || countFailedRuns(b) - countFailedRuns(a),
+  )
 }
 
 /** Returns the causes of a campaign, and its result without the failures that are accepted. A smoke test cannot be accepted. */
 export function judged(
   whole: CampaignResult,
   outages: readonly FailedOutage[],
-  { file, ids }: Accepted,
-): { readonly result: CampaignResult; readonly findings: Findings } {
+  { file, ids }: AcceptedFailures,
+): { readonly result: CampaignResult; readonly findings: CauseFindings } {
   const smoke = whole.smokeTest?.run
   const isSmoke = (run: RunSummary): boolean => run.digest === smoke?.digest && run.strategy === undefined
   const seeds = whole.failures.filter((run) => run.verdict === 'fail' && !isSmoke(run))

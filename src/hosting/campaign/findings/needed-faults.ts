@@ -55,7 +55,7 @@ function struckBy(fault: Fault, { program, servers }: Unexplained): string[] {
 }
 
 /** The most groups of faults that are tried alone. */
-const MOST_ALONE = 4
+const MAX_ALONE = 4
 
 /**
  * Returns few faults that cause the failure. The faults of one class and server are a group, and one group is usually enough. Those that were nearest to the
@@ -72,7 +72,7 @@ async function fewest(failure: Unexplained): Promise<readonly Fault[]> {
   const likely = faults.toSorted((a, b) => isUnlikely(a) - isUnlikely(b) || distance(a) - distance(b))
   let keys = [...new Set(likely.map(keyOf))]
   if (keys.length < 2 || faults.every(({ at }) => at === faults[0].at)) return faults
-  for (const key of keys.slice(0, MOST_ALONE)) if (await fails(only([key]))) return only([key])
+  for (const key of keys.slice(0, MAX_ALONE)) if (await fails(only([key]))) return only([key])
   for (const key of keys.length > 2 ? keys.toReversed() : []) {
     const others = keys.filter((other) => other !== key)
     if (await fails(only(others))) keys = others

@@ -1,7 +1,7 @@
 /** Finds the calls that keep a program from answering. */
 import { routeOf } from '../../runs/smoke/traffic.js'
 import { fileOf, firstPlace, serviceOf } from './wording.js'
-import type { OpenCall } from '../../../checks/check/open-call.js'
+import type { PendingProgramCall } from '../../../checks/check/open-call.js'
 
 interface Wait {
   readonly node: string
@@ -23,7 +23,7 @@ function callOf(request: string): string[] {
   return /^[A-Z]+ \//.test(request) ? [routeOf(request)] : []
 }
 
-function waitsIn(calls: readonly OpenCall[]): Wait[] {
+function waitsIn(calls: readonly PendingProgramCall[]): Wait[] {
   return calls.flatMap(({ node, server, since, request, needsLock, ...sent }) => {
     if (BLOCKING.test(request)) return []
     const place = firstPlace(sent.place)
@@ -49,7 +49,7 @@ function waitsIn(calls: readonly OpenCall[]): Wait[] {
  * @param span - the time in which such a call has begun, ms. An earlier one may be a long poll, and a later one is not stuck
  */
 export function stuckCalls(
-  calls: readonly OpenCall[],
+  calls: readonly PendingProgramCall[],
   program: string,
   span: Readonly<Record<'from' | 'until', number>>,
 ): Pick<Wait, 'text' | 'group' | 'detail'>[] {

@@ -4,25 +4,25 @@
  */
 import v8 from 'node:v8'
 import type { Effects } from '../../machine/effects.js'
-import type { Inputs, NestedCall, Write } from './write.js'
+import type { NondeterministicInputs, NestedCall, StoreWrite } from './write.js'
 
 const { promiseHooks } = v8
 
-export interface Call {
+export interface StoreCall {
   readonly store: object
-  readonly write?: Write | undefined
+  readonly write?: StoreWrite | undefined
   readonly isAsync?: boolean
   /** The enclosing write. This field and `nestedCalls` are set only inside a transaction's callback. */
-  readonly transactionOf?: Write
+  readonly transactionOf?: StoreWrite
   readonly nestedCalls?: NestedCall[]
   /** The recorded clock readings and random numbers, while a write is replayed. */
-  readonly replayedInputs?: Inputs
+  readonly replayedInputs?: NondeterministicInputs
   isSettled?: boolean
 }
 
 export class CallContext {
-  private running: Call | undefined
-  private readonly callOfPromise = new WeakMap<object, Call>()
+  private running: StoreCall | undefined
+  private readonly callOfPromise = new WeakMap<object, StoreCall>()
   private unsettled = 0
   private stopHooks: (() => void) | undefined
 
@@ -33,22 +33,22 @@ export class CallContext {
     effects.$recorder = this
   }
 
-  get current(): Call | undefined {
+  get current(): StoreCall | undefined {
     return this.running?.isSettled ? undefined : this.running
   }
 
   /** Runs a store method with `call` as the current call. Call `settle` when the method has finished. */
-  begin<T>(call: Call, act: () => T): T {
+  begin<T>(call: StoreCall, act: () => T): T {
     if (this.unsettled++ === 0) this.stopHooks = promiseHooks.createHook(this.hooks) as () => void
     return this.within(call, act)
   }
 
-  settle(call: Call): void {
+  settle(call: StoreCall): void {
     call.isSettled = true
     if (--this.unsettled === 0) this.release()
   }
 
-  within<T>(call: Call | undefined, act: () => T): T {
+  within<T>(call: StoreCall | undefined, act: () => T): T {
     const outer = this.running
     this.running = call
     try {
@@ -65,7 +65,7 @@ export class CallContext {
   }
 
   /** Records a time or a random number for the current write, or returns the recorded one. */
-  read(source: keyof Inputs, value: number): number {
+  read(source: keyof NondeterministicInputs, value: number): number {
     const call = this.current
     if (call?.write !== undefined) (call.write.inputs[source] ??= []).push(value)
     return call?.replayedInputs?.[source]?.shift() ?? value

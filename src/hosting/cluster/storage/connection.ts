@@ -1,7 +1,7 @@
 import { StepQueue, type StorageTiming } from '../../machine/storage-timing.js'
 
 /** Simulates the latency between a member and one store. Writes become durable in order. A read waits for earlier writes, because it may have seen them. */
-export class Connection {
+export class StoreConnection {
   private readonly commits: StepQueue
   private readonly results: StepQueue | undefined
   /** The calls that wait for the last write that is not yet durable. */

@@ -1,19 +1,19 @@
-import { refuseUnknownFields, shown } from '../../../engine/input/index.js'
-import { unpacked } from '../carried.js'
+import { rejectUnknownFields, formatValue } from '../../../engine/input/index.js'
+import { unpackValue } from '../packed-values.js'
 import type { ClusterMember } from '../cluster-member.js'
-import type { MemberSite } from '../member-site.js'
+import type { MemberContext } from '../member-context.js'
 import { findCaller } from '../../node/caller.js'
 import { CallContext } from './call-context.js'
-import { persistAsInModel1, replayAsInModel1 } from './model-1.js'
+import { persistLegacyStore, replayLegacyCall } from './legacy-persist.js'
 import { PersistedStore, type PersistOptions } from './persisted-store.js'
 import { StoreFiles } from './store-files.js'
-import type { Methods, RecordedCall } from './values.js'
+import type { StoreMethods, RecordedCall } from './values.js'
 import { WriteLog } from './write-log.js'
 
-const STORE = 'store'
+const STORE_FILE = 'store'
 
 /** A disk record of `ClusterMember.store`. A record without `value` deletes its key. */
-interface Write {
+interface KeyValueRecord {
   readonly key: string
   readonly value?: unknown
 }
@@ -24,14 +24,14 @@ export class MemberStorage {
   private readonly openFiles: string[] = []
   private context: CallContext | undefined
 
-  constructor(private readonly site: MemberSite) {}
+  constructor(private readonly site: MemberContext) {}
 
   /** Returns the storage functions of `ClusterMember`. */
   functions(): Pick<ClusterMember, 'store' | 'persist'> {
     const persist: ClusterMember['persist'] = (store, writes, options = {}) => {
       const caller = findCaller(persist)
       return this.persist(
-        store as Methods,
+        store as StoreMethods,
         writes,
         options,
         `${caller?.getLineNumber()}:${caller?.getColumnNumber()}`,
@@ -39,12 +39,12 @@ export class MemberStorage {
     }
     return {
       store: {
-        get: <T>(key: string) => unpacked(this.read().get(key)) as T | undefined,
+        get: <T>(key: string) => unpackValue(this.read().get(key)) as T | undefined,
         keys: () => [...this.read().keys()],
         set: (key, value, options) =>
           this.write({ key, value: this.site.packed(value, this.values?.get(key)) }, options),
         delete: (key, options) => this.write({ key }, options),
-        flush: () => this.flush(STORE),
+        flush: () => this.flush(STORE_FILE),
       },
       persist,
     }
@@ -52,45 +52,45 @@ export class MemberStorage {
 
   private read(): Map<string, unknown> {
     if (this.values === undefined) {
-      const writes = this.recover<Write>(STORE)
+      const writes = this.recover<KeyValueRecord>(STORE_FILE)
       this.values = new Map()
       for (const write of writes) this.apply(write)
     }
     return this.values
   }
 
-  private apply(write: Write): void {
+  private apply(write: KeyValueRecord): void {
     if ('value' in write) this.read().set(write.key, write.value)
     else this.read().delete(write.key)
   }
 
-  private write(write: Write, options: { readonly flush?: boolean } | undefined): void {
+  private write(write: KeyValueRecord, options: { readonly flush?: boolean } | undefined): void {
     this.read()
     this.site.attempt('store.set', () => {
-      if (options !== undefined) refuseUnknownFields('store.set', options, { flush: true })
-      this.site.effects.env.disk.append(STORE, write)
+      if (options !== undefined) rejectUnknownFields('store.set', options, { flush: true })
+      this.site.effects.env.disk.append(STORE_FILE, write)
     })
     this.apply(write)
-    if (options?.flush !== false) this.flush(STORE)
+    if (options?.flush !== false) this.flush(STORE_FILE)
   }
 
   /** @param position - the line and column at which the member calls `persist` */
   private async persist(
-    store: Methods,
+    store: StoreMethods,
     writes: readonly string[],
     options: PersistOptions,
     position: string,
-  ): Promise<Methods> {
+  ): Promise<StoreMethods> {
     const { site, openFiles } = this
-    site.attempt('persist', () => checkMethods(store, writes, options))
+    site.attempt('persist', () => checkPersistArguments(store, writes, options))
     if (site.effects.over) return store
     const listed = [...new Set(options.flushedBy === undefined ? writes : [...writes, options.flushedBy])]
     const timing = site.threads.storage
     if (timing === undefined) {
       const name = openFiles.length === 0 ? 'persisted' : `persisted-${openFiles.length + 1}`
       openFiles.push(name)
-      for (const call of this.recover<RecordedCall>(name)) await replayAsInModel1(store, call)
-      return persistAsInModel1(site, store, listed, name, options.flushedBy)
+      for (const call of this.recover<RecordedCall>(name)) await replayLegacyCall(store, call)
+      return persistLegacyStore(site, store, listed, name, options.flushedBy)
     }
     const file = StoreFiles.of(site.effects.env).open({ name: options.name, position, writes }, openFiles)
     openFiles.push(file.name)
@@ -117,19 +117,23 @@ export class MemberStorage {
   }
 }
 
-function checkMethods(store: Methods, writes: readonly string[], options: PersistOptions): void {
-  refuseUnknownFields('persist', options, { flushedBy: true, ordered: true, name: true })
+function checkPersistArguments(
+  store: StoreMethods,
+  writes: readonly string[],
+  options: PersistOptions,
+): void {
+  rejectUnknownFields('persist', options, { flushedBy: true, ordered: true, name: true })
   for (const [option, type] of [
     ['ordered', 'boolean'],
     ['name', 'string'],
   ] as const)
     if (options[option] !== undefined && typeof options[option] !== type)
-      throw new TypeError(`${option} must be a ${type}, but got ${shown(options[option])}`)
+      throw new TypeError(`${option} must be a ${type}, but got ${formatValue(options[option])}`)
   if (!Array.isArray(writes))
     throw new TypeError(
-      `found ${shown(writes)}; expected the names of the methods that write, such as ['set']`,
+      `found ${formatValue(writes)}; expected the names of the methods that write, such as ['set']`,
     )
   for (const name of [...(writes as readonly string[]), options.flushedBy])
     if (name !== undefined && typeof store?.[name] !== 'function')
-      throw new TypeError(`found ${shown(name)}; expected the name of a method of the store`)
+      throw new TypeError(`found ${formatValue(name)}; expected the name of a method of the store`)
 }

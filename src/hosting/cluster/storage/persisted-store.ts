@@ -4,20 +4,20 @@ import { formatCall, type StorageTiming } from '../../machine/storage-timing.js'
 import { current } from '../../node/incarnation.js'
 import { inContextOf } from '../../node/stand-ins/globals.js'
 import { isObject } from '../../node/stand-ins/route.js'
-import type { MemberSite } from '../member-site.js'
-import type { Call, CallContext } from './call-context.js'
-import { Connection } from './connection.js'
+import type { MemberContext } from '../member-context.js'
+import type { StoreCall, CallContext } from './call-context.js'
+import { StoreConnection } from './connection.js'
 import type { StoreFile } from './store-files.js'
 import {
   copyData,
   isFunction,
   isThenable,
   listMethods,
-  type Method,
-  type Methods,
-  observe,
+  type StoreMethod,
+  type StoreMethods,
+  observeOutcome,
 } from './values.js'
-import type { Write } from './write.js'
+import type { StoreWrite } from './write.js'
 import type { WriteLog } from './write-log.js'
 
 export interface PersistOptions {
@@ -26,9 +26,9 @@ export interface PersistOptions {
   readonly name?: string
 }
 
-interface Parts {
-  readonly site: MemberSite
-  readonly store: Methods
+interface StoreDependencies {
+  readonly site: MemberContext
+  readonly store: StoreMethods
   readonly file: StoreFile
   readonly context: CallContext
   readonly log: WriteLog
@@ -36,11 +36,11 @@ interface Parts {
 }
 
 /** A member's call of a store method. */
-interface Invocation extends Call {
+interface StoreInvocation extends StoreCall {
   readonly method: PropertyKey
   readonly given: readonly unknown[]
   isAsync: boolean
-  write?: Write
+  write?: StoreWrite
   /** Whether the method has returned something other than a promise. */
   hasReturned?: boolean
   hasCalledBack?: boolean
@@ -48,27 +48,27 @@ interface Invocation extends Call {
 }
 
 export class PersistedStore {
-  private readonly connection: Connection
+  private readonly connection: StoreConnection
   /** The writes that have begun and are not durable, in order. */
-  private readonly uncommitted = new Set<Write>()
+  private readonly uncommitted = new Set<StoreWrite>()
   /** The cached wrappers of callbacks passed to read methods. `off(listener)` needs the same wrapper as `on(listener)`. */
-  private readonly listeners = new WeakMap<Method, Method>()
+  private readonly listeners = new WeakMap<StoreMethod, StoreMethod>()
 
   constructor(
-    private readonly parts: Parts,
+    private readonly parts: StoreDependencies,
     private readonly options: PersistOptions,
   ) {
-    this.connection = new Connection(parts.timing, options.ordered ?? true)
+    this.connection = new StoreConnection(parts.timing, options.ordered ?? true)
   }
 
   /** Replaces the methods of the store, or of one of its iterators. */
-  wrap(object: Methods, writes: readonly PropertyKey[]): void {
+  wrap(object: StoreMethods, writes: readonly PropertyKey[]): void {
     const { store, file } = this.parts
     for (const method of new Set([...listMethods(object), ...writes])) {
       const original = object[method]
       const isWrite = writes.includes(method)
       const isDeclaredAsync = types.isAsyncFunction(original) && !types.isGeneratorFunction(original)
-      const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
+      const apply = (_: StoreMethod, self: unknown, given: unknown[]): unknown => {
         const isAsync = isDeclaredAsync || file.styles.get(method) === 'promise'
         return this.invoke({ store, method, given, isAsync }, original.bind(isWrite ? object : self), isWrite)
       }
@@ -77,7 +77,7 @@ export class PersistedStore {
     }
   }
 
-  private invoke(call: Invocation, original: Method, isWrite: boolean): unknown {
+  private invoke(call: StoreInvocation, original: StoreMethod, isWrite: boolean): unknown {
     const { site, store, context, log, timing } = this.parts
     const { method, given } = call
     const outer = context.current
@@ -87,7 +87,7 @@ export class PersistedStore {
     }
     // Views and checks read the store directly.
     if (!isWrite && (site.isViewed || current()?.effects !== site.effects)) return original(...given)
-    site.effects.env.$traceStorageCall?.(() => labelOf(call), isWrite)
+    site.effects.env.$traceStorageCall?.(() => formatInvocation(call), isWrite)
     if (this.options.ordered !== false || !call.isAsync) return this.start(call, original, isWrite)
     const delayed = { ...call, given: copyData(given) }
     return new Promise<void>((resolve) =>
@@ -95,7 +95,7 @@ export class PersistedStore {
     ).then(() => this.start(delayed, original, isWrite))
   }
 
-  private start(call: Invocation, original: Method, isWrite: boolean): unknown {
+  private start(call: StoreInvocation, original: StoreMethod, isWrite: boolean): unknown {
     const { site, store, context, log, file } = this.parts
     try {
       if (isWrite) this.uncommitted.add((call.write = log.begin(String(call.method), call.given)))
@@ -120,7 +120,7 @@ export class PersistedStore {
     }
     let result: unknown
     try {
-      result = observe(() => context.begin(call, run), settle)
+      result = observeOutcome(() => context.begin(call, run), settle)
     } finally {
       call.isAsync = types.isPromise(result)
       call.hasReturned = !call.isAsync
@@ -131,34 +131,34 @@ export class PersistedStore {
       return this.complete(call, result)
     }
     if (isObject(result) && Symbol.asyncIterator in result && 'next' in result && result !== store)
-      this.wrap(result as unknown as Methods, [])
+      this.wrap(result as unknown as StoreMethods, [])
     return result
   }
 
   /** Commits a write after its method has returned, if it was synchronous. A write that has not called its callback yet is asynchronous. */
-  private afterReturn(call: Invocation, write: Write): void {
+  private afterReturn(call: StoreInvocation, write: StoreWrite): void {
     if (call.isAsync) return this.parts.log.noteReturn(write)
     if (call.hasCalledBack || !isFunction(call.given.at(-1))) return this.commit(write, true)
     this.connection.send(
-      labelOf(call),
+      formatInvocation(call),
       () => this.commit(write, false),
       () => {},
     )
   }
 
   /** Reports a disk error as the method reports its own errors: by rejecting, calling back or throwing. */
-  private fail(call: Invocation, error: Error): unknown {
+  private fail(call: StoreInvocation, error: Error): unknown {
     const callback = call.given.at(-1)
-    const label = labelOf(call)
+    const label = formatInvocation(call)
     if (call.isAsync)
       return new Promise((_, reject) => this.connection.send(label, undefined, () => reject(error), 'fails'))
     if (!isFunction(callback) || this.parts.file.styles.get(call.method) !== 'callback') throw error
     return this.connection.send(label, undefined, () => callback(error), 'fails')
   }
 
-  private complete(call: Invocation, result: Promise<unknown>): Promise<unknown> {
+  private complete(call: StoreInvocation, result: Promise<unknown>): Promise<unknown> {
     const { write } = call
-    const label = labelOf(call)
+    const label = formatInvocation(call)
     const begun = this.parts.site.effects.uptime()
     const commit = write && (() => this.commit(write, false))
     return new Promise((resolve, reject) => {
@@ -174,7 +174,7 @@ export class PersistedStore {
   }
 
   /** Makes a write durable, and all earlier ones. @param blocks - whether a slow disk blocks the member */
-  private commit(write: Write, blocks: boolean): void {
+  private commit(write: StoreWrite, blocks: boolean): void {
     const {
       site: { effects },
       file,
@@ -192,11 +192,11 @@ export class PersistedStore {
   }
 
   /** Wraps a function that the member passes to the store: a callback in Node's style, a listener, an updater or a transaction. */
-  private wrapCallback(callback: Method, call: Invocation, position: number): Method {
+  private wrapCallback(callback: StoreMethod, call: StoreInvocation, position: number): StoreMethod {
     const { context, log, file } = this.parts
     const { write } = call
     if (write === undefined && this.listeners.has(callback)) return this.listeners.get(callback)!
-    const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
+    const apply = (_: StoreMethod, self: unknown, given: unknown[]): unknown => {
       const run = (values: unknown[]): unknown => callback.apply(self, values)
       const incarnation = current()
       // Delays completion callbacks only. A listener can be told apart because it runs within another store call.
@@ -209,7 +209,7 @@ export class PersistedStore {
         const values = copyData(given)
         file.styles.set(call.method, 'callback')
         return this.connection.send(
-          labelOf(call),
+          formatInvocation(call),
           undefined,
           inContextOf(incarnation, () => run(values)),
         )
@@ -227,4 +227,4 @@ export class PersistedStore {
   }
 }
 
-const labelOf = ({ method, given }: Invocation): string => formatCall(method, given)
+const formatInvocation = ({ method, given }: StoreInvocation): string => formatCall(method, given)

@@ -3,28 +3,28 @@ import { types } from 'node:util'
 import { hashString, mix } from '../../../engine/kernel/hash.js'
 import { isObject } from '../../node/stand-ins/route.js'
 import type { StoreFile } from './store-files.js'
-import { isFunction, isPlainData, listMethods, type Methods, type RecordedCall } from './values.js'
+import { isFunction, isPlainData, listMethods, type StoreMethods, type RecordedCall } from './values.js'
 
 /** The number of calls of each method whose effect is sampled. A method with a callback, or with an effect after its return, is always sampled. */
 const SAMPLED_CALLS = 2
-const MAX_VALUES_OF_FIELD = 500
+const MAX_HASHED_VALUES = 500
 
 /** The hashes of the store's fields. A field that is too large has none. */
-type Hashes = ReadonlyMap<string, number>
+type FieldHashes = ReadonlyMap<string, number>
 
 /** Writes whose methods have run at the same time. Usually it is a single write. */
-interface Group {
+interface ConcurrentWrites {
   size: number
-  readonly before: Hashes | undefined
+  readonly before: FieldHashes | undefined
   /** The field hashes right after the last method returned its promise. The member may then mutate data that it shares with the store. */
-  onReturn?: Hashes
-  after?: Hashes
+  onReturn?: FieldHashes
+  after?: FieldHashes
 }
 
-export interface Evidence {
+export interface ObservedWriteEffect {
   readonly method: string
   readonly version: string | undefined
-  readonly group: Group
+  readonly group: ConcurrentWrites
   hasFailed?: boolean
   /** The write's return value, if it is a primitive. */
   result?: unknown
@@ -33,18 +33,20 @@ export interface Evidence {
 
 export class ReplayCheck {
   private unsettled = 0
-  private group!: Group
+  private group!: ConcurrentWrites
   private readonly samplesLeft = new Map<string, number>()
-  private replayed: { readonly group: Group; readonly before: Hashes | undefined; count: number } | undefined
+  private replayed:
+    | { readonly group: ConcurrentWrites; readonly before: FieldHashes | undefined; count: number }
+    | undefined
 
   /** @param version - the member's code version. Another version may store the same data in another form */
   constructor(
-    private readonly store: Methods,
+    private readonly store: StoreMethods,
     private readonly file: StoreFile,
     private readonly version: string | undefined,
   ) {}
 
-  begin({ method, callbacks }: RecordedCall): Evidence {
+  begin({ method, callbacks }: RecordedCall): ObservedWriteEffect {
     if (this.unsettled++ === 0) {
       const left = this.samplesLeft.get(method) ?? SAMPLED_CALLS
       this.samplesLeft.set(method, left - 1)
@@ -54,15 +56,15 @@ export class ReplayCheck {
     return { method, version: this.version, group: this.group }
   }
 
-  noteReturn({ group }: Evidence): void {
+  noteReturn({ group }: ObservedWriteEffect): void {
     if (group.before !== undefined) group.onReturn = hashFields(this.store)
   }
 
-  settle(evidence: Evidence, hasFailed: boolean, value: unknown): void {
+  settle(evidence: ObservedWriteEffect, hasFailed: boolean, value: unknown): void {
     const { group, method } = evidence
     Object.assign(evidence, {
       hasFailed,
-      result: primitiveOf(value),
+      result: keepIfPrimitive(value),
       returnsHandle: !hasFailed && value !== this.store && isHandle(value),
     })
     if (--this.unsettled > 0 || group.before === undefined) return
@@ -71,18 +73,18 @@ export class ReplayCheck {
       this.samplesLeft.set(method, Infinity)
   }
 
-  beforeReplay({ group }: Evidence): void {
+  beforeReplay({ group }: ObservedWriteEffect): void {
     if (this.replayed?.group !== group)
       this.replayed = { group, before: group.after && hashFields(this.store), count: 0 }
   }
 
-  afterReplay(evidence: Evidence, hasFailed: boolean, value: unknown): void {
+  afterReplay(evidence: ObservedWriteEffect, hasFailed: boolean, value: unknown): void {
     const problem = this.findProblem(evidence, hasFailed, value)
     if (problem !== undefined)
       this.file.reportMismatch(`persist cannot replay ${evidence.method}() after a restart: ${problem}`)
   }
 
-  private findProblem(evidence: Evidence, hasFailed: boolean, value: unknown): string | undefined {
+  private findProblem(evidence: ObservedWriteEffect, hasFailed: boolean, value: unknown): string | undefined {
     const { group } = evidence
     if (hasFailed && !evidence.hasFailed)
       return `it threw ${String(value)}. Open the store before you pass it to persist`
@@ -93,14 +95,14 @@ export class ReplayCheck {
       group.size > 1
         ? 'Its calls have overlapped, so list only methods that change the data before their first await'
         : 'A write may depend only on its arguments, the store, the clock and random numbers'
-    if (hasFailed !== evidence.hasFailed || !Object.is(primitiveOf(value), evidence.result))
+    if (hasFailed !== evidence.hasFailed || !Object.is(keepIfPrimitive(value), evidence.result))
       return `it had another result. ${remedy}`
     const field = ++this.replayed!.count === group.size ? this.findOtherField(group) : undefined
     return field && `it left other data in the field "${field}". ${remedy}`
   }
 
   /** Returns a store field that matched the original execution before these writes were replayed, and differs afterwards. */
-  private findOtherField(group: Group): string | undefined {
+  private findOtherField(group: ConcurrentWrites): string | undefined {
     const { before } = this.replayed!
     if (before === undefined) return undefined
     return [...hashFields(this.store)].find(
@@ -113,7 +115,7 @@ export class ReplayCheck {
   }
 }
 
-const primitiveOf = (value: unknown): unknown => (Object(value) === value ? undefined : value)
+const keepIfPrimitive = (value: unknown): unknown => (Object(value) === value ? undefined : value)
 
 /** Returns whether a result has async methods, as a chained batch has. */
 const isHandle = (value: unknown): boolean =>
@@ -122,7 +124,7 @@ const isHandle = (value: unknown): boolean =>
   !ArrayBuffer.isView(value) &&
   listMethods(value).some((name) => types.isAsyncFunction(Reflect.get(value, name)))
 
-function hashFields(store: object): Hashes {
+function hashFields(store: object): FieldHashes {
   const hashes = new Map<string, number>()
   for (const field of Object.keys(store)) {
     const value: unknown = Object.getOwnPropertyDescriptor(store, field)!.value
@@ -137,14 +139,14 @@ function hashData(root: unknown): number | undefined {
   const queue = [root]
   let hash = 0
   for (const value of queue) {
-    const items = itemsOf(value)
-    for (const item of items) if (queue.push(item) > MAX_VALUES_OF_FIELD) return undefined
-    hash = mix(hash, hashString(String(primitiveOf(value)).slice(-200)) + queue.length)
+    const items = listChildValues(value)
+    for (const item of items) if (queue.push(item) > MAX_HASHED_VALUES) return undefined
+    hash = mix(hash, hashString(String(keepIfPrimitive(value)).slice(-200)) + queue.length)
   }
   return hash
 }
 
-function itemsOf(value: unknown): Iterable<unknown> {
+function listChildValues(value: unknown): Iterable<unknown> {
   if (!isObject(value)) return []
   if (Array.isArray(value) || types.isMap(value) || types.isSet(value)) return value as Iterable<unknown>
   if (types.isDate(value)) return [value.getTime()]

@@ -1,7 +1,7 @@
-import type { Belonging, HostEnv } from '../../../engine/kernel/host-env.js'
+import type { MachineResource, HostEnv } from '../../../engine/kernel/host-env.js'
 
 /** Identifies a persisted store across restarts. */
-interface Identity {
+interface StoreIdentity {
   readonly name: string | undefined
   /** The line and column of the call of `persist`. */
   readonly position: string
@@ -10,28 +10,28 @@ interface Identity {
 
 export interface StoreFile {
   readonly name: string
-  readonly identity: Identity
+  readonly identity: StoreIdentity
   /** How each asynchronous method delivers its result. Disk errors are delivered in the same way. */
   readonly styles: Map<PropertyKey, 'promise' | 'callback'>
   /** Reports that the data restored after a restart may differ from the data written. */
   readonly reportMismatch: (text: string) => void
 }
 
-const KEY = 'persisted-stores'
+const STORE_FILES_KEY = 'persisted-stores'
 
 /** The files of a node's persisted stores. A member may open its stores in another order after a restart. */
-export class StoreFiles implements Belonging {
+export class StoreFiles implements MachineResource {
   $inaccuracy: string | undefined
   private readonly files: StoreFile[] = []
 
   static of(env: HostEnv): StoreFiles {
     const belongings = env.belongingsOf(env.id)
-    if (!belongings.has(KEY)) belongings.set(KEY, new StoreFiles())
-    return belongings.get(KEY) as StoreFiles
+    if (!belongings.has(STORE_FILES_KEY)) belongings.set(STORE_FILES_KEY, new StoreFiles())
+    return belongings.get(STORE_FILES_KEY) as StoreFiles
   }
 
   /** @param taken - the files that the member has opened since its last start */
-  open(identity: Identity, taken: readonly string[]): StoreFile {
+  open(identity: StoreIdentity, taken: readonly string[]): StoreFile {
     const { files } = this
     const { name, position, writes } = identity
     const candidates = files.filter((file) => file.identity.name === name && !taken.includes(file.name))

@@ -2,10 +2,10 @@
 import { types } from 'node:util'
 import { isObjectPrototype } from '../../../engine/input/any-realm.js'
 import { isObject } from '../../node/stand-ins/route.js'
-import type { MemberSite } from '../member-site.js'
+import type { MemberContext } from '../member-context.js'
 
-export type Method = (...given: unknown[]) => unknown
-export type Methods = Record<PropertyKey, Method>
+export type StoreMethod = (...given: unknown[]) => unknown
+export type StoreMethods = Record<PropertyKey, StoreMethod>
 
 export interface RecordedCall {
   readonly method: string
@@ -14,7 +14,7 @@ export interface RecordedCall {
   readonly callbacks?: readonly number[]
 }
 
-export const isFunction = (value: unknown): value is Method => typeof value === 'function'
+export const isFunction = (value: unknown): value is StoreMethod => typeof value === 'function'
 
 export const isThenable = (value: unknown): value is PromiseLike<unknown> =>
   isFunction((value as Partial<PromiseLike<unknown>> | null | undefined)?.then)
@@ -31,7 +31,7 @@ export const isPlainData = (value: unknown): value is Record<string, unknown> =>
 
 /** @param previous - an earlier call, whose unchanged arguments are shared */
 export function recordCall(
-  site: MemberSite,
+  site: MemberContext,
   method: string,
   given: readonly unknown[],
   previous?: RecordedCall,
@@ -73,7 +73,7 @@ export function listMethods(object: object): PropertyKey[] {
 }
 
 /** Calls `act`, and returns or throws what it does. `onSettled` is called at once, or when the returned promise settles. */
-export function observe(
+export function observeOutcome(
   act: () => unknown,
   onSettled: (hasFailed: boolean, value: unknown) => void,
 ): unknown {

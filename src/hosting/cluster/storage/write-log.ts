@@ -1,26 +1,26 @@
 /** Logs each store write with all its external inputs, so that a replay restores the same data without calling the member's code. */
 import { isObject } from '../../node/stand-ins/route.js'
-import { unpacked } from '../carried.js'
-import type { MemberSite } from '../member-site.js'
-import type { Call, CallContext } from './call-context.js'
+import { unpackValue } from '../packed-values.js'
+import type { MemberContext } from '../member-context.js'
+import type { StoreCall, CallContext } from './call-context.js'
 import { ReplayCheck } from './replay-check.js'
 import type { StoreFile } from './store-files.js'
 import {
   isFunction,
   isPlainData,
   isThenable,
-  type Method,
-  type Methods,
-  observe,
+  type StoreMethod,
+  type StoreMethods,
+  observeOutcome,
   recordCall,
   type RecordedCall,
 } from './values.js'
-import type { CallbackResult, NestedCall, Write } from './write.js'
+import type { CallbackResult, NestedCall, StoreWrite } from './write.js'
 
 /** The key under which a log record holds a snapshot of its write. Reports do not show symbols. */
-const STATE = Symbol('seedbed.write')
+const WRITE_STATE_KEY = Symbol('seedbed.write')
 
-type LogRecord = RecordedCall & { readonly [STATE]: Write }
+type LogRecord = RecordedCall & { readonly [WRITE_STATE_KEY]: StoreWrite }
 
 export class WriteLog {
   private readonly check: ReplayCheck
@@ -28,8 +28,8 @@ export class WriteLog {
   private readonly lastCalls = new Map<string, RecordedCall>()
 
   constructor(
-    private readonly site: MemberSite,
-    private readonly store: Methods,
+    private readonly site: MemberContext,
+    private readonly store: StoreMethods,
     private readonly file: StoreFile,
     private readonly context: CallContext,
   ) {
@@ -37,7 +37,7 @@ export class WriteLog {
   }
 
   /** @throws DiskFullError */
-  begin(method: string, given: readonly unknown[]): Write {
+  begin(method: string, given: readonly unknown[]): StoreWrite {
     const { site, lastCalls } = this
     site.attempt(method, () => site.effects.env.disk.assertSpace(this.file.name))
     const key = typeof given[0] === 'string' && given.length > 1 ? `${method} ${given[0]}` : method
@@ -47,41 +47,41 @@ export class WriteLog {
   }
 
   /** Called when a write method has returned a promise. */
-  noteReturn({ evidence }: Write): void {
+  noteReturn({ evidence }: StoreWrite): void {
     this.check.noteReturn(evidence)
   }
 
-  settle(write: Write, hasFailed: boolean, value: unknown): void {
+  settle(write: StoreWrite, hasFailed: boolean, value: unknown): void {
     write.isSettled = true
     this.check.settle(write.evidence, hasFailed, value)
   }
 
   /** Appends a write to the log on disk. An unfinished write gets a second record later. */
-  append(write: Write): void {
+  append(write: StoreWrite): void {
     const { site } = this
     if (write.isCommitted) return
     write.isCommitted = write.isSettled === true
     const state = write.isCommitted ? write : { ...write, callbackResults: [...write.callbackResults] }
-    const record: LogRecord = Object.assign({ [STATE]: state }, write.call)
+    const record: LogRecord = Object.assign({ [WRITE_STATE_KEY]: state }, write.call)
     site.attempt(write.call.method, () => site.effects.env.disk.append(this.file.name, record, false))
   }
 
   /** Runs a callback of a write. Records its result, its changes to its arguments and, for a transaction, its calls. */
   recordCallback(
-    write: Write,
+    write: StoreWrite,
     given: unknown[],
     isTransaction: boolean,
     run: (values: unknown[]) => unknown,
   ): unknown {
     const { store, site, context } = this
     const nestedCalls: NestedCall[] = []
-    const transaction: Call = { store, nestedCalls, transactionOf: write }
+    const transaction: StoreCall = { store, nestedCalls, transactionOf: write }
     const index = write.callbackResults.push(undefined) - 1
-    const isHandle = (one: unknown): one is Methods =>
+    const isHandle = (one: unknown): one is StoreMethods =>
       isTransaction && isObject(one) && one !== store && !isPlainData(one) && !ArrayBuffer.isView(one)
     const values = given.map((one, i) => (isHandle(one) ? this.spyOn(one, transaction, i) : one))
     const pack = (value: unknown): unknown => (isStorable(value) ? site.packed(value) : undefined)
-    return observe(
+    return observeOutcome(
       () => context.within(isTransaction ? transaction : undefined, () => run(values)),
       (hasFailed, value) => {
         transaction.isSettled = true
@@ -99,17 +99,17 @@ export class WriteLog {
   }
 
   recordNested(
-    transaction: Call,
+    transaction: StoreCall,
     target: number,
     method: string,
     given: readonly unknown[],
-    original: Method,
+    original: StoreMethod,
   ): unknown {
     const { context } = this
     const nested: NestedCall = { target, ...recordCall(this.site, method, given) }
-    const call: Call = { store: this.store, write: transaction.transactionOf }
+    const call: StoreCall = { store: this.store, write: transaction.transactionOf }
     transaction.nestedCalls!.push(nested)
-    const result = observe(
+    const result = observeOutcome(
       () => context.begin(call, () => original(...given)),
       () => context.settle(call),
     )
@@ -120,19 +120,19 @@ export class WriteLog {
   /** Replays the durable writes, one after the other. */
   async restore(records: readonly LogRecord[]): Promise<void> {
     const { context, store, check } = this
-    const durable = new Map<RecordedCall, Write>()
-    for (const { [STATE]: write } of records) {
+    const durable = new Map<RecordedCall, StoreWrite>()
+    for (const { [WRITE_STATE_KEY]: write } of records) {
       // A transaction takes effect at its end.
       if (write.callbackResults.some((result) => result?.nestedCalls.length)) durable.delete(write.call)
       durable.set(write.call, write)
     }
     for (const { call: recorded, inputs, callbackResults, evidence, isSettled } of durable.values()) {
-      const call: Call = {
+      const call: StoreCall = {
         store,
         replayedInputs: { now: inputs.now?.slice(), random: inputs.random?.slice() },
       }
       let next = 0
-      const values = argumentsOf(recorded, (...given) =>
+      const values = restoreArguments(recorded, (...given) =>
         call.isSettled ? undefined : this.replayCallback(callbackResults[next++], given),
       )
       let hasFailed = false
@@ -149,7 +149,7 @@ export class WriteLog {
     }
   }
 
-  private spyOn(handle: Methods, transaction: Call, target: number): Methods {
+  private spyOn(handle: StoreMethods, transaction: StoreCall, target: number): StoreMethods {
     return new Proxy(handle, {
       get: (_, name) => {
         if (!isFunction(handle[name]) || name === 'constructor') return handle[name]
@@ -165,23 +165,23 @@ export class WriteLog {
     if (result === undefined) throw new Error('the member has crashed during this callback')
     for (let i = from; i < result.nestedCalls.length; i++) {
       const nested = result.nestedCalls[i]
-      const receiver = (given[nested.target] ?? this.store) as Methods
+      const receiver = (given[nested.target] ?? this.store) as StoreMethods
       // Errors are ignored: the original callback either handled them, or its own failure is recorded.
       const done = new Promise((resolve) =>
-        resolve(receiver[nested.method](...argumentsOf(nested, () => {}))),
+        resolve(receiver[nested.method](...restoreArguments(nested, () => {}))),
       ).catch(() => {})
       if (nested.isAsync) return done.then(() => this.replayCallback(result, given, i + 1))
     }
     result.argumentsAfter.forEach(
-      (data, i) => data && overwrite(given[i] as Record<string, unknown>, unpacked(data)),
+      (data, i) => data && overwriteInPlace(given[i] as Record<string, unknown>, unpackValue(data)),
     )
-    if (result.hasFailed) throw unpacked(result.value)
-    return given[result.returnedArgument] ?? unpacked(result.value)
+    if (result.hasFailed) throw unpackValue(result.value)
+    return given[result.returnedArgument] ?? unpackValue(result.value)
   }
 }
 
-function argumentsOf({ given, callbacks = [] }: RecordedCall, callback: Method): unknown[] {
-  const values = unpacked(given) as unknown[]
+function restoreArguments({ given, callbacks = [] }: RecordedCall, callback: StoreMethod): unknown[] {
+  const values = unpackValue(given) as unknown[]
   for (const i of callbacks) values[i] = callback
   return values
 }
@@ -192,7 +192,7 @@ const isStorable = (value: unknown, depth = 0): boolean =>
     ? depth < 32 && !isThenable(value) && Object.values(value).every((one) => isStorable(one, depth + 1))
     : !isFunction(value)
 
-function overwrite(target: Record<string, unknown>, data: unknown): void {
+function overwriteInPlace(target: Record<string, unknown>, data: unknown): void {
   if (Object.isFrozen(target)) return
   if (Array.isArray(target)) target.length = 0
   for (const key of Object.keys(target)) delete target[key]

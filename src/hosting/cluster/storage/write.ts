@@ -1,9 +1,9 @@
 /** The record of one write of a persisted store. */
-import type { Evidence } from './replay-check.js'
+import type { ObservedWriteEffect } from './replay-check.js'
 import type { RecordedCall } from './values.js'
 
 /** The times and random numbers that a write has read. */
-export type Inputs = Partial<Record<'now' | 'random', number[]>>
+export type NondeterministicInputs = Partial<Record<'now' | 'random', number[]>>
 
 /** A call in the callback of a transaction. */
 export interface NestedCall extends RecordedCall {
@@ -22,12 +22,12 @@ export interface CallbackResult {
   readonly argumentsAfter: readonly unknown[]
 }
 
-export interface Write {
+export interface StoreWrite {
   readonly call: RecordedCall
-  readonly inputs: Inputs
+  readonly inputs: NondeterministicInputs
   /** The results of the write's callback invocations; undefined for one that has not finished. */
   readonly callbackResults: (CallbackResult | undefined)[]
-  readonly evidence: Evidence
+  readonly evidence: ObservedWriteEffect
   isSettled?: boolean
   /** Whether the write's final record is in the log. */
   isCommitted?: boolean

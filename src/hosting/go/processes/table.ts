@@ -4,7 +4,7 @@ import type { Commands } from './commands.js'
 import { Streams } from './streams.js'
 
 /** After so many rounds at one instant, 1 ms passes. Otherwise time would stand still while two processes answer each other. */
-const MOST_ROUNDS = 50
+const MAX_ROUNDS = 50
 
 /** The processes of one run of a test, and what they share. They take turns in an order that the seed decides. */
 export class ProcessTable<Process extends { proceed(): void }> {
@@ -39,7 +39,7 @@ export class ProcessTable<Process extends { proceed(): void }> {
     const now = effects.uptime()
     this.rounds = now === this.instant ? this.rounds + 1 : 0
     this.instant = now
-    timers.after(this.rounds < MOST_ROUNDS ? 0 : 1, () => {
+    timers.after(this.rounds < MAX_ROUNDS ? 0 : 1, () => {
       this.isDue = false
       const left = [...this.all.values()]
       const random = effects.env.random('processes')

@@ -1,6 +1,11 @@
 /** Delays the goroutines of a test before and after their locks and channel operations, as a busy machine does. */
 import path from 'node:path'
-import { GO_TEST, type GoDelay, settingAt, shortDelay } from '../../../engine/faults/kinds/settings.js'
+import {
+  GO_TEST,
+  type GoDelay,
+  toDelaySettingName,
+  getHarmlessDelay,
+} from '../../../engine/faults/kinds/settings.js'
 import { type RandomStream, setting } from '../../../engine/kernel/index.js'
 import type { Effects } from '../../machine/effects.js'
 import { type Frame, parseReport } from '../internals.js'
@@ -146,7 +151,7 @@ export class LineDelays {
   private numberOf(place: string): number {
     if (!this.numbers.has(place)) {
       const { env } = this.effects
-      const longest = setting(env, settingAt(place), limitsUpTo(this.scale))
+      const longest = setting(env, toDelaySettingName(place), limitsUpTo(this.scale))
       const random = env.random(`goroutines/${place}`)
       this.numbers.set(
         place,
@@ -182,7 +187,7 @@ export class LineDelays {
   private limitFor(now: number, locks: number, points: number, creator: number): number {
     const { period, tasks } = this.scale
     const isOwn = creator !== OF_TESTER
-    if (locks > 0 || creator === OF_TEST || (isOwn && now !== this.testerAt)) return shortDelay(period)
+    if (locks > 0 || creator === OF_TEST || (isOwn && now !== this.testerAt)) return getHarmlessDelay(period)
     return points > FEW_POINTS || (isOwn && !tasks.includes(this.starts[creator])) ? period : Infinity
   }
 

@@ -13,7 +13,7 @@ import type { Supervisor } from '../runtime.js'
 import { LineDelays, type Scale } from './line-delays.js'
 
 /** The most lines of output that are kept. */
-const MOST_LINES = 100_000
+const MAX_LINES = 100_000
 /** The number of lines in the details of a failure, the most delays among them, and the most frames of a goroutine. */
 const [SHOWN_LINES, SHOWN_DELAYS, SHOWN_FRAMES] = [40, 5, 4]
 /** The most lines of a message. */
@@ -208,7 +208,7 @@ export class TestRun implements Supervisor {
   }
 
   private add(line: Written): void {
-    if (this.written.push(line) === 2 * MOST_LINES) this.written.splice(0, MOST_LINES)
+    if (this.written.push(line) === 2 * MAX_LINES) this.written.splice(0, MAX_LINES)
   }
 
   private lines(): Written[] {

@@ -13,7 +13,7 @@ import { absolute, onHost, onMachine } from '../../../tools/system/paths.js'
 /** The modification time of all project files: a day before the run begins. Real times would differ between machines. */
 const BUILT = Date.UTC(2029, 11, 31)
 /** The maximum number of symbolic links in one path, as in Linux. */
-const MOST_LINKS = 40
+const MAX_LINKS = 40
 /** The lowest inode number of project files. New files have lower ones. */
 const FIRST_OF_PROJECT = 2 ** 32
 const PACKAGES = 'node_modules'
@@ -64,7 +64,7 @@ export class Tree {
    * @throws Failure when a folder on the way is missing
    */
   at(file: string, follow = true, links = 0): Place {
-    if (links > MOST_LINKS) throw new Failure('ELOOP')
+    if (links > MAX_LINKS) throw new Failure('ELOOP')
     const way = this.wayTo(file)
     const root = way ?? path.parse(file).root
     const names = file.slice(root.length).split(path.sep).filter(Boolean)

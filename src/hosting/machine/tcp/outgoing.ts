@@ -1,4 +1,4 @@
-import type { Splits } from '../../../engine/kernel/splits.js'
+import type { WriteSplitter } from '../../../engine/kernel/splits.js'
 import { type Clock, Retry } from './retry.js'
 import { type Acknowledgement, type Numbered, WINDOW } from './segment.js'
 
@@ -20,7 +20,7 @@ interface Sent {
 }
 
 /** Decides how many of `most` bytes the next segment has. */
-export type Cut = (most: number) => ReturnType<Splits['next']>
+export type Cut = (most: number) => ReturnType<WriteSplitter['next']>
 
 /** The functions of the connection that it uses to send. */
 interface Line {

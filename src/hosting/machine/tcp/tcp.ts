@@ -1,4 +1,4 @@
-import { Splits } from '../../../engine/kernel/splits.js'
+import { WriteSplitter } from '../../../engine/kernel/splits.js'
 import type { HostHooks, NodeId } from '../../../engine/kernel/index.js'
 import type { Effects } from '../effects.js'
 import { writerSuffix } from '../failovers.js'
@@ -55,7 +55,7 @@ export class Tcp {
   /** Whether a segment is arriving, and has not called the program yet. */
   private isArriving = false
   private readonly entropy
-  private readonly splits: Splits
+  private readonly splits: WriteSplitter
   private nextNumber: number
   private freePortsTried = 0
 
@@ -76,7 +76,7 @@ export class Tcp {
       behindProgram: (act) => this.behindProgram(act),
       flush: () => this.flush(),
     })
-    this.splits = effects.env.splits ?? new Splits()
+    this.splits = effects.env.splits ?? new WriteSplitter()
     this.entropy = effects.env.random('tcp')
     // Connections of an earlier incarnation must not get the same numbers.
     this.nextNumber = Math.floor(this.entropy.next() * 2 ** 32)

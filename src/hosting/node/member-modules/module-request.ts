@@ -1,7 +1,7 @@
 /** Reads the argument of `loadModule`. */
 import { existsSync } from 'node:fs'
 import path from 'node:path'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import { onMachine, pathOfUrl } from '../../../tools/system/paths.js'
 import type { By } from '../graph/search.js'
@@ -33,7 +33,7 @@ const invalid = (message: string): InputError =>
 export function readModuleRequest(module: unknown, callee: (...given: never[]) => unknown): ModuleRequest {
   if (typeof module !== 'string' && typeof module !== 'function')
     throw invalid(
-      `the argument must be a string or an arrow such as () => import('./raft.js'), but got ${shown(module)}`,
+      `the argument must be a string or an arrow such as () => import('./raft.js'), but got ${formatValue(module)}`,
     )
   const caller = findCaller(callee)?.getFileName() ?? 'test.js'
   const key = `${caller}\0${String(module)}`

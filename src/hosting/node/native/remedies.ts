@@ -1,4 +1,4 @@
-import { callingPackage } from '../../../engine/kernel/guard/index.js'
+import { findCallingPackage } from '../../../engine/kernel/guard/index.js'
 
 /** The end of the name of a package that has the binary for one platform, such as `@img/sharp-linux-x64`. */
 const PLATFORM = /[-/](linux|linuxmusl|darwin|win32|freebsd|android)-.*/
@@ -35,7 +35,7 @@ export function whyNotNative(file: string): string {
 
 /** Returns why the running code cannot start a process, and a remedy. */
 export function whyNoProcess(): string {
-  const name = callingPackage()
+  const name = findCallingPackage()
   const reason = 'a simulation has no other processes'
   return name === undefined
     ? `${reason}. Add a Node program to the scenario instead, or load another module with the option replace`

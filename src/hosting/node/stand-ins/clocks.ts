@@ -1,4 +1,4 @@
-import { wrapping } from '../../../engine/kernel/guard/wrappers.js'
+import { registerWrapper } from '../../../engine/kernel/guard/wrappers.js'
 import type { Effects } from '../../machine/effects.js'
 import { current, currentEffects, type Incarnation } from '../incarnation.js'
 import { parseDate } from './parse-date.js'
@@ -29,7 +29,7 @@ export function routeClocks(): void {
   })
   const { bigint } = originals.hrtime as unknown as { readonly bigint: () => bigint }
   Object.assign(process.hrtime, {
-    bigint: wrapping(bigint, (): bigint => {
+    bigint: registerWrapper(bigint, (): bigint => {
       const incarnation = current()
       return incarnation === null ? bigint() : uptimeNanos(incarnation)
     }),
@@ -73,7 +73,7 @@ export function routeDate(realm: Realm): void {
     writable: true,
     configurable: true,
   }
-  wrapping(RealDate, put.value)
+  registerWrapper(RealDate, put.value)
   Object.defineProperty(RealDate.prototype, 'constructor', put)
   replace(realm, 'Date', put)
 }

@@ -1,7 +1,7 @@
 import { EventEmitter, getEventListeners, getMaxListeners } from 'node:events'
 import { current } from '../incarnation.js'
 import type { AnyFunction } from './route.js'
-import { wrapping } from '../../../engine/kernel/guard/wrappers.js'
+import { registerWrapper } from '../../../engine/kernel/guard/wrappers.js'
 
 /** Tells the census of a program about its listeners. The functions still do what they did, and cost no steps. */
 export function routeListeners(): void {
@@ -23,7 +23,7 @@ export function routeListeners(): void {
           return result
         },
       })
-      wrapping(Reflect.get(holder, names[0]), watched)
+      registerWrapper(Reflect.get(holder, names[0]), watched)
       for (const name of names) Reflect.set(holder, name, watched)
     }
 }

@@ -1,6 +1,6 @@
 import { fill } from '../../machine/effects.js'
 import crypto from 'node:crypto'
-import { wholeStack } from '../../../engine/kernel/guard/calling-line.js'
+import { captureFullStack } from '../../../engine/kernel/guard/calling-line.js'
 import type { Incarnation } from '../incarnation.js'
 import { answerLater, route, type AnyFunction } from './route.js'
 
@@ -75,7 +75,7 @@ const POOL_OF_WS = 8192
 function masksOfWs({ effects, node }: Incarnation, into: ArrayBufferView): Buffer | undefined {
   if (into.byteLength !== POOL_OF_WS || !Buffer.isBuffer(into)) return undefined
   const isClient = effects.attempt(() => effects.env.nodes('client').includes(node), false)
-  return isClient && wholeStack().some((frame) => /[/\\]ws[/\\]lib[/\\]sender\.js/.test(frame))
+  return isClient && captureFullStack().some((frame) => /[/\\]ws[/\\]lib[/\\]sender\.js/.test(frame))
     ? into.fill(1)
     : undefined
 }

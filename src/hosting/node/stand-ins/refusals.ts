@@ -1,7 +1,7 @@
 import process from 'node:process'
 import util from 'node:util'
 import v8 from 'node:v8'
-import { builtinModule, callingPackage } from '../../../engine/kernel/guard/index.js'
+import { loadBuiltinModule, findCallingPackage } from '../../../engine/kernel/guard/index.js'
 import { current } from '../incarnation.js'
 import { whyNoProcess, whyNotNative } from '../native/remedies.js'
 import { refusalInPackage } from '../native/unusable.js'
@@ -98,7 +98,7 @@ const refusedOfGlobals: Refused = [
 
 /** Makes all these functions throw an error that names the function and the reason. */
 export function routeRefusals(): void {
-  const module = (name: string): object | undefined => quietly(() => builtinModule(`node:${name}`))
+  const module = (name: string): object | undefined => quietly(() => loadBuiltinModule(`node:${name}`))
   const nameInModule = (name: string, key: string): string => `${key} of node:${name}`
   refuseAll(refusedOfModules, module, nameInModule)
   const dotted = (where: string, key: string): string => (where === '' ? key : `${where}.${key}`)
@@ -123,7 +123,7 @@ function refuseAll(
         const reason = typeof because === 'string' ? because : because(...given)
         // A package that needs one of these to load can still be imported.
         throw where === 'child_process' || key === 'dlopen'
-          ? refusalInPackage(incarnation, callingPackage(), nameOf(where, key), reason)
+          ? refusalInPackage(incarnation, findCallingPackage(), nameOf(where, key), reason)
           : unsupportedCall(incarnation, nameOf(where, key), reason)
       }
       // Without this, `util.promisify(exec)` would call the original function.

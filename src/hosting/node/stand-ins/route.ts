@@ -1,7 +1,7 @@
 import { type Effects, inContext } from '../../machine/effects.js'
 import { current, currentEffects, type Incarnation } from '../incarnation.js'
 import { unsupportedCall } from '../../machine/refusal.js'
-import { wrapping } from '../../../engine/kernel/guard/wrappers.js'
+import { registerWrapper } from '../../../engine/kernel/guard/wrappers.js'
 import { counter } from '../../../engine/kernel/index.js'
 
 export type AnyFunction = (this: unknown, ...given: any[]) => unknown
@@ -48,7 +48,7 @@ export function route<K extends string>(
     // Some versions of Node lack a function, or do not allow to replace it: see `modulesOfNode`.
     if (typeof original !== 'function' || !configurable) continue
     originals[name] = original
-    const value = wrapping(original, routed(original, answer))
+    const value = registerWrapper(original, routed(original, answer))
     replace(holder, name, { value, writable: true, enumerable })
   }
   return originals as Record<K, AnyFunction>
@@ -77,7 +77,7 @@ export function routeAlsoInServers(
         : counter.spend(COST.reading, answer(effects))
     },
   })
-  replace(holder, name, { value: wrapping(original, value), writable: true })
+  replace(holder, name, { value: registerWrapper(original, value), writable: true })
 }
 
 /**

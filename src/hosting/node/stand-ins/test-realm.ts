@@ -1,6 +1,6 @@
 /** Lets functions of a test run as programs. Its runner has loaded their modules, which may hold the real `process`, and may have other globals. */
 import realProcess from 'node:process'
-import { outsideHandlers, uncounted } from '../../../engine/kernel/guard/context.js'
+import { outsideHandlers, runUncounted } from '../../../engine/kernel/guard/context.js'
 import { simulateClocks } from '../../../engine/kernel/guard/simulated-clocks.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { routeOwnGlobals } from './globals.js'
@@ -61,7 +61,7 @@ export function variablesOfTest(): NodeJS.ProcessEnv {
 /** Wraps the parts of the process that a runner may have replaced since the last call. Call it at each start of a function of the test. */
 export function adaptToRunner(): void {
   const realm = sandbox?.deref() ?? globalThis
-  uncounted(() =>
+  runUncounted(() =>
     outsideHandlers(() => {
       routeSavedProcess()
       for (const { Error } of new Set([globalThis, realm])) hideStackFormatting(Error)

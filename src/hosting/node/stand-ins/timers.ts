@@ -1,7 +1,7 @@
 import timers from 'node:timers'
 import timersPromises from 'node:timers/promises'
 import util from 'node:util'
-import { thrownAt } from '../../../engine/input/index.js'
+import { findThrowLocation } from '../../../engine/input/index.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { dispose, Timeout } from '../../machine/timers.js'
 import { AbortError } from '../../machine/errors.js'
@@ -99,7 +99,7 @@ function start(
   incarnation.census.sets(timer)
   incarnation.record.waits(Number(ms))
   if (Number(ms) >= LONG && !onlyKeepsRunning(act, Number(ms)))
-    incarnation.timers.observe(timer, thrownAt(new Error())?.place)
+    incarnation.timers.observe(timer, findThrowLocation(new Error())?.place)
   return timer
 }
 

@@ -1,5 +1,10 @@
 /** Names the connection behind an uncaught error. The stack of a socket's error has no line of the program. */
-import { type ErrorOrigin, frameOf, keepRemarks, throwingPackage } from '../../../engine/input/index.js'
+import {
+  type ErrorOrigin,
+  parseStackFrame,
+  attachErrorDetails,
+  findThrowingPackage,
+} from '../../../engine/input/index.js'
 import type { Incarnation } from '../incarnation.js'
 import { portableStack } from '../portable-stack.js'
 
@@ -8,7 +13,7 @@ export function explainByConnection(error: unknown, { activeConnection, census }
   if (activeConnection === undefined || typeof error !== 'object' || error === null) return
   const { connection, opener } = activeConnection
   const line = census.lineOf(connection.id)
-  keepRemarks(error, () => {
+  attachErrorDetails(error, () => {
     const { peer } = connection
     const { text, ...opened } = openerOf(opener)
     return {
@@ -22,10 +27,10 @@ function openerOf(opener: Error): ErrorOrigin & { readonly text: string } {
   const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace')
   // V8 formats a stack when it is first read.
   Object.assign(Error, { prepareStackTrace: portableStack })
-  const [inPackage, stack = ''] = [throwingPackage(opener), opener.stack]
+  const [inPackage, stack = ''] = [findThrowingPackage(opener), opener.stack]
   Object.assign(Error, { prepareStackTrace })
   if (inPackage !== undefined) return { text: `, opened by ${inPackage.text}`, package: inPackage.name }
-  const frame = frameOf(stack.split('\n')[1] ?? '')
+  const frame = parseStackFrame(stack.split('\n')[1] ?? '')
   const line = frame && `${frame.path}:${frame.line}`
   return { text: line === undefined ? '' : `, opened at ${line}`, line }
 }

@@ -1,7 +1,7 @@
 import type { Waits } from '../../runs/wait-finder.js'
 import { callersOf, placeOf, withoutValues } from './places.js'
 import type { Request } from './requests.js'
-import type { OpenCall } from '../../../checks/check/open-call.js'
+import type { PendingProgramCall } from '../../../checks/check/open-call.js'
 
 /** An open connection of a program to another node, and its requests. */
 export interface Client {
@@ -27,7 +27,7 @@ interface Entry {
   readonly head: string
   readonly remark: string
   /** Absent if the answer has begun. Streams stay open in healthy runs too. */
-  readonly call?: Pick<OpenCall, 'node' | 'server' | 'needsLock'>
+  readonly call?: Pick<PendingProgramCall, 'node' | 'server' | 'needsLock'>
 }
 
 /** The largest numbers of entries that are listed, and of characters of a request. */

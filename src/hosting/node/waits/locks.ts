@@ -1,4 +1,4 @@
-import type { Belonging } from '../../../engine/kernel/host-env.js'
+import type { MachineResource } from '../../../engine/kernel/host-env.js'
 import type { Effects } from '../../machine/effects.js'
 
 /** A connection to a server, and the connections that hold the lock for which it waits. */
@@ -12,7 +12,7 @@ interface LockingClient {
 
 const LOCKS = 'seedbed/locks'
 
-interface Locks extends Belonging {
+interface Locks extends MachineResource {
   clients(): readonly LockingClient[]
 }
 
@@ -23,7 +23,7 @@ export function reportLocks(effects: Effects, clients: Locks['clients']): void {
 }
 
 /** Returns the clients for whose locks a client waits. Clients are written as `node:port`. */
-export function holdersOf(client: string, ofServer: ReadonlyMap<string, Belonging>): string[] {
+export function holdersOf(client: string, ofServer: ReadonlyMap<string, MachineResource>): string[] {
   const all = (ofServer.get(LOCKS) as Locks | undefined)?.clients() ?? []
   const nameOf = ({ node, port }: LockingClient): string => `${node}:${port}`
   const { blockers = [] } = all.find((one) => nameOf(one) === client) ?? {}

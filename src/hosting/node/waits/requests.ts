@@ -1,5 +1,9 @@
-import { isCutOff, readHttp, startsHttp } from '../../../engine/trace/http-format.js'
-import { type DecodedMessage, http2Format, type MessageFormat } from '../../../engine/trace/message-format.js'
+import { isCutOff, readHttp, isHttpRequestStart } from '../../../engine/trace/http-format.js'
+import {
+  type DecodedMessage,
+  getHttp2Format,
+  type MessageFormat,
+} from '../../../engine/trace/message-format.js'
 import type { Cause } from './owners.js'
 import { type Piece, UNKNOWN } from './recorded-line.js'
 
@@ -22,8 +26,8 @@ const bytesOf = (pieces: readonly Piece[]): string => pieces.map(({ bytes }) => 
  */
 export function requestsIn(pieces: readonly Piece[], formats: readonly MessageFormat[]): Request[] {
   const asked = bytesOf(pieces.filter(({ cause }) => cause !== undefined))
-  if (http2Format()?.recognises(asked) === true) return callsIn(pieces)
-  const format = startsHttp(asked)
+  if (getHttp2Format()?.recognises(asked) === true) return callsIn(pieces)
+  const format = isHttpRequestStart(asked)
     ? { read: readHttp }
     : formats.find((one) => one.answersEach && (one.recognises?.(asked) ?? formats.length === 1))
   return format === undefined ? [] : inOrder(pieces, format, asked)
@@ -77,7 +81,7 @@ function reactsToAnswer(pieces: readonly Piece[], write: number): boolean {
 
 /** Returns the calls of HTTP/2 that have no answer. A stream of messages has one. Their lines are unknown, because a session writes later. */
 function callsIn(pieces: readonly Piece[]): Request[] {
-  const counter = http2Format()!.counter({
+  const counter = getHttp2Format()!.counter({
     routeOf: (request) => request,
     asked() {},
     served() {},

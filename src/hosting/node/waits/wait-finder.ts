@@ -1,4 +1,4 @@
-import { startsHttp } from '../../../engine/trace/http-format.js'
+import { isHttpRequestStart } from '../../../engine/trace/http-format.js'
 import type { FinderOfWaits, Waits, WaitSite } from '../../runs/wait-finder.js'
 import type { Connection, User } from '../../machine/tcp/connection.js'
 import { TAP, type Tap, type Tapped } from '../../machine/tcp/tap.js'
@@ -65,7 +65,7 @@ export class WaitFinder implements Tap, FinderOfWaits {
   private silent(since: number): Map<string, number> {
     const lines = this.all.filter(({ connection, program, pieces }) => {
       const { cause, at, bytes } = pieces.at(-1)!
-      const isHttp = startsHttp(pieces[1]?.bytes ?? bytes)
+      const isHttp = isHttpRequestStart(pieces[1]?.bytes ?? bytes)
       return !connection.up && !program.effects.over && cause === undefined && at <= since && isHttp
     })
     return new Map(lines.reverse().map(({ program, pieces }) => [program.effects.env.id, pieces.at(-1)!.at]))

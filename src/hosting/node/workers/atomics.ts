@@ -10,7 +10,7 @@ type Outcome = 'ok' | 'not-equal' | 'timed-out'
 /** How far workers may run ahead of the clock during a wait without a time limit, ms. */
 const HORIZON = 60_000
 /** The number of times that one event may find the same value at one place before it counts as waiting in a loop. */
-const MOST_SPINS = 200_000
+const MAX_SPINS = 200_000
 
 const INSTEAD = 'use Atomics.waitAsync or a message instead'
 
@@ -62,7 +62,7 @@ function refuseSpinning(thread: Incarnation, call: 'wait' | 'load', ...read: unk
   const last = spins[call].get(thread)
   if (last === undefined || reading.some((one, i) => one !== last.reading[i]))
     spins[call].set(thread, { reading, count: 1 })
-  else if (++last.count > MOST_SPINS)
+  else if (++last.count > MAX_SPINS)
     throw unsupportedCall(
       thread,
       `Atomics.${call} in a loop`,

@@ -7,7 +7,7 @@ import type { Segment } from '../../machine/tcp/segment.js'
 import { EXITED, type Parts, type Start, Thread } from './thread.js'
 
 /** The most callbacks that workers run during one blocking wait of the main thread. */
-const MOST_STEPS = 100_000
+const MAX_STEPS = 100_000
 
 // The original, before the simulation replaces it.
 const { run } = AsyncLocalStorage.prototype as { readonly run: (store: unknown, act: () => void) => void }
@@ -116,12 +116,12 @@ export class Workers {
       ticks.push(inContext(() => act(...given)))
     Object.assign(realProcess, { nextTick: queue })
     try {
-      for (let next; !isDone() && steps++ < MOST_STEPS && (next = this.firstDue(now + ms));) {
+      for (let next; !isDone() && steps++ < MAX_STEPS && (next = this.firstDue(now + ms));) {
         const { thread, name, at } = next
         for (const one of this.threads) one.ahead = Math.max(0, at - now)
         thread.effects.attempt(() => thread.effects.env.cancelTimer(name), undefined)
         this.fire(thread.prefix + name)
-        while (ticks.length > 0 && steps++ < MOST_STEPS) this.within(thread, ticks.shift()!)
+        while (ticks.length > 0 && steps++ < MAX_STEPS) this.within(thread, ticks.shift()!)
       }
     } finally {
       Object.assign(realProcess, { nextTick })

@@ -1,6 +1,6 @@
 /** Draws the upgrades and membership changes of a `cluster`. Each command concerns one member, so that shrinking can remove it. */
 import type { Fault, NemesisSite } from '../../../engine/faults/index.js'
-import { InputError, invalidValue, shown } from '../../../engine/input/index.js'
+import { InputError, invalidValue, formatValue } from '../../../engine/input/index.js'
 import type { ClusterRole } from '../../../engine/kernel/member-state.js'
 import type { DeploymentStrategy } from './rollout.js'
 
@@ -96,7 +96,7 @@ export function drawMembershipChanges(
     if (commands.length === 0)
       throw new InputError(
         'scaling.between',
-        `${shown(between)} allows no change; widen it, or set replace: true`,
+        `${formatValue(between)} allows no change; widen it, or set replace: true`,
       )
     const command = random.pick(commands)
     const node = command === 'join' ? spare.shift()! : random.pick(members)

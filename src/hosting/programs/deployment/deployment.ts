@@ -1,4 +1,4 @@
-import { InputError, invalidValue, refuseUnknownFields, unknownWord } from '../../../engine/input/index.js'
+import { InputError, invalidValue, rejectUnknownFields, unknownWord } from '../../../engine/input/index.js'
 import type { Fault, Nemesis, NemesisSite } from '../../../engine/faults/index.js'
 import { STRATEGIES, type DeploymentStrategy } from './rollout.js'
 import type { ClusterRole } from '../../../engine/kernel/member-state.js'
@@ -48,7 +48,7 @@ const known: Record<keyof DeploymentOptions, true> = { strategy: true, drain: tr
  * @public
  */
 export function deployment(service: string, options: DeploymentOptions = {}): Nemesis {
-  refuseUnknownFields('deployment', options, known)
+  rejectUnknownFields('deployment', options, known)
   const { back = true, ...given } = options
   const { strategy = 'rolling' } = given
   if (!STRATEGIES.includes(strategy))
@@ -99,7 +99,7 @@ export interface ScalingOptions {
  * @public
  */
 export function scaling(service: string, options: ScalingOptions): Nemesis {
-  refuseUnknownFields('scaling', options, { between: true, every: true, replace: true })
+  rejectUnknownFields('scaling', options, { between: true, every: true, replace: true })
   const { between, every = [1000, 5000], replace = false } = options
   if (typeof replace !== 'boolean') throw invalidValue('scaling.replace', 'true or false', replace)
   for (const [field, range, least] of [

@@ -1,8 +1,8 @@
 import {
   InputError,
   invalidValue,
-  refuseUnknownFields,
-  shown,
+  rejectUnknownFields,
+  formatValue,
   unknownWord,
 } from '../../../engine/input/index.js'
 import type { HostEnv, NodeId, ProcessFactory } from '../../../engine/kernel/index.js'
@@ -60,7 +60,7 @@ export function replicated(
   folder: string,
 ): Readonly<Record<NodeId, ProcessFactory>> {
   const field = `programs.${name}`
-  refuseUnknownFields(field, given, { ...optionsOfPrograms, ...own })
+  rejectUnknownFields(field, given, { ...optionsOfPrograms, ...own })
   const { file, versions, replicas = 2, port, health, ...common } = given
   validate(field, { ...given, replicas })
 
@@ -73,7 +73,7 @@ export function replicated(
       migration,
       ...rest
     } = typeof one === 'string' || one instanceof URL ? { file: one } : one
-    refuseUnknownFields(at, rest, optionsOfPrograms)
+    rejectUnknownFields(at, rest, optionsOfPrograms)
     programs.set(version, prepared(at, path, folder, options, common, rest))
     const once = { restartAfter: Infinity }
     if (migration !== undefined)
@@ -147,7 +147,7 @@ class Controller extends Program {
       if (strategy !== undefined && !STRATEGIES.includes(strategy))
         throw unknownWord(`${command}.strategy`, strategy, STRATEGIES, 'a strategy')
       if (command === 'scale' && !(Number.isInteger(count) && count! >= 0))
-        throw new InputError('scale.count', `${shown(count)} is not a number of instances`)
+        throw new InputError('scale.count', `${formatValue(count)} is not a number of instances`)
       if (command === 'deploy') return this.#rollout.deploy(1, given)
       if (command === 'roll-back') return this.#rollout.deploy(-1, given)
       if (command === 'scale') return this.#rollout.scale(given.count!, given)

@@ -7,7 +7,7 @@ import { MessagePack } from './message-pack.js'
 const LONGEST_HEADER = 16
 const LONGEST_TEXT = 1_000
 /** A run may end within a message, but a stream with more unread bytes than this share has another format. */
-const MOST_UNREAD = 0.1
+const MAX_UNREAD = 0.1
 
 /** The usual names of the field with the kind of a message, from the most specific. */
 const KIND_FIELDS = ['type', 'kind', 'cmd', 'command', 'op', 'method', 'action', 'event', 'f']
@@ -101,7 +101,7 @@ export function readFrames(bytes: string): DecodedMessage[] | undefined {
       messages.push({ text: frame.text, from: frame.from, to: from })
     }
     const unread = bytes.length - from
-    if (messages.length === 0 || unread > Math.max(4, MOST_UNREAD * bytes.length)) continue
+    if (messages.length === 0 || unread > Math.max(4, MAX_UNREAD * bytes.length)) continue
     return unread > 4 ? [...messages, { text: asText(bytes.slice(from)), from, to: bytes.length }] : messages
   }
   return undefined

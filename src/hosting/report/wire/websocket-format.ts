@@ -1,4 +1,4 @@
-import { readHttp, startsHttp } from '../../../engine/trace/http-format.js'
+import { readHttp, isHttpRequestStart } from '../../../engine/trace/http-format.js'
 import { asText, type DecodedMessage } from '../../../engine/trace/message-format.js'
 
 /** A frame of RFC 6455, section 5.2. */
@@ -26,7 +26,7 @@ export function readHttpOrWebSocket(
   const upgrade = messages.findIndex(({ text, from, to }) => {
     const head = bytes.slice(from, to).split('\r\n\r\n', 1)[0]
     // A client whose upgrade is refused may send another request.
-    const isAccepted = fromClient ? !startsHttp(bytes.slice(to, to + 16)) : text === 'HTTP 101'
+    const isAccepted = fromClient ? !isHttpRequestStart(bytes.slice(to, to + 16)) : text === 'HTTP 101'
     return isAccepted && /\r\nupgrade: *websocket/i.test(head)
   })
   if (upgrade === -1) return messages

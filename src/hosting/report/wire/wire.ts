@@ -1,12 +1,12 @@
-import { shown, thrownAt, withPlace } from '../../../engine/input/index.js'
+import { formatValue, findThrowLocation, appendLocation } from '../../../engine/input/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import {
   asText,
   type DecodedMessage,
-  http2Format,
+  getHttp2Format,
   type MessageFormat,
 } from '../../../engine/trace/message-format.js'
-import { startsHttp, transferred } from '../../../engine/trace/http-format.js'
+import { isHttpRequestStart, extractBodyText } from '../../../engine/trace/http-format.js'
 import { readHttpOrWebSocket } from './websocket-format.js'
 import { isDatagram } from '../../../tools/report/messages.js'
 import { formatFrame, readFrames } from './frames.js'
@@ -259,7 +259,7 @@ export class Wire {
       this.writesOf(
         stream,
         numbers,
-        (data) => this.decoded(data) ?? transferred(data)?.replace(/^/, () => remark),
+        (data) => this.decoded(data) ?? extractBodyText(data)?.replace(/^/, () => remark),
       )
     const hasDecoder = (): boolean =>
       this.trace.processes.decode !== undefined &&
@@ -304,9 +304,9 @@ export class Wire {
     }
     const own = server === undefined ? undefined : this.formats.get(server)
     if (own !== undefined && (own.recognises?.(asked) ?? true)) return own
-    const http2 = http2Format()
+    const http2 = getHttp2Format()
     if (http2?.recognises(asked) === true && !bytes.startsWith('HTTP/1')) return http2
-    if (startsHttp(asked) || /^HTTP\/1/.test(bytes)) return { read: readHttpOrWebSocket }
+    if (isHttpRequestStart(asked) || /^HTTP\/1/.test(bytes)) return { read: readHttpOrWebSocket }
     return [...this.formats.values()].find((format) => format.recognises?.(asked) === true)
   }
 }
@@ -326,7 +326,7 @@ export function joined(texts: readonly string[]): string {
 function checked(message: DecodedMessage): DecodedMessage {
   const { text, from, to } = message
   if (typeof text === 'string' && Number.isInteger(from) && Number.isInteger(to)) return message
-  throw new TypeError(`read returned ${shown(message)}; expected { text, from, to }`)
+  throw new TypeError(`read returned ${formatValue(message)}; expected { text, from, to }`)
 }
 
 /** Only runs of programs have bytes to decode, and they need Node. */
@@ -337,11 +337,11 @@ const bufferOf = (data: string): Uint8Array =>
   )
 
 const notDecoded = (error: unknown): string =>
-  `(not decoded: ${withPlace(error instanceof Error ? error.message : String(error), thrownAt(error))}) `
+  `(not decoded: ${appendLocation(error instanceof Error ? error.message : String(error), findThrowLocation(error))}) `
 
 function damagedText(segment: unknown): string {
   const { data } = (segment ?? {}) as { readonly data?: unknown }
-  return (typeof data === 'string' ? transferred(data) : undefined) ?? 'a message'
+  return (typeof data === 'string' ? extractBodyText(data) : undefined) ?? 'a message'
 }
 
 function isSegment(payload: unknown): payload is Segment {

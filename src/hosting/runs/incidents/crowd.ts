@@ -1,7 +1,7 @@
 /** Further clients that join a run for one incident. A client has one open operation at most, so only more clients fill a pool. */
 import { RandomStreams } from '../../../engine/kernel/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../../runs/scenario/index.js'
-import { MOST_IN_CROWD, withCrowd } from '../../../runs/scenario/node-ids.js'
+import { MAX_EXTRA_CLIENTS, addExtraClients } from '../../../runs/scenario/node-ids.js'
 import type { Plan } from '../../../runs/run/plan.js'
 import { FIRST_ASKED, type Scene } from './incidents.js'
 
@@ -18,7 +18,7 @@ export const allowsCrowds = (parts: ScenarioOptions): boolean =>
   parts.faultModel?.namedIncidents?.crowds === true &&
   parts.clients !== undefined &&
   parts.clients.workload.poll === undefined &&
-  !clientIds(withCrowd(parts, MOST_IN_CROWD)).some((id) => serverIds(parts).includes(id))
+  !clientIds(addExtraClients(parts, MAX_EXTRA_CLIENTS)).some((id) => serverIds(parts).includes(id))
 
 /** Returns the requests of `size` clients that begin together. Each asks again as soon as it has its answer. */
 export const burst = (size: number, at: number, rounds = 1): Arrival[] =>
@@ -32,7 +32,7 @@ export function interlude(
 ): Omit<Plan, 'faults'> {
   const { count, workload } = parts.clients!
   const crowd = Math.max(0, ...arrivals.map(({ by }) => by + 1 - count))
-  const ids = clientIds(withCrowd(parts, crowd))
+  const ids = clientIds(addExtraClients(parts, crowd))
   const added = arrivals.map(({ by, at }, i) => {
     const inputOf = (client: string): unknown =>
       workload.probe({

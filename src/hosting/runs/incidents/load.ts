@@ -1,7 +1,7 @@
 /** The plans of incidents that change the load: crowds, and quiet times within outages. */
 import type { Fault } from '../../../engine/faults/index.js'
 import { serverIds } from '../../../runs/scenario/index.js'
-import { MOST_IN_CROWD } from '../../../runs/scenario/node-ids.js'
+import { MAX_EXTRA_CLIENTS } from '../../../runs/scenario/node-ids.js'
 import type { Plan } from '../../../runs/run/plan.js'
 import { allowsCrowds, type Arrival, burst, interlude } from './crowd.js'
 import { ABSENCES, handshakeOf, LONGEST, MINUTE, type Scene, SECOND } from './incidents.js'
@@ -30,18 +30,18 @@ export const canBeCrowded = ({ parts, links }: Pick<Scene, 'parts' | 'links'>): 
 /** Returns a number of clients of which more wait for a connection than the pool has. */
 export function crowdSize({ links }: Scene, factor = 2): number {
   const filling = Math.max(WAVES[0], ...links.map(({ pool }) => pool?.filledBy ?? 0))
-  return Math.min(MOST_IN_CROWD, Math.ceil(factor * filling) + 2)
+  return Math.min(MAX_EXTRA_CLIENTS, Math.ceil(factor * filling) + 2)
 }
 
 /** The most kinds of requests that count, because random texts look like kinds too. */
-const MOST_KINDS = 10
+const MAX_KINDS = 10
 
 /** Returns a number of clients with which each kind of request fills the pool by itself. Often only one of them needs two connections. */
 export function mixedCrowdSize(scene: Scene): number {
   const kinds = new Set(scene.operations.map(({ input }) => JSON.stringify([input]).replace(/\d+/g, '0')))
   const size = Math.max(...scene.links.map(({ pool }) => pool?.size ?? 0))
-  const needed = Math.ceil(1.25 * size * Math.min(MOST_KINDS, kinds.size))
-  return Math.min(MOST_IN_CROWD, Math.max(crowdSize(scene), needed))
+  const needed = Math.ceil(1.25 * size * Math.min(MAX_KINDS, kinds.size))
+  return Math.min(MAX_EXTRA_CLIENTS, Math.max(crowdSize(scene), needed))
 }
 
 /** Returns the longest time in which programs that poll cause as many events as in this number of runs, ms. */
@@ -76,10 +76,10 @@ export function crowded(scene: Scene, size: number, trouble: Trouble): Plan {
 }
 
 /** The most time limits of a pool that are tried. */
-const MOST_LIMITS = 3
+const MAX_LIMITS = 3
 
 export const timeLimitsOf = ({ links }: Pick<Scene, 'links'>): number[] =>
-  [...new Set(links.flatMap(({ pool }) => pool?.timeLimits ?? []))].slice(0, MOST_LIMITS)
+  [...new Set(links.flatMap(({ pool }) => pool?.timeLimits ?? []))].slice(0, MAX_LIMITS)
 
 /**
  * Lets the requests that wait for a pool give up while it opens connections for them. In each round, a first crowd fills the pool. A second one
@@ -124,7 +124,7 @@ export interface Lulls {
 }
 
 /** The most requests of one client in a burst. It may wait after each error, so further ones would fill the quiet time. */
-const MOST_ROUNDS = 10
+const MAX_ROUNDS = 10
 
 /**
  * Returns an outage with a burst of requests, and then single ones after quiet times. The last quiet time comes once more after the outage, so
@@ -134,7 +134,7 @@ export function quietOutage(scene: Scene, absence: Absence, { requests, gaps, mo
   const { at, parts, links, seed } = scene
   const { count } = parts.clients!
   const size = Math.min(requests, canBeCrowded(scene) ? crowdSize(scene) : count)
-  const arrivals: Arrival[] = burst(size, at + 1, Math.min(MOST_ROUNDS, Math.ceil(requests / size)))
+  const arrivals: Arrival[] = burst(size, at + 1, Math.min(MAX_ROUNDS, Math.ceil(requests / size)))
   // If only some requests need the server, several clients ask so that about one request reaches it.
   const asking = Math.min(
     count,

@@ -1,6 +1,6 @@
 /** The kinds of incidents that a scenario gets only if its fault model names them. Every new kind belongs here, so that an upgrade changes no run. */
 import type { IncidentName } from '../../../engine/faults/fault-model.js'
-import { logUniform } from '../../../engine/faults/kinds/kind.js'
+import { drawLogUniform } from '../../../engine/faults/kinds/kind.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
 import type { ScenarioOptions } from '../../../runs/scenario/index.js'
 import type { Plan } from '../../../runs/run/plan.js'
@@ -36,7 +36,9 @@ const anyAbsence = (random: RandomStream): Absence => random.pick(Object.keys(AB
 function anyTime({ survey: { delaysUnderLoad = [] } }: Scene, random: RandomStream, longest: number): number {
   const isLearnt = delaysUnderLoad.length > 0 && random.chance(0.5)
   return Math.round(
-    isLearnt ? random.pick(delaysUnderLoad) * random.between(1.05, 2.2) : logUniform(random, SECOND, longest),
+    isLearnt
+      ? random.pick(delaysUnderLoad) * random.between(1.05, 2.2)
+      : drawLogUniform(random, SECOND, longest),
   )
 }
 
@@ -58,7 +60,7 @@ const crowds: NamedKind = {
   draw(scene, random, turn) {
     const length = Math.min(anyTime(scene, random, 2 * MINUTE), affordable(scene, 2, SHORT))
     const is = anyAbsence(random)
-    const delay = Math.round(logUniform(random, SLOW / 4, 16 * SLOW))
+    const delay = Math.round(drawLogUniform(random, SLOW / 4, 16 * SLOW))
     const troubles: readonly Trouble[] = [
       { is, length },
       { is: 'slow', length, delay },
@@ -89,7 +91,7 @@ const quietTimes: NamedKind = {
   },
   draw: (scene, random) =>
     quietOutage(scene, anyAbsence(random), {
-      requests: Math.round(logUniform(random, 8, 128)),
+      requests: Math.round(drawLogUniform(random, 8, 128)),
       gaps: Array.from({ length: random.int(1, 4) }, () => anyTime(scene, random, 2 * LONG)),
       most: affordable(scene, 3, MINUTE),
     }),

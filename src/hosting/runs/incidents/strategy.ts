@@ -16,7 +16,7 @@ interface Kind {
 }
 
 /** An outage of programs that poll costs as much as this number of runs, at most. */
-const MOST_RUNS = 4
+const MAX_RUNS = 4
 
 const all = ({ dependencies }: Survey): readonly Dependency[] => dependencies
 /** Many programs trust the first answer that they get, or fail if a server is down at their start. */
@@ -30,7 +30,7 @@ const outage: Kind = {
     // An outage that ends about when a timer fires meets the code that gives up.
     const learnt = delays.length === 0 ? [] : [random.pick(delays) * random.between(0.9, 2.2)]
     const lengths = [...plans.LENGTHS.toReversed(), ...learnt]
-    const most = Math.min(plans.LONGEST, Math.max(plans.LENGTHS[0], MOST_RUNS * idleTimeOfRun))
+    const most = Math.min(plans.LONGEST, Math.max(plans.LENGTHS[0], MAX_RUNS * idleTimeOfRun))
     const absence = random.pick(Object.keys(plans.ABSENCES) as (keyof typeof plans.ABSENCES)[])
     const at = absence === 'exit' ? perhapsFirst(scene, random, 0.25) : scene.at
     return plans.longOutage(

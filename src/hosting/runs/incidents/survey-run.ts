@@ -1,6 +1,6 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import { isHosting } from '../../../engine/kernel/index.js'
-import { onceForSubject } from '../../../runs/run/once-for-subject.js'
+import { memoiseByScenario } from '../../../runs/run/memoise-by-scenario.js'
 import { drawPlan, type Plan } from '../../../runs/run/plan.js'
 import { simulate } from '../../../runs/run/simulate.js'
 import { burst, interlude } from './crowd.js'
@@ -8,11 +8,11 @@ import { usualStart } from './incidents.js'
 import { canBeCrowded, FILLING, SLOW, slowness, WAVES } from './load.js'
 import { namedKindsOf } from './named.js'
 import { type Dependency, IDLE, type Survey } from './survey.js'
-import { type Subject, subjectOf } from '../../../runs/run/subject.js'
+import { type ScenarioInstance, instantiateScenario } from '../../../runs/run/scenario-instance.js'
 import { observedIn } from '../observed.js'
 
 /** Runs the operations of seed 0 without faults and checks. Returns undefined if the servers are no programs. */
-export const surveyOf = onceForSubject(async (subject): Promise<Survey | undefined> => {
+export const surveyOf = memoiseByScenario(async (subject): Promise<Survey | undefined> => {
   const { parts } = subject
   if (!isHosting(parts.servers.process)) return undefined
   const { operations } = drawPlan(parts, 0)
@@ -20,7 +20,7 @@ export const surveyOf = onceForSubject(async (subject): Promise<Survey | undefin
 })
 
 /** Also observes the programs under load, if the scenario names a kind of incident. That takes up to two further runs. */
-export const fullSurveyOf = onceForSubject(async (subject): Promise<Survey | undefined> => {
+export const fullSurveyOf = memoiseByScenario(async (subject): Promise<Survey | undefined> => {
   const { parts } = subject
   const survey = await surveyOf(subject)
   const links = survey?.dependencies ?? []
@@ -28,13 +28,13 @@ export const fullSurveyOf = onceForSubject(async (subject): Promise<Survey | und
   return hasLoad ? underLoad(subject, survey!) : survey
 })
 
-async function observe(subject: Subject, plan: Plan): Promise<Survey> {
+async function observe(subject: ScenarioInstance, plan: Plan): Promise<Survey> {
   const unchecked = { ...subject, parts: { ...subject.parts, checks: [], sometimes: [], story: undefined } }
   return observedIn(await simulate(unchecked, plan, 0, { quiet: true, observes: 'survey' })).survey!
 }
 
 /** Adds what only load shows: the limits of pools, and the timers of programs that wait or have met errors. */
-async function underLoad(subject: Subject, survey: Survey): Promise<Survey> {
+async function underLoad(subject: ScenarioInstance, survey: Survey): Promise<Survey> {
   const { parts, scenario } = subject
   const { dependencies: links } = survey
   const at = Math.round(Math.max(usualStart(parts, survey), survey.readyAt))
@@ -46,7 +46,7 @@ async function underLoad(subject: Subject, survey: Survey): Promise<Survey> {
   const exits = servers
     .filter((node) => !links.some(({ client }) => client === node))
     .map((node): Fault => ({ at: at + FILLING, until: at + IDLE, fault: 'exit', node }))
-  const few = await observe(subjectOf(scenario, subject), {
+  const few = await observe(instantiateScenario(scenario, subject), {
     ...interlude(scene, 0, [...burst(size, at), ...burst(size, at + FILLING, Math.ceil(36 / size))]),
     faults: [slow, ...exits],
     duration: at + IDLE,
@@ -56,7 +56,7 @@ async function underLoad(subject: Subject, survey: Survey): Promise<Survey> {
     faults: [slow],
     duration: at + FILLING,
   })
-  const many = hasCrowds ? await observe(subjectOf(scenario, subject), crowd()) : undefined
+  const many = hasCrowds ? await observe(instantiateScenario(scenario, subject), crowd()) : undefined
   return {
     ...survey,
     dependencies: many ? links.map((link) => withPool(link, few, many)) : links,

@@ -1,10 +1,10 @@
 import { PROGRAM_RECORD, type ProgramRecord } from './expectations.js'
 import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
-import { type CallCounter, http2Format } from '../../../engine/trace/message-format.js'
+import { type CallCounter, getHttp2Format } from '../../../engine/trace/message-format.js'
 import { HttpStream } from './http-stream.js'
 import { READ, reasonOf } from './reasons.js'
 import { routeOf } from './traffic.js'
-import { type Traffic, AnswerCounts, ReasonCounts } from '../../../runs/run/traffic.js'
+import { type Traffic, ResponseCounts, ErrorBodyCounter } from '../../../runs/run/traffic.js'
 
 /** A message of a simulated TCP connection. */
 interface Segment {
@@ -90,8 +90,8 @@ export function isPassive(node: SimNode): boolean {
 export class Connections {
   private readonly linksByKey = new Map<string, Link>()
   private readonly open = new Map<string, Exchange>()
-  private readonly counts = new AnswerCounts()
-  private readonly reasons = new ReasonCounts()
+  private readonly counts = new ResponseCounts()
+  private readonly reasons = new ErrorBodyCounter()
   private readonly now = (): number => toMillis(this.world.now)
 
   constructor(private readonly world: World) {}
@@ -130,9 +130,9 @@ export class Connections {
 
   /** Returns the traffic so far. The optional servers need no requests. */
   traffic(optional: readonly string[] = []): Traffic {
-    const counts = new AnswerCounts()
+    const counts = new ResponseCounts()
     for (const answers of this.counts.list()) counts.add(answers)
-    const reasons = new ReasonCounts(this.reasons.field().reasons)
+    const reasons = new ErrorBodyCounter(this.reasons.field().reasons)
     for (const exchange of this.open.values()) {
       exchange.countUnanswered(counts)
       exchange.countReason(reasons)
@@ -230,8 +230,8 @@ class Exchange {
 
   constructor(
     readonly link: Link,
-    private readonly counts: AnswerCounts,
-    private readonly reasons: ReasonCounts,
+    private readonly counts: ResponseCounts,
+    private readonly reasons: ErrorBodyCounter,
     private readonly now: () => number,
   ) {}
 
@@ -244,8 +244,8 @@ class Exchange {
     if (!up && (this.unansweredSince !== undefined || n === 0)) this.answers++
     if (up) this.unansweredSince ??= this.now()
     else if (!this.http2?.open.size) this.unansweredSince = undefined
-    if (up && n === 0 && http2Format()?.recognises(data) === true)
-      this.http2 = http2Format()!.counter({
+    if (up && n === 0 && getHttp2Format()?.recognises(data) === true)
+      this.http2 = getHttp2Format()!.counter({
         routeOf,
         asked: () => void (this.link.askedAt ??= this.now()),
         served: () => void (this.link.isAnswered = true),
@@ -268,12 +268,12 @@ class Exchange {
     }
   }
 
-  countUnanswered(counts: AnswerCounts): void {
+  countUnanswered(counts: ResponseCounts): void {
     for (const route of this.pending) this.count(counts, route, 'none')
     for (const { route, status } of this.http2?.open.values() ?? []) this.count(counts, route, status)
   }
 
-  countReason(reasons: ReasonCounts): void {
+  countReason(reasons: ErrorBodyCounter): void {
     if (this.failed === undefined) return
     const { status, isCompressed, bytes } = this.failed
     const body = isCompressed ? '(compressed)' : reasonOf(bytes)
@@ -312,7 +312,7 @@ class Exchange {
     return !route.startsWith('HEAD ') && ![101, 204, 304].includes(status)
   }
 
-  private count(counts: AnswerCounts, route: string, status: string): void {
+  private count(counts: ResponseCounts, route: string, status: string): void {
     const { from, to } = this.link
     const source = from.role === 'client' ? 'clients' : 'servers'
     counts.add({ server: to.name, route, from: source, statuses: { [status]: 1 } })

@@ -1,4 +1,4 @@
-import { invalidValue, refuseUnknownFields } from '../../../engine/input/index.js'
+import { invalidValue, rejectUnknownFields } from '../../../engine/input/index.js'
 import type { Check } from '../../../checks/check/check.js'
 
 /** Options of `smokeTest`. @public */
@@ -37,7 +37,7 @@ export const SMOKE_TEST = 'smoke-test'
  * @public
  */
 export function smokeTest(options: SmokeTestOptions = {}): Check {
-  refuseUnknownFields('smokeTest', options, known)
+  rejectUnknownFields('smokeTest', options, known)
   const { statuses = [], optional = [], within = 60_000, skip = false } = options
   const isError = (status: number): boolean => Number.isInteger(status) && status >= 400 && status < 600
   if (!Array.isArray(statuses) || !statuses.every(isError))

@@ -1,5 +1,5 @@
-import { statusOf } from '../../../checks/check/confirmed.js'
-import { showValue } from '../../../checks/check/values.js'
+import { getHttpStatus } from '../../../checks/check/confirmed.js'
+import { formatRecorded } from '../../../checks/check/values.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { statusesText } from './traffic.js'
 import { type Traffic, type RouteAnswers, OTHER_ROUTES } from '../../../runs/run/traffic.js'
@@ -37,7 +37,7 @@ export class Requests {
     const statuses = this.routes.flatMap(statusesOf)
     if (statuses.some((status) => this.expected.includes(status))) return true
     const isConfirmed = (one: Operation): boolean =>
-      one.outcome === 'ok' && this.isSuccess(statusOf(one) ?? 200)
+      one.outcome === 'ok' && this.isSuccess(getHttpStatus(one) ?? 200)
     return (
       this.history.some(isConfirmed) && (statuses.length === 0 || statuses.some((status) => status < 400))
     )
@@ -47,7 +47,7 @@ export class Requests {
   problem(): Problem | undefined {
     if (this.history.length === 0) return undefined
     const broken = this.routes.filter((route) => this.isBroken(route))
-    const isServerError = (one: Operation): boolean => (statusOf(one) ?? 0) >= 500
+    const isServerError = (one: Operation): boolean => (getHttpStatus(one) ?? 0) >= 500
     if (this.hasSucceeded) {
       if (broken.length === 0) return undefined
       return {
@@ -116,7 +116,7 @@ export class Requests {
         ? `status ${status}, ${body}`
         : typeof output === 'string'
           ? output
-          : showValue(output)
+          : formatRecorded(output)
     const line = text.replace(/\s+/g, ' ').trim()
     return [`${String(process).split('.')[0]} got: ${line.length > 400 ? `${line.slice(0, 399)}…` : line}`]
   }
@@ -146,6 +146,7 @@ export function listed(routes: readonly RouteAnswers[]): string {
 export function endsInErrors(history: readonly Operation[]): boolean {
   const last = new Map(history.map((operation) => [String(operation.process).split('.')[0], operation]))
   return (
-    last.size > 0 && [...last.values()].every((one) => one.outcome === 'ok' && (statusOf(one) ?? 0) >= 500)
+    last.size > 0 &&
+    [...last.values()].every((one) => one.outcome === 'ok' && (getHttpStatus(one) ?? 0) >= 500)
   )
 }

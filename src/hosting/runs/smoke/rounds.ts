@@ -1,6 +1,6 @@
 import { toMillis, type World } from '../../../engine/kernel/index.js'
 import type { ClientDriver } from '../../../runs/run/client-driver.js'
-import { operationsByClient, type Plan, type PlannedOperation } from '../../../runs/run/plan.js'
+import { splitOperationsByClient, type Plan, type PlannedOperation } from '../../../runs/run/plan.js'
 import type { SmokeTest } from './smoke-test.js'
 
 /** The time between two looks at the state of the test, ms. */
@@ -30,7 +30,7 @@ export async function runUntilSettled(
       if (hasProblems ? test.cannotRecover : !test.isUnsettled) return
       if (hasProblems && now >= nextRound) {
         nextRound = now + round
-        const operations = operationsByClient(plan, [...drivers.keys()])
+        const operations = splitOperationsByClient(plan, [...drivers.keys()])
         for (const [i, driver] of [...drivers.values()].entries())
           driver.continueWith(later(operations[i], now))
       }

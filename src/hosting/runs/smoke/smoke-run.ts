@@ -1,11 +1,11 @@
 import { expectationsOf } from './expectations.js'
 import { isHosting } from '../../../engine/kernel/index.js'
-import { drawPlan, fieldsOf, planOf } from '../../../runs/run/plan.js'
+import { drawPlan, getPlanFields, createPlan } from '../../../runs/run/plan.js'
 import { run } from '../../../runs/run/run.js'
 import type { RunResult, SmokeResult } from '../../../runs/run/run-result.js'
 import { Requests, statusesOf } from './requests.js'
 import type { Mutant, Scenario } from '../../../runs/scenario/index.js'
-import type { Subject } from '../../../runs/run/subject.js'
+import type { ScenarioInstance } from '../../../runs/run/scenario-instance.js'
 import { observedIn } from '../observed.js'
 
 /** Runs the requests of seed 0 without faults, and judges whether the programs start and answer. */
@@ -14,11 +14,15 @@ export async function runSmokeTest({
   parts,
   parameters,
   mutant,
-}: Subject): Promise<SmokeResult | undefined> {
+}: ScenarioInstance): Promise<SmokeResult | undefined> {
   // The workload of a story may need what the story prepares.
   if (!isHosting(parts.servers.process) || parts.story !== undefined) return undefined
   if (expectationsOf(parts.checks).skip) return { verdict: 'skipped', endsCampaign: false, warnings: [] }
-  const plan = planOf({ ...fieldsOf(drawPlan({ ...parts, faults: [] }, 0)), smoke: true, splits: [] })
+  const plan = createPlan({
+    ...getPlanFields(drawPlan({ ...parts, faults: [] }, 0)),
+    smoke: true,
+    splits: [],
+  })
   const kept = { trace: true, traceAround: [Infinity], quiet: true, ...(mutant && { mutant }) }
   const result = await run(scenario, { seed: 0, parameters, plan, ...kept })
   const { verdict, violations, undecided, traffic } = result

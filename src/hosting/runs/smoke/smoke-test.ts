@@ -3,7 +3,7 @@ import { expectationsOf, SMOKE_TEST, type SmokeTestOptions } from './expectation
 import type { HistoryRecorder } from '../../../checks/history/index.js'
 import { type SimNode, toMillis, type World } from '../../../engine/kernel/index.js'
 import { type Connections, isPassive, recordOf } from './connections.js'
-import { clusterOf } from '../../../engine/kernel/member-state.js'
+import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
 import type { ScenarioOptions } from '../../../runs/scenario/index.js'
 import { Obstacles } from './obstacles.js'
 import { listed, type Problem, Requests, statusesOf } from './requests.js'
@@ -34,9 +34,9 @@ interface Ends {
 /** A program has started when it has run for this time, ms. */
 const UP = 10_000
 /** The number of failed starts that a program may have per minute of the time limit. */
-const MOST_STARTS = 10
+const MAX_STARTS = 10
 /** The largest number of programs whose output is shown. */
-const MOST_OUTPUTS = 3
+const MAX_OUTPUTS = 3
 
 /** Judges a run without faults: programs must start and connect, and requests must succeed. */
 export class SmokeTest {
@@ -87,7 +87,7 @@ export class SmokeTest {
     const { programs, connections, expected } = this
     return programs.some(
       (node) =>
-        (this.ends.get(node)?.times ?? 0) >= (MOST_STARTS * expected.within) / 60_000 &&
+        (this.ends.get(node)?.times ?? 0) >= (MAX_STARTS * expected.within) / 60_000 &&
         !this.isOptional(node.id) &&
         this.notStarted(node) !== undefined &&
         (programs.length === 1 || !connections.links.some(({ from, to }) => from === node && to !== node)),
@@ -140,7 +140,7 @@ export class SmokeTest {
     const traffic = this.connections.traffic()
     const clusters = (this.parts.servers.sameFile ?? []).filter(
       (ids) =>
-        ids.every((id) => clusterOf(this.parts.servers.process)?.members.includes(id)) ||
+        ids.every((id) => getClusterMetadata(this.parts.servers.process)?.members.includes(id)) ||
         links.some(
           ({ from, to, isConnected }) =>
             isConnected && from !== to && ids.includes(from.id) && ids.includes(to.id),
@@ -284,7 +284,7 @@ export class SmokeTest {
     return [
       ...problems
         .filter(({ verdict }) => verdict === first.verdict)
-        .slice(0, MOST_OUTPUTS)
+        .slice(0, MAX_OUTPUTS)
         .map(({ sentence }) => sentence),
       ...others.flatMap((node) =>
         this.ends.has(node) ? [`${node.id} ${endsText(this.ends.get(node)!)}`] : [],
@@ -366,6 +366,6 @@ function outputOf(programs: readonly SimNode[]): string[] {
   const outputs = programs.map((node) => ({ id: node.id, lines: recordOf(node)!.lastOutput() }))
   const written = outputs.filter(({ lines }) => lines.length > 0)
   return written
-    .slice(0, MOST_OUTPUTS)
+    .slice(0, MAX_OUTPUTS)
     .flatMap(({ id, lines }) => [`last output of ${id}:`, ...lines.map((line) => `  ${line}`)])
 }

@@ -7,11 +7,11 @@ import {
   type RunView,
   type Sometimes,
 } from '../../../checks/check/index.js'
-import { canJudge, orFalse } from '../../../checks/check/judged.js'
+import { canJudge, tryOrFalse } from '../../../checks/check/check-coverage.js'
 import type { Operation } from '../../../checks/history/index.js'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { confirmation, listOf, promisesIn, textOfKey } from './keeps-confirmed.js'
-import { Origin } from '../../../checks/check/origin.js'
+import { DefinitionSite } from '../../../checks/check/definition-site.js'
 
 /** A message that a server has received, as the delivery checks see it. @public */
 export interface SentMessage {
@@ -88,7 +88,7 @@ const LOST_MS = 10_000
 export function deliveryChecks<M extends SentMessage>(delivery: Delivery<M>): DeliveryChecks {
   for (const field of ['sent', 'processed'] as const)
     if (typeof delivery[field] !== 'function')
-      throw new InputError(field, `found ${shown(delivery[field])}; expected a function of the run`)
+      throw new InputError(field, `found ${formatValue(delivery[field])}; expected a function of the run`)
   const { accepted, place = 'the server', within = 60_000 } = delivery
   const state = (check: string, what: string, has: (seen: Deliveries<M>) => boolean): Sometimes =>
     canJudge(check, what, (run) => {
@@ -102,7 +102,7 @@ export function deliveryChecks<M extends SentMessage>(delivery: Delivery<M>): De
     waits = (seen: Deliveries<M>): boolean => seen.waits(),
   ): Check => ({
     name,
-    origin: new Origin(),
+    origin: new DefinitionSite(),
     fairPhase: within,
     reaches: [needs],
     monitor(run) {
@@ -136,7 +136,7 @@ export function deliveryChecks<M extends SentMessage>(delivery: Delivery<M>): De
       state(TWICE, 'a processed message', (seen) => seen.processed().length > 0),
       (seen) => seen.twice(),
       // This check needs no sent messages, so their topic may be missing.
-      (seen) => orFalse(() => seen.waits()),
+      (seen) => tryOrFalse(() => seen.waits()),
     ),
     inOrder: check(
       ORDER,

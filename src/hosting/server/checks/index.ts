@@ -1,5 +1,5 @@
 export { isConfirmed } from '../../../checks/check/confirmed.js'
-export { canJudge } from '../../../checks/check/judged.js'
+export { canJudge } from '../../../checks/check/check-coverage.js'
 export { analyseSql } from './sql/analyse.js'
 export { withSqlValues } from './sql/tokens.js'
 export { checkName } from './check-name.js'

@@ -1,9 +1,9 @@
-import { dataOf, giving, WrongAnswer } from '../../../checks/check/answers.js'
+import { requireData, wrapDataCallback, InvalidReturnValue } from '../../../checks/check/return-values.js'
 import { isConfirmed } from '../../../checks/check/confirmed.js'
 import { type Check, PASS, type RunView, type Sometimes } from '../../../checks/check/index.js'
-import { canJudge } from '../../../checks/check/judged.js'
+import { canJudge } from '../../../checks/check/check-coverage.js'
 import type { Operation } from '../../../checks/history/index.js'
-import { Origin } from '../../../checks/check/origin.js'
+import { DefinitionSite } from '../../../checks/check/definition-site.js'
 
 /** Options of `keepsConfirmed`. @public */
 export interface KeepsConfirmedOptions {
@@ -41,14 +41,14 @@ export function keepsConfirmed(name: string, options: KeepsConfirmedOptions): Ch
   const { describe = (key) => `${key} was confirmed, but the server does not have it` } = options
   return {
     name,
-    origin: new Origin(),
+    origin: new DefinitionSite(),
     fairPhase: within,
     needsClients: true,
     reaches: [confirmation(name, confirmed)],
     monitor: (run) => ({
       ...(waits && { waits: () => waits(run) }),
       end({ history }) {
-        const keys = giving(stored, 'a list of keys')(run)
+        const keys = wrapDataCallback(stored, 'a list of keys')(run)
         if (keys === undefined) return { verdict: 'undecided', reason: 'the server is not available' }
         const present = new Set(listOf(keys).filter(isKey).map(textOfKey))
         const lost = promisesIn(history, confirmed).find(({ key }) => !present.has(key))
@@ -61,18 +61,18 @@ export function keepsConfirmed(name: string, options: KeepsConfirmedOptions): Ch
 
 const isKey = (key: unknown): boolean => key !== undefined && key !== null
 
-/** @throws WrongAnswer for an object without a text of its own, because all of these would be equal */
+/** @throws InvalidReturnValue for an object without a text of its own, because all of these would be equal */
 export function textOfKey(key: unknown): string {
-  const text = String(dataOf(key, KEY))
-  if (text === '[object Object]') throw new WrongAnswer(key, KEY)
+  const text = String(requireData(key, KEY))
+  if (text === '[object Object]') throw new InvalidReturnValue(key, KEY)
   return text
 }
 
 const KEY = 'a text or a number as the key'
 
-/** @throws WrongAnswer unless the answer is a list */
+/** @throws InvalidReturnValue unless the answer is a list */
 export function listOf<T>(answer: readonly T[]): readonly T[] {
-  if (!Array.isArray(answer as unknown)) throw new WrongAnswer(answer, 'a list')
+  if (!Array.isArray(answer as unknown)) throw new InvalidReturnValue(answer, 'a list')
   return answer
 }
 
@@ -82,7 +82,7 @@ export function promisesIn(
   promised: KeepsConfirmedOptions['confirmed'],
 ): readonly { readonly key: string; readonly operation: Operation }[] {
   return history.filter(isConfirmed).flatMap((operation) => {
-    const key = giving(promised, KEY)(operation)
+    const key = wrapDataCallback(promised, KEY)(operation)
     return isKey(key) ? [{ key: textOfKey(key), operation }] : []
   })
 }

@@ -1,6 +1,6 @@
 import type { Operation, Outcome } from '../../../checks/history/index.js'
-import type { Keys } from './keys.js'
-import type { ClientEvent } from './step.js'
+import type { ValueKeyEncoder } from './keys.js'
+import type { ClientEvent } from './handler-execution.js'
 
 /**
  * An operation, and for each client the number of its operations that had ended when this one began. A history needs no other information
@@ -66,7 +66,7 @@ export class ClientHistories {
 
   constructor(
     private readonly clients: readonly string[],
-    private readonly keys: Keys,
+    private readonly keys: ValueKeyEncoder,
   ) {
     this.none = this.of(clients.map(() => []))
   }

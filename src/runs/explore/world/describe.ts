@@ -4,7 +4,7 @@ import type { WorldSpace } from './world-space.js'
 import type { WorldAction, WorldState } from './world-state.js'
 
 /** Describes actions and states as text. */
-export class Describer {
+export class WorldFormatter {
   constructor(private readonly space: WorldSpace) {}
 
   action(action: WorldAction): string {

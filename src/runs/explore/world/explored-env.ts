@@ -1,12 +1,12 @@
 import { type ClientEnv, type Disk, type NodeId, RandomStream, seal } from '../../../engine/kernel/index.js'
 import { LoopGuard } from './loop-guard.js'
-import type { Step } from './step.js'
+import type { HandlerExecution } from './handler-execution.js'
 import type { Outcome } from '../../../checks/history/index.js'
 import { PlainStyleError } from './snapshots.js'
 
 /** A disk without faults: it keeps flushed records, and a crash loses all others. Each write and each flush is an effect. */
 class ExploredDisk implements Disk {
-  constructor(private readonly step: () => Step) {}
+  constructor(private readonly step: () => HandlerExecution) {}
 
   read<R>(file: string): readonly R[] {
     return (this.step().disk.seen[file] ?? []).slice() as R[]
@@ -48,7 +48,7 @@ class ExploredDisk implements Disk {
 }
 
 /** The properties of the world that an environment needs. */
-export interface Surroundings {
+export interface ExploredEnvOptions {
   readonly roles: Readonly<Record<string, readonly NodeId[]>>
   /** The values to explore for each random number. If empty, using random numbers is an error. */
   readonly random: readonly number[]
@@ -60,21 +60,21 @@ export interface Surroundings {
 export class ExploredEnv implements ClientEnv {
   readonly peers: readonly NodeId[]
   readonly disk: Disk
-  private current: Step | null = null
+  private current: HandlerExecution | null = null
   private readonly loops: LoopGuard
   private readonly streams = new Map<string, RandomStream>()
 
   constructor(
     readonly id: NodeId,
     role: string,
-    private readonly world: Surroundings,
+    private readonly world: ExploredEnvOptions,
   ) {
     this.peers = Object.freeze(this.nodes(role).filter((node) => node !== id))
     this.loops = new LoopGuard(id, world.random.length > 1)
     this.disk = new ExploredDisk(() => this.step())
   }
 
-  begin(step: Step): void {
+  begin(step: HandlerExecution): void {
     this.current = step
     this.loops.begin(step)
   }
@@ -177,7 +177,7 @@ export class ExploredEnv implements ClientEnv {
   }
 
   /** Returns the step in which to record an effect: the current one, or a throwaway if the handler continues after its crash. */
-  private step(): Step {
+  private step(): HandlerExecution {
     if (this.current === null)
       throw new Error(
         `${this.id} acted outside of its handlers: its environment was kept and used from elsewhere`,
@@ -192,7 +192,7 @@ export class ExploredEnv implements ClientEnv {
     return random.length === 0 ? this.refuseRandom(step, stream) : random[step.choose()]
   }
 
-  private refuseRandom(step: Step, stream: string): never {
+  private refuseRandom(step: HandlerExecution, stream: string): never {
     return this.refuse(
       step,
       `it draws from its random stream "${stream}"; list the values in [0, 1) to explore in the option "random", such as [0.5]`,
@@ -208,7 +208,7 @@ export class ExploredEnv implements ClientEnv {
     step.clientEvents.push({ kind: 'end', outcome, output })
   }
 
-  private refuse(step: Step, problem: string): never {
+  private refuse(step: HandlerExecution, problem: string): never {
     return step.refuse(new PlainStyleError(this.id, problem))
   }
 }

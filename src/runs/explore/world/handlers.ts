@@ -1,4 +1,8 @@
-import { ignoresMessages, withoutReceive, withoutTimeout } from '../../../engine/kernel/missing-handler.js'
+import {
+  canIgnoreMessages,
+  describeMissingReceive,
+  describeMissingTimeout,
+} from '../../../engine/kernel/missing-handler.js'
 import { createProcess } from '../../../engine/kernel/process.js'
 import type {
   ClientFactory,
@@ -7,29 +11,35 @@ import type {
   Process,
   ProcessFactory,
 } from '../../../engine/kernel/index.js'
-import type { Messages } from './messages.js'
-import { PLAIN_STATE, PlainStyleError } from './snapshots.js'
-import { type Step } from './step.js'
+import type { MessageTable } from './messages.js'
+import { PLAIN_STATE_ADVICE, PlainStyleError } from './snapshots.js'
+import { type HandlerExecution } from './handler-execution.js'
 import type { ExploredEnv } from './explored-env.js'
 
 /** The mutable copy of a process that handles the current event. */
-interface Live {
+interface LiveProcess {
   process: Process | null
   /** The number of operations that a client has received. */
   asked: number
 }
 
 /** Passes events to the handlers of processes. */
-export class Handlers {
+export class HandlerDispatcher {
   constructor(
-    private readonly sites: readonly Site[],
-    private readonly messages: Messages,
+    private readonly sites: readonly ExploredNode[],
+    private readonly messages: MessageTable,
     /** Whether a client starts its next operation as soon as possible, in the same step. */
     private readonly atOnce: boolean,
   ) {}
 
   /** Calls the process's handler for an event. @param copy - transforms a message before the process receives it */
-  handle(site: Site, event: LocalEvent, step: Step, live: Live, copy = (message: unknown) => message): void {
+  handle(
+    site: ExploredNode,
+    event: LocalEvent,
+    step: HandlerExecution,
+    live: LiveProcess,
+    copy = (message: unknown) => message,
+  ): void {
     switch (event.kind) {
       case 'start':
         live.process = createProcess(site.factory, site.env)
@@ -39,14 +49,15 @@ export class Handlers {
         const { from, message } = this.messages.all[event.message]
         const process = live.process!
         const sender = this.sites[from].id
-        if (process.receive === undefined && !ignoresMessages(process, site.role))
-          throw new TypeError(withoutReceive(site.id, sender, process))
+        if (process.receive === undefined && !canIgnoreMessages(process, site.role))
+          throw new TypeError(describeMissingReceive(site.id, sender, process))
         this.settled(site, step, process.receive?.(copy(message), sender))
         break
       }
       case 'timeout':
         step.timers.delete(event.timer)
-        if (live.process!.timeout === undefined) throw new TypeError(withoutTimeout(site.id, event.timer))
+        if (live.process!.timeout === undefined)
+          throw new TypeError(describeMissingTimeout(site.id, event.timer))
         this.settled(site, step, live.process!.timeout(event.timer))
         break
       case 'invoke':
@@ -55,7 +66,7 @@ export class Handlers {
     while (this.atOnce && !step.open && live.asked < site.operations.length) this.invoke(site, step, live)
   }
 
-  private invoke(site: Site, step: Step, live: Live): void {
+  private invoke(site: ExploredNode, step: HandlerExecution, live: LiveProcess): void {
     const input = site.operations[live.asked]
     const id = site.firstId + live.asked * site.idStep
     live.asked++
@@ -65,10 +76,10 @@ export class Handlers {
   }
 
   /** Rejects handlers that return a promise. It would continue after the event, which is impossible in an exploration. */
-  private settled(site: Site, step: Step, result: unknown): void {
+  private settled(site: ExploredNode, step: HandlerExecution, result: unknown): void {
     if (typeof (result as Promise<unknown> | undefined)?.then !== 'function') return
     ;(result as Promise<unknown>).then(undefined, () => undefined)
-    step.refuse(new PlainStyleError(site.id, `one of its handlers returns a promise; ${PLAIN_STATE}`))
+    step.refuse(new PlainStyleError(site.id, `one of its handlers returns a promise; ${PLAIN_STATE_ADVICE}`))
   }
 }
 
@@ -80,7 +91,7 @@ export type LocalEvent =
   | { readonly kind: 'invoke' }
 
 /** The constant properties of a node. */
-export interface Site {
+export interface ExploredNode {
   readonly index: number
   readonly id: NodeId
   readonly role: 'server' | 'client'

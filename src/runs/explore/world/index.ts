@@ -1,6 +1,6 @@
 export { worldModel, type WorldModel } from './world-model.js'
 export type { TimerBudget, WorldBudgets, WorldModelOptions } from './world-options.js'
 export type { Ghosts, WorldAction, WorldNode, WorldProperty, WorldState, WorldView } from './world-state.js'
-export type { Note } from './step.js'
+export type { Note } from './handler-execution.js'
 export { PlainStyleError } from './snapshots.js'
 export { linearizableWorld } from './linearizable-world.js'

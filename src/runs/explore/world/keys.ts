@@ -7,7 +7,7 @@ import type { Snapshots } from './snapshots.js'
  * and fields. The order of fields, Maps and Sets counts only if that is requested; see `Mirror`.
  * Two references to one mutable object differ from references to two equal objects.
  */
-export class Keys {
+export class ValueKeyEncoder {
   private readonly texts = new WeakMap<object, string>()
   private readonly identities = new WeakMap<object, number>()
   private identified = 0
@@ -16,14 +16,14 @@ export class Keys {
   hasMerged = false
   /** Whether the current values are reversed copies from `Mirror`, which are not reachable states. */
   isMirrored = false
-  private readonly ordered: Keys | undefined
+  private readonly ordered: ValueKeyEncoder | undefined
   private readonly orders = new Map<string, string>()
 
   constructor(
     private readonly snapshots: Snapshots,
     private readonly keepsOrder: boolean,
   ) {
-    this.ordered = keepsOrder ? undefined : new Keys(snapshots, true)
+    this.ordered = keepsOrder ? undefined : new ValueKeyEncoder(snapshots, true)
   }
 
   of(value: unknown): string {
@@ -96,7 +96,7 @@ export class Keys {
 
   private prototypeKey(value: object): string {
     const prototype = Object.getPrototypeOf(value) as object | null
-    if (prototype === null || isObjectPrototype(prototype) || builtIn.has(prototype)) return ''
+    if (prototype === null || isObjectPrototype(prototype) || COLLECTION_PROTOTYPES.has(prototype)) return ''
     return `${this.identity(prototype)}/`
   }
 
@@ -107,4 +107,4 @@ export class Keys {
   }
 }
 
-const builtIn = new Set<object>([Map.prototype, Set.prototype])
+const COLLECTION_PROTOTYPES = new Set<object>([Map.prototype, Set.prototype])

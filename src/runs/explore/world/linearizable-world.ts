@@ -1,6 +1,6 @@
 import type { Operation } from '../../../checks/history/index.js'
 import { checkLinearizability, type Model } from '../../../checks/check/index.js'
-import { withEmptyAnswers } from '../../../checks/check/linearizability/empty-answers.js'
+import { fillEmptyOutputs } from '../../../checks/check/linearizability/empty-outputs.js'
 import type { WorldProperty } from './world-state.js'
 
 /**
@@ -24,7 +24,7 @@ export function linearizableWorld<S, I, O>(model: Model<S, I, O>): WorldProperty
     holds({ history }) {
       let holds = judged.get(history)
       if (holds === undefined) {
-        const { verdict } = checkLinearizability(withEmptyAnswers(history, model) as never, model)
+        const { verdict } = checkLinearizability(fillEmptyOutputs(history, model) as never, model)
         if (verdict === 'unknown')
           throw new Error('linearizability: the search reached its step limit. Explore fewer operations.')
         judged.set(history, (holds = verdict === 'ok'))

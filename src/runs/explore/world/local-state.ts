@@ -1,4 +1,4 @@
-import type { ClientEvent, DiskContents, Note } from './step.js'
+import type { ClientEvent, DiskContents, Note } from './handler-execution.js'
 
 /** The result of an event at a node. */
 export interface LocalOutcome {

@@ -1,12 +1,12 @@
-import { thrownAt, withHint, withPlace } from '../../../engine/input/index.js'
+import { findThrowLocation, appendErrorHint, appendLocation } from '../../../engine/input/index.js'
 import { DiskError, type Process } from '../../../engine/kernel/index.js'
-import { EMPTY_DISK, Step } from './step.js'
-import type { Handlers, LocalEvent, Site } from './handlers.js'
-import type { Keys } from './keys.js'
+import { EMPTY_DISK, HandlerExecution } from './handler-execution.js'
+import type { HandlerDispatcher, LocalEvent, ExploredNode } from './handlers.js'
+import type { ValueKeyEncoder } from './keys.js'
 import { type LocalContent, type LocalOutcome, LocalState } from './local-state.js'
-import type { Mirror } from './mirror.js'
-import type { Messages } from './messages.js'
-import { PLAIN_STATE, PlainStyleError, type Snapshots } from './snapshots.js'
+import type { OrderSensitivityProbe } from './order-sensitivity.js'
+import type { MessageTable } from './messages.js'
+import { PLAIN_STATE_ADVICE, PlainStyleError, type Snapshots } from './snapshots.js'
 
 /** The limits on how often timers may expire. */
 export interface TimerLimits {
@@ -21,15 +21,15 @@ export class LocalSteps {
   private readonly known = new Map<string, LocalState>()
 
   constructor(
-    private readonly sites: readonly Site[],
+    private readonly sites: readonly ExploredNode[],
     private readonly snapshots: Snapshots,
-    private readonly keys: Keys,
-    private readonly messages: Messages,
+    private readonly keys: ValueKeyEncoder,
+    private readonly messages: MessageTable,
     private readonly timers: TimerLimits,
     /** The number of values that are explored for each random number. */
     private readonly choices: number,
-    private readonly handlers: Handlers,
-    private readonly mirror: Mirror,
+    private readonly handlers: HandlerDispatcher,
+    private readonly mirror: OrderSensitivityProbe,
   ) {}
 
   /** The number of known states of single nodes. */
@@ -38,7 +38,7 @@ export class LocalSteps {
   }
 
   /** Returns the state of a node before its first start. */
-  blank(site: Site): LocalState {
+  blank(site: ExploredNode): LocalState {
     return this.intern({
       node: site.index,
       process: null,
@@ -54,17 +54,17 @@ export class LocalSteps {
   /** Returns the state after a crash: the process and all unflushed writes are lost. */
   crashed(local: LocalState): LocalState {
     const { safe } = local.disk
-    return this.intern({ ...contentOf(local), process: null, timers: [], disk: { seen: safe, safe } })
+    return this.intern({ ...getLocalContent(local), process: null, timers: [], disk: { seen: safe, safe } })
   }
 
   /** Returns all possible results of an event. There are several if the process draws random numbers. */
   outcomes(local: LocalState, event: LocalEvent): readonly LocalOutcome[] {
-    return this.remembered(local, eventKey(event), () => this.runAll(local, event, Infinity))
+    return this.remembered(local, getEventKey(event), () => this.runAll(local, event, Infinity))
   }
 
   /** Returns the results of an event in which the node crashes between two effects. */
   crashOutcomes(local: LocalState, event: LocalEvent): readonly LocalOutcome[] {
-    return this.remembered(local, `${eventKey(event)}!`, () => {
+    return this.remembered(local, `${getEventKey(event)}!`, () => {
       const found: LocalOutcome[] = []
       for (let fuse = 1; ; fuse++) {
         const crashes = this.runAll(local, event, fuse).filter(
@@ -110,7 +110,7 @@ export class LocalSteps {
   ): { outcome: LocalOutcome; taken: readonly number[] } {
     const site = this.sites[local.node]
     const copy = <T>(value: T): T => (isMirrored ? this.mirror.copy(value) : value)
-    const step = new Step(new Set(local.timers), copy(local.disk), local.open, choices, fuse)
+    const step = new HandlerExecution(new Set(local.timers), copy(local.disk), local.open, choices, fuse)
     const after = { process: null as Process | null, asked: local.asked, failure: null as string | null }
     let down = false
     site.env.begin(step)
@@ -165,17 +165,17 @@ export class LocalSteps {
     if (textOf(again(false)) !== text)
       throw new PlainStyleError(
         sites[one.node.node].id,
-        `the same event in the same state had two different results, so the process depends on something outside of its state; ${PLAIN_STATE}`,
+        `the same event in the same state had two different results, so the process depends on something outside of its state; ${PLAIN_STATE_ADVICE}`,
       )
   }
 
-  private uncaught(site: Site, error: unknown): string {
+  private uncaught(site: ExploredNode, error: unknown): string {
     const text = error instanceof Error ? error.message : String(error)
     // Match the engines' errors for access to a `#private` field, which a field-by-field copy of the process lacks.
     const hidden = error instanceof TypeError && /private (member|field|name|method)/i.test(text)
     if (hidden)
-      throw new PlainStyleError(site.id, `a private field cannot be copied (${text}); ${PLAIN_STATE}`)
-    return withHint(withPlace(text, thrownAt(error)), error, false)
+      throw new PlainStyleError(site.id, `a private field cannot be copied (${text}); ${PLAIN_STATE_ADVICE}`)
+    return appendErrorHint(appendLocation(text, findThrowLocation(error)), error, false)
   }
 
   /** Returns the active timers that may still expire. The others cannot affect later events. */
@@ -214,12 +214,12 @@ export class LocalSteps {
 }
 
 /** Returns the content of a state, so that a changed copy can be made. */
-export function contentOf(local: LocalState): LocalContent {
+export function getLocalContent(local: LocalState): LocalContent {
   const { node, process, timers, fired, disk, asked, open, failure } = local
   return { node, process, timers, fired, disk, asked, open, failure }
 }
 
-function eventKey(event: LocalEvent): string {
+function getEventKey(event: LocalEvent): string {
   switch (event.kind) {
     case 'deliver':
       return `d${event.message}`

@@ -1,23 +1,23 @@
-import { thrownAt } from '../../../engine/input/index.js'
+import { findThrowLocation } from '../../../engine/input/index.js'
 import { counter, CRASH_SIGNAL, type NodeId, type RandomStream } from '../../../engine/kernel/index.js'
-import { Remains } from '../../../engine/kernel/remains.js'
-import { EFFECT, MOST_STEPS, StepLimit } from '../../../engine/kernel/steps.js'
+import { CrashUnwinder } from '../../../engine/kernel/crash-unwinder.js'
+import { STEPS_PER_EFFECT, MAX_STEPS, StepLimit } from '../../../engine/kernel/steps.js'
 import { PlainStyleError } from './snapshots.js'
-import { Step } from './step.js'
+import { HandlerExecution } from './handler-execution.js'
 
 /** The maximum number of effects per event. Each write copies its file, so a loop of writes would take hours to reach the step limit. */
-const MOST_EFFECTS = 10_000
+const MAX_EFFECTS = 10_000
 /** The maximum number of random draws per event, if each has several values. A rejection sampling loop would branch forever. */
-const MOST_DRAWS = 1_000
+const MAX_DRAWS = 1_000
 
 /** Stops infinite loops in a node's handlers by counting steps. Such a loop is an error of the exploration, because its event leads to no state. */
 export class LoopGuard {
   private readonly limit: StepLimit
-  private step!: Step
+  private step!: HandlerExecution
   private event = 0
-  private readonly remains = new Remains()
+  private readonly remains = new CrashUnwinder()
   /** Absorbs the effects of a handler that continues after a crash or an unsupported call. */
-  private scratch: Step | undefined
+  private scratch: HandlerExecution | undefined
 
   /** @param hasChoices - whether a draw has several results */
   constructor(
@@ -25,8 +25,8 @@ export class LoopGuard {
     private readonly hasChoices: boolean,
   ) {
     this.limit = new StepLimit(
-      MOST_STEPS,
-      (_, error) => (this.step.refusal ??= this.endless(`taken more than ${MOST_STEPS} steps`, error)),
+      MAX_STEPS,
+      (_, error) => (this.step.refusal ??= this.endless(`taken more than ${MAX_STEPS} steps`, error)),
       () => id,
     )
   }
@@ -36,7 +36,7 @@ export class LoopGuard {
     return this.remains.random
   }
 
-  begin(step: Step): void {
+  begin(step: HandlerExecution): void {
     this.step = step
     this.event++
     this.scratch = undefined
@@ -54,28 +54,28 @@ export class LoopGuard {
     this.limit.refill(offset)
   }
 
-  /** Counts a use of the environment, and returns the step that records its effect. After the end of the step, it throws or has no effect; see `Remains`. */
-  use(): Step {
+  /** Counts a use of the environment, and returns the step that records its effect. After the end of the step, it throws or has no effect; see `CrashUnwinder`. */
+  use(): HandlerExecution {
     const { step } = this
     if (step.isOver) return this.afterEnd(step)
-    if (step.effects > MOST_EFFECTS)
-      step.refuse(this.endless(`sent or written more than ${MOST_EFFECTS} times`))
-    if (this.hasChoices && step.taken.length > MOST_DRAWS)
-      step.refuse(this.endless(`drawn more than ${MOST_DRAWS} random numbers`))
+    if (step.effects > MAX_EFFECTS)
+      step.refuse(this.endless(`sent or written more than ${MAX_EFFECTS} times`))
+    if (this.hasChoices && step.taken.length > MAX_DRAWS)
+      step.refuse(this.endless(`drawn more than ${MAX_DRAWS} random numbers`))
     // Charge steps for each `env` call, so that uninstrumented code is stopped too.
-    if ((counter.left -= EFFECT) < 0) this.limit.refill(Infinity)
+    if ((counter.left -= STEPS_PER_EFFECT) < 0) this.limit.refill(Infinity)
     return step
   }
 
-  private afterEnd({ disk, refusal }: Step): Step {
+  private afterEnd({ disk, refusal }: HandlerExecution): HandlerExecution {
     // Make an instrumented loop stop in its next iteration.
     counter.left = 0
     if (this.remains.throwsIn(this.event)) throw refusal ?? CRASH_SIGNAL
-    return (this.scratch ??= new Step(new Set(), disk, true, [], Infinity))
+    return (this.scratch ??= new HandlerExecution(new Set(), disk, true, [], Infinity))
   }
 
   private endless(excess: string, error = new Error()): PlainStyleError {
-    const place = thrownAt(error)?.place
+    const place = findThrowLocation(error)?.place
     const where = place === undefined ? '' : ` at ${place}`
     return new PlainStyleError(
       this.id,

@@ -1,4 +1,4 @@
-import type { Keys } from './keys.js'
+import type { ValueKeyEncoder } from './keys.js'
 import type { Snapshots } from './snapshots.js'
 
 /** A message in transit. */
@@ -10,12 +10,12 @@ export interface Envelope {
 }
 
 /** All messages that were ever sent. Each is stored once. */
-export class Messages {
+export class MessageTable {
   readonly all: Envelope[] = []
   private readonly known = new Map<string, number>()
 
   constructor(
-    private readonly keys: Keys,
+    private readonly keys: ValueKeyEncoder,
     private readonly snapshots: Snapshots,
   ) {}
 
@@ -34,10 +34,10 @@ export class Messages {
 }
 
 /** The messages in flight: their numbers in ascending order. A number is repeated if several copies are in flight. Immutable. */
-export type Flight = readonly number[]
+export type InFlightIndexes = readonly number[]
 
 /** Adds a message to a copy of the messages in flight. If the network is a set, a message that is already in flight is not added again. */
-export function withMessage(flight: Flight, message: number, asSet: boolean): Flight {
+export function addInFlight(flight: InFlightIndexes, message: number, asSet: boolean): InFlightIndexes {
   let at = flight.length
   while (at > 0 && flight[at - 1] > message) at--
   if (asSet && at > 0 && flight[at - 1] === message) return flight
@@ -45,7 +45,7 @@ export function withMessage(flight: Flight, message: number, asSet: boolean): Fl
 }
 
 /** Returns the messages in flight, minus one copy of this message. */
-export function withoutMessage(flight: Flight, message: number): Flight {
+export function removeInFlight(flight: InFlightIndexes, message: number): InFlightIndexes {
   const at = flight.indexOf(message)
   return at < 0 ? flight : [...flight.slice(0, at), ...flight.slice(at + 1)]
 }

@@ -18,10 +18,10 @@ export class PlainStyleError extends Error {
 }
 
 /** The allowed state of a process, for error messages. */
-export const PLAIN_STATE =
+export const PLAIN_STATE_ADVICE =
   'keep the state of a process in fields that hold plain data, arrays, Maps, Sets, or objects of classes made of these'
 
-type Fields = Record<PropertyKey, unknown>
+type SnapshotFields = Record<PropertyKey, unknown>
 
 /**
  * Copies the state of processes, so that two states share no mutable objects. Deeply frozen values, such as messages, are shared. Values
@@ -87,7 +87,7 @@ export class Snapshots {
     if (typeof other !== 'object' || other === null) return
     for (const key of Object.keys(one)) {
       this.path.push(key)
-      this.walkBoth((one as Fields)[key], (other as Fields)[key], seen)
+      this.walkBoth((one as SnapshotFields)[key], (other as SnapshotFields)[key], seen)
       this.path.pop()
     }
   }
@@ -127,9 +127,12 @@ export class Snapshots {
     if (known !== undefined) return known
     if (isMap(value) || isSet(value)) return this.copyCollection(value, seen, keep)
     if (keep) this.refuseHidden(value)
-    const copy = (Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value) as object)) as Fields
+    const copy = (
+      Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value) as object)
+    ) as SnapshotFields
     seen.set(value, copy)
-    for (const key of Object.keys(value)) copy[key] = this.part(key, (value as Fields)[key], seen, keep)
+    for (const key of Object.keys(value))
+      copy[key] = this.part(key, (value as SnapshotFields)[key], seen, keep)
     if (Array.isArray(value)) copy['length'] = value.length
     if (keep) {
       if (Object.isFrozen(value)) this.frozen.add(copy)
@@ -155,7 +158,7 @@ export class Snapshots {
     else for (const item of value) (copy as Set<unknown>).add(this.part('an item', item, seen, keep))
     if (keep)
       for (const name of ['set', 'add', 'delete', 'clear'])
-        Object.defineProperty(copy, name, { value: readOnly })
+        Object.defineProperty(copy, name, { value: throwReadOnly })
     return copy
   }
 
@@ -194,10 +197,10 @@ export class Snapshots {
 
   private notPlain(what: string): PlainStyleError {
     const field = this.path.length > 0 ? `its field "${this.path.join('.')}"` : 'the process'
-    return new PlainStyleError(this.node, `${field} ${what}; ${PLAIN_STATE}`)
+    return new PlainStyleError(this.node, `${field} ${what}; ${PLAIN_STATE_ADVICE}`)
   }
 }
 
-function readOnly(): never {
+function throwReadOnly(): never {
   throw new TypeError('this snapshot of a process is read-only. Copy the Map or Set before you change it.')
 }

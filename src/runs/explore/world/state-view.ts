@@ -1,15 +1,15 @@
 import type { Operation } from '../../../checks/history/index.js'
 import type { WorldNode, WorldState, WorldView } from './world-state.js'
 import type { LocalState } from './local-state.js'
-import type { Site } from './handlers.js'
-import type { Mirror } from './mirror.js'
-import type { Messages } from './messages.js'
+import type { ExploredNode } from './handlers.js'
+import type { OrderSensitivityProbe } from './order-sensitivity.js'
+import type { MessageTable } from './messages.js'
 
 /** The tables that contain the parts of a state. */
-interface Space {
-  readonly sites: readonly Site[]
-  readonly messages: Messages
-  readonly mirror: Mirror
+interface StateTables {
+  readonly sites: readonly ExploredNode[]
+  readonly messages: MessageTable
+  readonly mirror: OrderSensitivityProbe
   nodeView(local: LocalState, isMirrored: boolean): WorldNode
 }
 
@@ -18,7 +18,7 @@ export class StateView implements WorldView {
   private made: readonly WorldNode[] | null = null
 
   constructor(
-    private readonly space: Space,
+    private readonly space: StateTables,
     private readonly state: WorldState,
     private readonly isMirrored: boolean,
   ) {}

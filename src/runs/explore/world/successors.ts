@@ -1,9 +1,15 @@
 import type { Visit } from '../model.js'
-import { actionKey, type WorldAction, type WorldState } from './world-state.js'
-import { type Budgets, CRASHES, DUPLICATION, LOSS, type WorldModelOptions } from './world-options.js'
+import { encodeActionKey, type WorldAction, type WorldState } from './world-state.js'
+import {
+  type Budgets,
+  CRASH_BUDGET,
+  DUPLICATION_BUDGET,
+  LOSS_BUDGET,
+  type WorldModelOptions,
+} from './world-options.js'
 import type { LocalOutcome, LocalState } from './local-state.js'
 import type { LocalEvent } from './handlers.js'
-import { type Flight, withMessage, withoutMessage } from './messages.js'
+import { type InFlightIndexes, addInFlight, removeInFlight } from './messages.js'
 import type { WorldSpace } from './world-space.js'
 
 /**
@@ -58,20 +64,20 @@ export class Successors {
     const node = state.nodes[to]
     if (node.up) {
       const event: LocalEvent = { kind: 'deliver', message }
-      const flight = this.asSet ? state.flight : withoutMessage(state.flight, message)
-      const duplicates = !this.asSet && budgets.left(state.spent, DUPLICATION)
+      const flight = this.asSet ? state.flight : removeInFlight(state.flight, message)
+      const duplicates = !this.asSet && budgets.left(state.spent, DUPLICATION_BUDGET)
       this.each(node, event, state, (outcome, choice, spent) => {
         const { crashedAfter } = outcome
-        const action = { kind: 'deliver', node: to, message, choice, ...crash(crashedAfter) } as const
+        const action = { kind: 'deliver', node: to, message, choice, ...toCrashField(crashedAfter) } as const
         visit(this.action({ ...action, copy: false }), this.next(state, outcome, flight, spent))
         if (!duplicates) return
-        const twice = budgets.spend(spent, DUPLICATION)
+        const twice = budgets.spend(spent, DUPLICATION_BUDGET)
         visit(this.action({ ...action, copy: true }), this.next(state, outcome, state.flight, twice))
       })
     }
-    if (budgets.left(state.spent, LOSS)) {
-      const flight = withoutMessage(state.flight, message)
-      const spent = budgets.spend(state.spent, LOSS)
+    if (budgets.left(state.spent, LOSS_BUDGET)) {
+      const flight = removeInFlight(state.flight, message)
+      const spent = budgets.spend(state.spent, LOSS_BUDGET)
       visit(this.action({ kind: 'lose', node: to, message }), { ...state, flight, spent })
     }
   }
@@ -82,7 +88,12 @@ export class Successors {
     if (node.failure !== null) return
     if (!node.up) {
       this.each(node, { kind: 'start' }, state, (outcome, choice, spent) => {
-        const action = { kind: 'restart', node: site.index, choice, ...crash(outcome.crashedAfter) } as const
+        const action = {
+          kind: 'restart',
+          node: site.index,
+          choice,
+          ...toCrashField(outcome.crashedAfter),
+        } as const
         visit(this.action(action), this.next(state, outcome, state.flight, spent))
       })
       return
@@ -97,7 +108,7 @@ export class Successors {
           node: site.index,
           timer,
           choice,
-          ...crash(outcome.crashedAfter),
+          ...toCrashField(outcome.crashedAfter),
         } as const
         visit(this.action(action), this.next(state, outcome, flight, budgets.spend(spent, budget)))
       })
@@ -109,9 +120,9 @@ export class Successors {
           this.next(state, outcome, state.flight, spent),
         ),
       )
-    if (site.role === 'server' && budgets.left(state.spent, CRASHES)) {
+    if (site.role === 'server' && budgets.left(state.spent, CRASH_BUDGET)) {
       const outcome: LocalOutcome = { node: space.steps.crashed(node), sent: [], clientEvents: [], notes: [] }
-      const spent = budgets.spend(state.spent, CRASHES)
+      const spent = budgets.spend(state.spent, CRASH_BUDGET)
       visit(this.action({ kind: 'crash', node: site.index }), this.next(state, outcome, state.flight, spent))
     }
   }
@@ -122,9 +133,7 @@ export class Successors {
     return flight.some((message) => {
       const node = nodes[messages.all[message].to]
       if (!node.up) return false
-      return steps
-        .outcomes(node, { kind: 'deliver', message })
-        .some((outcome) => !changesNothing(node, outcome))
+      return steps.outcomes(node, { kind: 'deliver', message }).some((outcome) => !isNoOp(node, outcome))
     })
   }
 
@@ -137,25 +146,25 @@ export class Successors {
   ): void {
     const { space, budgets } = this
     space.steps.outcomes(node, event).forEach((outcome, choice) => {
-      if (!changesNothing(node, outcome)) found(outcome, choice, spent)
+      if (!isNoOp(node, outcome)) found(outcome, choice, spent)
     })
     const server = space.sites[node.node].role === 'server'
-    if (!server || !budgets.betweenEffects || !budgets.left(spent, CRASHES)) return
-    const crashed = budgets.spend(spent, CRASHES)
+    if (!server || !budgets.betweenEffects || !budgets.left(spent, CRASH_BUDGET)) return
+    const crashed = budgets.spend(spent, CRASH_BUDGET)
     space.steps.crashOutcomes(node, event).forEach((outcome, choice) => found(outcome, choice, crashed))
   }
 
   private next(
     state: WorldState,
     outcome: LocalOutcome,
-    flight: Flight = state.flight,
+    flight: InFlightIndexes = state.flight,
     spent: readonly number[] = state.spent,
   ): WorldState {
     const { space } = this
     const { node, sent, clientEvents } = outcome
     const nodes = state.nodes.slice()
     nodes[node.node] = node
-    for (const message of sent) flight = withMessage(flight, message, this.asSet)
+    for (const message of sent) flight = addInFlight(flight, message, this.asSet)
     const { client } = space.sites[node.node]
     const history =
       clientEvents.length === 0 || !space.keepsHistory
@@ -166,7 +175,7 @@ export class Successors {
 
   /** Returns the object for an action. Equal actions share one object. */
   private action(action: WorldAction): WorldAction {
-    const key = actionKey(action)
+    const key = encodeActionKey(action)
     const known = this.actions.get(key)
     if (known !== undefined) return known
     this.actions.set(key, action)
@@ -178,11 +187,11 @@ export class Successors {
  * Returns whether an event has no effect. An ignored message can stay in flight, as if it were late. Starts and timers always count as
  * steps.
  */
-function changesNothing(before: LocalState, { node, sent, clientEvents, notes }: LocalOutcome): boolean {
+function isNoOp(before: LocalState, { node, sent, clientEvents, notes }: LocalOutcome): boolean {
   return node === before && sent.length === 0 && clientEvents.length === 0 && notes.length === 0
 }
 
-const crash = (crashedAfter: number | undefined): { crashAfter?: number } =>
+const toCrashField = (crashedAfter: number | undefined): { crashAfter?: number } =>
   crashedAfter === undefined ? {} : { crashAfter: crashedAfter }
 
 /**
@@ -195,7 +204,7 @@ const crash = (crashedAfter: number | undefined): { crashAfter?: number } =>
  * - both concern the same message: one action may remove it;
  * - one is a timer of a synchronous world: it waits for the messages, and removes those that remain.
  */
-export class Independence {
+export class IndependenceRelation {
   constructor(
     private readonly space: WorldSpace,
     private readonly budgets: Budgets,
@@ -220,9 +229,9 @@ export class Independence {
   private spends(action: WorldAction): readonly number[] {
     const spent: number[] = []
     if (action.kind === 'crash' || ('crashAfter' in action && action.crashAfter !== undefined))
-      spent.push(CRASHES)
-    if (action.kind === 'lose') spent.push(LOSS)
-    if (action.kind === 'deliver' && action.copy) spent.push(DUPLICATION)
+      spent.push(CRASH_BUDGET)
+    if (action.kind === 'lose') spent.push(LOSS_BUDGET)
+    if (action.kind === 'deliver' && action.copy) spent.push(DUPLICATION_BUDGET)
     if (action.kind === 'timeout') {
       const budget = this.budgets.timer(action.timer)
       if (this.budgets.isShared(budget)) spent.push(budget)

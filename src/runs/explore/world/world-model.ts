@@ -1,13 +1,13 @@
 import { seal } from '../../../engine/kernel/index.js'
-import { checkedProperties } from '../checked-model.js'
+import { validateProperties } from '../model-validation.js'
 import type { Model } from '../model.js'
-import { actionKey, stateKey, type WorldAction, type WorldState } from './world-state.js'
+import { encodeActionKey, encodeStateKey, type WorldAction, type WorldState } from './world-state.js'
 import { Budgets, checkWorldOptions, type WorldModelOptions } from './world-options.js'
-import { Describer } from './describe.js'
-import { Independence, Successors } from './successors.js'
-import { Renaming } from './renaming.js'
+import { WorldFormatter } from './describe.js'
+import { IndependenceRelation, Successors } from './successors.js'
+import { SymmetryReducer } from './symmetry.js'
 import { WorldSpace } from './world-space.js'
-import { Origin } from '../../../checks/check/origin.js'
+import { DefinitionSite } from '../../../checks/check/definition-site.js'
 
 /** A model of processes, for `explore` and for tests. @public */
 export interface WorldModel extends Model<WorldState, WorldAction> {
@@ -37,16 +37,16 @@ export function worldModel(options: WorldModelOptions): WorldModel {
   checkWorldOptions(options)
   for (const operations of options.clients?.operations ?? [])
     for (const operation of operations) seal(operation)
-  const properties = checkedProperties(options.properties, new Origin())
+  const properties = validateProperties(options.properties, new DefinitionSite())
   const budgets = new Budgets(options.budgets ?? {})
-  const partsOf = (keepsOrder: boolean): Parts => {
+  const partsOf = (keepsOrder: boolean): WorldModelParts => {
     const space = new WorldSpace(options, budgets, keepsOrder)
     return {
       space,
       successors: new Successors(space, budgets, options),
-      describer: new Describer(space),
-      independence: new Independence(space, budgets, options.timing),
-      renaming: new Renaming(space, options.interchangeable ?? [], budgets.betweenEffects),
+      describer: new WorldFormatter(space),
+      independence: new IndependenceRelation(space, budgets, options.timing),
+      renaming: new SymmetryReducer(space, options.interchangeable ?? [], budgets.betweenEffects),
     }
   }
   let parts = partsOf(false)
@@ -66,8 +66,8 @@ export function worldModel(options: WorldModelOptions): WorldModel {
     ],
     initial: () => parts.successors.initial(),
     successors: (state, visit) => parts.successors.visit(state, visit),
-    key: stateKey,
-    actionKey,
+    key: encodeStateKey,
+    actionKey: encodeActionKey,
     independent: (one, other) => parts.independence.holds(one, other),
     ...(parts.renaming.isNeeded ? { canonical: (state: WorldState) => parts.renaming.canonical(state) } : {}),
     ...(within !== undefined && { within: (state: WorldState) => within(parts.space.view(state)) }),
@@ -86,10 +86,10 @@ export function worldModel(options: WorldModelOptions): WorldModel {
 }
 
 /** The components of a world model. They share state and message indexes, so they must be replaced together. */
-interface Parts {
+interface WorldModelParts {
   readonly space: WorldSpace
   readonly successors: Successors
-  readonly describer: Describer
-  readonly independence: Independence
-  readonly renaming: Renaming
+  readonly describer: WorldFormatter
+  readonly independence: IndependenceRelation
+  readonly renaming: SymmetryReducer
 }

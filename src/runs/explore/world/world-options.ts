@@ -1,8 +1,8 @@
 import {
   InputError,
   invalidValue,
-  nearest,
-  refuseUnknownFields,
+  findSimilarWord,
+  rejectUnknownFields,
   unknownWord,
 } from '../../../engine/input/index.js'
 import type { ClientFactory, NodeId, ProcessFactory } from '../../../engine/kernel/index.js'
@@ -78,7 +78,7 @@ export interface WorldModelOptions<G = any> {
 
 /** Checks options that would otherwise lead to wrong counts. @throws InputError naming the field, the value found and the allowed values */
 export function checkWorldOptions(options: WorldModelOptions): void {
-  checkWords(options)
+  checkSpelling(options)
   const { servers, budgets = {}, random = [], timing, network } = options
   if (!(Number.isInteger(servers.count) && servers.count > 0))
     throw invalidValue('servers.count', 'a positive integer', servers.count)
@@ -92,7 +92,7 @@ export function checkWorldOptions(options: WorldModelOptions): void {
   for (const [name, budget] of Object.entries(timers)) {
     if (typeof budget === 'number') checkCounts('budgets.timers', { [name]: budget })
     else {
-      refuseUnknownFields(`budgets.timers.${name}`, budget, { each: true, total: true })
+      rejectUnknownFields(`budgets.timers.${name}`, budget, { each: true, total: true })
       checkCounts(`budgets.timers.${name}`, budget)
     }
   }
@@ -101,7 +101,7 @@ export function checkWorldOptions(options: WorldModelOptions): void {
   })
 }
 
-const FIELDS: Record<keyof WorldModelOptions, true> = {
+const WORLD_OPTION_KEYS: Record<keyof WorldModelOptions, true> = {
   name: true,
   servers: true,
   clients: true,
@@ -117,7 +117,7 @@ const FIELDS: Record<keyof WorldModelOptions, true> = {
   within: true,
 }
 
-const BUDGETS: Record<keyof WorldBudgets, true> = {
+const BUDGET_KEYS: Record<keyof WorldBudgets, true> = {
   loss: true,
   duplication: true,
   crashes: true,
@@ -126,10 +126,10 @@ const BUDGETS: Record<keyof WorldBudgets, true> = {
 }
 
 /** Rejects unknown options and values. A typo would omit transitions, and the exploration would pass without them. */
-function checkWords(options: WorldModelOptions): void {
-  refuseUnknownFields('worldModel', options, FIELDS)
+function checkSpelling(options: WorldModelOptions): void {
+  rejectUnknownFields('worldModel', options, WORLD_OPTION_KEYS)
   const { budgets = {}, network, timing, clients } = options
-  refuseUnknownFields('budgets', budgets, BUDGETS)
+  rejectUnknownFields('budgets', budgets, BUDGET_KEYS)
   const choices: [field: string, found: string | undefined, allowed: string[]][] = [
     ['network', network, ['multiset', 'set']],
     ['timing', timing, ['asynchronous', 'synchronous']],
@@ -146,10 +146,10 @@ function checkCounts(field: string, counts: Readonly<Record<string, number | und
 }
 
 /** The indexes of the world's budgets in `WorldState.spent`. */
-export const LOSS = 0
-export const DUPLICATION = 1
-export const CRASHES = 2
-const TIMERS = 3
+export const LOSS_BUDGET = 0
+export const DUPLICATION_BUDGET = 1
+export const CRASH_BUDGET = 2
+const FIRST_TIMER_BUDGET = 3
 
 /** The limits on losses, duplicates, crashes and timer expirations in a world model. */
 export class Budgets {
@@ -178,7 +178,7 @@ export class Budgets {
 
   /** Returns the index of a timer's budget for the whole world. */
   timer(name: string): number {
-    return TIMERS + this.timers.of(name)
+    return FIRST_TIMER_BUDGET + this.timers.of(name)
   }
 
   /** Returns the budget with that name, or the one whose name is the longest prefix of it. */
@@ -200,7 +200,7 @@ export class Budgets {
   assertNoneMisspelt(): void {
     const used = new Set(this.known.values())
     const without = [...this.known.keys()].filter((timer) => this.known.get(timer) === -1)
-    const name = this.names.find((one, i) => !used.has(i) && nearest(one, without) !== undefined)
+    const name = this.names.find((one, i) => !used.has(i) && findSimilarWord(one, without) !== undefined)
     if (name !== undefined)
       throw unknownWord('budgets.timers', name, without, 'a timer that a process has set')
   }

@@ -1,28 +1,28 @@
-import { InputError, thrownAt, withPlace } from '../../../engine/input/index.js'
+import { InputError, findThrowLocation, appendLocation } from '../../../engine/input/index.js'
 import { createProcess } from '../../../engine/kernel/process.js'
 import type { NodeId } from '../../../engine/kernel/index.js'
 import type { Budgets, WorldModelOptions } from './world-options.js'
 import { ClientHistories } from './client-history.js'
-import { ExploredEnv, type Surroundings } from './explored-env.js'
-import { EMPTY_DISK, Step } from './step.js'
+import { ExploredEnv, type ExploredEnvOptions } from './explored-env.js'
+import { EMPTY_DISK, HandlerExecution } from './handler-execution.js'
 import { GhostMemory } from './ghost-memory.js'
-import { Handlers, type Site } from './handlers.js'
-import { Keys } from './keys.js'
+import { HandlerDispatcher, type ExploredNode } from './handlers.js'
+import { ValueKeyEncoder } from './keys.js'
 import type { LocalState } from './local-state.js'
 import { LocalSteps } from './local-steps.js'
-import { Messages } from './messages.js'
-import { Mirror } from './mirror.js'
+import { MessageTable } from './messages.js'
+import { OrderSensitivityProbe } from './order-sensitivity.js'
 import { Snapshots } from './snapshots.js'
 import { StateView } from './state-view.js'
 import type { WorldNode, WorldState, WorldView } from './world-state.js'
 
 /** The nodes of a world, and all parts of its states. Each part is stored once. */
 export class WorldSpace {
-  readonly sites: readonly Site[]
+  readonly sites: readonly ExploredNode[]
   readonly snapshots = new Snapshots()
-  readonly mirror = new Mirror(this.snapshots)
-  readonly keys: Keys
-  readonly messages: Messages
+  readonly mirror = new OrderSensitivityProbe(this.snapshots)
+  readonly keys: ValueKeyEncoder
+  readonly messages: MessageTable
   readonly steps: LocalSteps
   readonly histories: ClientHistories
   readonly ghosts: GhostMemory
@@ -34,8 +34,8 @@ export class WorldSpace {
 
   /** @param keepsOrder - whether states differ if the order of their fields, Maps or Sets does */
   constructor(options: WorldModelOptions, budgets: Budgets, keepsOrder: boolean) {
-    this.keys = new Keys(this.snapshots, keepsOrder)
-    this.messages = new Messages(this.keys, this.snapshots)
+    this.keys = new ValueKeyEncoder(this.snapshots, keepsOrder)
+    this.messages = new MessageTable(this.keys, this.snapshots)
     this.mirror.orderMatters = keepsOrder
     const { clients, random = [], now } = options
     this.sites = this.makeSites(options, { random, now })
@@ -51,7 +51,7 @@ export class WorldSpace {
       this.messages,
       budgets.timers,
       random.length,
-      new Handlers(this.sites, this.messages, clients?.pace === 'at once'),
+      new HandlerDispatcher(this.sites, this.messages, clients?.pace === 'at once'),
       this.mirror,
     )
     this.keepsHistory = options.history ?? clients !== undefined
@@ -90,20 +90,20 @@ export class WorldSpace {
         process,
         readDisk: <R>(file: string) => (seen[file] ?? []) as readonly R[],
       }
-      views.set(local, Object.setPrototypeOf(view, withoutFieldsOf(process)) as WorldNode)
+      views.set(local, Object.setPrototypeOf(view, createNodePrototype(process)) as WorldNode)
     }
     return view
   }
 
   private makeSites(
     { servers, clients }: WorldModelOptions,
-    { random, now }: Pick<Surroundings, 'random' | 'now'>,
-  ): readonly Site[] {
+    { random, now }: Pick<ExploredEnvOptions, 'random' | 'now'>,
+  ): readonly ExploredNode[] {
     const serverIds = Object.freeze(Array.from({ length: servers.count }, (_, i): NodeId => `n${i + 1}`))
     const clientIds = Object.freeze((clients?.operations ?? []).map((_, i): NodeId => `c${i + 1}`))
-    const world: Surroundings = { roles: { server: serverIds, client: clientIds }, random, now }
+    const world: ExploredEnvOptions = { roles: { server: serverIds, client: clientIds }, random, now }
     const operationsOf = (client: number): readonly unknown[] => clients?.operations[client] ?? []
-    return [...serverIds, ...clientIds].map((id, index): Site => {
+    return [...serverIds, ...clientIds].map((id, index): ExploredNode => {
       const client = index - serverIds.length
       const role = client < 0 ? 'server' : 'client'
       return {
@@ -121,9 +121,9 @@ export class WorldSpace {
   }
 
   /** Creates the process twice and discards both. Values that both share are the ones that every process receives. */
-  private learnConstants({ id, env, factory }: Site): void {
+  private learnConstants({ id, env, factory }: ExploredNode): void {
     const make = (): unknown => {
-      const step = new Step(new Set(), EMPTY_DISK, false, [], Infinity)
+      const step = new HandlerExecution(new Set(), EMPTY_DISK, false, [], Infinity)
       env.begin(step)
       try {
         return createProcess(factory, env)
@@ -138,11 +138,11 @@ export class WorldSpace {
 }
 
 /** Creates the prototype of a `WorldNode`. It throws when a process field is read on the node, because `node.leader` would always be undefined. */
-function withoutFieldsOf(process: object | null): object {
+function createNodePrototype(process: object | null): object {
   const get = (plain: object, key: string | symbol, node: unknown): unknown => {
     if (process === null || typeof key === 'symbol' || !Object.hasOwn(process, key))
       return Reflect.get(plain, key, node)
-    const problem = withPlace(`a node has no field "${key}"`, thrownAt(new Error()))
+    const problem = appendLocation(`a node has no field "${key}"`, findThrowLocation(new Error()))
     throw new InputError('model', `${problem}; write node.process?.${key}`, '')
   }
   return new Proxy({}, { get })

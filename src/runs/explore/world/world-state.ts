@@ -2,8 +2,8 @@ import type { NodeId } from '../../../engine/kernel/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import type { ClientHistory } from './client-history.js'
 import type { LocalState } from './local-state.js'
-import type { Flight } from './messages.js'
-import type { Note } from './step.js'
+import type { InFlightIndexes } from './messages.js'
+import type { Note } from './handler-execution.js'
 
 /** The view of a node for properties. Its process can be read, but not modified. @public */
 export interface WorldNode<P = any> {
@@ -49,7 +49,7 @@ export interface Ghosts<G = any> {
 }
 
 /** An interned value of the ghost (history) variables. */
-export interface Remembered {
+export interface InternedGhosts {
   readonly index: number
   readonly value: unknown
 }
@@ -57,9 +57,9 @@ export interface Remembered {
 /** A state of the world. Immutable. @public */
 export interface WorldState {
   readonly nodes: readonly LocalState[]
-  readonly flight: Flight
+  readonly flight: InFlightIndexes
   readonly history: ClientHistory
-  readonly ghosts: Remembered
+  readonly ghosts: InternedGhosts
   /** The used amounts of the budgets, in the order: loss, duplication, crashes, then each budgeted timer. */
   readonly spent: readonly number[]
 }
@@ -95,39 +95,39 @@ export type WorldAction =
   | { readonly kind: 'restart'; readonly node: number; readonly crashAfter?: number; readonly choice: number }
 
 /** In a state key, numbers from this value on take three characters, of which the first is 0xffff. */
-const LONG = 0xffff
+const LARGE_NUMBER_MARKER = 0xffff
 
 /**
  * Encodes the numbers of a state's parts as a string, usually with one character for each. All states of a model have the same number of
  * nodes and budgets, so these parts need no separators. The messages come last, because their number varies.
  */
-export function stateKey({ nodes, flight, history, ghosts, spent }: WorldState): string {
+export function encodeStateKey({ nodes, flight, history, ghosts, spent }: WorldState): string {
   const letters: number[] = []
-  for (const { index } of nodes) add(letters, index)
-  add(letters, history.index)
-  add(letters, ghosts.index)
-  for (const count of spent) add(letters, count)
-  for (const message of flight) add(letters, message)
+  for (const { index } of nodes) appendNumber(letters, index)
+  appendNumber(letters, history.index)
+  appendNumber(letters, ghosts.index)
+  for (const count of spent) appendNumber(letters, count)
+  for (const message of flight) appendNumber(letters, message)
   return String.fromCharCode(...letters)
 }
 
-function add(letters: number[], number: number): void {
-  if (number < LONG) letters.push(number)
-  else letters.push(LONG, number >>> 16, number & 0xffff)
+function appendNumber(letters: number[], number: number): void {
+  if (number < LARGE_NUMBER_MARKER) letters.push(number)
+  else letters.push(LARGE_NUMBER_MARKER, number >>> 16, number & 0xffff)
 }
 
 /** Returns the key of an action. */
-export function actionKey(action: WorldAction): string {
+export function encodeActionKey(action: WorldAction): string {
   const { kind, node } = action
   switch (kind) {
     case 'deliver':
-      return `${action.copy ? 'c' : 'd'}${action.message}${outcome(action)}`
+      return `${action.copy ? 'c' : 'd'}${action.message}${encodeOutcome(action)}`
     case 'lose':
       return `l${action.message}`
     case 'timeout':
-      return `t${node}/${action.timer}${outcome(action)}`
+      return `t${node}/${action.timer}${encodeOutcome(action)}`
     case 'restart':
-      return `s${node}${outcome(action)}`
+      return `s${node}${encodeOutcome(action)}`
     case 'invoke':
       return `i${node}/${action.operation}/${action.choice}`
     case 'crash':
@@ -135,7 +135,13 @@ export function actionKey(action: WorldAction): string {
   }
 }
 
-function outcome({ choice, crashAfter }: { readonly choice: number; readonly crashAfter?: number }): string {
+function encodeOutcome({
+  choice,
+  crashAfter,
+}: {
+  readonly choice: number
+  readonly crashAfter?: number
+}): string {
   if (crashAfter !== undefined) return `!${crashAfter}/${choice}`
   return choice === 0 ? '' : `/${choice}`
 }

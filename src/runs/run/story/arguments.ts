@@ -2,19 +2,19 @@
 import {
   InputError,
   invalidValue,
-  refuseUnknownFields,
-  shown,
-  thrownAt,
+  rejectUnknownFields,
+  formatValue,
+  findThrowLocation,
 } from '../../../engine/input/index.js'
-import type { Within } from '../../scenario/sim.js'
-import { Call } from './call.js'
+import type { SimWaitOptions } from '../../scenario/sim.js'
+import { SimCall } from './sim-call.js'
 
 /** The default time limit of a wait, ms. */
-const PATIENCE = 30_000
+const DEFAULT_TIMEOUT_MS = 30_000
 
-export function limitIn(options: Within | undefined = {}, method: string): number {
+export function readTimeout(options: SimWaitOptions | undefined = {}, method: string): number {
   checkFields(method, options, { within: true })
-  return checkedTime(`sim.${method}.within`, options.within ?? PATIENCE)
+  return validateTime(`sim.${method}.within`, options.within ?? DEFAULT_TIMEOUT_MS)
 }
 
 /** Rejects unknown fields, and non-plain objects: an array, a promise or a RegExp would otherwise pass as an empty object. */
@@ -25,10 +25,10 @@ export function checkFields(method: string, given: unknown, known: Readonly<Reco
       `sim.${method}`,
       `the argument must be a plain object with any of the fields ${Object.keys(known).join(', ')}, but got an instance of ${kind}`,
     )
-  refuseUnknownFields(`sim.${method}`, given, known)
+  rejectUnknownFields(`sim.${method}`, given, known)
 }
 
-export function checkText(field: string, text: unknown, expected: string): void {
+export function checkString(field: string, text: unknown, expected: string): void {
   if (typeof text !== 'string') throw invalidValue(field, expected, text)
 }
 
@@ -38,34 +38,34 @@ export function checkSecondArgument(field: string, found: unknown, name: string)
     throw new InputError(field, invalidValue(`the ${name} after the node`, 'a string', found).message)
 }
 
-export function checkedTime(field: string, ms: number): number {
+export function validateTime(field: string, ms: number): number {
   if (typeof ms === 'number' && ms >= 0 && ms < Infinity) return ms
   throw invalidValue(field, 'a non-negative number of milliseconds', ms)
 }
 
-const LATER =
+const ONE_NODE_ADVICE =
   'it takes only one node. To end the fault later, await sim.advance(ms) and call end() on the fault'
-const UNTIL_END = 'it lasts until you call end() on the return value'
+const CALL_END_ADVICE = 'it lasts until you call end() on the return value'
 
 /** The methods for which an extra argument is a likely mistake: the argument count, the name of the last argument, and advice. */
 const LAST_ARGUMENTS: Readonly<Record<string, readonly [count: number, last: string, advice: string]>> = {
-  crash: [1, 'the node', LATER],
-  pause: [1, 'the node', LATER],
-  restart: [1, 'the node', LATER],
-  hold: [1, 'the filter', UNTIL_END],
-  loseAll: [1, 'the filter', UNTIL_END],
-  inject: [2, 'the fields', UNTIL_END],
+  crash: [1, 'the node', ONE_NODE_ADVICE],
+  pause: [1, 'the node', ONE_NODE_ADVICE],
+  restart: [1, 'the node', ONE_NODE_ADVICE],
+  hold: [1, 'the filter', CALL_END_ADVICE],
+  loseAll: [1, 'the filter', CALL_END_ADVICE],
+  inject: [2, 'the fields', CALL_END_ADVICE],
   assume: [1, 'the premise', 'it takes only one argument'],
   heal: [0, '', 'it takes no arguments. To end one fault, call end() on that fault'],
 }
 
-function refuseMore(method: string, given: readonly unknown[]): void {
+function rejectExtraArguments(method: string, given: readonly unknown[]): void {
   if (!Object.hasOwn(LAST_ARGUMENTS, method)) return
   const [count, last, advice] = LAST_ARGUMENTS[method]
   if (given[count] !== undefined)
     throw new InputError(
       `sim.${method}`,
-      `unexpected argument ${shown(given[count])}${last && ` after ${last}`}; ${advice}`,
+      `unexpected argument ${formatValue(given[count])}${last && ` after ${last}`}; ${advice}`,
     )
 }
 
@@ -76,18 +76,19 @@ export function isInputError(error: unknown): error is InputError {
 }
 
 /** Wraps the methods of `sim` to report invalid arguments before they throw. A story could otherwise catch the error as if a request had failed. */
-export function reportingMistakes<S extends object>(sim: S, report: (error: InputError) => void): S {
+export function withInputErrorReporting<S extends object>(sim: S, report: (error: InputError) => void): S {
   const methods = Object.getOwnPropertyDescriptors(Object.getPrototypeOf(sim) as object)
   for (const [name, { value: method }] of Object.entries(methods)) {
     if (typeof method !== 'function' || name === 'constructor') continue
     const reporting = (...given: unknown[]): unknown => {
       try {
-        refuseMore(name, given)
+        rejectExtraArguments(name, given)
         return Reflect.apply(method as () => unknown, sim, given)
       } catch (error) {
         if (!isInputError(error)) throw error
         // The stack may be truncated before the story's frame if many seedbed frames precede it.
-        if (thrownAt(error) === undefined) error.stack = new Call(name).error(error.message).stack!
+        if (findThrowLocation(error) === undefined)
+          error.stack = new SimCall(name).error(error.message).stack!
         // A story may use `sim.node` to find out whether a node exists.
         if (name !== 'node') report(error)
         throw error

@@ -1,8 +1,8 @@
-import { assertFunction } from '../../../checks/check/answers.js'
+import { assertFunction } from '../../../checks/check/return-values.js'
 import type { NodeView, Note } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
-import { InputError, invalidValue, shown, withCode } from '../../../engine/input/index.js'
+import { InputError, invalidValue, formatValue, withCode } from '../../../engine/input/index.js'
 import {
   type Process,
   type RandomStream,
@@ -10,45 +10,53 @@ import {
   type SimNode,
   toMillis,
 } from '../../../engine/kernel/index.js'
-import { handedOver } from '../../../engine/kernel/seal.js'
-import type { Answer, Lasting, MessageFilter, Sim, SimMessage, Truthy, Within } from '../../scenario/sim.js'
+import { copyIfHasBytes } from '../../../engine/kernel/seal.js'
+import type {
+  RequestState,
+  FaultHandle,
+  MessageFilter,
+  Sim,
+  SimMessage,
+  Truthy,
+  SimWaitOptions,
+} from '../../scenario/sim.js'
 import {
-  checkedTime,
+  validateTime,
   checkFields,
   checkPremise,
   checkSecondArgument,
-  checkText,
-  limitIn,
+  checkString,
+  readTimeout,
 } from './arguments.js'
-import { Call, Prevented } from './call.js'
-import type { Controls } from './controls.js'
-import { matcherOf } from './filters.js'
-import { NamedNodes, type Node } from './named-nodes.js'
-import { stateLines } from './node-states.js'
+import { SimCall, ImpossibleCallError } from './sim-call.js'
+import type { StoryControls } from './controls.js'
+import { createMatcher } from './filters.js'
+import { NodeResolver, type NodeRef } from './node-resolver.js'
+import { describeServers } from './node-states.js'
 
-interface Addressed {
-  readonly server?: Node
+interface TargetServerOption {
+  readonly server?: NodeRef
 }
 
-const EMPTY_LIST =
+const EMPTY_ARRAY_WARNING =
   'an empty array counts as true. Write array.length > 0 or array !== undefined in the condition of sim.until()'
 
 /** Matches the names of timers that a program has set itself, as opposed to those of its simulated machine. */
-const OF_PROGRAM = /of (?!0 ms)/
+const PROGRAM_TIMER_PATTERN = /of (?!0 ms)/
 
 /** Checks the arguments of a story's calls, and passes them to the run. */
 export class DrivenSim implements Sim {
   readonly servers: readonly NodeView[]
   readonly clients: readonly NodeView[]
-  readonly #controls: Controls
-  readonly #nodes: NamedNodes
+  readonly #controls: StoryControls
+  readonly #nodes: NodeResolver
   readonly #onTimer = new Set<(node: SimNode, name?: string) => void>()
   #requests = 0
 
-  constructor(run: Controls) {
+  constructor(run: StoryControls) {
     const { world } = run.site
     this.#controls = run
-    this.#nodes = new NamedNodes(run.nodes)
+    this.#nodes = new NodeResolver(run.nodes)
     this.servers = this.#nodes.withRole('server')
     this.clients = this.#nodes.withRole('client')
     const onTimer: typeof world.handling.onTimer = (node, name) => {
@@ -84,11 +92,11 @@ export class DrivenSim implements Sim {
   }
 
   advance(ms: number): Promise<void> {
-    const within = checkedTime('sim.advance', ms)
+    const within = validateTime('sim.advance', ms)
     return this.#controls.waits.add(this.#controls.called('advance'), { within, expire: () => undefined })
   }
 
-  step(count = 1, options?: Within): Promise<boolean> {
+  step(count = 1, options?: SimWaitOptions): Promise<boolean> {
     if (!(Number.isInteger(count) && count >= 0))
       throw invalidValue('sim.step', 'called with a non-negative integer number of events', count)
     const { turn } = this.#controls.site.world
@@ -101,13 +109,13 @@ export class DrivenSim implements Sim {
       return left === 0 ? { value: true } : undefined
     }
     return this.#controls.waits.add(this.#controls.called('step'), {
-      within: limitIn(options, 'step'),
+      within: readTimeout(options, 'step'),
       look,
       expire: () => false,
     })
   }
 
-  expire(node: Node, name: string): Promise<boolean> {
+  expire(node: NodeRef, name: string): Promise<boolean> {
     const { world } = this.#controls.site
     const own = world.nodeNamed(this.#nodes.one(node, 'expire').id)
     checkSecondArgument('sim.expire', name, 'timer name')
@@ -128,7 +136,7 @@ export class DrivenSim implements Sim {
     })
   }
 
-  until<T>(condition: () => T, options?: Within): Promise<Truthy<T>> {
+  until<T>(condition: () => T, options?: SimWaitOptions): Promise<Truthy<T>> {
     assertFunction('sim.until', condition, '() => node.up')
     let value: T
     let looks = 0
@@ -136,27 +144,30 @@ export class DrivenSim implements Sim {
       value = condition()
       // `exports?.charges` may wait for an array to exist, and returns the same array each time. `filter` returns a new array.
       if (!Array.isArray(value) || value.length > 0 || condition() !== value) return value
-      this.#controls.site.monitors.ofStory.doubts.add(withCode('until-empty-array', call.placed(EMPTY_LIST)))
+      this.#controls.site.monitors.storyWarnings.doubts.add(
+        withCode('until-empty-array', call.withLocation(EMPTY_ARRAY_WARNING)),
+      )
       return true
     }
     const look = (): { value: Truthy<T> } | undefined => {
       const { isTrue } = this.#controls.consult(() => call, ask)
-      if (looks++ === 0) this.#controls.doubtText(call, value)
+      if (looks++ === 0) this.#controls.warnIfString(call, value)
       return isTrue ? { value: value as Truthy<T> } : undefined
     }
     const call = this.#controls.called('until')
     return this.#wait(call, options, look, () => 'the condition did not come true', condition)
   }
 
-  nextTimer(node: Node, given: Within & { readonly name?: string } = {}): Promise<void> {
+  nextTimer(node: NodeRef, given: SimWaitOptions & { readonly name?: string } = {}): Promise<void> {
     const { id } = this.#nodes.one(node, 'nextTimer')
     checkFields('nextTimer', given, { name: true, within: true })
     const { name, ...options } = given
-    if (name !== undefined) checkText('sim.nextTimer.name', name, 'the name of a timer')
+    if (name !== undefined) checkString('sim.nextTimer.name', name, 'the name of a timer')
     const call = this.#controls.called('nextTimer')
     if (name !== undefined) this.#controls.spelling.uses('timer', name, () => call)
     const listener = (at: SimNode, expired = ''): void => {
-      const counts = name === undefined ? !at.env?.host || OF_PROGRAM.test(expired) : name === expired
+      const counts =
+        name === undefined ? !at.env?.host || PROGRAM_TIMER_PATTERN.test(expired) : name === expired
       if (at.id === id && counts) this.#onTimer.delete(listener)
     }
     const missing = (): string => {
@@ -173,55 +184,55 @@ export class DrivenSim implements Sim {
     )
   }
 
-  request(client: Node, input: unknown, options: Addressed = {}): Answer {
+  request(client: NodeRef, input: unknown, options: TargetServerOption = {}): RequestState {
     if ('within' in Object(options))
       throw new InputError('sim.request.within', 'sim.request does not wait; use sim.ask to wait')
     checkFields('request', options, { server: true })
     return this.#send(this.#controls.called('request'), client, input, options)
   }
 
-  operate(node: Node, command: string, given?: unknown): void {
+  operate(node: NodeRef, command: string, given?: unknown): void {
     const { id, up, process } = this.#nodes.one(node, 'operate') as NodeView<Process>
     checkSecondArgument('sim.operate', command, 'command name')
     const needsProcess = this.#controls.site.orchestrator?.handles({ node: id, command }) !== true
     if (needsProcess && !up)
-      throw new Prevented(`sim.operate cannot give "${command}" to ${id}, which is down`)
+      throw new ImpossibleCallError(`sim.operate cannot give "${command}" to ${id}, which is down`)
     if (needsProcess && typeof process?.operate !== 'function')
       throw new InputError('sim.operate', `the process of ${id} has no method operate(command, given)`)
     this.#inject('operate', at(this.now).fault('operate', { node: id, command, given }))
   }
 
-  ask(client: Node, input: unknown, given: Within & Addressed = {}): Promise<any> {
+  ask(client: NodeRef, input: unknown, given: SimWaitOptions & TargetServerOption = {}): Promise<any> {
     checkFields('ask', given, { within: true, server: true })
     const { server: _, ...options } = given
     const call = this.#controls.called('ask')
     const answer = this.#send(call, client, input, given)
-    const request = (): string => `the request ${shown(input)} of ${this.#nodes.one(client, 'ask').id}`
+    const request = (): string => `the request ${formatValue(input)} of ${this.#nodes.one(client, 'ask').id}`
     const look = (): { value: unknown } | undefined => {
       if (answer.outcome === undefined) return undefined
       if (answer.outcome === 'ok') return { value: answer.output }
       const how = answer.outcome === 'fail' ? 'failed' : 'ended with an unknown outcome'
       throw call.error(
-        `${request()} ${how}: ${typeof answer.output === 'string' ? answer.output : shown(answer.output)}`,
+        `${request()} ${how}: ${typeof answer.output === 'string' ? answer.output : formatValue(answer.output)}`,
       )
     }
     return this.#wait(call, options, look, () => `${request()} did not end`)
   }
 
-  crash(node: Node): Lasting {
+  crash(node: NodeRef): FaultHandle {
     return this.#inject('crash', at(this.now).crash(this.#nodes.one(node, 'crash').id))
   }
 
-  pause(node: Node): Lasting {
+  pause(node: NodeRef): FaultHandle {
     return this.#inject('pause', at(this.now).pause(this.#nodes.one(node, 'pause').id))
   }
 
-  restart(node: Node): void {
+  restart(node: NodeRef): void {
     this.#controls.called('restart')
     this.#controls.faults.restart(this.#nodes.one(node, 'restart').id)
   }
 
-  isolate(...nodes: readonly Node[]): Lasting {
+  isolate(...nodes: readonly NodeRef[]): FaultHandle {
     const ids = this.#nodes.ids(nodes, 'isolate')
     const others = this.servers.map(({ id }) => id).filter((id) => !ids.includes(id))
     if (others.length === 0)
@@ -232,7 +243,7 @@ export class DrivenSim implements Sim {
     return this.#inject('isolate', at(this.now).partition(ids, others))
   }
 
-  partition(...groups: readonly (readonly Node[])[]): Lasting {
+  partition(...groups: readonly (readonly NodeRef[])[]): FaultHandle {
     if (groups.length < 2)
       throw new InputError(
         'sim.partition',
@@ -244,13 +255,13 @@ export class DrivenSim implements Sim {
     )
   }
 
-  inject(kind: FaultKind | FaultDefinition, fields: object): Lasting {
+  inject(kind: FaultKind | FaultDefinition, fields: object): FaultHandle {
     if (typeof fields !== 'object' || fields === null)
       throw new InputError(
         'sim.inject',
         invalidValue('the second argument', "an object with the fault's fields", fields).message,
       )
-    const { node } = fields as { readonly node?: Node }
+    const { node } = fields as { readonly node?: NodeRef }
     const named = node === undefined ? fields : { ...fields, node: this.#nodes.one(node, 'inject').id }
     for (const time of ['at', 'until'])
       if (time in fields)
@@ -269,48 +280,54 @@ export class DrivenSim implements Sim {
   messages(filter: MessageFilter = {}): SimMessage[] {
     // Conditions call this after every event, so its line is recorded only on demand.
     return this.#controls.messages.list(
-      matcherOf(this.#controls, filter, 'messages', () => new Call('messages')),
+      createMatcher(this.#controls, filter, 'messages', () => new SimCall('messages')),
     )
   }
 
-  hold(filter: MessageFilter = {}): Lasting {
+  hold(filter: MessageFilter = {}): FaultHandle {
     return this.#addRule('hold', filter)
   }
 
-  loseAll(filter: MessageFilter = {}): Lasting {
+  loseAll(filter: MessageFilter = {}): FaultHandle {
     return this.#addRule('loseAll', filter)
   }
 
-  deliver(message: MessageFilter, options?: Within): Promise<SimMessage> {
+  deliver(message: MessageFilter, options?: SimWaitOptions): Promise<SimMessage> {
     return this.#take('deliver', message, options)
   }
 
-  lose(message: MessageFilter, options?: Within): Promise<SimMessage> {
+  lose(message: MessageFilter, options?: SimWaitOptions): Promise<SimMessage> {
     return this.#take('lose', message, options)
   }
 
-  #take(action: 'deliver' | 'lose', filter: MessageFilter, options: Within | undefined): Promise<SimMessage> {
+  #take(
+    action: 'deliver' | 'lose',
+    filter: MessageFilter,
+    options: SimWaitOptions | undefined,
+  ): Promise<SimMessage> {
     const { messages } = this.#controls
     const call = this.#controls.called(action)
-    const matches = matcherOf(this.#controls, filter, action, () => call)
+    const matches = createMatcher(this.#controls, filter, action, () => call)
     let value: SimMessage | undefined
     const look = (): { value: SimMessage } | undefined => {
       if (value !== undefined) return { value }
       value = messages.list(matches).at(0)
       if (value !== undefined) messages.take(value, action)
       else if (messages.isMessage(filter))
-        throw call.error(`${nameOf(filter)} is no longer under way. sim.hold() keeps messages from arriving`)
+        throw call.error(
+          `${describeMessage(filter)} is no longer under way. sim.hold() keeps messages from arriving`,
+        )
       return undefined
     }
     return this.#wait(call, options, look, () => 'no such message was under way')
   }
 
-  #addRule(action: 'hold' | 'loseAll', filter: MessageFilter): Lasting {
+  #addRule(action: 'hold' | 'loseAll', filter: MessageFilter): FaultHandle {
     const { messages, faults, rules } = this.#controls
     const call = this.#controls.called(action)
     const rule = {
       action,
-      matches: matcherOf(this.#controls, filter, action, () => call),
+      matches: createMatcher(this.#controls, filter, action, () => call),
       applied: () => void rules.set(call, true),
     }
     if (typeof filter !== 'function' && !messages.isMessage(filter) && Object.keys(filter).length > 0)
@@ -318,12 +335,12 @@ export class DrivenSim implements Sim {
     return this.#lasting(faults.keep(messages.add(rule)))
   }
 
-  #inject(method: string, fault: Written): Lasting {
+  #inject(method: string, fault: Written): FaultHandle {
     this.#controls.called(method)
     return this.#lasting(this.#controls.faults.inject(fault, `sim.${method}`))
   }
 
-  #lasting(end: () => void): Lasting {
+  #lasting(end: () => void): FaultHandle {
     return {
       end: () => {
         this.#controls.called('end')
@@ -332,7 +349,7 @@ export class DrivenSim implements Sim {
     }
   }
 
-  #send({ method }: Call, node: Node, input: unknown, options: Addressed): Answer {
+  #send({ method }: SimCall, node: NodeRef, input: unknown, options: TargetServerOption): RequestState {
     const { drivers } = this.#controls.site
     if (drivers.size === 0)
       throw new InputError(`sim.${method}`, 'the scenario has no clients; add some, such as callers(…)')
@@ -346,14 +363,14 @@ export class DrivenSim implements Sim {
       )
     // Reject an input that is not plain data now, while the call's source location is known.
     seal(input)
-    const answer: Answer = { outcome: undefined, output: undefined }
+    const answer: RequestState = { outcome: undefined, output: undefined }
     const id = ++this.#requests
     for (const driver of drivers.values()) driver.idsOfStory = id
     drivers.get(client)!.ask({
       id,
       client,
       at: this.now,
-      input: handedOver(input),
+      input: copyIfHasBytes(input),
       ...(server !== undefined && { server }),
       ended: (outcome, output) => Object.assign(answer, { outcome, output }),
     })
@@ -361,24 +378,25 @@ export class DrivenSim implements Sim {
   }
 
   #wait<T>(
-    call: Call,
-    options: Within | undefined,
+    call: SimCall,
+    options: SimWaitOptions | undefined,
     look: () => { value: T } | undefined,
     missing: () => string,
     condition?: () => unknown,
   ): Promise<T> {
-    const within = limitIn(options, call.method)
+    const within = readTimeout(options, call.method)
     const expire = (): never => {
-      const kinds = [...new Set(this.messages().map(nameOf))]
+      const kinds = [...new Set(this.messages().map(describeMessage))]
       const underWay =
         kinds.length === 0
           ? []
           : [`under way: ${kinds.slice(0, 4).join(', ')}${kinds.length > 4 ? ' …' : ''}`]
-      const states = stateLines(this.#controls.site.world.nodes, String(condition))
+      const states = describeServers(this.#controls.site.world.nodes, String(condition))
       throw call.error([`${missing()} within ${within} ms`, ...states, ...underWay].join('\n  '))
     }
     return this.#controls.waits.add(call, { within, look, expire })
   }
 }
 
-const nameOf = ({ type, kind, from, to }: SimMessage): string => `${type || kind} from ${from} to ${to}`
+const describeMessage = ({ type, kind, from, to }: SimMessage): string =>
+  `${type || kind} from ${from} to ${to}`

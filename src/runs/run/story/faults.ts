@@ -5,17 +5,17 @@ import {
   outsideModel,
   type Written,
 } from '../../../engine/faults/index.js'
-import { recordOf, endsProcess } from '../../../engine/faults/fault.js'
-import { absenceOf } from '../../../engine/faults/most-down.js'
+import { getFaultSpec, canEndProcess } from '../../../engine/faults/fault.js'
+import { getDowntime } from '../../../engine/faults/most-down.js'
 import { validateFault } from '../../../engine/faults/validate.js'
 import { InputError } from '../../../engine/input/index.js'
 import { type Micros, type SimNode, toMicros, toMillis } from '../../../engine/kernel/index.js'
-import { handedOver } from '../../../engine/kernel/seal.js'
-import { faultNames, mostDownOf, planBounds, serverIds } from '../../scenario/node-ids.js'
-import type { RunSite } from '../fair-phase.js'
+import { copyIfHasBytes } from '../../../engine/kernel/seal.js'
+import { getNamesForFaults, getMaxServersDown, getPlanBounds, serverIds } from '../../scenario/node-ids.js'
+import type { RunComponents } from '../recovery-phase.js'
 import { CurrentNodeView } from '../node-view.js'
-import { Prevented } from './call.js'
-import { furtherFaultsOf } from './plan-times.js'
+import { ImpossibleCallError } from './sim-call.js'
+import { readFurtherFaults } from './plan-times.js'
 
 /** A node view that throws while a crash or restart is pending, because the story would otherwise see the old process. */
 export class StoryNodeView extends CurrentNodeView {
@@ -24,7 +24,7 @@ export class StoryNodeView extends CurrentNodeView {
   constructor(node: SimNode, worldNow: () => Micros) {
     super(node, worldNow)
     // A story keeps values across awaits, so it gets a copy of the records. A check gets the disk's own array.
-    Object.assign(this, { readDisk: (file: string) => node.disk.peek(file).map(handedOver) })
+    Object.assign(this, { readDisk: (file: string) => node.disk.peek(file).map(copyIfHasBytes) })
   }
 
   override get up(): boolean {
@@ -46,7 +46,7 @@ export class StoryNodeView extends CurrentNodeView {
   }
 }
 
-interface Lasting {
+interface ActiveStoryFault {
   /** Undefined for a message rule (`hold` or `loseAll`). */
   readonly fault: Fault | undefined
   readonly end: () => void
@@ -54,22 +54,22 @@ interface Lasting {
 
 /** The faults of a story. */
 export class StoryFaults {
-  private readonly lasting = new Set<Lasting>()
+  private readonly lasting = new Set<ActiveStoryFault>()
   /** All faults so far, as a plan would list them. */
   private readonly planned: Fault[] = []
   /** Whether one of `plan.furtherFaults` has begun. */
   isDisturbed = false
 
   constructor(
-    private readonly site: RunSite,
+    private readonly site: RunComponents,
     private readonly nodes: readonly StoryNodeView[],
   ) {}
 
   /** Schedules `plan.furtherFaults`. A fault that would stop too many servers is skipped. @throws InputError */
   planFurther(): void {
     const { world, injector, parts, plan } = this.site
-    for (const fault of furtherFaultsOf(plan, parts)) {
-      const { begin } = injector.prepare(fault, faultNames(parts))
+    for (const fault of readFurtherFaults(plan, parts)) {
+      const { begin } = injector.prepare(fault, getNamesForFaults(parts))
       world.schedule(toMicros(fault.at), () => {
         if (!this.hasRoomFor(fault)) return
         this.isDisturbed = true
@@ -84,22 +84,22 @@ export class StoryFaults {
     const { world, parts } = this.site
     const servers = serverIds(parts)
     const now = toMillis(world.now)
-    const struck = absenceOf(fault, servers)?.node
+    const struck = getDowntime(fault, servers)?.node
     const absent = this.planned
-      .flatMap((one) => absenceOf(one, servers) ?? [])
+      .flatMap((one) => getDowntime(one, servers) ?? [])
       .filter(({ until }) => until >= now)
     const isDown = ({ id, process }: SimNode): boolean =>
       process === null ||
       absent.some(({ node }) => node === id) ||
       parts.faultModel?.isRecovering?.(process) === true
     const others = servers.filter((id) => id !== struck && isDown(world.nodeNamed(id)))
-    return struck === undefined || others.length < mostDownOf({ ...parts, ...parts.story!.replaced })
+    return struck === undefined || others.length < getMaxServersDown({ ...parts, ...parts.story!.replaced })
   }
 
   /** Begins a fault, and returns a function that ends it. @throws InputError */
   inject(written: Written | Fault, field: string): () => void {
     const { world, injector, parts } = this.site
-    const fault = validateFault(written, { ...planBounds(parts), duration: Infinity }, field)
+    const fault = validateFault(written, { ...getPlanBounds(parts), duration: Infinity }, field)
     if (fault.fault === 'setting')
       throw new InputError(field, 'a setting holds for a whole run; list it in the faults of the scenario')
     if (fault.fault === 'twins' && world.nodeNamed(fault.node).twin === null)
@@ -107,8 +107,9 @@ export class StoryFaults {
         field,
         `${fault.node} has no twin; servers get one if the scenario's faultModel names "twins"`,
       )
-    if (this.isDisturbed && !this.hasRoomFor(fault)) throw new Prevented('too many servers would be down')
-    const { begin, end } = injector.prepare(fault, faultNames(parts))
+    if (this.isDisturbed && !this.hasRoomFor(fault))
+      throw new ImpossibleCallError('too many servers would be down')
+    const { begin, end } = injector.prepare(fault, getNamesForFaults(parts))
     const position = this.planned.push(fault) - 1
     this.act(fault, begin)
     return this.keep(() => {
@@ -119,7 +120,7 @@ export class StoryFaults {
 
   /** Remembers how to end a fault or a rule. Returns a function that ends it once. */
   keep(end: () => void, fault?: Fault): () => void {
-    const one: Lasting = { fault, end: () => void (this.lasting.delete(one) && end()) }
+    const one: ActiveStoryFault = { fault, end: () => void (this.lasting.delete(one) && end()) }
     this.lasting.add(one)
     return one.end
   }
@@ -130,7 +131,7 @@ export class StoryFaults {
       fault !== undefined &&
       'node' in fault &&
       fault.node === node &&
-      recordOf(fault.fault).stopsNode !== undefined
+      getFaultSpec(fault.fault).stopsNode !== undefined
     const isCrashed = [...this.lasting].some(
       ({ fault }) =>
         stops(fault) && fault.fault === 'crash' && (fault.afterEffects ?? fault.restartAfter) === undefined,
@@ -144,7 +145,7 @@ export class StoryFaults {
   }
 
   private act(fault: Fault, action: () => void): void {
-    const isNewProcess = 'node' in fault && endsProcess(fault.fault)
+    const isNewProcess = 'node' in fault && canEndProcess(fault.fault)
     const node = isNewProcess && this.nodes.find(({ id }) => id === fault.node)
     if (node) node.isOutdated = true
     this.site.world.actFirst(() => {

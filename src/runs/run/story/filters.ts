@@ -1,19 +1,24 @@
 import { unknownWord } from '../../../engine/input/index.js'
 import type { MessageFilter } from '../../scenario/sim.js'
-import { checkFields, checkText } from './arguments.js'
-import type { Call } from './call.js'
-import type { Controls } from './controls.js'
-import type { Matches } from './messages.js'
-import { NamedNodes } from './named-nodes.js'
+import { checkFields, checkString } from './arguments.js'
+import type { SimCall } from './sim-call.js'
+import type { StoryControls } from './controls.js'
+import type { MessagePredicate } from './messages.js'
+import { NodeResolver } from './node-resolver.js'
 
 /** Checks the filter of a story's call, and returns the function that applies it. */
-export function matcherOf(run: Controls, filter: MessageFilter, method: string, call: () => Call): Matches {
+export function createMatcher(
+  run: StoryControls,
+  filter: MessageFilter,
+  method: string,
+  call: () => SimCall,
+): MessagePredicate {
   if (typeof filter === 'function') {
     const { filters } = run
     const source = String(filter)
     return (message) => {
       const { value, isTrue } = run.consult(call, () => filter(message))
-      if (typeof value === 'string' && !filters.has(source)) run.doubtText(call(), value)
+      if (typeof value === 'string' && !filters.has(source)) run.warnIfString(call(), value)
       if (value !== undefined || !filters.has(source))
         filters.set(source, value === undefined ? call() : undefined)
       return isTrue
@@ -23,12 +28,12 @@ export function matcherOf(run: Controls, filter: MessageFilter, method: string, 
   checkFields(method, filter, { from: true, to: true, type: true, kind: true })
   const { type, kind } = filter
   if (type !== undefined)
-    checkText(`sim.${method}.type`, type, 'a string (for several types, use a filter function)')
+    checkString(`sim.${method}.type`, type, 'a string (for several types, use a filter function)')
   if (type !== undefined) run.spelling.uses('type', type, call)
   const kinds = ['message', 'request', 'reply']
   if (kind !== undefined && !kinds.includes(kind)) throw unknownWord(`sim.${method}.kind`, kind, kinds)
   const [from, to] = (['from', 'to'] as const).map((end) =>
-    end in filter ? new NamedNodes(run.nodes).ids(filter[end]!, method) : undefined,
+    end in filter ? new NodeResolver(run.nodes).ids(filter[end]!, method) : undefined,
   )
   return (message) =>
     (type ?? message.type) === message.type &&

@@ -1,30 +1,30 @@
 /** Gives a story control of in-flight messages. Messages are intercepted just before delivery, so no random numbers change. */
 import type { World } from '../../../engine/kernel/index.js'
-import { labelOf } from '../../../engine/kernel/label.js'
-import { Queued, type QueuedEvent } from '../../../engine/kernel/scheduler.js'
+import { getMessageLabel } from '../../../engine/kernel/label.js'
+import { QueuedKind, type QueuedEvent } from '../../../engine/kernel/scheduler.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import type { Network } from '../../../engine/network/index.js'
 import type { SimMessage } from '../../scenario/sim.js'
-import { messageOf } from '../node-view.js'
+import { toMessageView } from '../node-view.js'
 
-export type Matches = (message: SimMessage) => boolean
+export type MessagePredicate = (message: SimMessage) => boolean
 
-interface Rule {
+interface InterceptRule {
   readonly action: 'hold' | 'loseAll'
-  readonly matches: Matches
+  readonly matches: MessagePredicate
   /** Called for each message that the rule holds or drops. */
   readonly applied: () => void
 }
 
-export class Messages {
-  private rules: readonly Rule[] = []
+export class InFlightMessages {
+  private rules: readonly InterceptRule[] = []
   private readonly held = new Set<QueuedEvent>()
   /** The deliveries that are still in the queue, although the story has delivered or lost their messages. */
   private readonly taken = new Set<QueuedEvent>()
   /** The send event ids of the messages that `loseAll` dropped before their arrival time. */
   private readonly lost = new Set<number>()
   /** The messages that each `loseAll` rule has let pass. A filter may be stateful or random, so it is called only once per message. */
-  private readonly spared = new WeakMap<Rule, Set<number>>()
+  private readonly spared = new WeakMap<InterceptRule, Set<number>>()
   private readonly views = new WeakMap<QueuedEvent, SimMessage>()
   private readonly deliveries = new WeakMap<object, QueuedEvent>()
 
@@ -36,7 +36,7 @@ export class Messages {
   ) {}
 
   /** Returns the matching in-flight messages, in the order in which they were sent. */
-  list(matches: Matches): SimMessage[] {
+  list(matches: MessagePredicate): SimMessage[] {
     return [...this.held, ...this.travelling()]
       .sort((a, b) => a.cause - b.cause || a.sequence - b.sequence)
       .filter((event) => !this.isLost(event.cause, this.viewOf(event)))
@@ -45,7 +45,7 @@ export class Messages {
   }
 
   private travelling(): QueuedEvent[] {
-    return this.world.scheduler.waiting.filter((event) => isOnLink(event) && !this.taken.has(event))
+    return this.world.scheduler.waiting.filter((event) => isInFlight(event) && !this.taken.has(event))
   }
 
   isMessage(value: object): value is SimMessage {
@@ -62,7 +62,7 @@ export class Messages {
     scheduler.push(
       scheduler.now,
       scheduler.nextUrgent(),
-      Queued.delivery,
+      QueuedKind.delivery,
       event.node,
       event.peer,
       0,
@@ -72,7 +72,7 @@ export class Messages {
   }
 
   /** Adds a rule, and returns a function that ends it. A `loseAll` rule drops each matching message that is in flight or held while the rule is active. */
-  add(rule: Rule): () => void {
+  add(rule: InterceptRule): () => void {
     this.world.traffic.intercept = this.intercept
     if (rule.action === 'loseAll') this.spared.set(rule, new Set())
     this.setRules(rule.action === 'loseAll' ? [rule, ...this.rules] : [...this.rules, rule])
@@ -86,7 +86,7 @@ export class Messages {
   private loseUnderWay(): void {
     for (const event of this.travelling()) this.isLost(event.cause, this.viewOf(event))
     for (const { from, to, message, sent } of this.network.heldMessages())
-      this.isLost(sent, simMessageOf(from, to, message))
+      this.isLost(sent, toSimMessage(from, to, message))
   }
 
   private isLost(sent: number, message: SimMessage): boolean {
@@ -99,7 +99,7 @@ export class Messages {
     return this.lost.has(sent)
   }
 
-  private setRules(rules: readonly Rule[]): void {
+  private setRules(rules: readonly InterceptRule[]): void {
     const { scheduler } = this.world
     this.rules = rules
     for (const event of this.held) {
@@ -113,20 +113,20 @@ export class Messages {
 
   private readonly intercept = (event: QueuedEvent): boolean => {
     if (this.taken.delete(event)) return true
-    if ((this.rules.length === 0 && !this.lost.has(event.cause)) || !isOnLink(event)) return false
+    if ((this.rules.length === 0 && !this.lost.has(event.cause)) || !isInFlight(event)) return false
     const action = outsideHandlers(() => this.actionFor(event))
     if (action === 'hold') this.held.add(event)
     if (action === 'loseAll') this.drop(event)
     return action !== undefined
   }
 
-  private actionFor(event: QueuedEvent): Rule['action'] | undefined {
+  private actionFor(event: QueuedEvent): InterceptRule['action'] | undefined {
     const message = this.viewOf(event)
     if (this.isLost(event.cause, message)) return 'loseAll'
     return this.rules.find((rule) => rule.action === 'hold' && this.stops(rule, message))?.action
   }
 
-  private stops({ matches, applied }: Rule, message: SimMessage): boolean {
+  private stops({ matches, applied }: InterceptRule, message: SimMessage): boolean {
     try {
       if (!matches(message)) return false
       applied()
@@ -145,18 +145,18 @@ export class Messages {
     const known = this.views.get(event)
     if (known !== undefined) return known
     const { nodes } = this.world
-    const view = simMessageOf(nodes[event.peer].id, nodes[event.node].id, event.payload)
+    const view = toSimMessage(nodes[event.peer].id, nodes[event.node].id, event.payload)
     this.views.set(event, view)
     this.deliveries.set(view, event)
     return view
   }
 }
 
-function simMessageOf(from: string, to: string, payload: unknown): SimMessage {
-  const message = messageOf(from, to, payload)
-  return Object.assign(message, { type: labelOf(message.body) })
+function toSimMessage(from: string, to: string, payload: unknown): SimMessage {
+  const message = toMessageView(from, to, payload)
+  return Object.assign(message, { type: getMessageLabel(message.body) })
 }
 
 /** Returns whether an event is an in-flight message. Excludes a node's messages to itself, and those that the story is delivering. */
-const isOnLink = ({ kind, node, peer, sequence }: QueuedEvent): boolean =>
-  kind === Queued.delivery && node !== peer && sequence >= 0
+const isInFlight = ({ kind, node, peer, sequence }: QueuedEvent): boolean =>
+  kind === QueuedKind.delivery && node !== peer && sequence >= 0

@@ -1,14 +1,14 @@
-import { shown } from '../../../engine/input/index.js'
+import { formatValue } from '../../../engine/input/index.js'
 import type { SimNode } from '../../../engine/kernel/index.js'
 import { ProcessLog } from '../../../engine/trace/process-log.js'
 
-const MOST_SERVERS = 10
-const WIDTH = 100
+const MAX_SERVERS = 10
+const MAX_LINE_WIDTH = 100
 
 /** Returns a line for each server. Fields that a condition names come first, then those in which the servers differ. */
-export function stateLines(nodes: readonly SimNode[], condition: string): string[] {
+export function describeServers(nodes: readonly SimNode[], condition: string): string[] {
   const servers = nodes.filter(({ role, incarnation }) => role === 'server' && incarnation > 0)
-  const states = servers.slice(0, MOST_SERVERS).map(fieldsOf)
+  const states = servers.slice(0, MAX_SERVERS).map(formatNodeFields)
   const words = new Set(condition.match(/\w+/g))
   const differs = (name: string): boolean =>
     new Set(states.flatMap((fields) => fields.get(name) ?? [])).size > 1
@@ -21,13 +21,15 @@ export function stateLines(nodes: readonly SimNode[], condition: string): string
     if (!up) return `${id} is down: ${stopped?.why}`
     const values = [...fields].sort((a, b) => rank(a) - rank(b)).map((field) => field.join(' '))
     const line = [`${id} is ${pauses.length > 0 ? 'paused' : 'up'}`, ...values].join(' · ')
-    return line.length <= WIDTH ? line : `${line.slice(0, line.lastIndexOf(' · ', WIDTH))} …`
+    return line.length <= MAX_LINE_WIDTH
+      ? line
+      : `${line.slice(0, line.lastIndexOf(' · ', MAX_LINE_WIDTH))} …`
   })
   return servers.length > lines.length ? [...lines, `and ${servers.length - lines.length} more`] : lines
 }
 
 /** Returns a process's fields, or a program's view or exports, as short strings. */
-function fieldsOf({ id, role, timers, process, env }: SimNode): Map<string, string> {
+function formatNodeFields({ id, role, timers, process, env }: SimNode): Map<string, string> {
   const log = new ProcessLog()
   const hasView = env?.host?.shownState !== undefined
   const state =
@@ -39,7 +41,7 @@ function fieldsOf({ id, role, timers, process, env }: SimNode): Map<string, stri
   return new Map(
     fields.map(([name, value]) => [
       env?.host ? `${hasView ? 'view' : 'exports'}.${name}` : name,
-      shown(value),
+      formatValue(value),
     ]),
   )
 }

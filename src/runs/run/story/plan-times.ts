@@ -1,43 +1,44 @@
 /** Converts plan times. A plan starts after its story, so the simulation uses times relative to the story's end, while users see absolute times. */
 import { type Fault, validateFaults } from '../../../engine/faults/index.js'
-import { rounded } from '../../../engine/faults/kinds/kind.js'
+import { roundToThousandths } from '../../../engine/faults/kinds/kind.js'
 import { InputError, invalidValue } from '../../../engine/input/index.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
-import { planBounds } from '../../scenario/node-ids.js'
+import { getPlanBounds } from '../../scenario/node-ids.js'
 import { withOperationsMoved } from '../pending-operations.js'
-import { fieldsOf, type Plan, planOf } from '../plan.js'
+import { getPlanFields, type Plan, createPlan } from '../plan.js'
 
 /** Shifts a time. A non-numeric value is returned unchanged, so that plan validation can report it. */
-const later = (time: number, ms: number): number => (typeof time === 'number' ? rounded(time + ms) : time)
+const shiftTime = (time: number, ms: number): number =>
+  typeof time === 'number' ? roundToThousandths(time + ms) : time
 
 /** Returns a fault that comes `ms` later. A setting holds for the whole run. */
-export function postponed(fault: Fault, ms: number): Fault {
+export function shiftFault(fault: Fault, ms: number): Fault {
   if (ms === 0 || (fault as Fault | null)?.at === undefined || fault.fault === 'setting') return fault
   return {
     ...fault,
-    at: later(fault.at, ms),
-    ...(typeof fault.until === 'number' && { until: later(fault.until, ms) }),
+    at: shiftTime(fault.at, ms),
+    ...(typeof fault.until === 'number' && { until: shiftTime(fault.until, ms) }),
   }
 }
 
 /** Returns a plan that comes `ms` later. */
-export function moved(plan: Plan, ms: number): Plan {
+export function shiftPlan(plan: Plan, ms: number): Plan {
   if (ms === 0) return plan
-  const { storyEnd = 0, ...fields } = fieldsOf(plan)
-  return planOf({
+  const { storyEnd = 0, ...fields } = getPlanFields(plan)
+  return createPlan({
     ...fields,
-    faults: fields.faults.map((fault) => postponed(fault, ms)),
-    operations: withOperationsMoved(fields.operations, (at) => later(at, ms)),
-    ...(fields.duration !== undefined && { duration: later(fields.duration, ms) }),
+    faults: fields.faults.map((fault) => shiftFault(fault, ms)),
+    operations: withOperationsMoved(fields.operations, (at) => shiftTime(at, ms)),
+    ...(fields.duration !== undefined && { duration: shiftTime(fields.duration, ms) }),
     ...(storyEnd + ms > 0 && { storyEnd: storyEnd + ms }),
   })
 }
 
 /** Returns a plan whose times count from the end of the story. @throws InputError if it has an earlier time */
-export function fromEndOfStory(plan: Plan, parts: ScenarioOptions): Plan {
+export function toStoryRelativeTimes(plan: Plan, parts: ScenarioOptions): Plan {
   const { story } = parts
   const { storyEnd } = plan
-  if (story === undefined) furtherFaultsOf(plan, parts)
+  if (story === undefined) readFurtherFaults(plan, parts)
   if (story === undefined || storyEnd === undefined) return plan
   for (const list of ['faults', 'operations'] as const) {
     const items: readonly ({ readonly at: number; readonly fault?: string } | null)[] = plan[list]
@@ -49,16 +50,16 @@ export function fromEndOfStory(plan: Plan, parts: ScenarioOptions): Plan {
         items[i]!.at,
       )
   }
-  return moved(plan, -storyEnd)
+  return shiftPlan(plan, -storyEnd)
 }
 
 /** Validates and returns the faults that a plan injects during its story. @throws InputError */
-export function furtherFaultsOf({ furtherFaults }: Plan, parts: ScenarioOptions): readonly Fault[] {
+export function readFurtherFaults({ furtherFaults }: Plan, parts: ScenarioOptions): readonly Fault[] {
   const field = 'plan.furtherFaults'
   if (furtherFaults === undefined) return []
   if (parts.story === undefined)
     throw new InputError(field, 'the scenario has no story; list these in plan.faults')
-  const faults = validateFaults(furtherFaults, { ...planBounds(parts), duration: Infinity }, field)
+  const faults = validateFaults(furtherFaults, { ...getPlanBounds(parts), duration: Infinity }, field)
   const i = faults.findIndex(({ fault }) => fault === 'setting')
   if (i !== -1)
     throw new InputError(`${field}[${i}]`, 'a setting holds for a whole run; list it in plan.faults')
@@ -72,9 +73,13 @@ export interface StoryEnd {
 }
 
 /** Converts a plan to absolute times. If the run ended during the story, keeps only the plan entries that could have affected it. */
-export function afterStory(plan: Plan, { at, isComplete }: StoryEnd, { duration }: ScenarioOptions): Plan {
-  const whole = { duration, ...fieldsOf(plan) }
-  if (isComplete) return moved(planOf(whole), at)
+export function toAbsoluteTimes(
+  plan: Plan,
+  { at, isComplete }: StoryEnd,
+  { duration }: ScenarioOptions,
+): Plan {
+  const whole = { duration, ...getPlanFields(plan) }
+  if (isComplete) return shiftPlan(createPlan(whole), at)
   const { faults, schedule: _, delays: __, losses: ___, ...rest } = whole
-  return moved({ ...rest, faults: faults.filter(({ fault }) => fault === 'setting'), operations: [] }, at)
+  return shiftPlan({ ...rest, faults: faults.filter(({ fault }) => fault === 'setting'), operations: [] }, at)
 }

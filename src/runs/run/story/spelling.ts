@@ -1,51 +1,55 @@
 /** Finds misspelt timer names and message types in a story. Such a name matches nothing, so the story could pass without causing its intended failure. */
-import { nearest } from '../../../engine/input/index.js'
+import { findSimilarWord } from '../../../engine/input/index.js'
 import type { World } from '../../../engine/kernel/index.js'
-import { labelOf } from '../../../engine/kernel/label.js'
-import { messageOf } from '../node-view.js'
-import type { Call } from './call.js'
+import { getMessageLabel } from '../../../engine/kernel/label.js'
+import { toMessageView } from '../node-view.js'
+import type { SimCall } from './sim-call.js'
 
-export type Named = 'timer' | 'type'
+export type NameCategory = 'timer' | 'type'
 
-const UNSEEN: Record<Named, string> = {
+const UNMATCHED_NAME_MESSAGES: Record<NameCategory, string> = {
   timer: 'no process has set a timer',
   type: 'no process has sent a message of the type',
 }
 
-export class Spelling {
-  private readonly seen: Record<Named, Set<string>> = { timer: new Set(), type: new Set() }
+export class NameSpellChecker {
+  private readonly seen: Record<NameCategory, Set<string>> = { timer: new Set(), type: new Set() }
   /** The first call with each name. */
-  private readonly used: Record<Named, Map<string, Call>> = { timer: new Map(), type: new Map() }
+  private readonly used: Record<NameCategory, Map<string, SimCall>> = { timer: new Map(), type: new Map() }
 
   constructor(world: World) {
     world.timers.names = this.seen.timer
   }
 
   sent(payload: unknown): void {
-    this.seen.type.add(labelOf(messageOf('', '', payload).body))
+    this.seen.type.add(getMessageLabel(toMessageView('', '', payload).body))
   }
 
-  uses(what: Named, name: string, call: () => Call): void {
+  uses(what: NameCategory, name: string, call: () => SimCall): void {
     if (this.used[what].has(name) || this.seen[what].has(name)) return
     this.used[what].set(name, call())
   }
 
   /** Returns a message for each name that the story used but that never occurred in this run. A campaign keeps the messages common to all runs. */
-  sentences(isMeant: (method: string) => boolean): string[] {
+  describeUnmatched(isMeant: (method: string) => boolean): string[] {
     return this.unseen().flatMap(([what, name, call]) =>
-      isMeant(call.method) ? `${call.placed()}: ${UNSEEN[what]} "${name}" in any run` : [],
+      isMeant(call.method)
+        ? `${call.withLocation()}: ${UNMATCHED_NAME_MESSAGES[what]} "${name}" in any run`
+        : [],
     )
   }
 
   /** Returns a "Did you mean" hint for each unmatched name that resembles a name in this run. The hint may explain why a story fails. */
   hints(): string[] {
     return this.unseen().flatMap(([what, name, call]) => {
-      const near = similarTo(name, [...this.seen[what]])
-      return near === undefined ? [] : `${call.placed()}: ${UNSEEN[what]} "${name}". Did you mean "${near}"?`
+      const near = findSimilarName(name, [...this.seen[what]])
+      return near === undefined
+        ? []
+        : `${call.withLocation()}: ${UNMATCHED_NAME_MESSAGES[what]} "${name}". Did you mean "${near}"?`
     })
   }
 
-  private unseen(): (readonly [Named, string, Call])[] {
+  private unseen(): (readonly [NameCategory, string, SimCall])[] {
     return (['timer', 'type'] as const).flatMap((what) =>
       [...this.used[what]].flatMap(([name, call]) =>
         this.seen[what].has(name) ? [] : [[what, name, call] as const],
@@ -55,5 +59,5 @@ export class Spelling {
 }
 
 /** Returns a similar name. It also tries anagrams, because `nearest` misses two swapped letters in a short name. */
-const similarTo = (name: string, seen: readonly string[]): string | undefined =>
-  nearest(name, seen) ?? seen.find((one) => String([...one].sort()) === String([...name].sort()))
+const findSimilarName = (name: string, seen: readonly string[]): string | undefined =>
+  findSimilarWord(name, seen) ?? seen.find((one) => String([...one].sort()) === String([...name].sort()))

@@ -1,34 +1,34 @@
-import { truthOf, isWrongAnswer } from '../../../checks/check/answers.js'
+import { interpretAsBoolean, isUnusableCheck } from '../../../checks/check/return-values.js'
 import type { Note } from '../../../checks/check/index.js'
-import { isUnclearText, TEXT_AT_ONCE } from '../../../checks/check/predicate.js'
-import { showValue } from '../../../checks/check/values.js'
-import { InputError, thrownAt, withCode, withPlace } from '../../../engine/input/index.js'
+import { isAmbiguousString, TRUTHY_STRING_WARNING } from '../../../checks/check/predicate.js'
+import { formatRecorded } from '../../../checks/check/values.js'
+import { InputError, findThrowLocation, withCode, appendLocation } from '../../../engine/input/index.js'
 import { NondeterminismError, outsideHandlers, StoryGuard } from '../../../engine/kernel/guard/index.js'
 import { type SimNode, toMillis } from '../../../engine/kernel/index.js'
 import type { Recorder } from '../../../engine/trace/index.js'
-import type { RunSite } from '../fair-phase.js'
+import type { RunComponents } from '../recovery-phase.js'
 import type { RunResult } from '../run-result.js'
-import { errorText } from '../violations.js'
-import { isInputError, reportingMistakes } from './arguments.js'
-import { Call, Prevented, Watched } from './call.js'
-import type { Controls } from './controls.js'
+import { formatThrown } from '../violations.js'
+import { isInputError, withInputErrorReporting } from './arguments.js'
+import { SimCall, ImpossibleCallError, AwaitTrackingPromise } from './sim-call.js'
+import type { StoryControls } from './controls.js'
 import { DrivenSim } from './driven-sim.js'
 import { StoryFaults, StoryNodeView } from './faults.js'
-import { Messages } from './messages.js'
+import { InFlightMessages } from './messages.js'
 import type { StoryEnd } from './plan-times.js'
-import { judgeReturned } from './returned.js'
-import { Spelling } from './spelling.js'
-import { Waits } from './waits.js'
+import { validateStoryResult } from './return-value.js'
+import { NameSpellChecker } from './spelling.js'
+import { StoryWaits } from './waits.js'
 
 /** The first phase of a run with a story. */
-export class StoryRun implements Controls {
-  readonly waits: Waits
-  readonly messages: Messages
+export class StoryRun implements StoryControls {
+  readonly waits: StoryWaits
+  readonly messages: InFlightMessages
   readonly faults: StoryFaults
-  readonly spelling: Spelling
+  readonly spelling: NameSpellChecker
   readonly notes: Note[] = []
-  readonly rules = new Map<Call, boolean>()
-  readonly filters = new Map<string, Call | undefined>()
+  readonly rules = new Map<SimCall, boolean>()
+  readonly filters = new Map<string, SimCall | undefined>()
   readonly nodes: readonly StoryNodeView[]
   private readonly guard: StoryGuard
   private hasThrown = false
@@ -41,18 +41,18 @@ export class StoryRun implements Controls {
 
   /** @param recorder - is given if the run has a trace */
   constructor(
-    readonly site: RunSite,
+    readonly site: RunComponents,
     private readonly recorder: Recorder | undefined,
   ) {
     this.nodes = site.world.nodes.map((node) => new StoryNodeView(node, () => site.world.now))
     this.guard = new StoryGuard(site.world.guard, site.world.watch !== 'none', {
       nondeterministic: (sentence) => site.world.listener.nondeterministic?.(undefined, sentence),
-      doubt: (sentence) => void site.monitors.ofStory.doubts.add(sentence),
+      doubt: (sentence) => void site.monitors.storyWarnings.doubts.add(sentence),
       failed: (error) => this.fail(error),
     })
-    this.spelling = new Spelling(site.world)
-    this.waits = new Waits(site.world, this.guard)
-    this.messages = new Messages(site.world, site.network, (error) => this.fail(error))
+    this.spelling = new NameSpellChecker(site.world)
+    this.waits = new StoryWaits(site.world, this.guard)
+    this.messages = new InFlightMessages(site.world, site.network, (error) => this.fail(error))
     this.faults = new StoryFaults(site, this.nodes)
     this.faults.planFurther()
   }
@@ -92,11 +92,12 @@ export class StoryRun implements Controls {
   private async runScript(): Promise<void> {
     const { script } = this.site.parts.story!
     try {
-      const result = script(reportingMistakes(new DrivenSim(this), (error) => this.fail(error)))
+      const result = script(withInputErrorReporting(new DrivenSim(this), (error) => this.fail(error)))
       const returned: unknown = await result
       // `(sim) => sim.ask(…)` returns the system's response, not the story's verdict.
-      const doubt = result instanceof Watched ? undefined : judgeReturned(returned, this.waits.results)
-      if (doubt !== undefined) this.site.monitors.ofStory.doubts.add(doubt)
+      const doubt =
+        result instanceof AwaitTrackingPromise ? undefined : validateStoryResult(returned, this.waits.results)
+      if (doubt !== undefined) this.site.monitors.storyWarnings.doubts.add(doubt)
     } catch (error) {
       this.fail(error)
     }
@@ -104,13 +105,13 @@ export class StoryRun implements Controls {
   }
 
   /** Calls a condition or filter, and evaluates its return value. An invalid return value ends the run even if the story catches the error. */
-  consult<T>(call: () => Call, ask: () => T): { readonly value: T; readonly isTrue: boolean } {
+  consult<T>(call: () => SimCall, ask: () => T): { readonly value: T; readonly isTrue: boolean } {
     const value = this.guard.call(ask)
     try {
-      return { value, isTrue: truthOf(value) }
+      return { value, isTrue: interpretAsBoolean(value) }
     } catch (wrong) {
-      if (!isWrongAnswer(wrong)) throw wrong
-      const who = `the ${call().method === 'until' ? 'condition' : 'filter'} of ${call().placed()}`
+      if (!isUnusableCheck(wrong)) throw wrong
+      const who = `the ${call().method === 'until' ? 'condition' : 'filter'} of ${call().withLocation()}`
       const error = new InputError('story', `${who} ${wrong.message}`, '')
       this.site.monitors.unusable ??= error
       this.fail(error)
@@ -118,15 +119,17 @@ export class StoryRun implements Controls {
     }
   }
 
-  doubtText(call: Call, answer: unknown): void {
-    if (isUnclearText(answer, this.nodes))
-      this.site.monitors.ofStory.doubts.add(`the function of ${call.placed()} ${TEXT_AT_ONCE}`)
+  warnIfString(call: SimCall, answer: unknown): void {
+    if (isAmbiguousString(answer, this.nodes))
+      this.site.monitors.storyWarnings.doubts.add(
+        `the function of ${call.withLocation()} ${TRUTHY_STRING_WARNING}`,
+      )
   }
 
-  discard(call: Call): never {
+  discard(call: SimCall): never {
     // After an additional fault, the error only ends the story.
     if (!this.faults.isDisturbed && !this.hasThrown)
-      this.discarded = `this seed is discarded, because the premise of ${call.placed()} does not hold`
+      this.discarded = `this seed is discarded, because the premise of ${call.withLocation()} does not hold`
     this.hasThrown = true
     throw call.error('the premise does not hold')
   }
@@ -149,14 +152,20 @@ export class StoryRun implements Controls {
       call
         ? withCode(
             'filter-returns-undefined',
-            `the filter of ${call.placed()} has only returned undefined. Return true or false`,
+            `the filter of ${call.withLocation()} has only returned undefined. Return true or false`,
           )
         : [],
     )
-    const unmatched = [...this.spelling.sentences((method) => method !== 'expire'), ...this.spelling.hints()]
+    const unmatched = [
+      ...this.spelling.describeUnmatched((method) => method !== 'expire'),
+      ...this.spelling.hints(),
+    ]
     for (const warning of [...unanswered, ...unmatched.map((text) => withCode('story-unmatched-name', text))])
-      monitors.ofStory.idle.add(warning)
-    const idleRules = [...this.idleRules(), ...this.spelling.sentences((method) => method === 'expire')]
+      monitors.storyWarnings.idle.add(warning)
+    const idleRules = [
+      ...this.idleRules(),
+      ...this.spelling.describeUnmatched((method) => method === 'expire'),
+    ]
     return {
       ...(idleRules.length > 0 && { idleRules }),
       ...(this.hasFailedAssertion && { failedAssertion: true }),
@@ -166,7 +175,7 @@ export class StoryRun implements Controls {
   /** Returns a message for each `hold` or `loseAll` call that matched nothing. */
   private idleRules(): string[] {
     const linesOf = (hasApplied: boolean): string[] =>
-      [...this.rules].flatMap(([call, has]) => (has === hasApplied ? call.placed() : []))
+      [...this.rules].flatMap(([call, has]) => (has === hasApplied ? call.withLocation() : []))
     const idle = new Set(linesOf(false))
     for (const line of idle.size === 0 ? [] : linesOf(true)) idle.delete(line)
     return [...idle].map(
@@ -179,18 +188,18 @@ export class StoryRun implements Controls {
     if (!this.isOver) this.notes.push({ node: this.nodes[index], kind, data })
   }
 
-  called(method: string): Call {
-    const call = new Call(method)
+  called(method: string): SimCall {
+    const call = new SimCall(method)
     if (this.isOver)
       throw new InputError(
         'story',
-        `${call.placed()} was called after the story had ended. Write await before the function that makes this call`,
+        `${call.withLocation()} was called after the story had ended. Write await before the function that makes this call`,
       )
     const { recorder, site } = this
     recorder?.trace!.processes.story.push({
       position: recorder.events,
       at: toMillis(site.world.now),
-      text: () => call.placed(),
+      text: () => call.withLocation(),
     })
     return call
   }
@@ -209,31 +218,35 @@ export class StoryRun implements Controls {
 
   private report(error: unknown): void {
     const { monitors } = this.site
-    const at = thrownAt(error)
+    const at = findThrowLocation(error)
     if (isInputError(error))
-      monitors.unusable ??= new InputError(error.field, withPlace(error.message.replace(/\.$/, ''), at), '')
-    const remarks = [...this.waits.unawaited].map((call) => `${call.placed()} was not awaited by then`)
+      monitors.unusable ??= new InputError(
+        error.field,
+        appendLocation(error.message.replace(/\.$/, ''), at),
+        '',
+      )
+    const remarks = [...this.waits.unawaited].map((call) => `${call.withLocation()} was not awaited by then`)
     // Test runners colour their messages if they write to a terminal.
     // eslint-disable-next-line no-control-regex -- the codes of colours begin with this character
-    const text = errorText(error).replace(/^Error: |\x1b\[[\d;]*m/g, '')
-    const message = [withPlace(text, at), ...comparedValues(error), ...remarks].join('\n')
+    const text = formatThrown(error).replace(/^Error: |\x1b\[[\d;]*m/g, '')
+    const message = [appendLocation(text, at), ...formatComparedValues(error), ...remarks].join('\n')
     monitors.add({ check: 'story', message, ...at }, undefined, error)
   }
 }
 
 /** Returns whether the story itself has rejected a result. A `TypeError` usually comes from reading a node that is down. */
 const isAssertion = (error: unknown): boolean =>
-  !(error instanceof Prevented || error instanceof TypeError || isInputError(error))
+  !(error instanceof ImpossibleCallError || error instanceof TypeError || isInputError(error))
 
-const LONGEST_VALUE = 1_000
+const MAX_VALUE_LENGTH = 1_000
 
 /** Returns the values of a failed `expect`, if its message has shortened them. */
-function comparedValues(error: unknown): string[] {
+function formatComparedValues(error: unknown): string[] {
   const { message, expected, actual } = Object(error) as Record<string, unknown>
   if (!/…|Array\(|Object \(/.test(String(message)) || actual === undefined) return []
   try {
     return Object.entries({ expected, received: actual }).map(
-      ([name, value]) => `${name}: ${showValue(value).slice(0, LONGEST_VALUE)}`,
+      ([name, value]) => `${name}: ${formatRecorded(value).slice(0, MAX_VALUE_LENGTH)}`,
     )
   } catch {
     // The value may be a process, which has circular references.

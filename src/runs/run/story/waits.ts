@@ -2,11 +2,11 @@
 import { InputError } from '../../../engine/input/index.js'
 import { outsideHandlers, type StoryGuard } from '../../../engine/kernel/guard/index.js'
 import { type Micros, toMicros, toMillis, type World } from '../../../engine/kernel/index.js'
-import { type Call, Watched } from './call.js'
-import { Races } from './races.js'
+import { type SimCall, AwaitTrackingPromise } from './sim-call.js'
+import { PromiseRaceTracker } from './promise-races.js'
 
 /** The event for which a call waits. */
-interface Goal<T> {
+interface WaitCondition<T> {
   /** The timeout, ms. */
   readonly within: number
   /** Called between events. Returns undefined while the call has to wait. */
@@ -15,9 +15,9 @@ interface Goal<T> {
   expire(): T
 }
 
-interface Wait {
-  readonly goal: Goal<unknown>
-  readonly call: Call
+interface PendingWait {
+  readonly goal: WaitCondition<unknown>
+  readonly call: SimCall
   readonly deadline: Micros
   readonly resolve: (value: never) => void
   readonly reject: (error: unknown) => void
@@ -25,13 +25,13 @@ interface Wait {
   settle?: () => void
 }
 
-export class Waits {
+export class StoryWaits {
   /** The calls whose promises the story has not used. */
-  readonly unawaited = new Set<Call>()
-  private open: Wait[] = []
+  readonly unawaited = new Set<SimCall>()
+  private open: PendingWait[] = []
   /** The values and errors with which waits have ended. */
   readonly results = new Set<unknown>()
-  private readonly races = new Races()
+  private readonly races = new PromiseRaceTracker()
   private isDue = false
 
   constructor(
@@ -39,14 +39,14 @@ export class Waits {
     private readonly guard: StoryGuard,
   ) {}
 
-  add<T>(call: Call, goal: Goal<T>): Promise<T> {
+  add<T>(call: SimCall, goal: WaitCondition<T>): Promise<T> {
     const deadline = this.world.now + toMicros(goal.within)
     const promise = new Promise<T>(
       (resolve, reject) => void this.open.push({ goal, call, deadline, resolve, reject }),
     )
     promise.catch(() => undefined)
     this.unawaited.add(call)
-    return new Watched(() => {
+    return new AwaitTrackingPromise(() => {
       this.unawaited.delete(call)
       return promise
     })
@@ -59,7 +59,7 @@ export class Waits {
     await this.guard.batch(begin ?? this.resume, this.races)
     turn.endLooking(null)
     // A story may keep a request's promise, and do other things before it awaits the response.
-    for (const call of this.unawaited) if (call.method !== 'ask') throw forgotten(call)
+    for (const call of this.unawaited) if (call.method !== 'ask') throw createMissingAwaitError(call)
   }
 
   /** Lets the world run until a wait is over. */
@@ -79,10 +79,10 @@ export class Waits {
 
   /** @throws InputError if the story ended without awaiting one of its calls. Calls that lost a race may still be pending */
   assertNoneLeft(): void {
-    for (const call of [...this.unawaited, ...this.races.unawaited]) throw forgotten(call)
+    for (const call of [...this.unawaited, ...this.races.unawaited]) throw createMissingAwaitError(call)
     const { losers } = this.races
     if (this.open.length <= losers) return
-    const calls = this.open.map(({ call }) => call.placed())
+    const calls = this.open.map(({ call }) => call.withLocation())
     const which = losers > 0 ? `one of the calls ${[...new Set(calls)].join(', ')}` : calls[0]
     throw new InputError(
       'story',
@@ -100,7 +100,7 @@ export class Waits {
     return this.isDue
   }
 
-  private attempt(wait: Wait, isLate: boolean): void {
+  private attempt(wait: PendingWait, isLate: boolean): void {
     const { turn } = this.world
     const acting = turn.beginLooking()
     try {
@@ -118,7 +118,7 @@ export class Waits {
   }
 }
 
-function forgotten(call: Call): InputError {
+function createMissingAwaitError(call: SimCall): InputError {
   const other = call.method === 'ask' ? ', or use sim.request(), which does not wait' : ''
-  return new InputError('story', `${call.placed()} is not awaited. Write await before it${other}`)
+  return new InputError('story', `${call.withLocation()} is not awaited. Write await before it${other}`)
 }

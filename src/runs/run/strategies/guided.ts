@@ -1,13 +1,13 @@
 import { canFollowEffects } from '../../../engine/faults/fault.js'
 import type { Fault } from '../../../engine/faults/index.js'
-import { withoutTooManyDown, withSurvivors } from '../../../engine/faults/most-down.js'
+import { limitServersDown, limitPermanentLosses } from '../../../engine/faults/most-down.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../scenario/index.js'
-import { quorumOf } from '../../scenario/node-ids.js'
-import { logUniform } from '../../../engine/faults/kinds/kind.js'
+import { getRecoveryQuorum } from '../../scenario/node-ids.js'
+import { drawLogUniform } from '../../../engine/faults/kinds/kind.js'
 import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.js'
 import { withOperationsMoved } from '../pending-operations.js'
-import { fieldsOf, type Plan, type PlanFields, planOf } from '../plan.js'
-import { allowsSchedules, drawSchedule, swarm } from './scheduled.js'
+import { getPlanFields, type Plan, type PlanFields, createPlan } from '../plan.js'
+import { canDelayMessages, drawSchedule, swarm } from './scheduled.js'
 import type { Lesson, Strategy, StrategySite } from './strategy.js'
 
 /**
@@ -16,7 +16,8 @@ import type { Lesson, Strategy, StrategySite } from './strategy.js'
  */
 function repairFaults(faults: readonly Fault[], parts: ScenarioOptions): readonly Fault[] {
   const { duration, faultModel, faults: nemesis } = parts
-  const quorum = typeof nemesis === 'function' && nemesis.keepsQuorum === true ? quorumOf(parts) : undefined
+  const quorum =
+    typeof nemesis === 'function' && nemesis.keepsQuorum === true ? getRecoveryQuorum(parts) : undefined
   const nodes = { servers: serverIds(parts), clients: clientIds(parts), quorum }
   const end = Math.round(duration * 0.98)
   const kept: Fault[] = []
@@ -27,59 +28,62 @@ function repairFaults(faults: readonly Fault[], parts: ScenarioOptions): readonl
     if (until === undefined) kept.push({ ...fault, at })
     else if (until > at) kept.push({ ...fault, at, until })
   }
-  return withoutTooManyDown(withSurvivors(kept, nodes), faultModel?.mostDown, nodes.servers)
+  return limitServersDown(limitPermanentLosses(kept, nodes), faultModel?.mostDown, nodes.servers)
 }
 
 /** The data that mutations use. */
-interface Site {
+interface MutationContext {
   readonly random: RandomStream
   readonly seed: number
   readonly site: StrategySite
 }
 
-type FaultMutation = (faults: readonly Fault[], by: Site) => readonly Fault[]
+type FaultMutation = (faults: readonly Fault[], by: MutationContext) => readonly Fault[]
 
 /**
  * Returns a small mutation of a plan with good coverage. It usually keeps the parent's random numbers, so that both runs are the
  * same up to the first difference. Faults are mutated only if their nemesis allows it.
  */
-function mutatePlan(parent: Lesson, by: Site): Plan {
+function mutatePlan(parent: Lesson, by: MutationContext): Plan {
   const { random, seed, site } = by
   const { parts } = site
-  const { chanceOf = parent.seed, ...rest } = fieldsOf(parent.plan)
+  const { chanceOf = parent.seed, ...rest } = getPlanFields(parent.plan)
   const keepsChance = random.chance(0.7)
   let plan: PlanFields = { ...rest, chanceOf: keepsChance ? chanceOf : seed }
   const mixes = typeof parts.faults === 'function' && parts.faults.mixes === true
   if (mixes) {
     let { faults } = plan
-    for (let times = random.int(1, 3); times > 0; times--) faults = random.pick(mutations)(faults, by)
+    for (let times = random.int(1, 3); times > 0; times--) faults = random.pick(FAULT_MUTATIONS)(faults, by)
     plan = { ...plan, faults: repairFaults(faults, parts) }
   }
-  if (allowsSchedules(parts) && random.chance(mixes ? 0.3 : 0.7)) plan = rescheduled(plan, by)
+  if (canDelayMessages(parts) && random.chance(mixes ? 0.3 : 0.7)) plan = mutateSchedule(plan, by)
   if (random.chance(mixes ? 0.3 : 0.7)) plan = { ...plan, operations: clusterOperations(plan, by) }
-  return planOf(plan)
+  return createPlan(plan)
 }
 
 /** Replaces or removes the schedule. */
-function rescheduled({ schedule, ...plan }: PlanFields, { random, site }: Site): PlanFields {
+function mutateSchedule({ schedule, ...plan }: PlanFields, { random, site }: MutationContext): PlanFields {
   if (schedule !== undefined && random.chance(0.3)) return plan
   return { ...plan, schedule: drawSchedule(random, site.parts, random.pick(['pct', 'pos'])) }
 }
 
 /** Moves operations closer to one time, because concurrent operations cause contention. Each client keeps its order. */
-function clusterOperations({ operations }: PlanFields, { random, site }: Site): PlanFields['operations'] {
+function clusterOperations(
+  { operations }: PlanFields,
+  { random, site }: MutationContext,
+): PlanFields['operations'] {
   const centre = site.parts.duration * random.next()
   const pull = random.between(0.2, 0.9)
   return withOperationsMoved(operations, (at) => Math.round(at + pull * (centre - at)))
 }
 
 /** Draws the distance by which a fault is moved, ms: from a step of the protocol to a large part of the run. */
-function step(random: RandomStream, duration: number): number {
-  const far = logUniform(random, 2, duration / 4)
+function drawTimeShift(random: RandomStream, duration: number): number {
+  const far = drawLogUniform(random, 2, duration / 4)
   return random.chance(0.5) ? far : -far
 }
 
-function changeOne(change: (fault: Fault, by: Site) => Fault): FaultMutation {
+function mutateOneFault(change: (fault: Fault, by: MutationContext) => Fault): FaultMutation {
   return (faults, by) => {
     if (faults.length === 0) return faults
     const chosen = by.random.int(0, faults.length - 1)
@@ -87,35 +91,37 @@ function changeOne(change: (fault: Fault, by: Site) => Fault): FaultMutation {
   }
 }
 
-function moved(fault: Fault, by: number): Fault {
+function shiftFaultBy(fault: Fault, by: number): Fault {
   return { ...fault, at: fault.at + by, ...(fault.until !== undefined && { until: fault.until + by }) }
 }
 
 /** Selects some faults of another plan. */
-function some(faults: readonly Fault[], random: RandomStream): readonly Fault[] {
+function sampleFaults(faults: readonly Fault[], random: RandomStream): readonly Fault[] {
   const share = random.between(0.1, 0.6)
   return faults.filter(() => random.chance(share))
 }
 
-const move = changeOne((fault, { random, site }) => moved(fault, step(random, site.parts.duration)))
+const moveFault = mutateOneFault((fault, { random, site }) =>
+  shiftFaultBy(fault, drawTimeShift(random, site.parts.duration)),
+)
 
-const stretch = changeOne((fault, { random }) =>
+const stretchFault = mutateOneFault((fault, { random }) =>
   fault.until === undefined
     ? fault
-    : { ...fault, until: fault.at + (fault.until - fault.at) * logUniform(random, 0.2, 4) },
+    : { ...fault, until: fault.at + (fault.until - fault.at) * drawLogUniform(random, 0.2, 4) },
 )
 
 /** Changes the number of side effects after which a crash happens. */
 const moveCrashPoint: FaultMutation = (faults, by) => {
   const crashes = faults.filter(canFollowEffects)
-  if (crashes.length === 0) return move(faults, by)
+  if (crashes.length === 0) return moveFault(faults, by)
   const chosen = by.random.pick(crashes)
   return faults.map((fault) => (fault === chosen ? { ...chosen, afterEffects: by.random.int(1, 12) } : fault))
 }
 
-const mutations: readonly FaultMutation[] = [
-  move,
-  stretch,
+const FAULT_MUTATIONS: readonly FaultMutation[] = [
+  moveFault,
+  stretchFault,
   moveCrashPoint,
   /** Removes some faults. */
   (faults, { random }) => {
@@ -123,12 +129,12 @@ const mutations: readonly FaultMutation[] = [
     return faults.filter(() => !random.chance(share))
   },
   /** Adds some new faults. */
-  (faults, { random, seed, site }) => [...faults, ...some(site.draw(seed).faults, random)],
+  (faults, { random, seed, site }) => [...faults, ...sampleFaults(site.draw(seed).faults, random)],
   /** Repeats a fault at another time. */
   (faults, { random, site }) => {
     if (faults.length === 0) return faults
     const fault = random.pick(faults)
-    return [...faults, moved(fault, step(random, site.parts.duration))]
+    return [...faults, shiftFaultBy(fault, drawTimeShift(random, site.parts.duration))]
   },
   /** Combines two plans: one up to a time, and the other after it. */
   (faults, { random, site }) => {
@@ -147,7 +153,7 @@ const mutations: readonly FaultMutation[] = [
  * @param block - the number of seeds in a block
  * @param fresh - the number of seeds in a block that `base` plans
  */
-export function guidedBy(base: Strategy, block: number, fresh: number): Strategy {
+export function createGuidedStrategy(base: Strategy, block: number, fresh: number): Strategy {
   const learns = (seed: number): boolean => seed % block >= fresh
   return {
     name: 'guided',
@@ -161,15 +167,15 @@ export function guidedBy(base: Strategy, block: number, fresh: number): Strategy
       const parent = drawParent(random, lessons)
       const plan = mutatePlan(parent, { random, seed, site })
       // The strategies of earlier releases have no `usage`. They keep duplicate plans, so that their seeds give the same runs.
-      return site.usage !== undefined && repeats(plan, parent) ? base.plan(seed, site) : plan
+      return site.usage !== undefined && isSameAsParent(plan, parent) ? base.plan(seed, site) : plan
     },
   }
 }
 
 /** Returns whether a plan gives the run of its parent again, because no change has applied. */
-function repeats(plan: Plan, parent: Lesson): boolean {
-  const own = fieldsOf(plan)
-  const other = fieldsOf(parent.plan)
+function isSameAsParent(plan: Plan, parent: Lesson): boolean {
+  const own = getPlanFields(plan)
+  const other = getPlanFields(parent.plan)
   return (
     own.chanceOf === (other.chanceOf ?? parent.seed) &&
     own.operations === other.operations &&
@@ -179,7 +185,7 @@ function repeats(plan: Plan, parent: Lesson): boolean {
 }
 
 /** The `swarm` strategy with coverage guidance, in blocks of twenty seeds. @public */
-export const guided = guidedBy(swarm, 20, 10)
+export const guided = createGuidedStrategy(swarm, 20, 10)
 
 /** Draws one of the runs. Runs with rare coverage are more likely. */
 function drawParent(random: RandomStream, lessons: readonly Lesson[]): Lesson {

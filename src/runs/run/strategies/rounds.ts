@@ -1,44 +1,44 @@
-import { logUniform } from '../../../engine/faults/kinds/kind.js'
-import type { Usage } from '../../../engine/faults/usage.js'
+import { drawLogUniform } from '../../../engine/faults/kinds/kind.js'
+import type { LinkUsage } from '../../../engine/faults/link-usage.js'
 import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.js'
 import { withOperationsMoved } from '../pending-operations.js'
-import { fieldsOf, planOf } from '../plan.js'
-import { live } from './live.js'
-import { mayMoveOperations } from './scheduled.js'
+import { getPlanFields, createPlan } from '../plan.js'
+import { createLiveStrategy } from './live.js'
+import { canMoveOperations } from './scheduled.js'
 import type { Strategy } from './strategy.js'
 
-const trouble = live('rounds')
+const faultStrategy = createLiveStrategy('rounds')
 
 /** The fraction of runs whose operations come in bursts. */
-const IN_BURSTS = 0.75
+const BURST_PROBABILITY = 0.75
 
 /**
  * Drops single messages or delays them by about a round trip, so that successive quorums have different members. Bugs in leaderless protocols also
  * need overlapping operations, so most runs move operations close together.
  */
-export const rounds: Strategy = {
+export const roundsStrategy: Strategy = {
   name: 'rounds',
   needsUsage: true,
   plan(seed, site) {
     const { parts, usage } = site
-    const plan = trouble.plan(seed, site)
+    const plan = faultStrategy.plan(seed, site)
     const random = new RandomStreams(seed).get('plan/bursts')
-    if (usage === undefined || !mayMoveOperations(parts) || !random.chance(IN_BURSTS)) return plan
-    const fields = fieldsOf(plan)
+    if (usage === undefined || !canMoveOperations(parts) || !random.chance(BURST_PROBABILITY)) return plan
+    const fields = getPlanFields(plan)
     const move = drawBursts(random, usage, parts.duration, fields.operations.length)
-    return planOf({ ...fields, operations: withOperationsMoved(fields.operations, move) })
+    return createPlan({ ...fields, operations: withOperationsMoved(fields.operations, move) })
   },
 }
 
 /** Divides the run into parts, and returns a function that moves the operations of each part to its end. No operation begins earlier. */
 function drawBursts(
   random: RandomStream,
-  { roundTrip }: Usage,
+  { roundTrip }: LinkUsage,
   duration: number,
   operations: number,
 ): (at: number) => number {
-  const part = (0.9 * duration) / Math.max(1, Math.round(operations / logUniform(random, 3, 40)))
-  const pull = Math.min(1, (operations * roundTrip * logUniform(random, 0.25, 4)) / duration)
+  const part = (0.9 * duration) / Math.max(1, Math.round(operations / drawLogUniform(random, 3, 40)))
+  const pull = Math.min(1, (operations * roundTrip * drawLogUniform(random, 0.25, 4)) / duration)
   return (at) => {
     const end = (Math.floor(at / part) + 1) * part
     return end > 0.91 * duration ? at : Math.round(1000 * (end - pull * (end - at))) / 1000

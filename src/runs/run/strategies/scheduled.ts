@@ -2,9 +2,9 @@ import type { ScenarioOptions } from '../../scenario/index.js'
 import { defaultFaultModel } from '../../../engine/faults/index.js'
 import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.js'
 import type { Schedule } from '../../../engine/network/index.js'
-import { logUniform } from '../../../engine/faults/kinds/kind.js'
-import { usualLatency } from '../live-faults.js'
-import { fieldsOf, planOf } from '../plan.js'
+import { drawLogUniform } from '../../../engine/faults/kinds/kind.js'
+import { getMedianLatency } from '../live-faults.js'
+import { getPlanFields, createPlan } from '../plan.js'
 import type { Strategy } from './strategy.js'
 
 /** Draws from all fault families in every run, with equal weights. A custom nemesis is unaffected. @public */
@@ -30,9 +30,9 @@ export function scheduled(base: Strategy, kind: Schedule['kind']): Strategy {
     name: kind,
     plan(seed, site) {
       const plan = base.plan(seed, site)
-      if (!allowsSchedules(site.parts)) return plan
+      if (!canDelayMessages(site.parts)) return plan
       const random = new RandomStreams(seed).get('plan/schedule')
-      return planOf({ ...fieldsOf(plan), schedule: drawSchedule(random, site.parts, kind) })
+      return createPlan({ ...getPlanFields(plan), schedule: drawSchedule(random, site.parts, kind) })
     },
   }
 }
@@ -44,27 +44,30 @@ export const pct = scheduled(swarm, 'pct')
 export const pos = scheduled(swarm, 'pos')
 
 /** The maximum delay that a schedule adds to a message, as a multiple of the median latency. */
-const LONGEST = 8
+const MAX_WINDOW_IN_LATENCIES = 8
 
-const DEEPEST = 6
+const MAX_PCT_DEPTH = 6
 
 /** The maximum node count for PCT priority changes. With more nodes, the changed link would rarely carry a message, and choosing it takes longer than the run. */
-const MOST_NODES_WITH_CHANGES = 64
+const MAX_NODES_FOR_PRIORITY_CHANGES = 64
 
 /** Returns whether strategies may delay messages beyond their latency. The default is no for scenarios with only hand-written faults. */
-export function allowsSchedules(parts: ScenarioOptions): boolean {
+export function canDelayMessages(parts: ScenarioOptions): boolean {
   const { faults, faultModel = defaultFaultModel, schedules } = parts
   return schedules ?? (typeof faults === 'function' && faultModel.survives.includes('latency'))
 }
 
 /** Returns whether strategies may send the requests of a workload at other times. */
-export const mayMoveOperations = (parts: ScenarioOptions): boolean =>
-  allowsSchedules(parts) && parts.clients?.workload.keepsTimes !== true
+export const canMoveOperations = (parts: ScenarioOptions): boolean =>
+  canDelayMessages(parts) && parts.clients?.workload.keepsTimes !== true
 
 /** Draws a schedule whose window has the order of magnitude of the usual latency, so that it can change the order of messages. */
 export function drawSchedule(random: RandomStream, parts: ScenarioOptions, kind: Schedule['kind']): Schedule {
-  const window = Math.round(Math.max(1, usualLatency(parts)) * logUniform(random, 1, LONGEST) * 10) / 10
+  const window =
+    Math.round(
+      Math.max(1, getMedianLatency(parts)) * drawLogUniform(random, 1, MAX_WINDOW_IN_LATENCIES) * 10,
+    ) / 10
   if (kind === 'pos') return { kind, window }
-  const isLarge = parts.servers.count + (parts.clients?.count ?? 0) > MOST_NODES_WITH_CHANGES
-  return { kind, window, depth: random.int(1, isLarge ? 1 : DEEPEST) }
+  const isLarge = parts.servers.count + (parts.clients?.count ?? 0) > MAX_NODES_FOR_PRIORITY_CHANGES
+  return { kind, window, depth: random.int(1, isLarge ? 1 : MAX_PCT_DEPTH) }
 }

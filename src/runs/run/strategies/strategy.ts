@@ -1,7 +1,7 @@
 import type { Plan } from '../plan.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
-import type { Subject } from '../subject.js'
-import type { Trial } from '../trial.js'
+import type { ScenarioInstance } from '../scenario-instance.js'
+import type { TrialRunProfile } from '../trial-profile.js'
 
 /** An earlier run that a strategy learns from. @public */
 export interface Lesson {
@@ -27,7 +27,7 @@ export interface StrategySite {
   /** Whether all operations must be sent, in order, because a fast-check property relies on the array that it generated. @internal */
   readonly sendsAll?: boolean
   /** The measurements of the trial run, if the strategy sets `needsUsage`. @internal */
-  readonly usage?: Trial | undefined
+  readonly usage?: TrialRunProfile | undefined
 }
 
 /**
@@ -47,7 +47,7 @@ export interface Strategy {
    */
   teaches?(seed: number): boolean
   /** Executes the trial runs on which the strategy's plans depend. If it finds no fault targets, it may return a replacement strategy. @internal */
-  prepare?(subject: Subject): Promise<{ readonly observed?: unknown; readonly instead?: Strategy }>
+  prepare?(subject: ScenarioInstance): Promise<{ readonly observed?: unknown; readonly instead?: Strategy }>
   /** Whether the strategy's faults target the links that a trial run has used. @internal */
   readonly needsUsage?: boolean
   plan(seed: number, site: StrategySite): Plan

@@ -1,7 +1,7 @@
-import { InputError, refuseUnknownFields, shown } from '../../../engine/input/index.js'
+import { InputError, rejectUnknownFields, formatValue } from '../../../engine/input/index.js'
 import { type Env, type NodeId, RemoteError } from '../../../engine/kernel/index.js'
 import type { EnvOf } from '../typed.js'
-import type { Asked, At, Known, NameOf, ReplyTo, Taken } from '../types.js'
+import type { ServeRequest, ProcessAt, KnownName, NameOf, ReplyTo, HandlerInput } from '../types.js'
 
 interface QuorumOptions<R> {
   readonly timeout: number
@@ -11,7 +11,7 @@ interface QuorumOptions<R> {
 }
 
 /** A response that `counts` has rejected, or the error that a node has thrown. */
-type Refused<R> = { readonly from: NodeId } & ({ readonly answer: R } | { readonly error: object })
+type RejectedResponse<R> = { readonly from: NodeId } & ({ readonly answer: R } | { readonly error: object })
 
 /**
  * Sends a request to several nodes with `env.call`, and resolves to the first responses as soon as there are enough. Later responses are ignored.
@@ -46,10 +46,10 @@ export function callQuorum<R = any, M = any>(
 /** With an `EnvOf`, the request and the responses have the types of `serve`. @public */
 export function callQuorum<N, To extends string, const Q>(
   env: EnvOf<N>,
-  nodes: readonly Known<To, NameOf<N>>[],
-  request: Asked<At<N, To>, Q> & Taken<At<N, To>, 'serve'>,
-  options: QuorumOptions<ReplyTo<At<N, To>, Q>>,
-): Promise<ReplyTo<At<N, To>, Q>[]>
+  nodes: readonly KnownName<To, NameOf<N>>[],
+  request: ServeRequest<ProcessAt<N, To>, Q> & HandlerInput<ProcessAt<N, To>, 'serve'>,
+  options: QuorumOptions<ReplyTo<ProcessAt<N, To>, Q>>,
+): Promise<ReplyTo<ProcessAt<N, To>, Q>[]>
 export function callQuorum<R>(
   env: Pick<Env, 'call'>,
   nodes: readonly NodeId[],
@@ -58,24 +58,27 @@ export function callQuorum<R>(
 ): Promise<R[]> {
   // These errors become violations, and stored failures are identified by their text. So they cannot use `invalidValue`.
   if (typeof options !== 'object' || options === null)
-    throw new InputError('callQuorum', `${shown(options)} is not an object of options`)
-  refuseUnknownFields('callQuorum', options, { timeout: true, need: true, counts: true, id: true })
+    throw new InputError('callQuorum', `${formatValue(options)} is not an object of options`)
+  rejectUnknownFields('callQuorum', options, { timeout: true, need: true, counts: true, id: true })
   const { timeout, id, need = Math.floor(nodes.length / 2) + 1 } = options
   const counts = options.counts ?? ((): boolean => true)
   if (!Array.isArray(nodes as unknown) || new Set(nodes).size !== nodes.length)
     throw new InputError(
       'callQuorum',
-      `${shown(nodes)} is not a list of different nodes, such as env.nodes('server')`,
+      `${formatValue(nodes)} is not a list of different nodes, such as env.nodes('server')`,
     )
   if (!Number.isInteger(need) || need < 0 || need > nodes.length)
-    throw new InputError('callQuorum.need', `${shown(need)} is not a whole number from 0 to ${nodes.length}`)
+    throw new InputError(
+      'callQuorum.need',
+      `${formatValue(need)} is not a whole number from 0 to ${nodes.length}`,
+    )
   if (typeof counts !== 'function')
-    throw new InputError('callQuorum.counts', `${shown(counts)} is not a function that tests an answer`)
+    throw new InputError('callQuorum.counts', `${formatValue(counts)} is not a function that tests an answer`)
   // A crash between two requests must be thrown to the caller, so they are not sent inside of a promise.
   const calls = nodes.map((node) => env.call<R>(node, request, { timeout, ...(id !== undefined && { id }) }))
   return new Promise((resolve, reject) => {
     const answers: R[] = []
-    const refusals: Refused<R>[] = []
+    const refusals: RejectedResponse<R>[] = []
     let spare = nodes.length - need
     const isOpen = (): boolean => answers.length < need && spare >= 0
     // Create an error only for the rejection that makes the quorum unreachable, because a stack trace costs more than the call.
@@ -84,7 +87,7 @@ export function callQuorum<R>(
     }
     const answered = (answer: R, from: NodeId): void => {
       if (!isOpen()) return
-      if (!isYes(counts(answer, from))) {
+      if (!toSyncBoolean(counts(answer, from))) {
         refusals.push({ from, answer })
         lost(() => new RemoteError(from, 'its answer does not count'))
       } else if (answers.push(answer) === need) resolve(answers)
@@ -111,7 +114,7 @@ export function callQuorum<R>(
   })
 }
 
-function isYes(result: unknown): boolean {
+function toSyncBoolean(result: unknown): boolean {
   if (typeof (result as Promise<unknown> | null)?.then !== 'function') return Boolean(result)
   Promise.resolve(result).catch(() => undefined)
   throw new TypeError('callQuorum: counts has returned a promise; expected true or false')

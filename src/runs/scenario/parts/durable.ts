@@ -1,14 +1,21 @@
-import { shown } from '../../../engine/input/index.js'
-import { HASHED_AS } from '../../../engine/kernel/disk.js'
+import { formatValue } from '../../../engine/input/index.js'
+import { DIGEST_RECORDS_KEY } from '../../../engine/kernel/disk.js'
 import { type Disk, type Env, seal } from '../../../engine/kernel/index.js'
-import { ON_DISK, SHOWN_AS, VALUE_BEFORE } from '../../../engine/kernel/shown-as.js'
-import { executeOnce, type Table } from './answer-table.js'
-import { afterMove, type Answers, noAnswers, readAnswers, recordsOf, withSession } from './stored-answers.js'
+import { ON_DISK_LABEL, DISPLAY_VALUE, PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
+import { executeOnce, type SessionTable } from './session-table.js'
+import {
+  archiveIfFull,
+  type StoredResults,
+  createEmptyResults,
+  readStoredResults,
+  serializeRecent,
+  addSession,
+} from './stored-results.js'
 
 /** The number of writes to each file of a disk. */
 const writesByDisk = new WeakMap<Disk, Map<string, { count: number }>>()
 /** For each `Durable`, its file's write count, and the count that this instance last saw. They differ if another instance has written. */
-const writesOf = new WeakMap<object, { readonly all: { count: number }; known: number }>()
+const writesByInstance = new WeakMap<object, { readonly all: { count: number }; known: number }>()
 
 /**
  * A value that survives crashes. It is read when it is created, and each change is flushed before the call returns. The value is frozen plain
@@ -30,7 +37,7 @@ const writesOf = new WeakMap<object, { readonly all: { count: number }; known: n
 export class Durable<T> {
   private readonly disk: Disk
   private stored: T
-  private answers: Answers | undefined
+  private answers: StoredResults | undefined
   private isChanging = false
 
   /**
@@ -44,19 +51,19 @@ export class Durable<T> {
   ) {
     if (env?.disk === undefined)
       throw new TypeError(
-        `Durable: found ${shown(env)}; expected env. The initial value of a field cannot read this.env yet, so create the Durable in the constructor`,
+        `Durable: found ${formatValue(env)}; expected env. The initial value of a field cannot read this.env yet, so create the Durable in the constructor`,
       )
     if (typeof file !== 'string')
-      throw new TypeError(`Durable: found ${shown(file)} after env; expected the name of a file`)
+      throw new TypeError(`Durable: found ${formatValue(file)} after env; expected the name of a file`)
     seal(initial)
     this.disk = env.disk
     const records = this.disk.recover<unknown>(file)
     this.stored = records.length === 0 ? initial : (records[0] as T)
-    this.answers = readAnswers(this.disk, file, records[1])
+    this.answers = readStoredResults(this.disk, file, records[1])
     const files = writesByDisk.get(this.disk) ?? new Map<string, { count: number }>()
     const all = files.get(file) ?? { count: 0 }
     writesByDisk.set(this.disk, files.set(file, all))
-    writesOf.set(this, { all, known: all.count })
+    writesByInstance.set(this, { all, known: all.count })
   }
 
   get value(): Readonly<T> {
@@ -78,10 +85,10 @@ export class Durable<T> {
     for (const part of [this.stored, fields])
       if (typeof part !== 'object' || part === null || Array.isArray(part))
         throw new TypeError(
-          `update of "${this.file}": found ${shown(part)}; expected an object. Use set for other values`,
+          `update of "${this.file}": found ${formatValue(part)}; expected an object. Use set for other values`,
         )
     const value = { ...this.stored, ...fields }
-    for (const key of deletedIn(options, this.file)) delete value[key as keyof typeof value]
+    for (const key of getDeletedKeys(options, this.file)) delete value[key as keyof typeof value]
     this.set(value)
   }
 
@@ -90,20 +97,20 @@ export class Durable<T> {
    * with the result, when it has returned. If it throws, they are undone.
    */
   once<R>(id: string, execute: () => R): R {
-    refuseOutdated(this, this.file)
-    if (!this.isChanging) this.answers &&= afterMove(this.answers, this.disk, this.file)
-    const tables = (): Table[] =>
+    assertSoleWriter(this, this.file)
+    if (!this.isChanging) this.answers &&= archiveIfFull(this.answers, this.disk, this.file)
+    const tables = (): SessionTable[] =>
       this.answers === undefined ? [] : [this.answers.recent, this.answers.older]
     return this.atomically(() =>
       executeOnce(tables, id, execute, (name, session) => {
-        this.answers = withSession(this.answers ?? noAnswers(), name, session)
+        this.answers = addSession(this.answers ?? createEmptyResults(), name, session)
       }),
     )
   }
 
   /** @internal */
-  [SHOWN_AS](): object {
-    return { [ON_DISK]: this.stored }
+  [DISPLAY_VALUE](): object {
+    return { [ON_DISK_LABEL]: this.stored }
   }
 
   private atomically<R>(change: () => R): R {
@@ -113,10 +120,10 @@ export class Durable<T> {
     try {
       const result = change()
       if (Object.is(stored, this.stored) && answers === this.answers) return result
-      refuseOutdated(this, this.file)
-      const records = recordsWith(this.stored, this.answers)
-      this.disk.replace(this.file, Object.defineProperty(records, VALUE_BEFORE, { value: stored }))
-      const writes = writesOf.get(this)
+      assertSoleWriter(this, this.file)
+      const records = buildRecords(this.stored, this.answers)
+      this.disk.replace(this.file, Object.defineProperty(records, PREVIOUS_VALUE_KEY, { value: stored }))
+      const writes = writesByInstance.get(this)
       if (writes !== undefined) writes.known = ++writes.all.count
       this.disk.flush()
       return result
@@ -129,24 +136,24 @@ export class Durable<T> {
   }
 }
 
-function recordsWith(value: unknown, answers: Answers | undefined): unknown[] {
+function buildRecords(value: unknown, answers: StoredResults | undefined): unknown[] {
   if (answers === undefined) return [value]
-  const { whole, plain } = recordsOf(answers)
-  return Object.defineProperty([value, whole], HASHED_AS, { value: [value, plain] })
+  const { whole, plain } = serializeRecent(answers)
+  return Object.defineProperty([value, whole], DIGEST_RECORDS_KEY, { value: [value, plain] })
 }
 
-function refuseOutdated(durable: object, file: string): void {
-  const writes = writesOf.get(durable)
+function assertSoleWriter(durable: object, file: string): void {
+  const writes = writesByInstance.get(durable)
   if (writes !== undefined && writes.known !== writes.all.count)
     throw new TypeError(
       `two Durables use the file "${file}", so one would overwrite the changes of the other. Give each its own file, or share one Durable`,
     )
 }
 
-function deletedIn(options: object | number | null, file: string): readonly unknown[] {
+function getDeletedKeys(options: object | number | null, file: string): readonly unknown[] {
   const { delete: keys = [], ...others } = (options ?? {}) as { readonly delete?: unknown }
   if (Array.isArray(keys) && Object.keys(others).length === 0) return keys
   throw new TypeError(
-    `update of "${file}": found the options ${shown(options)}; expected { delete: ['key'] }`,
+    `update of "${file}": found the options ${formatValue(options)}; expected { delete: ['key'] }`,
   )
 }

@@ -1,10 +1,10 @@
-import { shown } from '../../../engine/input/index.js'
+import { formatValue } from '../../../engine/input/index.js'
 import { type Refusal, refusalIn } from '../../../engine/kernel/refusal.js'
 import { checkRequestId } from '../../../engine/kernel/request-id.js'
-import { SHOWN_AS } from '../../../engine/kernel/shown-as.js'
-import { copyOf } from './answer-table.js'
+import { DISPLAY_VALUE } from '../../../engine/kernel/shown-as.js'
+import { copyPlainData } from './session-table.js'
 
-interface Waiting<R> {
+interface PendingResponse<R> {
   readonly answer: Promise<R>
   readonly resolve: (answer: R) => void
   readonly reject: (error: Error) => void
@@ -25,14 +25,14 @@ interface Waiting<R> {
  * @public
  */
 export class Pending<R = any> {
-  private readonly waiting = new Map<string, Waiting<R>>()
+  private readonly waiting = new Map<string, PendingResponse<R>>()
 
   /** Returns the promise for `serve` to return. Duplicates of a request get the same promise. Call it before any code that may respond at once. */
   wait(id: string): Promise<R> {
     checkRequestId('Pending.wait', id)
     const known = this.waiting.get(id)
     if (known !== undefined) return known.answer
-    let settlers!: Omit<Waiting<R>, 'answer'>
+    let settlers!: Omit<PendingResponse<R>, 'answer'>
     const answer = new Promise<R>((resolve, reject) => void (settlers = { resolve, reject }))
     // If `serve` throws after this call, nothing else handles a rejection.
     answer.catch(() => undefined)
@@ -43,7 +43,7 @@ export class Pending<R = any> {
   /** Responds to a request with a copy of the value. It does nothing if no request with this id is waiting, so followers may call it too. */
   answer(id: string, answer: R): void {
     checkRequestId('Pending.answer', id)
-    this.waiting.get(id)?.resolve(copyOf(answer))
+    this.waiting.get(id)?.resolve(copyPlainData(answer))
     this.waiting.delete(id)
   }
 
@@ -59,7 +59,7 @@ export class Pending<R = any> {
   ): void {
     if (options !== undefined && typeof options?.id !== 'string')
       throw new TypeError(
-        `Pending.abandon: found the options ${shown(options)}; expected { id }, or none for all requests`,
+        `Pending.abandon: found the options ${formatValue(options)}; expected { id }, or none for all requests`,
       )
     for (const id of options === undefined ? [...this.waiting.keys()] : [options.id]) {
       this.waiting.get(id)?.reject(refusalIn(reason) ? (reason as Refusal) : new Error(reason as string))
@@ -68,7 +68,7 @@ export class Pending<R = any> {
   }
 
   /** @internal */
-  [SHOWN_AS](): object {
+  [DISPLAY_VALUE](): object {
     return [...this.waiting.keys()]
   }
 }

@@ -1,5 +1,12 @@
-import { SHOWN_AS } from '../../../engine/kernel/shown-as.js'
-import { emptyTable, executeOnce, joined, type Json, type Session, withOwnList } from './answer-table.js'
+import { DISPLAY_VALUE } from '../../../engine/kernel/shown-as.js'
+import {
+  createSessionTable,
+  executeOnce,
+  mergeSessions,
+  type Json,
+  type Session,
+  copySession,
+} from './session-table.js'
 
 /**
  * A table that lets a state machine execute each request once, however often its log contains it (Ongaro and Ousterhout, section 8). The table
@@ -16,7 +23,7 @@ import { emptyTable, executeOnce, joined, type Json, type Session, withOwnList }
  * @public
  */
 export class Sessions {
-  private latest = emptyTable()
+  private latest = createSessionTable()
   /** The latest timestamp in a log entry. The built-in replicated logs use it to expire sessions. */
   time = 0
 
@@ -27,7 +34,8 @@ export class Sessions {
    * @param execute - must not be async. If it throws, the request counts as not executed
    */
   once<R>(id: string, execute: () => R): R {
-    const keep = (name: string, session: Session): void => this.record(name, joined(this.of(name), session))
+    const keep = (name: string, session: Session): void =>
+      this.record(name, mergeSessions(this.of(name), session))
     return executeOnce(() => [this.latest], id, execute, keep)
   }
 
@@ -50,7 +58,7 @@ export class Sessions {
 
   /** Returns the table as plain data, for a snapshot of the state machine. */
   snapshot(): Json {
-    const latest = Object.entries(this.latest).map(([name, session]) => [name, withOwnList(session)])
+    const latest = Object.entries(this.latest).map(([name, session]) => [name, copySession(session)])
     return { time: this.time, latest: latest as unknown as Json }
   }
 
@@ -61,12 +69,12 @@ export class Sessions {
       readonly latest: [string, Session][]
     }
     this.time = time
-    this.latest = emptyTable()
-    for (const [name, session] of latest) this.record(name, withOwnList(session))
+    this.latest = createSessionTable()
+    for (const [name, session] of latest) this.record(name, copySession(session))
   }
 
   /** @internal */
-  [SHOWN_AS](): object {
+  [DISPLAY_VALUE](): object {
     const rows = Object.entries(this.latest).map(([name, { serial, session }]) =>
       name.startsWith('id ')
         ? [name.slice(3), 'done']

@@ -1,25 +1,25 @@
 import { run } from '../../run/index.js'
-import { fixedSettingsOf } from '../../scenario/fixed-settings.js'
+import { getFixedSettings } from '../../scenario/fixed-settings.js'
 import { configure, type Parameters, type Scenario } from '../../scenario/index.js'
 import { InputError } from '../../../engine/input/index.js'
 import {
-  callback,
-  checkedOptions,
-  CODE,
-  optional,
-  required,
-  type Rule,
-  runsFrom,
-  signal,
-  whole,
-} from '../../run/check-options.js'
+  functionRule,
+  applyOptionRules,
+  VARIANT_OPTION_RULES,
+  optionalRule,
+  requiredRule,
+  type OptionValidator,
+  runCountRule,
+  signalRule,
+  integerRule,
+} from '../../run/option-rules.js'
 import { checkScenario } from '../../scenario/scenario.js'
 import { chosen, type Strategy } from '../../run/strategies/index.js'
-import { Runner } from '../../run/run.js'
+import { StrategyRunner } from '../../run/run.js'
 import type { Signal } from '../campaign.js'
 import { type ConsistencyLevel, consistencyLevels } from './levels.js'
 import { type Answered, measureRun, type Reach, type RunMeasures } from './measure-run.js'
-import { subjectOf } from '../../run/subject.js'
+import { instantiateScenario } from '../../run/scenario-instance.js'
 
 /** The cost of an operation without faults. @public */
 export interface Cost {
@@ -33,10 +33,14 @@ export interface Cost {
  * Measures the cost of operations. It runs a seed without faults twice, with and without client operations. Messages that are also sent
  * without operations, such as heartbeats, do not count.
  */
-async function costOf(scenario: Scenario, seed: number, parameters: Parameters): Promise<Cost | undefined> {
+async function measureOperationCost(
+  scenario: Scenario,
+  seed: number,
+  parameters: Parameters,
+): Promise<Cost | undefined> {
   const options = { seed, parameters, trace: true, quiet: true }
   const { plan } = await run(scenario, { ...options, strategy: 'swarm', trace: false })
-  const faults = fixedSettingsOf(scenario.options(configure(scenario, parameters)))
+  const faults = getFixedSettings(scenario.options(configure(scenario, parameters)))
   const asking = await run(scenario, { ...options, plan: { operations: plan.operations, faults } })
   // The run ended at the violation, so it does not show the cost of operations.
   if (asking.verdict === 'fail') return undefined
@@ -47,12 +51,12 @@ async function costOf(scenario: Scenario, seed: number, parameters: Parameters):
     .sort((a, b) => a - b)
   if (waits.length === 0) return undefined
   return {
-    messages: (sentIn(asking) - sentIn(idle)) / plan.operations.length,
+    messages: (countSentMessages(asking) - countSentMessages(idle)) / plan.operations.length,
     wait: waits[waits.length >> 1],
   }
 }
 
-function sentIn({ trace }: Awaited<ReturnType<typeof run>>): number {
+function countSentMessages({ trace }: Awaited<ReturnType<typeof run>>): number {
   let sent = 0
   for (const { kind, node, peer } of trace!) if (kind === 'send' && node !== peer) sent++
   return sent
@@ -79,16 +83,19 @@ export interface CompareOptions {
   readonly signal?: Signal
 }
 
-const rules: Record<keyof CompareOptions, Rule> = {
-  by: required('the name of a parameter', (found) => typeof found === 'string'),
-  values: optional('an array of values', Array.isArray),
-  seeds: runsFrom(1),
-  from: whole(0),
-  parameters: CODE.parameters,
-  strategy: CODE.strategy,
-  within: optional('a positive number of milliseconds', (found) => typeof found === 'number' && found > 0),
-  onRun: callback,
-  signal,
+const COMPARE_OPTION_RULES: Record<keyof CompareOptions, OptionValidator> = {
+  by: requiredRule('the name of a parameter', (found) => typeof found === 'string'),
+  values: optionalRule('an array of values', Array.isArray),
+  seeds: runCountRule(1),
+  from: integerRule(0),
+  parameters: VARIANT_OPTION_RULES.parameters,
+  strategy: VARIANT_OPTION_RULES.strategy,
+  within: optionalRule(
+    'a positive number of milliseconds',
+    (found) => typeof found === 'number' && found > 0,
+  ),
+  onRun: functionRule,
+  signal: signalRule,
 }
 
 /** The result of a scenario with one value of the parameter. @public */
@@ -141,15 +148,18 @@ export interface Comparison {
  */
 export async function compare(scenario: Scenario, given: CompareOptions): Promise<Comparison> {
   checkScenario(scenario)
-  const options = checkedOptions('compare', given, rules)
+  const options = applyOptionRules('compare', given, COMPARE_OPTION_RULES)
   const { by, seeds, from = 0, within = 500, parameters = {} } = options
   const values = options.values ?? scenario.choices?.[by]
   if (values === undefined || values.length < 2)
     throw new InputError(by, `give two values or more to compare, such as ${by}=${scenario.parameters[by]},…`)
-  const subjects = values.map((value) => subjectOf(scenario, { parameters: { ...parameters, [by]: value } }))
+  const subjects = values.map((value) =>
+    instantiateScenario(scenario, { parameters: { ...parameters, [by]: value } }),
+  )
   const strategy = chosen(options.strategy ?? 'swarm')
   const runners = subjects.map(
-    ({ parameters: set }) => new Runner(() => subjectOf(scenario, { parameters: set }), strategy, true),
+    ({ parameters: set }) =>
+      new StrategyRunner(() => instantiateScenario(scenario, { parameters: set }), strategy, true),
   )
   const measured: RunMeasures[][] = values.map(() => [])
   // Iterate over seeds first, so that an interrupted comparison has run the same seeds for each value.
@@ -160,13 +170,13 @@ export async function compare(scenario: Scenario, given: CompareOptions): Promis
       await options.onRun?.(run * values.length + side + 1)
     }
   }
-  const shown = worstRun(measured)
+  const shown = findWorstRun(measured)
   const sides: Side[] = []
   for (const [side, { parameters: set }] of subjects.entries()) {
-    const cost = await costOf(scenario, from, set)
+    const cost = await measureOperationCost(scenario, from, set)
     sides.push({
       value: set[by],
-      ...summed(measured[side]),
+      ...sumMeasures(measured[side]),
       ...(cost && { cost }),
       shown: measured[side][shown],
     })
@@ -174,7 +184,7 @@ export async function compare(scenario: Scenario, given: CompareOptions): Promis
   return { scenario: scenario.name, by, within, seeds, from, sides }
 }
 
-function summed(runs: readonly RunMeasures[]): Omit<Side, 'value' | 'cost' | 'shown'> {
+function sumMeasures(runs: readonly RunMeasures[]): Omit<Side, 'value' | 'cost' | 'shown'> {
   const answered: Partial<Record<Reach, Answered>> = {}
   const levels: Partial<Record<ConsistencyLevel, { kept: number; judged: number }>> = {}
   const violated: Record<string, number> = {}
@@ -201,18 +211,18 @@ function summed(runs: readonly RunMeasures[]): Omit<Side, 'value' | 'cost' | 'sh
     answered,
     levels,
     reads: runs.reduce((sum, { reads }) => sum + reads, 0),
-    stale: runs.flatMap(staleIn).sort((a, b) => a - b),
+    stale: runs.flatMap(getStaleReadAges).sort((a, b) => a - b),
   }
 }
 
-const staleIn = ({ wanted }: RunMeasures): number[] => wanted.flatMap(({ behind }) => behind ?? [])
+const getStaleReadAges = ({ wanted }: RunMeasures): number[] => wanted.flatMap(({ behind }) => behind ?? [])
 
 /** Returns the index of the run with the most stale reads and late responses, over all compared values. */
-function worstRun(measured: readonly (readonly RunMeasures[])[]): number {
+function findWorstRun(measured: readonly (readonly RunMeasures[])[]): number {
   const badOperations = (run: number): number =>
     measured.reduce((sum, { [run]: one }) => {
       const unanswered = one.wanted.filter(({ inTime }) => !inTime).length
-      return sum + Math.min(unanswered, 20) + Math.min(2 * staleIn(one).length, 20)
+      return sum + Math.min(unanswered, 20) + Math.min(2 * getStaleReadAges(one).length, 20)
     }, 0)
   return measured[0].reduce((best, _, run) => (badOperations(run) > badOperations(best) ? run : best), 0)
 }

@@ -20,10 +20,10 @@ export type KeptLevels = Readonly<Partial<Record<ConsistencyLevel, boolean>>>
  * Checks a key-value history against each consistency level. The weaker levels can be checked only for gets and puts, and only if no value is
  * written to a key twice.
  */
-export function keptLevels(history: readonly Operation[]): KeptLevels {
+export function checkConsistencyLevels(history: readonly Operation[]): KeptLevels {
   const kept: Partial<Record<ConsistencyLevel, boolean>> = {}
   const judge = (level: ConsistencyLevel, verdict: () => string): void => {
-    const found = judged(verdict)
+    const found = getVerdictOrUnknown(verdict)
     if (found === 'ok' || found === 'violation') kept[level] = found === 'ok'
   }
   const session = (only: SessionGuarantee) => (): string =>
@@ -36,7 +36,7 @@ export function keptLevels(history: readonly Operation[]): KeptLevels {
 }
 
 /** Returns `unknown` for operations that the model does not support. */
-function judged(verdict: () => string): string {
+function getVerdictOrUnknown(verdict: () => string): string {
   try {
     return verdict()
   } catch {

@@ -4,7 +4,7 @@ import { checkStaleReads } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import type { RunResult } from '../../run/index.js'
 import { type ScenarioOptions, serverIds } from '../../scenario/index.js'
-import { keptLevels, type KeptLevels } from './levels.js'
+import { checkConsistencyLevels, type KeptLevels } from './levels.js'
 
 /**
  * The number of servers that a client can exchange messages with, and that can do so with each other: all, a majority, or fewer. @public
@@ -12,15 +12,15 @@ import { keptLevels, type KeptLevels } from './levels.js'
 export type Reach = 'all' | 'majority' | 'minority'
 
 /** The time of a partition, ms, and the links that it cuts. */
-interface Cutting {
+interface PartitionPeriod {
   readonly from: number
   readonly to: number
   readonly cuts: readonly string[]
 }
 
 /** Determines from the partitions of a plan which servers clients could reach. */
-export class Reaches {
-  readonly cuttings: readonly Cutting[]
+export class ServerReachability {
+  readonly cuttings: readonly PartitionPeriod[]
 
   /** @param end - the latest end of all faults, ms */
   constructor(
@@ -33,7 +33,7 @@ export class Reaches {
         ? {
             from: fault.at,
             to: Math.min(fault.until ?? end, end),
-            cuts: cutsOf(fault.groups, fault.oneWay).map(([from, to]) => link(from, to)),
+            cuts: cutsOf(fault.groups, fault.oneWay).map(([from, to]) => formatLink(from, to)),
           }
         : [],
     )
@@ -42,7 +42,7 @@ export class Reaches {
   /** Returns the servers that a client could reach during a period; undefined if they changed within it. */
   during(client: string, from: number, to: number): Reach | undefined {
     const changes = this.cuttings.some(
-      (cutting) => inside(cutting.from, from, to) || inside(cutting.to, from, to),
+      (cutting) => isBetween(cutting.from, from, to) || isBetween(cutting.to, from, to),
     )
     return changes ? undefined : this.at(client, from)
   }
@@ -51,7 +51,8 @@ export class Reaches {
     const cuts = new Set(
       this.cuttings.flatMap(({ from, to, cuts }) => (from <= time && time < to ? cuts : [])),
     )
-    const together = (a: string, b: string): boolean => !cuts.has(link(a, b)) && !cuts.has(link(b, a))
+    const together = (a: string, b: string): boolean =>
+      !cuts.has(formatLink(a, b)) && !cuts.has(formatLink(b, a))
     const near = this.servers.filter((server) => together(client, server))
     const most = Math.max(
       0,
@@ -62,8 +63,8 @@ export class Reaches {
   }
 }
 
-const link = (from: string, to: string): string => `${from}>${to}`
-const inside = (time: number, from: number, to: number): boolean => from < time && time < to
+const formatLink = (from: string, to: string): string => `${from}>${to}`
+const isBetween = (time: number, from: number, to: number): boolean => from < time && time < to
 
 /** The number of planned operations, and the number that got a response in time. @public */
 export interface Answered {
@@ -103,11 +104,11 @@ export interface RunMeasures {
 export function measureRun(result: RunResult, parts: ScenarioOptions, within: number): RunMeasures {
   const { seed, verdict, plan, history, violations } = result
   const duration = plan.duration ?? parts.duration
-  const behind = staleReads(history)
+  const behind = findStaleReads(history)
   // A run ends at its first violation. Operations that had too little time before then do not count.
   const hadTime = ({ at }: Wanted): boolean => verdict !== 'fail' || at + within <= result.virtualMs
-  const wanted = outcomes(result, within, behind).filter((one) => one.inTime || hadTime(one))
-  const reaches = new Reaches(plan.faults, serverIds(parts), duration)
+  const wanted = matchPlannedOperations(result, within, behind).filter((one) => one.inTime || hadTime(one))
+  const reaches = new ServerReachability(plan.faults, serverIds(parts), duration)
   const answered: Partial<Record<Reach, Answered>> = {}
   for (const { client, at, inTime } of wanted.filter(hadTime)) {
     const reach = reaches.during(client, at, at + within)
@@ -123,13 +124,13 @@ export function measureRun(result: RunResult, parts: ScenarioOptions, within: nu
     cuts: reaches.cuttings.map(({ from, to }) => ({ from, to })),
     wanted,
     answered,
-    reads: readsIn(history),
-    levels: keptLevels(history),
+    reads: countReads(history),
+    levels: checkConsistencyLevels(history),
   }
 }
 
 /** Matches each planned operation with its result. A client's planned operations are its first operations in the history, in order. */
-function outcomes(
+function matchPlannedOperations(
   { plan, history }: RunResult,
   within: number,
   behind: ReadonlyMap<number, number>,
@@ -156,7 +157,7 @@ function outcomes(
 }
 
 /** Returns the age of each stale read, by operation id. Only the histories of stores can be checked. */
-function staleReads(history: readonly Operation[]): ReadonlyMap<number, number> {
+function findStaleReads(history: readonly Operation[]): ReadonlyMap<number, number> {
   try {
     return new Map(
       checkStaleReads(history).problems.map(({ operations: [newer, read] }) => [
@@ -169,7 +170,7 @@ function staleReads(history: readonly Operation[]): ReadonlyMap<number, number> 
   }
 }
 
-const readsIn = (history: readonly Operation[]): number =>
+const countReads = (history: readonly Operation[]): number =>
   history.filter(({ input, outcome }) => {
     const { f } = (input ?? {}) as { readonly f?: unknown }
     return outcome === 'ok' && (f === 'get' || f === 'read')

@@ -1,44 +1,49 @@
 import { NO_HINTS } from '../../../checks/check/altered/alterations.js'
-import type { Viewer } from '../../../checks/check/altered/lens.js'
-import type { Path } from '../../../checks/check/altered/path.js'
+import type { ReadObserver } from '../../../checks/check/altered/read-interceptor.js'
+import type { PropertyPath } from '../../../checks/check/altered/property-path.js'
 import type { Check, Monitor, NodeView, RunEnd, RunView } from '../../../checks/check/index.js'
 import { withCode } from '../../../engine/input/index.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
-import { counted } from '../../run/further/tally.js'
-import type { OuterState } from '../verify/outer-state.js'
-import { type Attempt, Attempts } from './attempts.js'
-import { Changes, describeReads } from './changes.js'
-import { hintsOf, mayLeaveTraces, mayNotTerminate, type SystemCode } from './code.js'
-import { CheckCopy, type Hook, Roots } from './copy.js'
-import { Misuses } from './misuses.js'
+import { formatCount } from '../../run/further/extra-fault-counts.js'
+import type { OuterStateSnapshot } from '../verify/outer-state.js'
+import { type AlterationAttempt, AlterationPlanner } from './alteration-planner.js'
+import { StateChangeDetector, describeReads } from './state-changes.js'
+import {
+  collectAlterationHints,
+  canHaveSideEffects,
+  hasUnboundedLoop,
+  type SystemCode,
+} from './source-hints.js'
+import { CheckCopy, type EventHookName, FieldPathRoots } from './check-copy.js'
+import { DataMisuseDetector } from './misuses.js'
 
 /** Limits in steps. A step is one call of a check, or one value that it reads. */
-const MOST_STEPS = { unaltered: 400_000, altered: 250_000, ofCopy: 30_000 }
+const MAX_STEPS = { unaltered: 400_000, altered: 250_000, ofCopy: 30_000 }
 
 /** The expected cost of a new copy of the check, in steps. This budget is reserved until the copy ends. */
-const RESERVED = 200
-const MOST_COPIES = 48
+const RESERVED_STEPS_PER_COPY = 200
+const MAX_CHECK_COPIES = 48
 
-interface Altered {
+interface AlteredCheckCopy {
   readonly copy: CheckCopy
-  readonly attempt: Attempt
+  readonly attempt: AlterationAttempt
 }
 
 /** Tests whether a user-defined check can fail, by giving it real and altered data over several runs. */
-export class Examination {
-  readonly misuses: Misuses
-  private readonly roots = new Roots()
-  private readonly changes = new Changes()
-  private readonly attempts = new Attempts(new RandomStreams(0).get('altered data'), NO_HINTS)
+export class CheckExamination {
+  readonly misuses: DataMisuseDetector
+  private readonly roots = new FieldPathRoots()
+  private readonly changes = new StateChangeDetector()
+  private readonly attempts = new AlterationPlanner(new RandomStreams(0).get('altered data'), NO_HINTS)
   /** The field paths that the check has read with real data. */
-  private readonly read = new Set<Path>()
+  private readonly read = new Set<PropertyPath>()
   private hasFailed = false
   /** Whether setting a single flag makes the check fail. Such a flag never changes in a correct system. */
   private guardsFlag = false
   /** Whether to skip altered data for this check, because that would prove nothing or could do harm. */
   private isExempt: boolean
   /** The monitor hooks that no event has called yet. They might be able to fail. */
-  private unheard = new Set<Hook>()
+  private unheard = new Set<EventHookName>()
   /** Whether the user has written an `end` hook, which is called in every run even if it reads nothing. */
   private judgesEnd = false
   /** Whether the check already gets a more specific warning about its use of data. */
@@ -49,29 +54,29 @@ export class Examination {
   /** The number of events of the last run, or an estimate. */
   private events = 300
 
-  private watching: Altered[] = []
+  private watching: AlteredCheckCopy[] = []
   /** The check copies that receive no more events, and wait for the end of the run. */
-  private resting: Altered[] = []
+  private resting: AlteredCheckCopy[] = []
   /** The remaining step budget for check copies with altered data, at this point of the run. */
   private credit = 0
 
   /** @param code - the variables and functions that the check can reach; undefined if the runtime has no inspector */
   constructor(
     private readonly check: Check,
-    private readonly code: OuterState | undefined,
+    private readonly code: OuterStateSnapshot | undefined,
     private readonly system: SystemCode,
     private readonly mostRuns: number,
   ) {
-    this.misuses = new Misuses(check.name, system)
+    this.misuses = new DataMisuseDetector(check.name, system)
     this.isExempt =
-      check.alteredData === false || code === undefined || mayLeaveTraces(code) || mayNotTerminate(code)
+      check.alteredData === false || code === undefined || canHaveSideEffects(code) || hasUnboundedLoop(code)
   }
 
   /** Whether additional attempts could change the warnings about this check. */
   get isOpen(): boolean {
     const { steps } = this
     if (this.isExempt || this.hasMisuse) return false
-    if (steps.altered >= MOST_STEPS.altered || steps.unaltered >= MOST_STEPS.unaltered) return false
+    if (steps.altered >= MAX_STEPS.altered || steps.unaltered >= MAX_STEPS.unaltered) return false
     return !this.hasFailed || this.seemsConstant
   }
 
@@ -82,7 +87,7 @@ export class Examination {
 
   /** Returns a monitor that passes the events of a run to copies of the check, and finds nothing itself. */
   monitor(check: Check, run: RunView): Monitor {
-    const viewer: Viewer = {
+    const viewer: ReadObserver = {
       read: (read) => {
         this.read.add(read.path)
         this.attempts.read(read)
@@ -91,17 +96,17 @@ export class Examination {
       },
       used: (...use) => this.misuses.used(...use),
     }
-    const plain = new CheckCopy(check, run, this.roots, viewer, MOST_STEPS.unaltered - this.steps.unaltered)
-    const share = MOST_STEPS.altered / this.mostRuns
+    const plain = new CheckCopy(check, run, this.roots, viewer, MAX_STEPS.unaltered - this.steps.unaltered)
+    const share = MAX_STEPS.altered / this.mostRuns
     let last: NodeView | undefined
     let events = 0
     this.watching = []
     this.resting = []
-    this.credit = 10 * RESERVED
-    const tell = (hook: Hook, given: unknown): undefined => {
+    this.credit = 10 * RESERVED_STEPS_PER_COPY
+    const tell = (hook: EventHookName, given: unknown): undefined => {
       this.unheard.delete(hook)
       if (events++ < this.events) this.credit += share / this.events
-      this.happen(check, run, plain, (copy) => copy.tell(hook, given))
+      this.dispatchEvent(check, run, plain, (copy) => copy.tell(hook, given))
       this.attempts.nextEvent()
     }
     const has = (hook: keyof Monitor): boolean => plain.monitor[hook] !== undefined
@@ -133,15 +138,15 @@ export class Examination {
 
   /** Called after each run, while module and closure variables still have their final values. */
   afterRun(): void {
-    this.hasMisuse = this.misuses.sentences().length > 0
+    this.hasMisuse = this.misuses.warnings().length > 0
     if (this.runs++ > 0 || this.isExempt || (this.hasFailed && !this.seemsConstant)) return
     // If an outer variable changed, the system passes data to the check through that variable, where the data cannot be altered.
     this.isExempt = this.code!.changed().length > 0
-    this.attempts.restart(hintsOf(this.code!, this.system))
+    this.attempts.restart(collectAlterationHints(this.code!, this.system))
   }
 
   /** Returns a warning if the check has never failed, or if nothing that it reads has changed. */
-  doubts(): string[] {
+  warnings(): string[] {
     const { check, attempts } = this
     const place = check.origin?.place ? `. See ${check.origin.place}` : ''
     if (this.hasMisuse) return []
@@ -168,7 +173,7 @@ export class Examination {
       const tried =
         attempts.count === 0
           ? ''
-          : `: it has passed with ${counted(attempts.count, 'alteration')} of its data`
+          : `: it has passed with ${formatCount(attempts.count, 'alteration')} of its data`
       const answer = this.wrongAnswer === undefined ? '' : `. With altered data, it ${this.wrongAnswer}`
       return [
         withCode(
@@ -188,7 +193,7 @@ export class Examination {
   }
 
   /** Delivers an event to all copies of the check, and starts additional copies at this event. */
-  private happen(
+  private dispatchEvent(
     check: Check,
     run: RunView,
     plain: CheckCopy,
@@ -203,21 +208,25 @@ export class Examination {
     this.isExempt ||= plain.state !== 'watching' || plain.shares || this.misuses.isOpaque
     if (!this.isOpen) return
     this.watching = this.watching.filter((one) => this.goesOn(one, give, false))
-    while (this.isOpen && this.watching.length < MOST_COPIES) {
+    while (this.isOpen && this.watching.length < MAX_CHECK_COPIES) {
       // A check that is known to fail gets no more attempts until a whole run has shown no change.
       if (this.hasFailed && this.runs === 0) return
       attempts.onlyFlags = this.hasFailed
       const attempt = attempts.next(this.credit > 0)
       if (attempt === undefined) return
-      const one = { attempt, copy: new CheckCopy(check, run, this.roots, attempt, MOST_STEPS.ofCopy) }
-      this.credit -= RESERVED
+      const one = { attempt, copy: new CheckCopy(check, run, this.roots, attempt, MAX_STEPS.ofCopy) }
+      this.credit -= RESERVED_STEPS_PER_COPY
       this.steps.altered += 10
       if (this.goesOn(one, give, true)) this.watching.push(one)
     }
   }
 
   /** Delivers an event to a check copy with altered data. Returns whether that copy also gets the next event. */
-  private goesOn(one: Altered, give: (copy: CheckCopy, isNew: boolean) => void, isNew: boolean): boolean {
+  private goesOn(
+    one: AlteredCheckCopy,
+    give: (copy: CheckCopy, isNew: boolean) => void,
+    isNew: boolean,
+  ): boolean {
     const { copy, attempt } = one
     if (!this.isOpen) return false
     const before = copy.lens.steps
@@ -229,15 +238,19 @@ export class Examination {
     this.hasFailed ||= copy.state === 'objected'
     this.guardsFlag ||= copy.state === 'objected' && attempt.isFlag
     if (copy.state === 'watching' && !attempt.isOver) return true
-    this.credit += RESERVED - 10
-    if (copy.state === 'watching' && copy.monitor.end !== undefined && this.resting.length < 10 * MOST_COPIES)
+    this.credit += RESERVED_STEPS_PER_COPY - 10
+    if (
+      copy.state === 'watching' &&
+      copy.monitor.end !== undefined &&
+      this.resting.length < 10 * MAX_CHECK_COPIES
+    )
       this.resting.push(one)
     return false
   }
 
   private end(check: Check, run: RunView, plain: CheckCopy, end: RunEnd, last: NodeView): void {
     this.watching.push(...this.resting)
-    this.happen(check, run, plain, (copy, isNew) => {
+    this.dispatchEvent(check, run, plain, (copy, isNew) => {
       // Without any event, `eventually` would fail even if its predicate were always true.
       if (isNew) copy.tell('changed', last)
       copy.end(end)

@@ -3,30 +3,30 @@
  * data, and shows what the check reads. The others get altered data, until one of them fails. The results are only warnings.
  */
 import type { Check } from '../../../checks/check/index.js'
-import { hostingOf } from '../../run/hosting.js'
+import { getHosting } from '../../run/hosting.js'
 import { drawPlan } from '../../run/plan.js'
 import { simulate } from '../../run/simulate.js'
-import { type Subject, subjectOf } from '../../run/subject.js'
+import { type ScenarioInstance, instantiateScenario } from '../../run/scenario-instance.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import type { Signal } from '../campaign.js'
-import { OuterState } from '../verify/outer-state.js'
-import { Scopes } from '../verify/scopes.js'
-import { SystemCode } from './code.js'
-import { Examination } from './examination.js'
+import { OuterStateSnapshot } from '../verify/outer-state.js'
+import { ScopeInspector } from '../verify/scopes.js'
+import { SystemCode } from './source-hints.js'
+import { CheckExamination } from './examination.js'
 
 /** The maximum number of runs with altered data, and in total while waiting for a missing process field to appear. */
-const MOST_RUNS = { processes: { altered: 10, all: 20 }, programs: { altered: 2, all: 2 } }
+const MAX_RUNS = { processes: { altered: 10, all: 20 }, programs: { altered: 2, all: 2 } }
 
-interface Options {
+interface ExamineChecksOptions {
   readonly parameters?: Parameters
   readonly mutant?: Mutant
   readonly signal?: Signal
   /** The snapshot of module and closure state from the start of the campaign. */
-  readonly outer?: OuterState | undefined
+  readonly outer?: OuterStateSnapshot | undefined
 }
 
 /** The warnings about the checks of a scenario. */
-export interface Examined {
+export interface CheckWarnings {
   /** Warnings about unknown fields and other misuses of data. */
   readonly unknownFields: readonly string[]
   /** Warnings about checks that never failed, or whose data never changed. */
@@ -34,42 +34,49 @@ export interface Examined {
 }
 
 /** Returns warnings about user-defined checks. It makes one run, and more while a check has not failed or a field is missing. @internal */
-export async function examineChecks(scenario: Scenario, options: Options): Promise<Examined> {
-  const first = subjectOf(scenario, options)
-  const own = ownChecksIn(first.parts.checks)
+export async function examineChecks(
+  scenario: Scenario,
+  options: ExamineChecksOptions,
+): Promise<CheckWarnings> {
+  const first = instantiateScenario(scenario, options)
+  const own = findUserChecks(first.parts.checks)
   if (own.length === 0) return { unknownFields: [], doubts: [] }
   // A check may collect values for its test, and the test must not see the values from these extra runs.
-  const outer = hostingOf(first.parts).isIsolated
-    ? OuterState.of(own.map((i) => functionsOf(first.parts.checks[i])))
-    : (options.outer ?? OuterState.latest(scenario, options.parameters))
-  const work = (): Promise<Examination[]> => examine(first, own, options)
-  const all = await (outer?.asAtFirst(work) ?? work())
+  const outer = getHosting(first.parts).isIsolated
+    ? OuterStateSnapshot.of(own.map((i) => getUserFunctions(first.parts.checks[i])))
+    : (options.outer ?? OuterStateSnapshot.latest(scenario, options.parameters))
+  const work = (): Promise<CheckExamination[]> => runExaminations(first, own, options)
+  const all = await (outer?.withOriginalState(work) ?? work())
   return {
-    unknownFields: all.flatMap(({ misuses }) => misuses.sentences()),
-    doubts: all.flatMap((one) => one.doubts()),
+    unknownFields: all.flatMap(({ misuses }) => misuses.warnings()),
+    doubts: all.flatMap((one) => one.warnings()),
   }
 }
 
 /** Returns the `unknownFields` of `examineChecks` in the format of earlier releases, which exported this function. @internal */
 export const findUnknownFields = async (
   scenario: Scenario,
-  options: Options,
+  options: ExamineChecksOptions,
 ): Promise<{ message: string; isBlind: boolean }[]> =>
   (await examineChecks(scenario, options)).unknownFields.map((message) => ({ message, isBlind: false }))
 
 /** @param own - the positions of the checks to examine */
-async function examine(first: Subject, own: readonly number[], options: Options): Promise<Examination[]> {
-  const most = MOST_RUNS[hostingOf(first.parts).isCostly ? 'programs' : 'processes']
+async function runExaminations(
+  first: ScenarioInstance,
+  own: readonly number[],
+  options: ExamineChecksOptions,
+): Promise<CheckExamination[]> {
+  const most = MAX_RUNS[getHosting(first.parts).isCostly ? 'programs' : 'processes']
   const system = new SystemCode(first.parts)
   const all = own.map((i) => {
     const check = first.parts.checks[i]
-    return new Examination(check, OuterState.of(functionsOf(check)), system, most.altered)
+    return new CheckExamination(check, OuterStateSnapshot.of(getUserFunctions(check)), system, most.altered)
   })
   for (let seed = 0; seed < most.all && !options.signal?.aborted; seed++) {
-    const isOpen = (one: Examination): boolean =>
+    const isOpen = (one: CheckExamination): boolean =>
       seed === 0 || one.misuses.waits || (one.isOpen && seed < most.altered)
     if (!all.some(isOpen)) break
-    const subject = seed === 0 ? first : subjectOf(first.scenario, options)
+    const subject = seed === 0 ? first : instantiateScenario(first.scenario, options)
     const { parts } = subject
     const checks = parts.checks.flatMap((check, i): Check[] => {
       const one = all[own.indexOf(i)]
@@ -88,23 +95,25 @@ async function examine(first: Subject, own: readonly number[], options: Options)
 }
 
 /** Returns the callbacks that the user passed to a built-in check, or the whole check if it is a hand-written object. */
-const functionsOf = (check: Check): object[] => check.origin?.functions ?? [check]
+const getUserFunctions = (check: Check): object[] => check.origin?.functions ?? [check]
 
 /** Returns the indices of the checks that contain user code. */
-function ownChecksIn(checks: readonly Check[]): number[] {
+function findUserChecks(checks: readonly Check[]): number[] {
   const select = (isOwn: (code: object) => boolean): number[] =>
     checks.flatMap((check, i) => {
       const functions = check.origin?.functions ?? [Reflect.get(check, 'monitor') as object]
       return check.baseline === undefined && functions.some(isOwn) ? [i] : []
     })
-  const ofUser = Scopes.use((scopes) =>
-    select((code) => ['user', 'native'].includes(scopes.authorOf(scopes.fileOf(unbound(code, scopes))))),
+  const ofUser = ScopeInspector.use((scopes) =>
+    select((code) =>
+      ['user', 'native'].includes(scopes.authorOf(scopes.fileOf(unwrapBoundFunction(code, scopes)))),
+    ),
   )
   return ofUser ?? select(() => true)
 }
 
 /** Returns the target of a bound function, which has no source file itself. Built-in scenarios bind the monitors of their conformance rules. */
-function unbound(code: object, scopes: Scopes): object {
+function unwrapBoundFunction(code: object, scopes: ScopeInspector): object {
   const target = scopes.hiddenFieldsOf(code).find(([name]) => name.includes('TargetFunction'))?.[1]
-  return typeof target === 'function' ? unbound(target, scopes) : code
+  return typeof target === 'function' ? unwrapBoundFunction(target, scopes) : code
 }

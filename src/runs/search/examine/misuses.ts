@@ -1,29 +1,35 @@
 /** Detects checks that read nonexistent fields or otherwise misuse their data. Each misuse can make a check pass, but may be intended. */
-import type { Use } from '../../../checks/check/altered/lens.js'
-import { ITEMS, NODE, type Path } from '../../../checks/check/altered/path.js'
+import type { DataUseKind } from '../../../checks/check/altered/read-interceptor.js'
+import { ITEMS_SEGMENT, NODE_LABEL, type PropertyPath } from '../../../checks/check/altered/property-path.js'
 import type { NodeView } from '../../../checks/check/index.js'
-import { frameOf, nearest, placeOf, withCode } from '../../../engine/input/index.js'
-import { isOwnCode, packageFolderOf } from '../../../engine/kernel/own-code.js'
-import { OPTIONAL, type SystemCode } from './code.js'
+import {
+  parseStackFrame,
+  findSimilarWord,
+  formatFrameLocation,
+  withCode,
+} from '../../../engine/input/index.js'
+import { isOwnCode, findPackageFolder } from '../../../engine/kernel/own-code.js'
+import { OPTIONAL_FIELDS, type SystemCode } from './source-hints.js'
 
-const OF_NODES = 'id, role, up, process, readDisk and a few others; the fields of your class are in process'
+const NODE_FIELDS_HINT =
+  'id, role, up, process, readDisk and a few others; the fields of your class are in process'
 
 /** A data access that the user's check has made. */
-interface Found {
-  readonly use: Use
-  readonly path: Path
+interface DataAccess {
+  readonly use: DataUseKind
+  readonly path: PropertyPath
   readonly key: string
   readonly place: string
   /** The fields of the object at that time. */
   readonly others: readonly string[]
 }
 
-export class Misuses {
+export class DataMisuseDetector {
   /** Whether the check received data that could not be altered. */
   isOpaque = false
   /** The data accesses so far, as `use key`, by field path. Only the first occurrence of each needs a stack trace. */
-  private readonly seen = new Map<Path, Set<string>>()
-  private readonly found: Found[] = []
+  private readonly seen = new Map<PropertyPath, Set<string>>()
+  private readonly found: DataAccess[] = []
   /** The files that any node has written. */
   private readonly written = new Set<string>()
 
@@ -32,14 +38,14 @@ export class Misuses {
     private readonly system: SystemCode,
   ) {}
 
-  used(use: Use, path: Path, holder: object, key: string, trap: object): void {
+  used(use: DataUseKind, path: PropertyPath, holder: object, key: string, trap: object): void {
     if (use === 'opaque') return void (this.isOpaque = true)
     let seen = this.seen.get(path)
     if (seen === undefined) this.seen.set(path, (seen = new Set()))
-    const id = path.key === ITEMS && use === 'missing' ? use : `${use} ${key}`
+    const id = path.key === ITEMS_SEGMENT && use === 'missing' ? use : `${use} ${key}`
     if (seen.has(id)) return
     seen.add(id)
-    const place = readerOf(trap)
+    const place = findAccessLocation(trap)
     if (place !== undefined) this.found.push({ use, path, key, place, others: Object.keys(holder) })
     // `assert.deepEqual` does not see the items of a Map behind a proxy.
     else if (use === 'keys') this.isOpaque = true
@@ -58,7 +64,7 @@ export class Misuses {
     )
   }
 
-  sentences(): string[] {
+  warnings(): string[] {
     const writes = this.found.find(({ use }) => use === 'write')
     return this.found.flatMap((one) => {
       const [what, advice] = (one.use === 'write' && one !== writes ? undefined : this.problemOf(one)) ?? []
@@ -67,7 +73,7 @@ export class Misuses {
   }
 
   /** Returns the parts of the warning before and after the source location; undefined if the access turned out to be valid. */
-  private problemOf(found: Found): [string, string] | undefined {
+  private problemOf(found: DataAccess): [string, string] | undefined {
     const { use, path, key } = found
     const name = path.isProcess ? 'a process' : (path.what ?? `"${path.text}"`)
     switch (use) {
@@ -107,22 +113,22 @@ export class Misuses {
     }
   }
 
-  private problemOfField({ path, key, others }: Found): [string, string] | undefined {
+  private problemOfField({ path, key, others }: DataAccess): [string, string] | undefined {
     const parent = path.parent!
-    if (path.exists || path.key === ITEMS) return undefined
+    if (path.exists || path.key === ITEMS_SEGMENT) return undefined
     if (parent.what !== undefined) {
-      if (OPTIONAL.has(key)) return undefined
+      if (OPTIONAL_FIELDS.has(key)) return undefined
       return [
         `reads "${key}" of ${parent.what}`,
         withCode(
           'check-unknown-field',
-          `. It has only ${parent.what === NODE ? OF_NODES : others.join(', ')}`,
+          `. It has only ${parent.what === NODE_LABEL ? NODE_FIELDS_HINT : others.join(', ')}`,
         ),
       ]
     }
     if (!this.system.isProcess(parent)) {
       // A dictionary lacks most keys, so only a name that is similar to an existing one counts.
-      const near = /^[A-Za-z_]{4,}$/.test(key) && !OPTIONAL.has(key) && nearest(key, others)
+      const near = /^[A-Za-z_]{4,}$/.test(key) && !OPTIONAL_FIELDS.has(key) && findSimilarWord(key, others)
       if (!near || this.system.maySet(path)) return undefined
       return [
         `reads the unknown field "${path.text}"`,
@@ -142,16 +148,16 @@ export class Misuses {
 }
 
 /** Returns the source location that triggered a proxy trap. Built-in checks and packages are ignored, because they test for fields on purpose. */
-function readerOf(trap: object): string | undefined {
+function findAccessLocation(trap: object): string | undefined {
   const frames = ({ stack = '' }: { stack?: string }) =>
-    stack.split('\n').flatMap((line) => frameOf(line) ?? [])
+    stack.split('\n').flatMap((line) => parseStackFrame(line) ?? [])
   const below = {}
   ;(Error as { captureStackTrace?(holder: object, above: object): void }).captureStackTrace?.(below, trap)
   const [reader] = frames(below)
   const [own] = frames(new Error())
-  const folder = own && packageFolderOf(own.path)
+  const folder = own && findPackageFolder(own.path)
   if (!folder || !reader || /^node:|node_modules/.test(reader.path)) return undefined
   return isOwnCode(reader.path, folder) || reader.path.startsWith(`${folder}protocols`)
     ? undefined
-    : placeOf(reader)
+    : formatFrameLocation(reader)
 }

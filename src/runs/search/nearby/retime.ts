@@ -3,58 +3,58 @@ import type { RandomStream } from '../../../engine/kernel/index.js'
 import type { Plan } from '../../run/index.js'
 
 /** A plan with a duration. */
-export type Timed = Plan & { readonly duration: number }
+export type TimedPlan = Plan & { readonly duration: number }
 
-export const rounded = (ms: number): number => Math.max(0, Math.round(ms * 1000) / 1000)
+export const roundTime = (ms: number): number => Math.max(0, Math.round(ms * 1000) / 1000)
 
 /** Returns the times at which a plan acts, in order, with its beginning and its end. */
-export function timesOf({ faults, operations, duration, storyEnd = 0 }: Timed): number[] {
+export function listPlanTimes({ faults, operations, duration, storyEnd = 0 }: TimedPlan): number[] {
   const planned = [...faults, ...operations].map(({ at }) => at)
   return [
     ...new Set([0, storyEnd, ...planned, ...faults.flatMap(({ until }) => until ?? []), duration]),
   ].sort((a, b) => a - b)
 }
 
-export function faultAt<F extends { readonly at: number; readonly until?: number }>(
+export function mapFaultTimes<F extends { readonly at: number; readonly until?: number }>(
   fault: F,
   timeOf: (ms: number) => number,
 ): F {
   return {
     ...fault,
-    at: rounded(timeOf(fault.at)),
-    ...(fault.until !== undefined && { until: rounded(timeOf(fault.until)) }),
+    at: roundTime(timeOf(fault.at)),
+    ...(fault.until !== undefined && { until: roundTime(timeOf(fault.until)) }),
   }
 }
 
-export function withTimes(plan: Timed, timeOf: (ms: number) => number): Timed {
+export function mapPlanTimes(plan: TimedPlan, timeOf: (ms: number) => number): TimedPlan {
   return {
     ...plan,
-    faults: plan.faults.map((fault) => faultAt(fault, timeOf)),
-    operations: plan.operations.map((operation) => faultAt(operation, timeOf)),
+    faults: plan.faults.map((fault) => mapFaultTimes(fault, timeOf)),
+    operations: plan.operations.map((operation) => mapFaultTimes(operation, timeOf)),
     duration: Math.ceil(timeOf(plan.duration)),
     ...(plan.storyEnd !== undefined && { storyEnd: Math.floor(timeOf(plan.storyEnd)) }),
   }
 }
 
 /** The largest factors by which the times between planned events change. */
-const SPREADS = [1, 1.1, 1.5, 3]
+const TIME_SCALE_LIMITS = [1, 1.1, 1.5, 3]
 
 /** Changes the times between planned events: all by one factor, or each by its own. */
-export function retimed(plan: Timed, random: RandomStream): Timed {
-  const spread = random.pick(SPREADS)
+export function jitterTimes(plan: TimedPlan, random: RandomStream): TimedPlan {
+  const spread = random.pick(TIME_SCALE_LIMITS)
   // Larger factors are more frequent, because new code is more often slower than faster.
   const drawFactor = (): number => random.between(1 / spread, spread)
   const common = random.chance(0.5) ? drawFactor() : undefined
   const moved = new Map<number, number>()
   let before = 0
   let now = 0
-  for (const time of timesOf(plan)) {
+  for (const time of listPlanTimes(plan)) {
     now += (time - before) * (common ?? drawFactor())
     // A system may need more time to start.
     if (before === 0 && time > 0 && random.chance(0.25)) now += random.between(0, Math.max(time, 1_000))
     moved.set(time, now)
     before = time
   }
-  const other = withTimes(plan, (ms) => moved.get(ms)!)
+  const other = mapPlanTimes(plan, (ms) => moved.get(ms)!)
   return random.chance(0.5) ? other : { ...other, duration: Math.ceil(other.duration * random.between(1, 3)) }
 }

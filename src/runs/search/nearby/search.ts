@@ -1,35 +1,35 @@
 /** Tests whether the bug of a stored failure is gone. A small plan needs exact timing, so a change of the code can hide its bug without fixing it. */
 import * as v from 'valibot'
 import type { Violation } from '../../../checks/check/index.js'
-import { InputError, schemaError } from '../../../engine/input/index.js'
-import { keepingTraps } from '../../../engine/kernel/guard/guard.js'
-import { macrotask } from '../../../engine/kernel/macrotask.js'
+import { InputError, toSchemaError } from '../../../engine/input/index.js'
+import { runWithTrapsKept } from '../../../engine/kernel/guard/guard.js'
+import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { planSchema } from '../../run/plan.js'
-import { Runner } from '../../run/run.js'
+import { StrategyRunner } from '../../run/run.js'
 import { simulate } from '../../run/simulate.js'
 import { portfolio, strategies } from '../../run/strategies/index.js'
-import { CHECKS_OF_ALL_RUNS } from '../../run/violations.js'
+import { IMPLICIT_CHECKS } from '../../run/violations.js'
 import type { Mutant, Scenario, ScenarioOptions } from '../../scenario/index.js'
 import { type Failure, storedPlan } from '../failure.js'
-import { sameViolation } from '../shrink/same-violation.js'
+import { createViolationMatcher } from '../shrink/same-violation.js'
 import { digestOf } from '../../../engine/trace/index.js'
-import { surroundingsOf } from '../../run/further/allowed.js'
-import { Neighbourhood } from '../../run/further/neighbourhood.js'
-import { survey } from '../../run/further/survey.js'
-import { sumOf, type Tally } from '../../run/further/tally.js'
-import { fromEndOfStory } from '../../run/story/plan-times.js'
-import { MOST_WORK, workOf } from '../../run/work.js'
-import { DEFAULT_WORK } from '../work.js'
-import { continued } from './continued.js'
-import { Happenings } from '../../run/further/happenings.js'
-import { SimilarPlans, type Tried } from './similar-plans.js'
-import { progressIn } from './situation.js'
-import { type Subject, subjectOf } from '../../run/subject.js'
-import { hostingOf } from '../../run/hosting.js'
+import { getExtraFaultContext } from '../../run/further/allowed-faults.js'
+import { ExtraFaultSearch } from '../../run/further/extra-fault-search.js'
+import { surveyRun } from '../../run/further/survey.js'
+import { addExtraFaultCounts, type ExtraFaultCounts } from '../../run/further/extra-fault-counts.js'
+import { toStoryRelativeTimes } from '../../run/story/plan-times.js'
+import { MAX_WORK, estimateWork } from '../../run/work.js'
+import { DEFAULT_CAMPAIGN_WORK } from '../work.js'
+import { extendPlan } from './extend-plan.js'
+import { DescribedRun } from '../../run/further/described-run.js'
+import { SimilarPlans, type TriedPlan } from './similar-plans.js'
+import { matchFailurePattern } from './failure-pattern.js'
+import { type ScenarioInstance, instantiateScenario } from '../../run/scenario-instance.js'
+import { getHosting } from '../../run/hosting.js'
 
 /** The record of a full search that found no failure after a bug fix. Later searches use it to finish sooner. @internal */
-export interface Fix {
+export interface TestedFix {
   /** The highest number of the stored failure's steps that any run reproduced. */
   readonly followed: number
   /** The plan that reproduced the most steps, unless it is the stored plan. */
@@ -45,10 +45,10 @@ const fixSchema = v.strictObject({
 })
 
 /** Validates the stored record of a tested fix. @throws InputError @internal */
-export function parseFix(data: unknown): Fix {
+export function parseFix(data: unknown): TestedFix {
   const result = v.safeParse(fixSchema, data, { abortEarly: true })
-  if (result.success) return result.output as Fix
-  throw schemaError(fixSchema, result.issues[0], { field: 'fixed', whole: 'a tested fix' })
+  if (result.success) return result.output as TestedFix
+  throw toSchemaError(fixSchema, result.issues[0], { field: 'fixed', whole: 'a tested fix' })
 }
 
 /** The result of `searchNearby`. @internal */
@@ -56,7 +56,7 @@ export interface Nearby {
   /** The number of plans that were run. */
   readonly runs: number
   /** Counts of the runs with additional faults; absent if there were none. */
-  readonly tried?: Tally | undefined
+  readonly tried?: ExtraFaultCounts | undefined
   /** The number of runs with fresh seeds. */
   readonly seeds?: number
   /** The first run that showed the bug; absent if none did. */
@@ -66,14 +66,14 @@ export interface Nearby {
   /** The position of the first stored step that the closest run lacks. */
   readonly missing?: number | undefined
   /** Present after a first or deep search without a failure, and if the given fix still applies. */
-  readonly fix?: Fix | undefined
+  readonly fix?: TestedFix | undefined
 }
 
 /** @internal */
 export interface NearbyOptions {
   /** Whether to spend as much CPU budget as a default campaign. */
   readonly isDeep?: boolean
-  readonly fix?: Fix | undefined
+  readonly fix?: TestedFix | undefined
   /** Runs one stage alone, for the benchmark that compares them. */
   readonly only?: 'further faults' | 'similar plans' | 'fresh seeds'
   /** Returns whether a failed run ends the search. Default: every failed run does. */
@@ -85,23 +85,23 @@ export interface NearbyOptions {
 }
 
 /** The work budget of a test for a stored failure whose fix has not been searched yet. */
-const QUICK_WORK = 2 * MOST_WORK
+const FIRST_SEARCH_WORK = 2 * MAX_WORK
 /** The work budget if the fix has been searched before and the code has changed since. It takes about a second. */
-const RECORDED_WORK = MOST_WORK / 6
+const REPEAT_SEARCH_WORK = MAX_WORK / 6
 /** The members of a cluster load modules and await their storage, so their runs take longer than their events suggest. */
 const MEMBER_WORK_FACTOR = 4
 /** The number of runs with the failure's original seed, whose plans include everything that shrinking removed. */
-const OWN_SEEDS = 2
+const ORIGINAL_SEED_RUNS = 2
 /** The maximum number of steps at which additional faults are tried, before and after the last step of the original failure. */
-const MOST_STEPS = { until: 40, after: 8 }
+const MAX_STEPS = { until: 40, after: 8 }
 /** The work charged for an invalid plan, so that every search ends. */
-const OF_MISFIT = 100
+const INVALID_PLAN_WORK = 100
 /** The number of passing runs that show that a fix still applies to changed code. */
 const CONFIRMING_RUNS = 20
 /** If a fix prevents some of the failure's steps, later runs must reproduce this fraction of the steps that the deep search's best run reproduced. */
-const NEARLY = 0.8
+const MIN_REPRODUCED_RATIO = 0.8
 /** The first of the fresh seeds. Campaigns rarely get that far. */
-const FRESH = 1_000_000
+const FIRST_FRESH_SEED = 1_000_000
 
 /**
  * Runs plans that are similar to the plan of a stored failure, until one shows its bug. The plans are always the same, and their number is limited by work.
@@ -114,9 +114,9 @@ export function searchNearby(
   mutant?: Mutant,
   options: NearbyOptions = {},
 ): Promise<Nearby> {
-  return new Search(
+  return new RegressionSearch(
     failure,
-    () => subjectOf(scenario, { parameters: failure.parameters, mutant }),
+    () => instantiateScenario(scenario, { parameters: failure.parameters, mutant }),
     options,
   ).run()
 }
@@ -128,34 +128,34 @@ const withCurrentStorage = (plan: Plan): Plan =>
     : { ...plan, nodeDefaults: { ...plan.nodeDefaults, storageModel: 2 } }
 
 /** A search method. Each iteration executes one run and evaluates it. */
-type Stage = AsyncGenerator<void, void>
+type SearchStage = AsyncGenerator<void, void>
 
-interface Around {
-  readonly faults: Neighbourhood
+interface ExtraFaultStage {
+  readonly faults: ExtraFaultSearch
   /** Whether a violation of any check counts. */
   readonly countsAll: boolean
 }
 
-class Search {
+class RegressionSearch {
   private readonly parts: ScenarioOptions
   private readonly isCostly: boolean
   private readonly hasCheck: boolean
   private runs = 0
   private work = 0
   private failed: RunResult | undefined
-  private best: Tried | undefined
+  private best: TriedPlan | undefined
   private confirming = 0
   private seeds = 0
-  private readonly around = new Map<Tried, Around | undefined>()
+  private readonly around = new Map<TriedPlan, ExtraFaultStage | undefined>()
 
   constructor(
     private readonly failure: Failure,
-    private readonly subject: () => Subject,
+    private readonly subject: () => ScenarioInstance,
     private readonly options: NearbyOptions,
   ) {
     this.parts = subject().parts
-    this.isCostly = hostingOf(this.parts).isCostly
-    this.hasCheck = [...this.parts.checks.map(({ name }) => name), ...CHECKS_OF_ALL_RUNS].includes(
+    this.isCostly = getHosting(this.parts).isCostly
+    this.hasCheck = [...this.parts.checks.map(({ name }) => name), ...IMPLICIT_CHECKS].includes(
       failure.violation.check,
     )
   }
@@ -165,9 +165,9 @@ class Search {
     const first = [await this.attempt(withCurrentStorage(storedPlan(this.failure)))]
     if (fix?.plan !== undefined) first.push(...(await this.attemptIfItFits(fix.plan)))
     const isUnchanged = fix !== undefined && (await this.isUnchanged(fix, first))
-    if (!isUnchanged) await keepingTraps(() => this.search(first))
-    const tally = [...this.around.values()].reduce<Tally | undefined>(
-      (sum, one) => (one?.faults.tally.singles ? sumOf(sum, one.faults.tally) : sum),
+    if (!isUnchanged) await runWithTrapsKept(() => this.search(first))
+    const tally = [...this.around.values()].reduce<ExtraFaultCounts | undefined>(
+      (sum, one) => (one?.faults.tally.singles ? addExtraFaultCounts(sum, one.faults.tally) : sum),
       undefined,
     )
     const { runs, seeds, best } = this
@@ -185,16 +185,16 @@ class Search {
     return { runs, tried: tally, seeds, answer, missing: best?.missing, fix: recorded }
   }
 
-  private get fix(): Fix | undefined {
+  private get fix(): TestedFix | undefined {
     return this.options.isDeep ? undefined : this.options.fix
   }
 
-  private async isUnchanged({ digests }: Fix, first: readonly Tried[]): Promise<boolean> {
+  private async isUnchanged({ digests }: TestedFix, first: readonly TriedPlan[]): Promise<boolean> {
     const isSame = first.every(({ digest }, i) => digest === digests[i])
     return isSame && (await this.digestsOf(first)).join() === digests.join()
   }
 
-  private async newFix(stored: Tried): Promise<Fix> {
+  private async newFix(stored: TriedPlan): Promise<TestedFix> {
     const best = this.best ?? stored
     const { followed, plan } = best
     return best.digest === stored.digest
@@ -203,13 +203,13 @@ class Search {
   }
 
   /** Returns digests that detect code changes. Runs with additional faults are included, because a stored plan may miss parts of the fix, such as crash recovery. Hosted programs are too slow for those runs. */
-  private async digestsOf(tried: readonly Tried[]): Promise<string[]> {
+  private async digestsOf(tried: readonly TriedPlan[]): Promise<string[]> {
     const own = tried.map(({ digest }) => digest)
     const around = this.isCostly || this.failed ? undefined : await this.aroundOf(tried.at(-1)!)
     if (around === undefined) return own
     const sample: string[] = []
     for await (const result of around.faults.runSample()) {
-      await this.judge(result, around.countsAll)
+      await this.evaluate(result, around.countsAll)
       sample.push(result.digest)
     }
     return [...own, digestOf(sample)]
@@ -217,28 +217,28 @@ class Search {
 
   /** The search's work budget. It is smaller for hosted programs, where a unit of work takes longer. */
   private get mostWork(): number {
-    if (this.fix !== undefined) return RECORDED_WORK
-    return (this.options.isDeep ? DEFAULT_WORK : QUICK_WORK) / (this.isCostly ? 2 : 1)
+    if (this.fix !== undefined) return REPEAT_SEARCH_WORK
+    return (this.options.isDeep ? DEFAULT_CAMPAIGN_WORK : FIRST_SEARCH_WORK) / (this.isCostly ? 2 : 1)
   }
 
-  private async search(first: readonly Tried[]): Promise<void> {
+  private async search(first: readonly TriedPlan[]): Promise<void> {
     const { failure, mostWork } = this
     const { isDeep = false, only } = this.options
     const similar = this.similar(new SimilarPlans(first, this.parts, failure.seed, failure.situation))
     const fresh = this.fresh()
-    const singles = (tried: Tried | undefined): Stage =>
+    const singles = (tried: TriedPlan | undefined): SearchStage =>
       this.further(tried, (faults) => faults.runSingles(isDeep))
     const stages = { 'further faults': singles(first[0]), 'similar plans': similar, 'fresh seeds': fresh }
-    if (only === 'fresh seeds') this.seeds = OWN_SEEDS
+    if (only === 'fresh seeds') this.seeds = ORIGINAL_SEED_RUNS
     if (only !== undefined) return this.spend(Infinity, [stages[only]])
-    await this.spend(Infinity, [fresh], () => this.seeds === OWN_SEEDS)
+    await this.spend(Infinity, [fresh], () => this.seeds === ORIGINAL_SEED_RUNS)
     if (this.fix !== undefined) {
       await this.spend(0.75 * mostWork, [similar], () => this.confirming >= CONFIRMING_RUNS)
       // With such a small budget, additional faults find fewer bugs than fresh seeds.
       return this.spend(Infinity, [similar, fresh])
     }
     const [stored] = first
-    if (stored.followed >= NEARLY * (failure.situation?.steps.length ?? 0))
+    if (stored.followed >= MIN_REPRODUCED_RATIO * (failure.situation?.steps.length ?? 0))
       await this.spend(mostWork / 2, [singles(stored)])
     await this.spend(mostWork / 6, [similar], () => this.best?.missing === undefined)
     if (!this.around.has(this.best!)) await this.spend(mostWork / 4, [singles(this.best)])
@@ -247,13 +247,17 @@ class Search {
   }
 
   /** Interleaves search stages with equal budgets, until they have spent `work` or the search is over. */
-  private async spend(work: number, stages: readonly Stage[], isDone = (): boolean => false): Promise<void> {
+  private async spend(
+    work: number,
+    stages: readonly SearchStage[],
+    isDone = (): boolean => false,
+  ): Promise<void> {
     const { signal } = this.options
     const end = Math.min(this.mostWork, this.work + work)
     const turns = stages.map((stage) => ({ stage, work: 0 }))
     while (turns.length > 0 && this.failed === undefined && this.work < end && !isDone()) {
       // A test runner needs turns of the event loop to cancel its test.
-      if (signal !== undefined) await macrotask()
+      if (signal !== undefined) await waitForMacrotask()
       if (signal?.aborted) return
       const [turn] = turns.sort((a, b) => a.work - b.work)
       const before = this.work
@@ -262,34 +266,35 @@ class Search {
     }
   }
 
-  private async *similar(plans: SimilarPlans): Stage {
+  private async *similar(plans: SimilarPlans): SearchStage {
     const attempts = plans.attempts()
-    for (let tried: Tried | undefined; ;) {
+    for (let tried: TriedPlan | undefined; ;) {
       tried = (await this.attemptIfItFits(attempts.next(tried).value)).at(0)
       yield
     }
   }
 
   private async *further(
-    tried: Tried | undefined,
-    runs: (faults: Neighbourhood) => AsyncIterable<RunResult>,
-  ): Stage {
+    tried: TriedPlan | undefined,
+    runs: (faults: ExtraFaultSearch) => AsyncIterable<RunResult>,
+  ): SearchStage {
     const around = tried && (await this.aroundOf(tried))
-    for await (const result of around ? runs(around.faults) : []) yield this.judge(result, around!.countsAll)
+    for await (const result of around ? runs(around.faults) : [])
+      yield this.evaluate(result, around!.countsAll)
   }
 
   /** Runs fresh seeds. An incomplete fix may fail only under another fault kind, so the portfolio alternates with the failure's strategy. */
-  private async *fresh(): Stage {
+  private async *fresh(): SearchStage {
     const known = strategies.find((one) => one.name === this.failure.strategy && one.member === undefined)
     const runners = [known ? { ...known, needsUsage: !this.isCostly } : portfolio, portfolio].map(
-      (one) => new Runner(this.subject, one, true),
+      (one) => new StrategyRunner(this.subject, one, true),
     )
     // Skip stories with `furtherFaults`, because each of their seeds is a whole search.
     while (!this.parts.story?.furtherFaults) {
       const n = this.seeds++
       const runner = runners[n % 2]
-      const seed = n < OWN_SEEDS ? this.failure.seed : FRESH + (known ? n >> 1 : n)
-      yield this.judge(
+      const seed = n < ORIGINAL_SEED_RUNS ? this.failure.seed : FIRST_FRESH_SEED + (known ? n >> 1 : n)
+      yield this.evaluate(
         await runner.run(seed, { quiet: true }),
         this.options.isDeep === true && !this.isCostly,
       )
@@ -297,69 +302,70 @@ class Search {
   }
 
   /** Extends a run, and lists the additional faults at its steps. Returns undefined if the extended run does not pass even without them. */
-  private async aroundOf(tried: Tried): Promise<Around | undefined> {
+  private async aroundOf(tried: TriedPlan): Promise<ExtraFaultStage | undefined> {
     if (this.around.has(tried)) return this.around.get(tried)
     const { seed } = this.failure
-    const surroundings = await surroundingsOf(this.subject())
+    const surroundings = await getExtraFaultContext(this.subject())
     const { allowed, requests, parts } = surroundings
     const accident = Math.min(tried.last ?? Infinity, tried.plan.duration)
     const centre = {
       accident,
-      ...continued(fromEndOfStory(tried.plan, parts), seed, surroundings),
+      ...extendPlan(toStoryRelativeTimes(tried.plan, parts), seed, surroundings),
       allowed,
       seed,
       subject: this.subject,
-      mostSteps: MOST_STEPS,
+      mostSteps: MAX_STEPS,
     }
-    const base = await survey(centre, centre.plan)
+    const base = await surveyRun(centre, centre.plan)
     // If faults and requests are independent of each other, the scenario claims to tolerate any subset of a plan.
     const mixes = typeof parts.faults === 'function' && parts.faults.mixes === true
     const countsAll = mixes && requests.areIndependent && !this.isCostly && this.hasCheck
-    await this.judge(base.result, countsAll)
+    await this.evaluate(base.result, countsAll)
     const around =
-      base.result.verdict === 'pass' ? { faults: new Neighbourhood(centre, base), countsAll } : undefined
+      base.result.verdict === 'pass' ? { faults: new ExtraFaultSearch(centre, base), countsAll } : undefined
     this.around.set(tried, around)
     return around
   }
 
   /** Ignores a plan that does not fit the scenario, such as one with a fault after its end. */
-  private async attemptIfItFits(plan: Plan | undefined): Promise<Tried[]> {
+  private async attemptIfItFits(plan: Plan | undefined): Promise<TriedPlan[]> {
     try {
       if (plan !== undefined) return [await this.attempt(plan)]
     } catch (error) {
       if (!(error instanceof InputError)) throw error
     }
-    this.work += OF_MISFIT
+    this.work += INVALID_PLAN_WORK
     return []
   }
 
-  private async attempt(plan: Plan): Promise<Tried> {
+  private async attempt(plan: Plan): Promise<TriedPlan> {
     const { seed, situation = { steps: [], waits: {} } } = this.failure
     const result = await simulate(this.subject(), plan, seed, {
       outsideModel: true,
       quiet: true,
       events: true,
     })
-    await this.judge(result, false)
-    const run = new Happenings(result.trace!)
+    await this.evaluate(result, false)
+    const run = new DescribedRun(result.trace!)
     const tried = {
       plan: { ...plan, duration: plan.duration ?? this.parts.duration },
       run,
       digest: result.digest,
-      ...progressIn(run, situation),
+      ...matchFailurePattern(run, situation),
     }
     if (result.verdict !== 'pass') return tried
     if (tried.followed > (this.best?.followed ?? -1)) this.best = tried
     const needed = this.fix?.followed ?? Infinity
-    if (tried.followed >= (needed === situation.steps.length ? needed : NEARLY * needed)) this.confirming++
+    if (tried.followed >= (needed === situation.steps.length ? needed : MIN_REPRODUCED_RATIO * needed))
+      this.confirming++
     return tried
   }
 
   /** @param countsAll - whether any violation counts. In a similar plan, other checks may need parts that shrinking has removed */
-  private async judge(result: RunResult, countsAll: boolean): Promise<void> {
+  private async evaluate(result: RunResult, countsAll: boolean): Promise<void> {
     const { confirms, onRun } = this.options
     const hasMembers = !this.isCostly && result.plan.nodeDefaults !== undefined
-    const work = workOf(result, this.isCostly) * (hasMembers ? MEMBER_WORK_FACTOR : 1)
+    const work = estimateWork(result, this.isCostly) * (hasMembers ? MEMBER_WORK_FACTOR : 1)
     this.work += work
     this.runs++
     onRun?.(this.runs, Math.min(1, this.work / this.mostWork))
@@ -372,6 +378,6 @@ class Search {
   private isOfBug(other: Violation): boolean {
     const { violation, plan } = this.failure
     if (this.hasCheck) return other.check === violation.check
-    return sameViolation({ check: other.check, message: violation.message }, plan.operations)(other)
+    return createViolationMatcher({ check: other.check, message: violation.message }, plan.operations)(other)
   }
 }

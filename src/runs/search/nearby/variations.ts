@@ -1,24 +1,24 @@
 /** The changes that lead from one plan to a similar one. */
 import { canFollowEffects } from '../../../engine/faults/fault.js'
 import type { Fault } from '../../../engine/faults/index.js'
-import { logUniform } from '../../../engine/faults/kinds/kind.js'
+import { drawLogUniform } from '../../../engine/faults/kinds/kind.js'
 import type { RandomStream } from '../../../engine/kernel/index.js'
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { Plan, PlannedOperation } from '../../run/index.js'
-import type { Claims } from './claims.js'
-import type { Crowd } from './crowd.js'
-import { redrawn, sharedValues } from './follow-scenario.js'
-import type { Happenings } from '../../run/further/happenings.js'
-import { faultAt, rounded, type Timed, timesOf, withTimes } from './retime.js'
+import type { ToleratedFaults } from './tolerated-faults.js'
+import type { ExtraClients } from './extra-clients.js'
+import { regenerateInputs, countSharedValues } from './adapt-plan.js'
+import type { DescribedRun } from '../../run/further/described-run.js'
+import { mapFaultTimes, roundTime, type TimedPlan, listPlanTimes, mapPlanTimes } from './retime.js'
 
-export interface Site {
+export interface VariationContext {
   readonly random: RandomStream
-  readonly claims: Claims
-  readonly crowd: Crowd
+  readonly claims: ToleratedFaults
+  readonly crowd: ExtraClients
   /** Plans that the current scenario generates. The first has the failure's seed. */
   readonly samples: readonly Plan[]
   /** The run of the plan that is changed. */
-  readonly run: Happenings
+  readonly run: DescribedRun
   /** The time at which the change should act, ms. */
   readonly focus: number
   /** The descriptions of the stored failure's steps. */
@@ -26,151 +26,162 @@ export interface Site {
 }
 
 /** A plan mutation. It returns undefined if the plan has nothing to mutate, or the scenario forbids the change. */
-export type Variation = (plan: Timed, site: Site) => Timed | undefined
+export type PlanVariation = (plan: TimedPlan, site: VariationContext) => TimedPlan | undefined
 
 /** Picks a random item, preferring items near the time `focus`. */
-function near<T>(items: readonly T[], timeOf: (item: T) => number, { random, focus }: Site): T | undefined {
+function pickNearFocus<T>(
+  items: readonly T[],
+  timeOf: (item: T) => number,
+  { random, focus }: VariationContext,
+): T | undefined {
   const sorted = items.toSorted((a, b) => Math.abs(timeOf(a) - focus) - Math.abs(timeOf(b) - focus))
-  return sorted[Math.floor(logUniform(random, 1, sorted.length + 1)) - 1]
+  return sorted[Math.floor(drawLogUniform(random, 1, sorted.length + 1)) - 1]
 }
 
 /** Draws a duration between a fraction of the message latency and the length of the plan, ms. */
-const lengthIn = ({ duration }: Timed, { random, run }: Site): number =>
-  logUniform(random, Math.max(0.1, run.latency / 4), Math.max(duration, 20 * run.latency, 1))
+const drawDuration = ({ duration }: TimedPlan, { random, run }: VariationContext): number =>
+  drawLogUniform(random, Math.max(0.1, run.latency / 4), Math.max(duration, 20 * run.latency, 1))
 
 /** Draws an offset from `time` that leads either near the time `focus` or to a random time. */
-function distanceFrom(time: number, plan: Timed, site: Site): number {
+function drawTimeOffset(time: number, plan: TimedPlan, site: VariationContext): number {
   const { random, run, focus } = site
   if (random.chance(0.3)) return focus + random.between(-1, 2) * run.latency - time
-  return random.pick([-1, 1]) * lengthIn(plan, site)
+  return random.pick([-1, 1]) * drawDuration(plan, site)
 }
 
-const aFault = ({ faults }: Timed, site: Site): Fault | undefined =>
-  near(
+const pickFault = ({ faults }: TimedPlan, site: VariationContext): Fault | undefined =>
+  pickNearFocus(
     faults.filter(({ fault }) => fault !== 'setting'),
     ({ at }) => at,
     site,
   )
 
-const replaced = <T>(items: readonly T[], old: T, ...news: T[]): T[] =>
+const replaceItem = <T>(items: readonly T[], old: T, ...news: T[]): T[] =>
   items.flatMap((one) => (one === old ? news : [one]))
 
-const linkOf = ({ node, peer }: TraceEvent): string => `${node}>${peer}`
+const getLinkName = ({ node, peer }: TraceEvent): string => `${node}>${peer}`
 
-const shiftRest: Variation = (plan, site) => {
-  const times = timesOf(plan)
-  const from = near(times.slice(1), (time) => time, site)!
-  const by = Math.max(distanceFrom(from, plan, site), 0.9 * (times[times.indexOf(from) - 1] - from))
-  return withTimes(plan, (ms) => (ms < from ? ms : ms + by))
+const shiftLaterEvents: PlanVariation = (plan, site) => {
+  const times = listPlanTimes(plan)
+  const from = pickNearFocus(times.slice(1), (time) => time, site)!
+  const by = Math.max(drawTimeOffset(from, plan, site), 0.9 * (times[times.indexOf(from) - 1] - from))
+  return mapPlanTimes(plan, (ms) => (ms < from ? ms : ms + by))
 }
 
-const moveFault: Variation = (plan, site) => {
-  const fault = aFault(plan, site)
+const moveFault: PlanVariation = (plan, site) => {
+  const fault = pickFault(plan, site)
   if (fault === undefined || !site.claims.mixes) return undefined
   const end = site.random.pick([fault.at, fault.until ?? fault.at, undefined])
-  const by = distanceFrom(end ?? fault.at, plan, site)
+  const by = drawTimeOffset(end ?? fault.at, plan, site)
   return {
     ...plan,
-    faults: replaced(
+    faults: replaceItem(
       plan.faults,
       fault,
-      faultAt(fault, (ms) => (ms === (end ?? ms) ? ms + by : ms)),
+      mapFaultTimes(fault, (ms) => (ms === (end ?? ms) ? ms + by : ms)),
     ),
   }
 }
 
-const moveOperation: Variation = (plan, site) => {
-  const one = near(plan.operations, ({ at }) => at, site)
+const moveOperation: PlanVariation = (plan, site) => {
+  const one = pickNearFocus(plan.operations, ({ at }) => at, site)
   // A client begins its operations in the order of the list, whatever their times.
   return (
     one && {
       ...plan,
-      operations: replaced(plan.operations, one, {
+      operations: replaceItem(plan.operations, one, {
         ...one,
-        at: rounded(one.at + distanceFrom(one.at, plan, site)),
+        at: roundTime(one.at + drawTimeOffset(one.at, plan, site)),
       }),
     }
   )
 }
 
-const moveCrashPoint: Variation = (plan, site) => {
-  const fault = near(plan.faults.filter(canFollowEffects), ({ at }) => at, site)
+const moveCrashPoint: PlanVariation = (plan, site) => {
+  const fault = pickNearFocus(plan.faults.filter(canFollowEffects), ({ at }) => at, site)
   if (fault === undefined || (fault.afterEffects === undefined && !site.claims.mixes)) return undefined
   const afterEffects = Math.max(1, (fault.afterEffects ?? 2) + site.random.int(-2, 4))
-  return { ...plan, faults: replaced<Fault>(plan.faults, fault, { ...fault, afterEffects }) }
+  return { ...plan, faults: replaceItem<Fault>(plan.faults, fault, { ...fault, afterEffects }) }
 }
 
 /** Returns the send events of messages that resemble those lost or delayed in the stored failure. */
-function wantedSendings(part: 'losses' | 'delays', { run, wanted }: Site): TraceEvent[] {
-  return sendingsIn(run).filter(({ id, node, peer }) => {
+function findMatchingSends(part: 'losses' | 'delays', { run, wanted }: VariationContext): TraceEvent[] {
+  return listSendEvents(run).filter(({ id, node, peer }) => {
     const message = `${run.names.get(id)} from ${node}`
     return wanted.has(part === 'losses' ? `${peer} misses ${message}` : `${peer} gets ${message} late`)
   })
 }
 
-const sendingsIn = ({ events }: Happenings): TraceEvent[] =>
+const listSendEvents = ({ events }: DescribedRun): TraceEvent[] =>
   events.filter(({ kind, n }) => kind === 'send' && n !== undefined)
 
 /** Retargets a delay or loss. These identify messages by sequence number, and changed code may send more or fewer earlier messages. */
-const aimDecision: Variation = (plan, site) => {
+const retargetDelayOrLoss: PlanVariation = (plan, site) => {
   const { random } = site
   const part = random.pick(['losses', 'delays'] as const)
   const all: NonNullable<Plan['losses']> = plan[part] ?? []
   if (all.length === 0) return undefined
   const one = random.pick(all)
-  const target = near(
-    wantedSendings(part, site).filter((sent) => linkOf(sent) === one.link),
+  const target = pickNearFocus(
+    findMatchingSends(part, site).filter((sent) => getLinkName(sent) === one.link),
     ({ at }) => at,
     site,
   )
   const n = (random.chance(0.8) ? target?.n : undefined) ?? Math.max(0, one.n + random.int(-2, 4))
-  return { ...plan, [part]: replaced(all, one, { ...one, n }) }
+  return { ...plan, [part]: replaceItem(all, one, { ...one, n }) }
 }
 
 /** Changes the durations of message delays, up to the longest delay that the scenario generates. */
-export function withDelays(plan: Timed, claims: Claims, lengthOf: (ms: number) => number): Timed {
+export function withDelays(
+  plan: TimedPlan,
+  claims: ToleratedFaults,
+  lengthOf: (ms: number) => number,
+): TimedPlan {
   const delays = plan.delays?.map((one) => ({
     ...one,
-    ms: rounded(Math.min(lengthOf(one.ms), Math.max(one.ms, claims.timeOn(one.link, 'late')))),
+    ms: roundTime(Math.min(lengthOf(one.ms), Math.max(one.ms, claims.timeOn(one.link, 'late')))),
   }))
   return { ...plan, ...(delays && { delays }) }
 }
 
-const resizeDelays: Variation = (plan, { claims, random }) =>
+const resizeDelays: PlanVariation = (plan, { claims, random }) =>
   plan.delays?.length
-    ? withDelays(plan, claims, (ms) => (random.chance(0.5) ? ms : ms * logUniform(random, 0.5, 3)))
+    ? withDelays(plan, claims, (ms) => (random.chance(0.5) ? ms : ms * drawLogUniform(random, 0.5, 3)))
     : undefined
 
-export const otherChance = ({ calm, ...plan }: Timed, { random }: Pick<Site, 'random'>): Timed => ({
+export const reseedPlan = (
+  { calm, ...plan }: TimedPlan,
+  { random }: Pick<VariationContext, 'random'>,
+): TimedPlan => ({
   ...plan,
   chanceOf: random.int(0, 2 ** 30),
   ...(calm === true && random.chance(0.7) && { calm }),
 })
 
-const repeatFault: Variation = (plan, site) => {
-  const fault = aFault(plan, site)
+const repeatFault: PlanVariation = (plan, site) => {
+  const fault = pickFault(plan, site)
   if (fault === undefined || !site.claims.drawn.some((one) => one.fault === fault.fault)) return undefined
-  const by = (fault.until ?? fault.at) - fault.at + lengthIn(plan, site)
-  return { ...plan, faults: [...plan.faults, faultAt(fault, (ms) => ms + by)] }
+  const by = (fault.until ?? fault.at) - fault.at + drawDuration(plan, site)
+  return { ...plan, faults: [...plan.faults, mapFaultTimes(fault, (ms) => ms + by)] }
 }
 
-const removeFault: Variation = (plan, site) => {
-  const fault = aFault(plan, site)
-  return fault && site.claims.mixes ? { ...plan, faults: replaced(plan.faults, fault) } : undefined
+const removeFault: PlanVariation = (plan, site) => {
+  const fault = pickFault(plan, site)
+  return fault && site.claims.mixes ? { ...plan, faults: replaceItem(plan.faults, fault) } : undefined
 }
 
 /** Replaces a fault by a sampled fault of the same kind, which targets other nodes or links. */
-const redrawFault: Variation = (plan, site) => {
-  const fault = aFault(plan, site)
+const redrawFault: PlanVariation = (plan, site) => {
+  const fault = pickFault(plan, site)
   const alike = site.claims.drawn.filter((one) => one.fault === fault?.fault)
   if (fault === undefined || alike.length === 0) return undefined
   const other = site.random.pick(alike)
-  const moved = faultAt(other, (ms) => (ms === other.at ? fault.at : (fault.until ?? plan.duration)))
-  return { ...plan, faults: replaced(plan.faults, fault, moved) }
+  const moved = mapFaultTimes(other, (ms) => (ms === other.at ? fault.at : (fault.until ?? plan.duration)))
+  return { ...plan, faults: replaceItem(plan.faults, fault, moved) }
 }
 
 /** Swaps two servers in one fault or in all faults, or copies a fault to a second server. */
-const otherVictims: Variation = (plan, site) => {
+const swapFaultTargets: PlanVariation = (plan, site) => {
   const { random, claims } = site
   if (claims.equals.length < 2) return undefined
   const [a, b] = random.shuffle(claims.equals)
@@ -180,13 +191,16 @@ const otherVictims: Variation = (plan, site) => {
       typeof value === 'string' ? value.split('>').map(swap).join('>') : value,
     ) as T
   const { faults, delays, losses } = plan
-  const fault = aFault(plan, site)
+  const fault = pickFault(plan, site)
   if (fault === undefined || random.chance(0.3)) return { ...plan, ...swapped({ faults, delays, losses }) }
-  return { ...plan, faults: replaced(faults, fault, swapped(fault), ...(random.chance(0.5) ? [fault] : [])) }
+  return {
+    ...plan,
+    faults: replaceItem(faults, fault, swapped(fault), ...(random.chance(0.5) ? [fault] : [])),
+  }
 }
 
 /** The number of sampled operations from which additional operations are chosen. */
-const CHOICES = 100
+const MAX_SAMPLED_OPERATIONS = 100
 
 /**
  * Draws the operations of a plan again, and some more that use the same values, such as keys. Operations of two plans could write the same
@@ -194,18 +208,18 @@ const CHOICES = 100
  *
  * @param areEarlier - whether the additional operations come before the existing ones
  */
-function drawMore(
+function drawExtraOperations(
   present: Plan['operations'],
-  { random, samples, crowd }: Site,
+  { random, samples, crowd }: VariationContext,
   areEarlier: boolean,
 ): [same: PlannedOperation[], more: PlannedOperation[]] {
-  const drawn = random.pick(samples).operations.slice(0, CHOICES)
-  const same = redrawn(present, drawn.slice(areEarlier ? Math.ceil(drawn.length / 4) : 0), crowd)
+  const drawn = random.pick(samples).operations.slice(0, MAX_SAMPLED_OPERATIONS)
+  const same = regenerateInputs(present, drawn.slice(areEarlier ? Math.ceil(drawn.length / 4) : 0), crowd)
   const isFree = ({ id, client }: PlannedOperation): boolean =>
     same.every((one) => one.client !== client || (areEarlier ? id < one.id : id !== one.id))
   const scored = drawn.filter(isFree).map((one) => ({
     one,
-    score: Math.max(0, ...same.map((other) => sharedValues(one, other))) + 2 * random.next(),
+    score: Math.max(0, ...same.map((other) => countSharedValues(one, other))) + 2 * random.next(),
   }))
   return [
     same,
@@ -216,20 +230,21 @@ function drawMore(
   ]
 }
 
-const byId = (a: PlannedOperation, b: PlannedOperation): number => a.id - b.id
+const compareById = (a: PlannedOperation, b: PlannedOperation): number => a.id - b.id
 
-const addOperations: Variation = (plan, site) => {
-  if (plan.operations.filter((one) => !site.crowd.has(one)).length > CHOICES / 4) return undefined
-  const [same, more] = drawMore(plan.operations, site, false)
+const addOperations: PlanVariation = (plan, site) => {
+  if (plan.operations.filter((one) => !site.crowd.has(one)).length > MAX_SAMPLED_OPERATIONS / 4)
+    return undefined
+  const [same, more] = drawExtraOperations(plan.operations, site, false)
   const added = more.map((one) => {
     // The added operation must not delay a later operation of its client.
     const next = same.find(({ id, client }) => client === one.client && id > one.id)
     return {
       ...one,
-      at: rounded(Math.min(next?.at ?? Infinity, site.focus + distanceFrom(site.focus, plan, site))),
+      at: roundTime(Math.min(next?.at ?? Infinity, site.focus + drawTimeOffset(site.focus, plan, site))),
     }
   })
-  return added.length === 0 ? undefined : { ...plan, operations: [...same, ...added].sort(byId) }
+  return added.length === 0 ? undefined : { ...plan, operations: [...same, ...added].sort(compareById) }
 }
 
 /**
@@ -237,15 +252,17 @@ const addOperations: Variation = (plan, site) => {
  *
  * @returns the plan, and the length of the prepended period, ms
  */
-export function afterHistory(plan: Timed, site: Site): [Timed, number] {
+export function prependActivity(plan: TimedPlan, site: VariationContext): [TimedPlan, number] {
   const { random, claims, run } = site
-  const [same, more] = drawMore(plan.operations, site, true)
+  const [same, more] = drawExtraOperations(plan.operations, site, true)
   const repeats = claims.mixes && random.chance(0.3)
-  const length = rounded(
-    logUniform(random, 20, 150) * Math.max(run.latency, 0.1) + (repeats ? plan.duration : 0),
+  const length = roundTime(
+    drawLogUniform(random, 20, 150) * Math.max(run.latency, 0.1) + (repeats ? plan.duration : 0),
   )
-  const later = withTimes({ ...plan, operations: same }, (ms) => ms + length)
-  const earlier = more.sort(byId).map((one, i) => ({ ...one, at: rounded((0.7 * length * i) / more.length) }))
+  const later = mapPlanTimes({ ...plan, operations: same }, (ms) => ms + length)
+  const earlier = more
+    .sort(compareById)
+    .map((one, i) => ({ ...one, at: roundTime((0.7 * length * i) / more.length) }))
   const faults = repeats
     ? plan.faults.flatMap((fault) => (fault.fault === 'setting' ? [] : { until: plan.duration, ...fault }))
     : []
@@ -256,10 +273,10 @@ export function afterHistory(plan: Timed, site: Site): [Timed, number] {
 }
 
 /** Shifts the message numbers of delays, losses and overrides by the number of messages that a run sent before `time`. */
-export function withDecisionsAfter(plan: Timed, run: Happenings, time: number): Timed {
-  const before = sendingsIn(run)
+export function shiftMessageNumbers(plan: TimedPlan, run: DescribedRun, time: number): TimedPlan {
+  const before = listSendEvents(run)
     .filter(({ at }) => at < time)
-    .map(linkOf)
+    .map(getLinkName)
   const moved = <T extends { readonly link: string; readonly n: number }>(one: T): T => ({
     ...one,
     n: one.n + before.filter((link) => link === one.link).length,
@@ -278,25 +295,25 @@ export function withDecisionsAfter(plan: Timed, run: Happenings, time: number): 
 }
 
 /** The mutations that only adjust a failure's timing. They reproduce the failure after a harmless code change. */
-export const ADJUSTMENTS: readonly Variation[] = [
-  shiftRest,
-  shiftRest,
+export const TIMING_VARIATIONS: readonly PlanVariation[] = [
+  shiftLaterEvents,
+  shiftLaterEvents,
   moveFault,
   moveFault,
   moveOperation,
   moveCrashPoint,
-  aimDecision,
-  aimDecision,
+  retargetDelayOrLoss,
+  retargetDelayOrLoss,
   resizeDelays,
-  otherChance,
+  reseedPlan,
 ]
 
 /** The mutations that lead to a related failure. Exposing an incomplete fix may need these, or an additional fault; see `Neighbourhood`. */
-export const EXTENSIONS: readonly Variation[] = [
+export const STRUCTURAL_VARIATIONS: readonly PlanVariation[] = [
   repeatFault,
   removeFault,
   redrawFault,
-  otherVictims,
+  swapFaultTargets,
   addOperations,
   addOperations,
 ]

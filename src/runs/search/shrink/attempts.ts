@@ -1,29 +1,29 @@
 import { configure, type Mutant, type Parameters, type Scenario } from '../../scenario/index.js'
 import type { Violation } from '../../../checks/check/index.js'
 import type { RunResult } from '../../run/index.js'
-import type { RunSite } from '../../run/fair-phase.js'
-import { workOf } from '../../run/work.js'
-import { keyOf, sizeOf } from './candidate-key.js'
+import type { RunComponents } from '../../run/recovery-phase.js'
+import { estimateWork } from '../../run/work.js'
+import { getCandidateKey, getSizeKey } from './candidate-key.js'
 import {
-  type Attempt,
-  type Candidate,
-  type Detail,
-  type Findings,
+  type CandidateRun,
+  type ShrinkCandidate,
+  type RunDetailLevel,
+  type CandidateFindings,
   CandidateRunner,
 } from './candidate-runner.js'
-import { type KeyedAttempt, type Others, OtherThreads } from './other-threads.js'
-import { isError, sameViolation, stillFails } from './same-violation.js'
-import { lazily } from './upcoming.js'
-import { hostingOf } from '../../run/hosting.js'
+import { type KeyedCandidate, type ShrinkWorkers, SpeculativeRunner } from './shrink-workers.js'
+import { isThrownError, createViolationMatcher, createStoredViolationMatcher } from './same-violation.js'
+import { mapLazily } from './lookahead.js'
+import { getHosting } from '../../run/hosting.js'
 
 /** The violation that an attempt must reproduce, and the limits for all attempts. */
-interface AttemptsOptions {
+interface ShrinkAttemptsOptions {
   readonly scenario: Scenario
   readonly mutant?: Mutant | undefined
   readonly violation: Violation
   /** The largest number of runs. */
   readonly most: number
-  /** The maximum work of all runs together; see `workOf`. */
+  /** The maximum work of all runs together; see `estimateWork`. */
   readonly work: number
   /** Whether the budget may be extended if the plan stays large. */
   readonly isRenewable: boolean
@@ -32,21 +32,21 @@ interface AttemptsOptions {
   /** Called after each run. */
   readonly onRun: () => void | Promise<void> | undefined
   readonly signal?: { readonly aborted: boolean } | undefined
-  readonly others?: Others | undefined
+  readonly others?: ShrinkWorkers | undefined
 }
 
 /** The violation of a run, and its history. */
-interface Failed extends Pick<RunResult, 'history'> {
+interface ReproducedFailure extends Pick<RunResult, 'history'> {
   readonly violation: Violation
 }
 
 /** The work charged per fault in a run with replayed random numbers. It matters only for plans with many faults. */
-const WORK_OF_FAULT = 4
+const WORK_PER_FAULT = 4
 /** The work charged for an invalid candidate in a run with replayed random numbers. */
-const WORK_OF_MISFIT = 100
+const INVALID_PLAN_WORK = 100
 
 /** Decides whether a candidate fails with the same violation. */
-export class Attempts {
+export class ShrinkAttempts {
   runs = 0
   /** The number of candidates that were not tried because the budget was used up. */
   refused = 0
@@ -66,12 +66,12 @@ export class Attempts {
   private readonly screen: CandidateRunner
   /** The protocol without the mutant's mistake. If it passes the original plan, it must also pass each smaller plan. */
   private correct: CandidateRunner | null
-  private threads: OtherThreads | undefined
-  private detail: Detail = 'full'
+  private threads: SpeculativeRunner | undefined
+  private detail: RunDetailLevel = 'full'
   private isSame: (violation: Violation) => boolean
   /** The sizes of all candidates that were run. */
   private readonly sizes = new Set<string>()
-  /** The work of all runs; see `workOf`. */
+  /** The work of all runs; see `estimateWork`. */
   work = 0
   /** The work of the latest run that had the violation. */
   workOfFailure = 0
@@ -81,23 +81,23 @@ export class Attempts {
   private limit = 1
   private isAllGranted = true
 
-  constructor(private readonly options: AttemptsOptions) {
+  constructor(private readonly options: ShrinkAttemptsOptions) {
     const { scenario, violation, mutant, parameters } = options
     const parts = scenario.options(configure(scenario, parameters))
-    this.isCostly = hostingOf(parts).isCostly
-    this.isIsolated = hostingOf(parts).isIsolated
-    this.isSame = stillFails(violation)
+    this.isCostly = getHosting(parts).isCostly
+    this.isIsolated = getHosting(parts).isIsolated
+    this.isSame = createStoredViolationMatcher(violation)
     this.whole = new CandidateRunner(scenario, mutant)
     this.screen = new CandidateRunner(scenario, mutant, violation.check)
     this.correct = mutant === undefined ? null : new CandidateRunner(scenario, undefined)
     this.use('full')
   }
 
-  private use(detail: Detail): void {
+  private use(detail: RunDetailLevel): void {
     const { others } = this.options
     this.detail = detail
     // Programs get few runs, of which many fail. Most runs of other threads would be wasted.
-    this.threads = others === undefined || this.isCostly ? undefined : new OtherThreads(others, detail)
+    this.threads = others === undefined || this.isCostly ? undefined : new SpeculativeRunner(others, detail)
   }
 
   /** Whether candidates run in the fast `lean` mode, whose result must be confirmed by a full run. */
@@ -126,7 +126,7 @@ export class Attempts {
   }
 
   /** Whether the current limit leaves some budget. */
-  get left(): boolean {
+  get hasBudget(): boolean {
     return this.spent < this.limit && !this.aborted
   }
 
@@ -146,7 +146,7 @@ export class Attempts {
    * than it saves. Once the whole budget is granted, earlier results are still used: they decide whether the plan is minimal.
    */
   refusesAll(): boolean {
-    if (!this.aborted && (this.left || this.isAllGranted)) return false
+    if (!this.aborted && (this.hasBudget || this.isAllGranted)) return false
     this.refuse()
     return true
   }
@@ -158,23 +158,23 @@ export class Attempts {
   }
 
   /** Returns whether to skip a candidate because the budget is spent and no cached candidate has its size. This is faster than computing its cache key. */
-  refuses(candidate: Candidate): boolean {
+  refuses(candidate: ShrinkCandidate): boolean {
     if (this.refusesAll()) return true
-    if (this.left || this.sizes.has(sizeOf(candidate))) return false
+    if (this.hasBudget || this.sizes.has(getSizeKey(candidate))) return false
     this.refused++
     return true
   }
 
   /** Runs the original failure, to which all candidates are compared. Returns null if the violation does not occur. */
-  async begin(candidate: Candidate): Promise<Violation | null> {
-    const key = keyOf(candidate)
-    const found = await this.judged(this.whole, candidate, key)
+  async begin(candidate: ShrinkCandidate): Promise<Violation | null> {
+    const key = getCandidateKey(candidate)
+    const found = await this.evaluate(this.whole, candidate, key)
     if (!found) return null
-    if (this.correct !== null && (await this.judged(this.correct, candidate, key)) !== null)
+    if (this.correct !== null && (await this.evaluate(this.correct, candidate, key)) !== null)
       this.correct = null
-    this.isSame = sameViolation(found, candidate.plan.operations)
+    this.isSame = createViolationMatcher(found, candidate.plan.operations)
     // `lean` runs have no stack traces, which are needed to distinguish two errors, and which hosted programs read.
-    const hasPlace = isError(found) || found.place !== undefined
+    const hasPlace = isThrownError(found) || found.place !== undefined
     if (hasPlace || this.isIsolated || this.aborted) return found
     const lean = (await this.whole.run({ candidate }, 'lean')).violations.find(this.isSame)
     if (lean !== undefined && lean.at === found.at) this.use('lean')
@@ -182,14 +182,14 @@ export class Attempts {
   }
 
   /** Returns whether a candidate has the violation in a full run with all checks. The budget does not limit this. */
-  async failsInFull(candidate: Candidate): Promise<boolean> {
-    const known = this.isLean ? undefined : this.whole.known.get(keyOf(candidate))
+  async failsInFull(candidate: ShrinkCandidate): Promise<boolean> {
+    const known = this.isLean ? undefined : this.whole.known.get(getCandidateKey(candidate))
     if (known !== undefined) return known !== null
     return (await this.whole.runIfValid({ candidate }, 'full'))?.violations.some(this.isSame) === true
   }
 
   /** Returns the run's violation that matches the original failure, if any. */
-  sameIn({ violations }: Findings): Violation | undefined {
+  sameIn({ violations }: CandidateFindings): Violation | undefined {
     return violations.find(this.isSame)
   }
 
@@ -198,13 +198,16 @@ export class Attempts {
    *
    * @param upcoming - the candidates that come next if the result is null
    */
-  async violationOf(candidate: Candidate, upcoming: Iterable<Candidate>): Promise<Violation | null> {
-    const key = keyOf(candidate)
+  async violationOf(
+    candidate: ShrinkCandidate,
+    upcoming: Iterable<ShrinkCandidate>,
+  ): Promise<Violation | null> {
+    const key = getCandidateKey(candidate)
     if (this.whole.known.get(key) === null) return null
-    if (this.screening && !(await this.judged(this.screen, candidate, key, upcoming))) return null
-    const violation = await this.judged(this.whole, candidate, key, this.screening ? [] : upcoming)
+    if (this.screening && !(await this.evaluate(this.screen, candidate, key, upcoming))) return null
+    const violation = await this.evaluate(this.whole, candidate, key, this.screening ? [] : upcoming)
     if (!violation) return null
-    const isBug = this.correct === null || (await this.judged(this.correct, candidate, key)) === null
+    const isBug = this.correct === null || (await this.evaluate(this.correct, candidate, key)) === null
     return isBug ? violation : null
   }
 
@@ -213,12 +216,12 @@ export class Attempts {
    *
    * @param isTimed - whether the violation is expected before the faults end, so that the violated check alone can screen the candidate
    */
-  async steered(attempt: Attempt, isTimed: boolean): Promise<Failed | null> {
-    const failed = async (judge: CandidateRunner): Promise<Judged | null> => {
-      if (!this.left) return null
+  async steered(attempt: CandidateRun, isTimed: boolean): Promise<ReproducedFailure | null> {
+    const failed = async (judge: CandidateRunner): Promise<CandidateResult | null> => {
+      if (!this.hasBudget) return null
       const judged = await this.runHere(judge, attempt)
       this.runs++
-      this.work += (judged.work ?? WORK_OF_MISFIT) + WORK_OF_FAULT * attempt.candidate.plan.faults.length
+      this.work += (judged.work ?? INVALID_PLAN_WORK) + WORK_PER_FAULT * attempt.candidate.plan.faults.length
       await this.options.onRun()
       return judged.violation && judged
     }
@@ -230,60 +233,61 @@ export class Attempts {
   }
 
   /** Returns the run of a failing candidate with its trace. It is repeated only if the attempt kept no trace. */
-  async traced(candidate: Candidate, detail: 'events' | 'trace'): Promise<RunResult> {
+  async traced(candidate: ShrinkCandidate, detail: 'events' | 'trace'): Promise<RunResult> {
     // Only a whole trace finds the lines at which programs wait.
     return (
-      this.traces.get(keyOf(candidate)) ?? this.whole.run({ candidate }, this.isIsolated ? 'trace' : detail)
+      this.traces.get(getCandidateKey(candidate)) ??
+      this.whole.run({ candidate }, this.isIsolated ? 'trace' : detail)
     )
   }
 
   /** Reruns a failing candidate to record its events. Also returns, for each fault, whether it had no effect. */
-  async observed(candidate: Candidate): Promise<{ result: RunResult; untouched: readonly boolean[] }> {
-    let site: RunSite | undefined
+  async observed(candidate: ShrinkCandidate): Promise<{ result: RunResult; untouched: readonly boolean[] }> {
+    let site: RunComponents | undefined
     const result = await this.whole.run({ candidate }, 'events', (one) => (site = one))
     return { result, untouched: site!.injector.untouched() }
   }
 
   /** Repeats the run of a failing candidate, to record its random numbers. */
-  recorded(attempt: Attempt): Promise<RunResult> {
+  recorded(attempt: CandidateRun): Promise<RunResult> {
     return this.whole.run(attempt, this.detail)
   }
 
   /** Turns on screening if it saves work and the current failure also fails with the single check. */
-  async screenIfUseful(candidate: Candidate): Promise<void> {
+  async screenIfUseful(candidate: ShrinkCandidate): Promise<void> {
     const { scenario, violation } = this.options
     const { checks } = scenario.options(configure(scenario, candidate.parameters))
     this.screening = false
     if (this.isCostly || checks.every(({ name }) => name === violation.check)) return
-    this.screening = Boolean(await this.judged(this.screen, candidate, keyOf(candidate)))
+    this.screening = Boolean(await this.evaluate(this.screen, candidate, getCandidateKey(candidate)))
   }
 
   /** Returns a candidate's violation, null if it has none, and undefined if the budget is spent. */
-  private async judged(
+  private async evaluate(
     judge: CandidateRunner,
-    candidate: Candidate,
+    candidate: ShrinkCandidate,
     key: string,
-    upcoming: Iterable<Candidate> = [],
+    upcoming: Iterable<ShrinkCandidate> = [],
   ): Promise<Violation | null | undefined> {
     const known = judge.known.get(key)
     if (known !== undefined) return known
     // The original failure is always run.
-    if (this.runs > 0 && !this.left) {
+    if (this.runs > 0 && !this.hasBudget) {
       this.refuse()
       return undefined
     }
-    const unknown = lazily(upcoming, (next) => {
-      const attempt = { candidate: next, key: keyOf(next) }
+    const unknown = mapLazily(upcoming, (next) => {
+      const attempt = { candidate: next, key: getCandidateKey(next) }
       return judge.known.has(attempt.key) ? undefined : attempt
     })
     const { violation, result, work = 0 } = await this.outcome(judge, { candidate, key }, unknown)
     judge.known.set(key, violation)
-    this.sizes.add(sizeOf(candidate))
+    this.sizes.add(getSizeKey(candidate))
     this.runs++
     this.work += work
     if (violation !== null && judge === this.whole) this.workOfFailure = work
     if (violation !== null && result?.trace) this.traces.set(key, result)
-    if (this.traces.size > KEPT_TRACES) this.traces.delete(this.traces.keys().next().value!)
+    if (this.traces.size > MAX_KEPT_TRACES) this.traces.delete(this.traces.keys().next().value!)
     await this.options.onRun()
     return violation
   }
@@ -291,9 +295,9 @@ export class Attempts {
   /** Runs an attempt, unless another thread has done so. A failure with all checks is repeated here, because its details are needed. */
   private async outcome(
     judge: CandidateRunner,
-    attempt: KeyedAttempt,
-    upcoming: Iterable<KeyedAttempt>,
-  ): Promise<Judged> {
+    attempt: KeyedCandidate,
+    upcoming: Iterable<KeyedCandidate>,
+  ): Promise<CandidateResult> {
     const answer = await this.threads?.answerOrSend(judge, attempt.key, upcoming)
     if (answer) {
       const violation = this.violationIn(answer, judge)
@@ -302,16 +306,16 @@ export class Attempts {
     return this.runHere(judge, attempt)
   }
 
-  private async runHere(judge: CandidateRunner, attempt: Attempt): Promise<Judged> {
+  private async runHere(judge: CandidateRunner, attempt: CandidateRun): Promise<CandidateResult> {
     const detail = this.isCostly && judge === this.whole ? 'trace' : this.detail
     // The original plan must fit the scenario.
     const result = await (this.runs === 0 ? judge.run(attempt, detail) : judge.runIfValid(attempt, detail))
     if (result === undefined) return { violation: null }
-    return { violation: this.violationIn(result, judge), result, work: workOf(result, this.isCostly) }
+    return { violation: this.violationIn(result, judge), result, work: estimateWork(result, this.isCostly) }
   }
 
   /** Returns the violation that matches the original failure. For the protocol without the mutant, any result other than a pass counts. */
-  private violationIn(findings: Findings, judge: CandidateRunner): Violation | null {
+  private violationIn(findings: CandidateFindings, judge: CandidateRunner): Violation | null {
     const { violations, undecided } = findings
     if (!judge.allows(findings)) return null
     if (judge !== this.correct) return violations.find(this.isSame) ?? null
@@ -319,7 +323,7 @@ export class Attempts {
   }
 }
 
-interface Judged {
+interface CandidateResult {
   readonly violation: Violation | null
   /** Absent if the candidate does not fit the scenario. */
   readonly work?: number
@@ -328,4 +332,4 @@ interface Judged {
 }
 
 /** The number of traces to keep. The smallest failure is nearly always among the latest ones. */
-const KEPT_TRACES = 3
+const MAX_KEPT_TRACES = 3

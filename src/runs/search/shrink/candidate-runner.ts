@@ -1,34 +1,34 @@
 import type { Violation } from '../../../checks/check/index.js'
 import type { FaultKind } from '../../../engine/faults/index.js'
-import { rememberingValidation } from '../../../engine/faults/validate.js'
+import { createCachedValidator } from '../../../engine/faults/validate.js'
 import { InputError } from '../../../engine/input/index.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { simulate } from '../../run/simulate.js'
 import type { SimulationOptions } from '../../run/simulation-options.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
-import type { Player } from './walk/tape.js'
-import { subjectOf } from '../../run/subject.js'
+import type { RandomTapePlayer } from './walk/tape.js'
+import { instantiateScenario } from '../../run/scenario-instance.js'
 
 /** A run that may fail like the one that is being shrunk: all data that determines it, except the code. */
-export interface Candidate {
+export interface ShrinkCandidate {
   readonly seed: number
   readonly parameters: Parameters
   readonly plan: Plan
 }
 
 /** A shrink candidate to run. If `player` is set, recorded random numbers replace those of the seed. */
-export interface Attempt {
-  readonly candidate: Candidate
-  readonly player?: Player | undefined
+export interface CandidateRun {
+  readonly candidate: ShrinkCandidate
+  readonly player?: RandomTapePlayer | undefined
 }
 
 /**
  * How much a run does besides its verdict. A `lean` run freezes and hashes no message, and its errors have no stack traces. The others are full
  * runs: `events` keeps what a failure file needs, and `trace` also what a report needs.
  */
-export type Detail = 'lean' | 'full' | 'events' | 'trace'
+export type RunDetailLevel = 'lean' | 'full' | 'events' | 'trace'
 
-const OPTIONS: Readonly<Record<Detail, SimulationOptions>> = {
+const OPTIONS_BY_DETAIL: Readonly<Record<RunDetailLevel, SimulationOptions>> = {
   lean: { seals: false, stacks: false },
   full: {},
   events: { events: true },
@@ -36,19 +36,19 @@ const OPTIONS: Readonly<Record<Detail, SimulationOptions>> = {
 }
 
 /** The result fields that decide whether a run reproduces the failure. */
-export type Findings = Pick<RunResult, 'violations' | 'undecided' | 'outsideModel'>
+export type CandidateFindings = Pick<RunResult, 'violations' | 'undecided' | 'outsideModel'>
 
 /** Caches single-check variants of scenarios, because the determinism guard keeps state per scenario object. */
-const narrowed = new WeakMap<Scenario, Map<string, Scenario>>()
+const singleCheckScenarios = new WeakMap<Scenario, Map<string, Scenario>>()
 
 /** Returns a scenario with only one of its checks. It has a recovery phase only if that check requests one. */
-function judgedBy(scenario: Scenario, check: string): Scenario {
-  const known = narrowed.get(scenario) ?? new Map<string, Scenario>()
+function withSingleCheck(scenario: Scenario, check: string): Scenario {
+  const known = singleCheckScenarios.get(scenario) ?? new Map<string, Scenario>()
   const options: Scenario['options'] = (parameters) => {
     const parts = scenario.options(parameters)
     return { ...parts, checks: parts.checks.filter(({ name }) => name === check), sometimes: [] }
   }
-  if (!known.has(check)) narrowed.set(scenario, known.set(check, { ...scenario, options }))
+  if (!known.has(check)) singleCheckScenarios.set(scenario, known.set(check, { ...scenario, options }))
   return known.get(check)!
 }
 
@@ -59,7 +59,7 @@ export class CandidateRunner {
   /** The faults outside of the fault model that the first candidate contained. */
   private outside: readonly FaultKind[] | null = null
   private readonly scenario: Scenario
-  private readonly readFaults = rememberingValidation()
+  private readonly readFaults = createCachedValidator()
 
   /** @param only - the name of the only check to use. Default: all checks */
   constructor(
@@ -67,27 +67,27 @@ export class CandidateRunner {
     private readonly mutant: Mutant | undefined,
     readonly only?: string,
   ) {
-    this.scenario = only === undefined ? scenario : judgedBy(scenario, only)
+    this.scenario = only === undefined ? scenario : withSingleCheck(scenario, only)
   }
 
   run(
-    { candidate, player }: Attempt,
-    detail: Detail,
+    { candidate, player }: CandidateRun,
+    detail: RunDetailLevel,
     observe?: SimulationOptions['observe'],
   ): Promise<RunResult> {
     const { scenario, mutant, readFaults } = this
     const { seed, parameters, plan } = candidate
     const options = { outsideModel: true, quiet: true, steering: player?.steering, readFaults, observe }
     return simulate(
-      subjectOf(scenario, { parameters, mutant }),
+      instantiateScenario(scenario, { parameters, mutant }),
       plan,
       seed,
-      Object.assign(options, OPTIONS[detail]),
+      Object.assign(options, OPTIONS_BY_DETAIL[detail]),
     )
   }
 
   /** Does the same as `run`, but returns undefined if a simplified plan no longer fits the scenario. */
-  async runIfValid(attempt: Attempt, detail: Detail): Promise<RunResult | undefined> {
+  async runIfValid(attempt: CandidateRun, detail: RunDetailLevel): Promise<RunResult | undefined> {
     try {
       return await this.run(attempt, detail)
     } catch (error) {
@@ -97,7 +97,7 @@ export class CandidateRunner {
   }
 
   /** Returns whether a run has no more kinds of faults outside of the fault model than the first one. */
-  allows({ outsideModel }: Findings): boolean {
+  allows({ outsideModel }: CandidateFindings): boolean {
     const outside = (this.outside ??= outsideModel)
     return outsideModel.every((kind) => outside.includes(kind))
   }

@@ -2,16 +2,16 @@
 import type { PlannedOperation } from '../../run/index.js'
 
 /** Sorts operations by time. An operation's time is first raised to that of its client's previous operation, for which it waits anyway. */
-export function inOrderOfTime(operations: readonly PlannedOperation[]): PlannedOperation[] {
-  return queued(operations).sort((a, b) => a.at - b.at)
+export function sortOperationsByTime(operations: readonly PlannedOperation[]): PlannedOperation[] {
+  return makeClientTimesMonotonic(operations).sort((a, b) => a.at - b.at)
 }
 
 /** Counts the operations that are scheduled earlier than a preceding operation of the same client. */
-export function countOfEarly(operations: readonly PlannedOperation[]): number {
-  return queued(operations).filter((one, i) => one !== operations[i]).length
+export function countOutOfOrder(operations: readonly PlannedOperation[]): number {
+  return makeClientTimesMonotonic(operations).filter((one, i) => one !== operations[i]).length
 }
 
-function queued(operations: readonly PlannedOperation[]): PlannedOperation[] {
+function makeClientTimesMonotonic(operations: readonly PlannedOperation[]): PlannedOperation[] {
   const latest = new Map<string, number>()
   return operations.map((operation) => {
     const at = Math.max(operation.at, latest.get(operation.client) ?? 0)

@@ -1,9 +1,9 @@
-import { WITHOUT_SPLITS } from '../../../engine/kernel/splits.js'
+import { DISABLE_SPLITS_HINT } from '../../../engine/kernel/splits.js'
 import { describeCall } from '../../../checks/check/model.js'
 import { describeFault, type Fault } from '../../../engine/faults/index.js'
-import { ordinal } from '../../../engine/faults/kinds/links.js'
+import { toOrdinal } from '../../../engine/faults/kinds/links.js'
 import type { Plan } from '../../run/index.js'
-import { isCommand } from './companions.js'
+import { isCommand } from './operator-tasks.js'
 
 /** Options of `describePlan`. @public */
 export interface DescribePlanOptions {
@@ -34,50 +34,55 @@ export function describePlan(plan: Plan, options: DescribePlanOptions = {}): str
   const faults = [...plan.faults, ...furtherFaults]
   return [
     ...(storyEnd === undefined ? [] : [until < storyEnd ? 'the story' : `the story, until ${storyEnd} ms`]),
-    ...(storyEnd !== undefined && faults.length === 0 ? [] : faultLines({ ...plan, faults }, until, most)),
-    ...splitLines(plan, most),
-    ...endLines(plan, until),
-    ...operationLines(plan, until, most),
-    ...loadLines(plan, until),
-    ...decisionLines(plan, most),
+    ...(storyEnd !== undefined && faults.length === 0
+      ? []
+      : describeFaults({ ...plan, faults }, until, most)),
+    ...describeSplitWrites(plan, most),
+    ...describeFaultsEnd(plan, until),
+    ...describeOperations(plan, until, most),
+    ...describeLoad(plan, until),
+    ...describeDecisions(plan, most),
   ]
 }
 
-function faultLines({ faults, splits }: Plan, until: number, most: number): string[] {
+function describeFaults({ faults, splits }: Plan, until: number, most: number): string[] {
   if (faults.length === 0) return splits?.length ? [] : ['no fault']
-  const begun = onSeveralNodes(inOrder(faults).filter(({ at }) => at <= until))
+  const begun = groupAcrossNodes(sortByTime(faults).filter(({ at }) => at <= until))
   const earlier = begun.slice(0, -most).flat().length
   const lines = begun.slice(-most).map(([fault, ...others]) => {
     if (others.length === 0 || !('node' in fault)) return describeFault(fault)
     const nodes = [fault, ...others].map((other) => (other as typeof fault).node)
     return describeFault({ ...fault, node: `${nodes.slice(0, -1).join(', ')} and ${nodes.at(-1)}` })
   })
-  return earlier > 0 ? [amount(earlier, 'earlier fault'), ...lines] : lines
+  return earlier > 0 ? [formatCount(earlier, 'earlier fault'), ...lines] : lines
 }
 
-function splitLines({ splits = [] }: Plan, most: number): string[] {
+function describeSplitWrites({ splits = [] }: Plan, most: number): string[] {
   if (splits.length === 0) return []
   const lines = splits.map(
     ({ link, after }) =>
       `split a TCP write from ${link.replace('>', ' to ')}, after byte ${after} of this link`,
   )
-  return [...(lines.length > most ? [amount(lines.length, 'split TCP write')] : lines), `(${WITHOUT_SPLITS})`]
+  return [
+    ...(lines.length > most ? [formatCount(lines.length, 'split TCP write')] : lines),
+    `(${DISABLE_SPLITS_HINT})`,
+  ]
 }
 
 /** Returns a line for the plan's own duration, if that ends a fault earlier than the line of the fault says. */
-function endLines({ faults, duration }: Plan, until: number): string[] {
+function describeFaultsEnd({ faults, duration }: Plan, until: number): string[] {
   if (duration === undefined || duration > until) return []
   const isCutShort = faults.some((fault) => !isCommand(fault) && (fault.until ?? Infinity) > duration)
   return isCutShort ? [`at ${duration} ms the faults end`] : []
 }
 
-function loadLines({ load, probes, duration = 0 }: Plan, until: number): string[] {
+function describeLoad({ load, probes, duration = 0 }: Plan, until: number): string[] {
   if (load === undefined || load === 'if-needed' || probes === false || until < duration) return []
   return [`after the faults the clients go on${load === 'together' ? ', all at the same moments' : ''}`]
 }
 
 /** Groups faults that differ only in their node, such as a command to all members of a group. */
-function onSeveralNodes(faults: readonly Fault[]): readonly (readonly Fault[])[] {
+function groupAcrossNodes(faults: readonly Fault[]): readonly (readonly Fault[])[] {
   const groups = new Map<string, Fault[]>()
   for (const [i, fault] of faults.entries()) {
     const key = 'node' in fault ? JSON.stringify({ ...fault, node: '' }) : String(i)
@@ -88,16 +93,16 @@ function onSeveralNodes(faults: readonly Fault[]): readonly (readonly Fault[])[]
   return [...groups.values()]
 }
 
-function operationLines({ operations }: Plan, until: number, most: number): string[] {
-  const asked = inOrder(operations).filter(({ at }) => at <= until)
-  if (asked.length > most) return [amount(asked.length, 'client operation')]
+function describeOperations({ operations }: Plan, until: number, most: number): string[] {
+  const asked = sortByTime(operations).filter(({ at }) => at <= until)
+  if (asked.length > most) return [formatCount(asked.length, 'client operation')]
   return asked.map(
     ({ at, client, server, input }) =>
       `at ${at} ms ${client}${server === undefined ? '' : ` to ${server}`}: ${describeCall(input, undefined)}`,
   )
 }
 
-function decisionLines(
+function describeDecisions(
   { startDate, calm, chanceOf, schedule, overrides = [], delays = [], losses = [] }: Plan,
   most: number,
 ): string[] {
@@ -107,48 +112,49 @@ function decisionLines(
   if (chanceOf !== undefined) lines.push(`random values are those of seed ${chanceOf}`)
   if (schedule !== undefined)
     lines.push(`messages wait up to ${schedule.window} ms more, as the schedule "${schedule.kind}" decides`)
-  if (overrides.length > most) lines.push(amount(overrides.length, 'single decision'))
-  else for (const { stream, n, value } of overrides) lines.push(decided(stream, n, value))
-  if (delays.length > most) lines.push(amount(delays.length, 'delayed message'))
-  else for (const { link, n, ms } of delays) lines.push(`${message(link, n)} takes ${ms} ms more`)
-  if (losses.length > most) lines.push(amount(losses.length, 'lost message'))
-  else for (const { link, n } of losses) lines.push(`${message(link, n)} is lost`)
+  if (overrides.length > most) lines.push(formatCount(overrides.length, 'single decision'))
+  else for (const { stream, n, value } of overrides) lines.push(describeOverride(stream, n, value))
+  if (delays.length > most) lines.push(formatCount(delays.length, 'delayed message'))
+  else for (const { link, n, ms } of delays) lines.push(`${describeMessage(link, n)} takes ${ms} ms more`)
+  if (losses.length > most) lines.push(formatCount(losses.length, 'lost message'))
+  else for (const { link, n } of losses) lines.push(`${describeMessage(link, n)} is lost`)
   return lines
 }
 
 /** Describes a decision, such as `the 4th message from n1 to n2 is slower than 75 % of messages`. */
-function decided(stream: string, n: number, value: number): string {
+function describeOverride(stream: string, n: number, value: number): string {
   const parts = stream.split('/')
   if (parts[0] === 'link' && parts.length === 3) {
-    if (parts[2] !== 'latency') return `${message(parts[1], n)}: the random value for ${parts[2]} is ${value}`
+    if (parts[2] !== 'latency')
+      return `${describeMessage(parts[1], n)}: the random value for ${parts[2]} is ${value}`
     return value === 0
-      ? `${message(parts[1], n)} is as quick as can be`
-      : `${message(parts[1], n)} is slower than ${+(value * 100).toPrecision(3)} % of messages`
+      ? `${describeMessage(parts[1], n)} is as quick as can be`
+      : `${describeMessage(parts[1], n)} is slower than ${+(value * 100).toPrecision(3)} % of messages`
   }
   if (parts[0] === 'node' && parts.length >= 4) {
     // A node has new streams after each restart.
     const [, node, incarnation, ...name] = parts
     const restarts = Number(incarnation) - 1
-    const life = restarts > 0 ? ` after its ${ordinal(restarts)} restart` : ''
-    return `${nth(n)} random value "${name.join('/')}" of ${node}${life} is ${value}`
+    const life = restarts > 0 ? ` after its ${toOrdinal(restarts)} restart` : ''
+    return `${formatOrdinal(n)} random value "${name.join('/')}" of ${node}${life} is ${value}`
   }
-  return `${nth(n)} random value of ${stream} is ${value}`
+  return `${formatOrdinal(n)} random value of ${stream} is ${value}`
 }
 
-function message(link: string, n: number): string {
+function describeMessage(link: string, n: number): string {
   const [from, to] = link.split('>')
-  return `${nth(n)} message from ${from} to ${to}`
+  return `${formatOrdinal(n)} message from ${from} to ${to}`
 }
 
 /** Returns the ordinal of a number. Plans count from 0, and descriptions from 1. */
-function nth(n: number): string {
-  return `the ${ordinal(n + 1)}`
+function formatOrdinal(n: number): string {
+  return `the ${toOrdinal(n + 1)}`
 }
 
-function inOrder<T extends { readonly at: number }>(items: readonly T[]): readonly T[] {
+function sortByTime<T extends { readonly at: number }>(items: readonly T[]): readonly T[] {
   return [...items].sort((a, b) => a.at - b.at)
 }
 
-function amount(count: number, what: string): string {
+function formatCount(count: number, what: string): string {
   return `${count} ${what}${count === 1 ? '' : 's'}`
 }

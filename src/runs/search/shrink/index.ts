@@ -1,5 +1,5 @@
 export { describePlan, type DescribePlanOptions } from './describe-plan.js'
-export { runCandidate } from './other-threads.js'
+export { runCandidate } from './shrink-workers.js'
 export { planSize, type PlanSize } from './plan-size.js'
 export {
   shrink,

@@ -1,7 +1,7 @@
-import { firstOf, lazily, type Test } from './upcoming.js'
+import { findFirstMatch, mapLazily, type LookaheadPredicate } from './lookahead.js'
 
 /** An array after the removal of one chunk, and the index at which the chunk began. */
-interface Removal<T> {
+interface ChunkRemoval<T> {
   readonly start: number
   readonly rest: readonly T[]
 }
@@ -19,7 +19,7 @@ interface Removal<T> {
  */
 export async function minimise<T>(
   items: readonly T[],
-  holds: Test<readonly T[]>,
+  holds: LookaheadPredicate<readonly T[]>,
   isWorthTrying: (pieces: number) => boolean = () => true,
   whole: (kept: readonly T[]) => readonly T[] = (kept) => kept,
 ): Promise<readonly T[]> {
@@ -27,26 +27,26 @@ export async function minimise<T>(
   let kept = items
   let size = Math.ceil(kept.length / 2)
   // Removal starts at the end, because later items have the fewest consequences.
-  function* removals(from: number): Iterable<Removal<T>> {
+  function* removals(from: number): Iterable<ChunkRemoval<T>> {
     for (let end = from; end > 0; end -= size) {
       const start = Math.max(0, end - size)
       const rest = whole([...kept.slice(0, start), ...kept.slice(end)])
       if (rest.length > least.length && rest.length < kept.length) yield { start, rest }
     }
   }
-  const isPossible: Test<Removal<T>> = ({ rest }, upcoming) =>
+  const isPossible: LookaheadPredicate<ChunkRemoval<T>> = ({ rest }, upcoming) =>
     holds(
       rest,
-      lazily(upcoming, (next) => next.rest),
+      mapLazily(upcoming, (next) => next.rest),
     )
   if (items.length === least.length || (await isPossible({ start: 0, rest: least }, removals(kept.length))))
     return least
   for (;;) {
     const before = kept.length
-    let removal = await firstOf(removals(before), isPossible)
+    let removal = await findFirstMatch(removals(before), isPossible)
     while (removal !== undefined) {
       kept = removal.rest
-      removal = await firstOf(removals(removal.start), isPossible)
+      removal = await findFirstMatch(removals(removal.start), isPossible)
     }
     if (size === 1 && kept.length === before) return kept
     if (!isWorthTrying(Math.ceil(kept.length / size))) return kept
@@ -55,11 +55,11 @@ export async function minimise<T>(
 }
 
 /** The granularities to which times are rounded, ms. */
-const STEPS = [10_000, 5_000, 1_000, 500, 100, 50, 10, 5, 1]
+const ROUNDING_STEPS_MS = [10_000, 5_000, 1_000, 500, 100, 50, 10, 5, 1]
 
 /** Returns rounder times near this one, the roundest first; none if the time cannot be rounder. */
-export function* rounderTimes(time: number): Iterable<number> {
-  for (const step of STEPS) {
+export function* listRounderTimes(time: number): Iterable<number> {
+  for (const step of ROUNDING_STEPS_MS) {
     if (time % step === 0) return
     const below = Math.floor(time / step) * step
     const near = time - below < step / 2 ? [below, below + step] : [below + step, below]

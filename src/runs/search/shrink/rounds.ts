@@ -1,64 +1,82 @@
 /** The order of the passes of shrinking, and their shares of the budget. */
-import { leastLoad } from '../../run/under-load.js'
+import { getMinimalLoad } from '../../run/under-load.js'
 import type { Fault } from '../../../engine/faults/index.js'
 import { GO_TEST } from '../../../engine/faults/kinds/settings.js'
-import { MOST_WORK } from '../../run/work.js'
-import type { Attempts } from './attempts.js'
-import { cutAfter, isLong, largePieces, largePiecesOfPrograms, withMoreTime } from './passes/large-pieces.js'
-import { onlyCauses } from './passes/causes.js'
-import { calmer, fewerDecisions, fewerSplits, reseed } from './passes/decisions.js'
-import { fewerLinesWithDelays } from './passes/go-delays.js'
-import { withoutIdleEvents } from './passes/idle-events.js'
-import { bisectCrowd, fewerNodes, plainNames, smallerCrowd } from './passes/nodes.js'
+import { MAX_WORK } from '../../run/work.js'
+import type { ShrinkAttempts } from './attempts.js'
+import {
+  cutAfterViolation,
+  isLongPlan,
+  shortenLongPlan,
+  shortenProgramPlan,
+  retryWithLongerRun,
+} from './passes/large-pieces.js'
+import { keepOnlyCauses } from './passes/causes.js'
+import { removeRandomTiming, reduceRandomDecisions, reduceSplitWrites, reseed } from './passes/decisions.js'
+import { shrinkGoroutineDelays } from './passes/go-delays.js'
+import { removeIdleEvents } from './passes/idle-events.js'
+import {
+  bisectExtraClients,
+  reduceNodeCounts,
+  normaliseNames,
+  removeIdleExtraClients,
+} from './passes/nodes.js'
 import { joinFaults, simplifyFaults, simplifyOperations } from './passes/simplify.js'
-import { moveCloser, roundTimes } from './passes/times.js'
-import { LISTS, type Reduction } from './reduction.js'
-import { withDefiniteFaults } from './walk/definite.js'
-import { isByChance } from './walk/link-faults.js'
-import { isReadable, Walk } from './walk/walk.js'
+import { shortenGaps, roundTimes } from './passes/times.js'
+import { SHRINKABLE_ARRAYS, type ShrinkState } from './shrink-state.js'
+import { withDeterministicFaults } from './walk/deterministic-faults.js'
+import { isProbabilistic } from './walk/link-faults.js'
+import { isReadable, RandomWalkShrinker } from './walk/walk.js'
 
 /** The state in which shrinking has ended. `Shrunk` describes the fields. */
-export interface Ending {
+export interface ShrinkStatus {
   readonly minimal: boolean
   readonly keptOnPurpose?: number
   readonly exhausted: boolean
   readonly stopped: boolean
 }
 
-export const STOPPED: Ending = { minimal: false, exhausted: true, stopped: true }
+export const STOPPED_STATUS: ShrinkStatus = { minimal: false, exhausted: true, stopped: true }
 
 /** The share of the remaining runs that a round may use to remove events. The rest is for simplifying the remaining ones. */
-const SHARE = 0.8
+const REMOVAL_BUDGET_SHARE = 0.8
 
 /** Shrinks the plan. It counts as minimal only after a full run without each of its parts. */
-export async function reduceAndProve(
-  reduction: Reduction,
-  attempts: Attempts,
+export async function shrinkAndVerify(
+  reduction: ShrinkState,
+  attempts: ShrinkAttempts,
   runs = Infinity,
-): Promise<Ending> {
+): Promise<ShrinkStatus> {
   if (reduction.violation.check === GO_TEST.check) {
-    const ofLines = await fewerLinesWithDelays(reduction, attempts)
-    return { ...ofLines, minimal: ofLines.minimal && (await countNeedless(reduction, attempts)) === 0 }
+    const ofLines = await shrinkGoroutineDelays(reduction, attempts)
+    return {
+      ...ofLines,
+      minimal: ofLines.minimal && (await countRemovableEntries(reduction, attempts)) === 0,
+    }
   }
   // A client load after the faults makes every run longer, and few failures need it.
   const { load } = reduction.plan
-  const least = leastLoad(reduction.parts)
+  const least = getMinimalLoad(reduction.parts)
   if (load !== undefined && load !== least) await reduction.takePlan({ load: least })
-  const ending = await (runs < FEWEST_RUNS_OF_WALK ? reduceFully : reduce)(reduction, attempts)
-  return proved(ending, reduction, attempts)
+  const ending = await (runs < MIN_RUNS_FOR_WALK ? reduceFully : reduceWithWalks)(reduction, attempts)
+  return verifyMinimal(ending, reduction, attempts)
 }
 
-async function proved(ending: Ending, reduction: Reduction, attempts: Attempts): Promise<Ending> {
+async function verifyMinimal(
+  ending: ShrinkStatus,
+  reduction: ShrinkState,
+  attempts: ShrinkAttempts,
+): Promise<ShrinkStatus> {
   if (!ending.minimal) return ending
-  const needless = await countNeedless(reduction, attempts)
-  if (needless === undefined) return STOPPED
+  const needless = await countRemovableEntries(reduction, attempts)
+  if (needless === undefined) return STOPPED_STATUS
   if (needless === 0) return ending
   if (!attempts.isLean || !(await attempts.failsInFull(reduction.current)))
     return { ...ending, minimal: false, keptOnPurpose: needless }
   // These plan entries may be needed only in `lean` runs, so shrink again with full runs.
   attempts.endLeanRuns()
   attempts.renew(1)
-  return proved(await reduceFully(reduction, attempts, false), reduction, attempts)
+  return verifyMinimal(await reduceFully(reduction, attempts, false), reduction, attempts)
 }
 
 /**
@@ -67,10 +85,13 @@ async function proved(ending: Ending, reduction: Reduction, attempts: Attempts):
  *
  * @returns undefined if the work was stopped
  */
-async function countNeedless(reduction: Reduction, attempts: Attempts): Promise<number | undefined> {
+async function countRemovableEntries(
+  reduction: ShrinkState,
+  attempts: ShrinkAttempts,
+): Promise<number | undefined> {
   const { current, plan } = reduction
   let count = 0
-  for (const list of LISTS) {
+  for (const list of SHRINKABLE_ARRAYS) {
     const items: readonly unknown[] = plan[list] ?? []
     for (let i = 0; i < items.length; i++) {
       if (attempts.aborted) return undefined
@@ -82,70 +103,75 @@ async function countNeedless(reduction: Reduction, attempts: Attempts): Promise<
 }
 
 /** A plan with more faults than this counts as dense. */
-const SPARSE = 24
+const MAX_SPARSE_FAULTS = 24
 /** The fraction of the normal budget that a dense plan gets for simple removals before the random walk. */
 const QUICK_PASS_SHARE = 0.15
 /** The budgets of the first and second random walk, as multiples of the normal budget. */
-const WALKS = [3, 2]
+const WALK_BUDGET_FACTORS = [3, 2]
 /** The smallest run limit that is enough for a random walk. */
-const FEWEST_RUNS_OF_WALK = 1_000
+const MIN_RUNS_FOR_WALK = 1_000
 /** The maximum work per run at which a random walk still takes enough steps to be worthwhile. */
-const MOST_WORK_FOR_WALK = 6_000
+const MAX_WORK_FOR_WALK = 6_000
 
 /** Returns whether a plan has many faults, or a probabilistic message fault that lasts nearly the whole run. */
-function hasDensePlan({ plan, duration }: Reduction): boolean {
+function hasDensePlan({ plan, duration }: ShrinkState): boolean {
   const isStorm = (fault: Fault): boolean =>
-    isByChance(fault) && (fault.until ?? duration) - fault.at >= 0.9 * duration
-  return plan.faults.length > SPARSE || plan.faults.some(isStorm)
+    isProbabilistic(fault) && (fault.until ?? duration) - fault.at >= 0.9 * duration
+  return plan.faults.length > MAX_SPARSE_FAULTS || plan.faults.some(isStorm)
 }
 
 /** Shrinks in rounds of passes. If the plan stays large and its runs are cheap, a random walk reduces it, and more rounds simplify the result. */
-async function reduce(reduction: Reduction, attempts: Attempts): Promise<Ending> {
+async function reduceWithWalks(reduction: ShrinkState, attempts: ShrinkAttempts): Promise<ShrinkStatus> {
   const mayWalk = (): boolean =>
-    !attempts.isCostly && attempts.workOfFailure <= MOST_WORK_FOR_WALK && !attempts.stopped
+    !attempts.isCostly && attempts.workOfFailure <= MAX_WORK_FOR_WALK && !attempts.stopped
   const isDense = mayWalk() && hasDensePlan(reduction)
   const { plan: whole } = reduction
-  if (isDense) await quickPass(reduction, attempts)
+  if (isDense) await runQuickPass(reduction, attempts)
   const skipsRounds = isDense && mayWalk() && !isReadable(reduction.plan)
   let ending = skipsRounds ? undefined : await reduceFully(reduction, attempts)
   const isSmall = async (): Promise<boolean> =>
-    isReadable(isDense ? await withDefiniteFaults(reduction, attempts) : reduction.plan)
-  for (const factor of WALKS) {
+    isReadable(isDense ? await withDeterministicFaults(reduction, attempts) : reduction.plan)
+  for (const factor of WALK_BUDGET_FACTORS) {
     if (ending !== undefined && (!mayWalk() || (await isSmall()))) return ending
     const before = reduction.plan
     attempts.renew(factor)
     // Full rounds may remove and rename nodes. The quick pass does not, so after it the original plan still defines the allowed faults.
-    await new Walk(reduction, attempts, ending ? before : whole, isDense ? MOST_WORK : MOST_WORK / 4).run()
+    await new RandomWalkShrinker(
+      reduction,
+      attempts,
+      ending ? before : whole,
+      isDense ? MAX_WORK : MAX_WORK / 4,
+    ).run()
     if (ending !== undefined && reduction.plan === before && !attempts.stopped) return ending
     attempts.renew(1)
-    ending = await (reduction.plan === before ? reduceFully : tidy)(reduction, attempts)
+    ending = await (reduction.plan === before ? reduceFully : simplifyWalkResult)(reduction, attempts)
   }
   // Another random walk might reduce a large plan, so report the budget as exhausted.
   return isReadable(reduction.plan) ? ending! : { ...ending!, exhausted: true }
 }
 
 /** Shrinks the result of a random walk in rounds. The walk chose its seed from thousands, so other seeds rarely help, and are tried only at the end. */
-async function tidy(reduction: Reduction, attempts: Attempts): Promise<Ending> {
+async function simplifyWalkResult(reduction: ShrinkState, attempts: ShrinkAttempts): Promise<ShrinkStatus> {
   for (;;) {
     const ending = await reduceFully(reduction, attempts, false)
     const { steps } = reduction
     if (isReadable(reduction.plan)) await reseed(reduction)
-    if (attempts.stopped) return STOPPED
+    if (attempts.stopped) return STOPPED_STATUS
     if (reduction.steps === steps) return ending
   }
 }
 
 /** Spends a small share of the budget on removals. That is enough for a failure that needs only a few of its many faults. */
-async function quickPass(reduction: Reduction, attempts: Attempts): Promise<void> {
+async function runQuickPass(reduction: ShrinkState, attempts: ShrinkAttempts): Promise<void> {
   attempts.grant(QUICK_PASS_SHARE)
   await attempts.screenIfUseful(reduction.current)
-  await onlyCauses(reduction, attempts)
-  await largePieces(reduction)
-  await fewerEvents(reduction)
+  await keepOnlyCauses(reduction, attempts)
+  await shortenLongPlan(reduction)
+  await reduceEvents(reduction)
 }
 
-/** The fraction of the budget that is added for `withoutIdleEvents` if the rounds have spent all of it. */
-const IDLE_SHARE = 0.25
+/** The fraction of the budget that is added for `removeIdleEvents` if the rounds have spent all of it. */
+const IDLE_EVENT_BUDGET_SHARE = 0.25
 
 /**
  * Shrinks in rounds, and then removes events that only consume random numbers. That pass comes last, because it adds overrides, which are harder to read.
@@ -153,15 +179,19 @@ const IDLE_SHARE = 0.25
  *
  * @param reseeds - whether removals are also tried with other seeds
  */
-async function reduceFully(reduction: Reduction, attempts: Attempts, reseeds = true): Promise<Ending> {
+async function reduceFully(
+  reduction: ShrinkState,
+  attempts: ShrinkAttempts,
+  reseeds = true,
+): Promise<ShrinkStatus> {
   for (let turn = 0; ; turn++) {
-    const ending = await inRounds(reduction, attempts, reseeds)
-    if (ending.stopped || attempts.isCostly || isLong(reduction.plan)) return ending
-    if (turn === 0 && ending.exhausted) attempts.renew(IDLE_SHARE)
+    const ending = await repeatRounds(reduction, attempts, reseeds)
+    if (ending.stopped || attempts.isCostly || isLongPlan(reduction.plan)) return ending
+    if (turn === 0 && ending.exhausted) attempts.renew(IDLE_EVENT_BUDGET_SHARE)
     const { steps } = reduction
     const { refused } = attempts
-    await withoutIdleEvents(reduction, attempts)
-    if (attempts.stopped) return STOPPED
+    await removeIdleEvents(reduction, attempts)
+    if (attempts.stopped) return STOPPED_STATUS
     if (reduction.steps === steps)
       return { ...ending, exhausted: ending.exhausted || attempts.refused > refused }
   }
@@ -172,16 +202,20 @@ async function reduceFully(reduction: Reduction, attempts: Attempts, reseeds = t
  * either. Candidates first run with only the violated check if that saves work. At the end of each round, every single removal is tried
  * with all checks.
  */
-async function inRounds(reduction: Reduction, attempts: Attempts, reseeds: boolean): Promise<Ending> {
+async function repeatRounds(
+  reduction: ShrinkState,
+  attempts: ShrinkAttempts,
+  reseeds: boolean,
+): Promise<ShrinkStatus> {
   for (;;) {
     const { steps } = reduction
     const { refused, runs } = attempts
-    await round(reduction, attempts, reseeds)
-    if (attempts.stopped) return STOPPED
+    await runShrinkRound(reduction, attempts, reseeds)
+    if (attempts.stopped) return STOPPED_STATUS
     attempts.grant(1)
     attempts.screening = false
     const refusedBefore = attempts.refused
-    await removals(reduction)
+    await removePlanEntries(reduction)
     const minimal = attempts.refused === refusedBefore
     const exhausted = attempts.refused > refused
     const nothingFound = reduction.steps === steps
@@ -190,56 +224,60 @@ async function inRounds(reduction: Reduction, attempts: Attempts, reseeds: boole
   }
 }
 
-async function round(reduction: Reduction, attempts: Attempts, reseeds: boolean): Promise<void> {
-  attempts.grant(SHARE)
+async function runShrinkRound(
+  reduction: ShrinkState,
+  attempts: ShrinkAttempts,
+  reseeds: boolean,
+): Promise<void> {
+  attempts.grant(REMOVAL_BUDGET_SHARE)
   await attempts.screenIfUseful(reduction.current)
   if (attempts.isCostly) {
-    await bisectCrowd(reduction)
-    await fewerSplits(reduction)
-    await largePiecesOfPrograms(reduction)
-    await fewerEvents(reduction)
-  } else await onlyCauses(reduction, attempts)
-  await largePieces(reduction)
+    await bisectExtraClients(reduction)
+    await reduceSplitWrites(reduction)
+    await shortenProgramPlan(reduction)
+    await reduceEvents(reduction)
+  } else await keepOnlyCauses(reduction, attempts)
+  await shortenLongPlan(reduction)
   if (reseeds) await reseed(reduction)
-  await fewerEvents(reduction)
+  await reduceEvents(reduction)
   // Random decisions are removed before simplification, so that there is less to simplify.
-  await calmer(reduction)
+  await removeRandomTiming(reduction)
   if (reseeds) await reseed(reduction)
-  attempts.grant(SHARE)
-  await simplified(reduction)
-  await fewerDecisions(reduction)
-  await simplified(reduction)
-  await withMoreTime(reduction)
+  attempts.grant(REMOVAL_BUDGET_SHARE)
+  await simplifyPlan(reduction)
+  await reduceRandomDecisions(reduction)
+  await simplifyPlan(reduction)
+  await retryWithLongerRun(reduction)
 }
 
-async function simplified(reduction: Reduction): Promise<void> {
-  await untilNothingHelps(reduction, async () => {
-    await fewerEvents(reduction)
-    await moveCloser(reduction)
-    await fewerNodes(reduction)
+async function simplifyPlan(reduction: ShrinkState): Promise<void> {
+  await repeatUntilStable(reduction, async () => {
+    await reduceEvents(reduction)
+    await shortenGaps(reduction)
+    await reduceNodeCounts(reduction)
     await joinFaults(reduction)
     await simplifyFaults(reduction)
     await simplifyOperations(reduction)
     await roundTimes(reduction)
-    await plainNames(reduction)
+    await normaliseNames(reduction)
   })
 }
 
-async function fewerEvents(reduction: Reduction): Promise<void> {
-  await untilNothingHelps(reduction, async () => {
-    await cutAfter(reduction)
-    await removals(reduction)
+async function reduceEvents(reduction: ShrinkState): Promise<void> {
+  await repeatUntilStable(reduction, async () => {
+    await cutAfterViolation(reduction)
+    await removePlanEntries(reduction)
   })
 }
 
-async function removals(reduction: Reduction): Promise<void> {
-  await untilNothingHelps(reduction, async () => {
-    for (const list of LISTS) await reduction.without(list)
-    await smallerCrowd(reduction)
+async function removePlanEntries(reduction: ShrinkState): Promise<void> {
+  await repeatUntilStable(reduction, async () => {
+    for (const list of SHRINKABLE_ARRAYS) await reduction.without(list)
+    await removeIdleExtraClients(reduction)
   })
 }
 
-async function untilNothingHelps(reduction: Reduction, round: () => Promise<void>): Promise<void> {
+async function repeatUntilStable(reduction: ShrinkState, round: () => Promise<void>): Promise<void> {
   let before
   do {
     before = reduction.steps

@@ -1,18 +1,18 @@
 import type { Violation } from '../../../checks/check/index.js'
 import { invalidValue } from '../../../engine/input/index.js'
-import { keepingTraps } from '../../../engine/kernel/guard/guard.js'
+import { runWithTrapsKept } from '../../../engine/kernel/guard/guard.js'
 import { realClock } from '../../../engine/kernel/guard/fake-timers.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import type { Mutant, Parameters, Scenario } from '../../scenario/index.js'
 import { failureOf, type Failure, storedPlan } from '../failure.js'
-import { MOST_WORK } from '../../run/work.js'
-import { givesNoReason } from '../../../checks/check/no-reason.js'
-import { Attempts } from './attempts.js'
-import type { Candidate } from './candidate-runner.js'
-import type { Others } from './other-threads.js'
+import { MAX_WORK } from '../../run/work.js'
+import { hasDefaultMessage } from '../../../checks/check/default-message.js'
+import { ShrinkAttempts } from './attempts.js'
+import type { ShrinkCandidate } from './candidate-runner.js'
+import type { ShrinkWorkers } from './shrink-workers.js'
 import { planSize, type PlanSize } from './plan-size.js'
-import { Reduction } from './reduction.js'
-import { type Ending, reduceAndProve, STOPPED } from './rounds.js'
+import { ShrinkState } from './shrink-state.js'
+import { type ShrinkStatus, shrinkAndVerify, STOPPED_STATUS } from './rounds.js'
 
 /** The failure to shrink: a failure from a file, or the fields that determine the run. @public */
 export interface Failing {
@@ -48,7 +48,7 @@ export interface ShrinkOptions {
   /** Cancels the work, with the smallest plan so far. It is read before each run. For a time limit, use `shrinkFor`. */
   readonly signal?: { readonly aborted: boolean }
   /** Worker threads that run candidates. The result is the same for any number of threads. @internal */
-  readonly others?: Others | undefined
+  readonly others?: ShrinkWorkers | undefined
 }
 
 /** The result of shrinking. @public */
@@ -74,7 +74,7 @@ export interface Shrunk {
   readonly runs: number
 }
 
-const MOST_RUNS = 3_000
+const MAX_RUNS = 3_000
 /**
  * Shrinks the plan of a failing run. It removes faults, operations, nodes and single decisions that the violation does not need, simplifies
  * the rest, and rounds times. A smaller run must violate the same check in the same way. The same failure always shrinks to the same plan,
@@ -131,13 +131,13 @@ export async function shrinkTraced(
   const { seed, parameters, violation } = failing
   const plan = 'seedbed' in failing ? storedPlan(failing) : failing.plan
   const { mutant, onRun, runs, shrinkFor, share = shrinkFor === undefined ? 1 : Infinity } = options
-  const signal = signalOf(options)
+  const signal = createDeadlineSignal(options)
   const first = { seed, parameters, plan }
-  let reduction: Reduction | undefined
+  let reduction: ShrinkState | undefined
   /** Builds the result for a candidate; undefined if the violation occurs only in a `lean` run. */
   const record = async (
-    current: Candidate,
-    ending: Ending,
+    current: ShrinkCandidate,
+    ending: ShrinkStatus,
     detail = options.detail,
   ): Promise<TracedShrunk | undefined> => {
     const traced = await attempts.traced(current, detail)
@@ -151,34 +151,34 @@ export async function shrinkTraced(
       violations: [last ?? reduction?.violation ?? violation],
     }
     const sizes = { before: planSize(plan), after: planSize(current.plan) }
-    const doubt = eventsText(current.plan) !== eventsText(plan) &&
-      givesNoReason(violation) && { mayBeAnotherBug: true as const }
+    const doubt = serialiseEvents(current.plan) !== serialiseEvents(plan) &&
+      hasDefaultMessage(violation) && { mayBeAnotherBug: true as const }
     const failure = failureOf(result, scenario.name)
     return { shrunk: { failure, ...sizes, ...ending, ...doubt, runs: attempts.runs }, result }
   }
-  const attempts: Attempts = new Attempts({
+  const attempts: ShrinkAttempts = new ShrinkAttempts({
     scenario,
     mutant,
     parameters,
     violation,
-    most: runs ?? MOST_RUNS,
-    work: runs === undefined ? MOST_WORK * share : Infinity,
+    most: runs ?? MAX_RUNS,
+    work: runs === undefined ? MAX_WORK * share : Infinity,
     isRenewable: runs === undefined,
     signal,
     others: options.others,
     onRun: () => {
       const smallest = reduction?.smallest.current ?? first
       const progress = { runs: attempts.runs, size: planSize(smallest.plan), smallest }
-      return onRun?.(progress, (detail) => record(smallest, STOPPED, detail))
+      return onRun?.(progress, (detail) => record(smallest, STOPPED_STATUS, detail))
     },
   })
   const found = await attempts.begin(first)
   if (found === null) return null
   const shrinking = async (): Promise<TracedShrunk | undefined> => {
-    const own = (reduction = new Reduction(scenario, mutant, attempts, first, found))
-    const reducing = (): Promise<Ending> => reduceAndProve(own, attempts, runs)
+    const own = (reduction = new ShrinkState(scenario, mutant, attempts, first, found))
+    const reducing = (): Promise<ShrinkStatus> => shrinkAndVerify(own, attempts, runs)
     // Hosted programs change built-in objects, so each of their runs reinstalls the determinism guard's patches.
-    const ending = await (attempts.isCostly ? reducing() : keepingTraps(reducing))
+    const ending = await (attempts.isCostly ? reducing() : runWithTrapsKept(reducing))
     return record((ending.stopped ? own.smallest : own).current, ending)
   }
   const confirmed = await shrinking()
@@ -189,10 +189,10 @@ export async function shrinkTraced(
   return (await shrinking())!
 }
 
-const eventsText = ({ faults, operations }: Plan): string => JSON.stringify([faults, operations])
+const serialiseEvents = ({ faults, operations }: Plan): string => JSON.stringify([faults, operations])
 
 /** Returns a signal that is also aborted when the time limit has passed. @throws InputError for an invalid limit */
-function signalOf({
+function createDeadlineSignal({
   signal,
   shrinkFor,
 }: Pick<ShrinkOptions, 'signal' | 'shrinkFor'>): ShrinkOptions['signal'] {

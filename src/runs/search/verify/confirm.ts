@@ -1,11 +1,11 @@
 import { type RunSummary, summarize } from '../../run/run-result.js'
-import { OuterState, type Outliving } from './outer-state.js'
+import { OuterStateSnapshot, type Outliving } from './outer-state.js'
 import type { RunResult } from '../../run/index.js'
 import type { Scenario } from '../../scenario/index.js'
 import { run, type RunOptions } from '../../run/run.js'
 
 /** The maximum number of failures that are rerun if state leaks between runs. The remaining failures become undecided. */
-const MOST_CONFIRMED = 20
+const MAX_CONFIRMED_FAILURES = 20
 
 /**
  * Returns the result of a failure that was found after other runs. If the seed also fails as the first run, that result counts. Otherwise
@@ -55,9 +55,9 @@ export function outlives(outliving: readonly Outliving[], _check?: string): stri
  *
  * @param runAgain - runs a seed alone
  */
-export async function confirmed(
+export async function confirmFailures(
   failures: readonly RunSummary[],
-  outer: OuterState | undefined,
+  outer: OuterStateSnapshot | undefined,
   runAgain: (seed: number) => Promise<RunAlone>,
 ): Promise<readonly RunSummary[]> {
   if (outer === undefined || !failures.some(({ verdict }) => verdict === 'fail')) return failures
@@ -65,7 +65,8 @@ export async function confirmed(
   if (outliving.length === 0) return failures
   const judged: RunSummary[] = []
   for (const [i, failed] of failures.entries()) {
-    const again = failed.verdict === 'fail' && i < MOST_CONFIRMED ? await runAgain(failed.seed) : undefined
+    const again =
+      failed.verdict === 'fail' && i < MAX_CONFIRMED_FAILURES ? await runAgain(failed.seed) : undefined
     const first = again?.alone ? summarize(again.result) : undefined
     judged.push(failed.verdict === 'fail' ? afresh(failed, first, outliving) : failed)
   }
@@ -97,12 +98,12 @@ export interface RunAlone {
  * @public
  */
 export async function runAlone(scenario: Scenario, options: RunOptions): Promise<RunAlone> {
-  return runFrom(OuterState.latest(scenario, options.parameters), scenario, options)
+  return runFromSnapshot(OuterStateSnapshot.latest(scenario, options.parameters), scenario, options)
 }
 
 /** Does the same as `runAlone`, with the state from the start of a given campaign. */
-export async function runFrom(
-  outer: OuterState | undefined,
+export async function runFromSnapshot(
+  outer: OuterStateSnapshot | undefined,
   scenario: Scenario,
   options: RunOptions,
 ): Promise<RunAlone> {

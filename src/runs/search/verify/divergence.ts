@@ -1,22 +1,22 @@
-import { shown } from '../../../engine/input/index.js'
+import { formatValue } from '../../../engine/input/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 
 /** Returns the first difference between two values of plain data, as `field a.b[2]: 3, then 4`; undefined if they are equal. */
-export function differingField(one: unknown, other: unknown, path = ''): string | undefined {
+export function describeFirstDifference(one: unknown, other: unknown, path = ''): string | undefined {
   if (Object.is(one, other)) return undefined
-  if (!isObject(one) || !isObject(other) || Array.isArray(one) !== Array.isArray(other)) {
-    return `${path === '' ? '' : `field ${path}: `}${shown(one)}, then ${shown(other)}`
+  if (!isObjectOrArray(one) || !isObjectOrArray(other) || Array.isArray(one) !== Array.isArray(other)) {
+    return `${path === '' ? '' : `field ${path}: `}${formatValue(one)}, then ${formatValue(other)}`
   }
   const keys = new Set([...Object.keys(one), ...Object.keys(other)])
   for (const key of keys) {
     const inner = Array.isArray(one) ? `${path}[${key}]` : path === '' ? key : `${path}.${key}`
-    const found = differingField(one[key], other[key], inner)
+    const found = describeFirstDifference(one[key], other[key], inner)
     if (found !== undefined) return found
   }
   return undefined
 }
 
-function isObject(value: unknown): value is Record<string, unknown> {
+function isObjectOrArray(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null
 }
 
@@ -35,7 +35,7 @@ export interface Divergence {
 }
 
 /** Compares two runs event by event. */
-export function divergenceOf(one: Trace, other: Trace): Divergence | undefined {
+export function findDivergence(one: Trace, other: Trace): Divergence | undefined {
   const length = Math.max(one.length, other.length)
   for (let index = 0; index < length; index++) {
     const first = index < one.length ? one.get(index) : undefined
@@ -46,12 +46,18 @@ export function divergenceOf(one: Trace, other: Trace): Divergence | undefined {
       causes[0] !== undefined && (causes[0] === causes[1] || second === undefined)
         ? one.get(causes[0])
         : undefined
-    return { index, one: first, other: second, cause, sentence: sentence(index, first, second, cause) }
+    return {
+      index,
+      one: first,
+      other: second,
+      cause,
+      sentence: describeDivergence(index, first, second, cause),
+    }
   }
   return undefined
 }
 
-function sentence(
+function describeDivergence(
   index: number,
   one: TraceEvent | undefined,
   other: TraceEvent | undefined,
@@ -65,13 +71,13 @@ function sentence(
     return `${where}: ${which} ${describeEvent((one ?? other)!)}`
   }
   if (one.kind === other.kind && one.node === other.node && one.peer === other.peer && one.at === other.at) {
-    return `${where}: ${describeEvent(one)}, ${differingField(one.payload, other.payload) ?? 'with another cause'}`
+    return `${where}: ${describeEvent(one)}, ${describeFirstDifference(one.payload, other.payload) ?? 'with another cause'}`
   }
   const when = one.at === other.at ? '' : ` at ${other.at} ms`
   return `${where}: first ${describeEvent(one)}, then ${describeEvent(other)}${when}`
 }
 
-const verbs: Readonly<Record<TraceEvent['kind'], string>> = {
+const EVENT_VERBS: Readonly<Record<TraceEvent['kind'], string>> = {
   start: 'started',
   send: 'sent',
   deliver: 'received',
@@ -96,6 +102,6 @@ const verbs: Readonly<Record<TraceEvent['kind'], string>> = {
 function describeEvent({ kind, node, peer, payload }: TraceEvent): string {
   const who = node === undefined ? '' : `${node} `
   const receiver = peer === undefined ? '' : ` ${kind === 'send' ? 'to' : 'from'} ${peer}`
-  const what = payload === null || payload === undefined || kind === 'start' ? '' : ` ${shown(payload)}`
-  return `${who}${verbs[kind]}${what}${receiver}`
+  const what = payload === null || payload === undefined || kind === 'start' ? '' : ` ${formatValue(payload)}`
+  return `${who}${EVENT_VERBS[kind]}${what}${receiver}`
 }

@@ -5,59 +5,65 @@
 import type { Violation } from '../../../checks/check/index.js'
 import { withCode } from '../../../engine/input/index.js'
 import { createProcess, type Env } from '../../../engine/kernel/index.js'
-import { type Batch, inOwnTurns } from '../../../engine/kernel/macrotask.js'
-import { clusterOf, isHosted } from '../../../engine/kernel/member-state.js'
+import { type BatchHooks, runInOwnMacrotasks } from '../../../engine/kernel/macrotask.js'
+import { getClusterMetadata, isHosted } from '../../../engine/kernel/member-state.js'
 import { drawPlan, type Plan } from '../../run/plan.js'
 import type { RunResult } from '../../run/run-result.js'
 import { simulate } from '../../run/simulate.js'
-import type { Subject } from '../../run/subject.js'
+import type { ScenarioInstance } from '../../run/scenario-instance.js'
 import type { ScenarioOptions } from '../../scenario/index.js'
-import { divergenceOf } from './divergence.js'
-import { ModuleState, type Named, type Saved, type Slot, type Variable } from './module-state.js'
-import { SHARED_STATE } from './sharing.js'
+import { findDivergence } from './divergence.js'
+import {
+  ModuleState,
+  type VariableLabel,
+  type SavedValue,
+  type RestorableVariable,
+  type ClosureVariable,
+} from './module-state.js'
+import { SHARED_STATE_CHECK } from './sharing.js'
 
 /** Limits: the seeds that are run to find mutated variables, the seeds and events that are compared, and the variables that are tested individually. */
-const MOST = { probed: 2, compared: 30, events: 100_000, eventsOfRun: 10_000, named: 8 }
+const SHARING_TEST_LIMITS = { probed: 2, compared: 30, events: 100_000, eventsOfRun: 10_000, named: 8 }
 
 /** One owner's copies of the mutated variables. A missing entry means the value from the start of the campaign. */
-type Values = Map<Slot, Saved>
+type SavedVariables = Map<RestorableVariable, SavedValue>
 
 /** Who gets a separate copy of the variables: all members together, each member, or each member incarnation. */
-type Owner = 'all' | 'member' | 'start'
+type IsolationScope = 'all' | 'member' | 'start'
 
-interface Trial {
+interface SharingTrial {
   readonly seed: number
   readonly plan: Plan
   readonly parts: ScenarioOptions
 }
 
-export class MemberSharing implements Batch {
-  private readonly slots: Slot[] = []
-  private readonly variables = new Map<string, Variable>()
+export class MemberSharingDetector implements BatchHooks {
+  private readonly slots: RestorableVariable[] = []
+  private readonly variables = new Map<string, ClosureVariable>()
   /** The variables that have changed, and that cannot be assigned from outside. */
-  private unassignable: Named[] = []
+  private unassignable: VariableLabel[] = []
   private isProbing = false
-  private outside: Values = new Map()
+  private outside: SavedVariables = new Map()
   /** The variable values that all members share in the current run, and the values of the member that ran last. */
-  private common: Values = new Map()
-  private current: Values = new Map()
-  private separate: readonly Slot[] = []
+  private common: SavedVariables = new Map()
+  private current: SavedVariables = new Map()
+  private separate: readonly RestorableVariable[] = []
 
   private constructor(
-    private readonly subject: Subject,
+    private readonly subject: ScenarioInstance,
     private readonly state: ModuleState,
   ) {}
 
   /** Snapshots module state before a campaign's runs. Returns undefined unless a user function starts the servers. */
-  static of(subject: Subject): MemberSharing | undefined {
-    const { starts = [] } = clusterOf(subject.parts.servers.process) ?? {}
+  static of(subject: ScenarioInstance): MemberSharingDetector | undefined {
+    const { starts = [] } = getClusterMetadata(subject.parts.servers.process) ?? {}
     const state = starts.length === 0 ? undefined : ModuleState.of(starts)
-    return state && new MemberSharing(subject, state)
+    return state && new MemberSharingDetector(subject, state)
   }
 
   get areAllServers(): boolean {
     const { process, count } = this.subject.parts.servers
-    return clusterOf(process)!.members.length === count
+    return getClusterMetadata(process)!.members.length === count
   }
 
   get hasSavedClock(): boolean {
@@ -71,7 +77,7 @@ export class MemberSharing implements Batch {
       ? undefined
       : withCode(
           'shared-state-untested',
-          `members change ${listOf(untested)}. Whether that carries data between them could not be tested. To be sure, ${REMEDY}`,
+          `members change ${formatVariables(untested)}. Whether that carries data between them could not be tested. To be sure, ${LOAD_MODULE_REMEDY}`,
         )
   }
 
@@ -79,10 +85,12 @@ export class MemberSharing implements Batch {
   get advice(): string {
     const changed = [...this.slots, ...this.unassignable, ...this.state.tooLarge]
     const what =
-      changed.length === 0 ? 'a module or a package may keep' : subjectWith(changed, 'keeps', 'keep')
+      changed.length === 0
+        ? 'a module or a package may keep'
+        : formatVariablesWithVerb(changed, 'keeps', 'keep')
     return withCode(
       'module-keeps-state',
-      `${what} state from one run to the next. If that changes the runs of members, ${REMEDY}`,
+      `${what} state from one run to the next. If that changes the runs of members, ${LOAD_MODULE_REMEDY}`,
     )
   }
 
@@ -90,13 +98,15 @@ export class MemberSharing implements Batch {
   async find(seeds: readonly number[]): Promise<{ seed: number; violation: Violation } | undefined> {
     const { story, ...own } = this.subject.parts
     // Omit checks and stories: they may share test variables with members, for example to collect results.
-    const limits = { ...own.limits, events: MOST.eventsOfRun }
+    const limits = { ...own.limits, events: SHARING_TEST_LIMITS.eventsOfRun }
     const parts = { ...own, ...story?.replaced, checks: [], sometimes: [], limits }
-    const trials = seeds.slice(0, MOST.compared).map((seed) => ({ seed, parts, plan: drawPlan(parts, seed) }))
-    await this.findSlots(trials.slice(0, MOST.probed))
+    const trials = seeds
+      .slice(0, SHARING_TEST_LIMITS.compared)
+      .map((seed) => ({ seed, parts, plan: drawPlan(parts, seed) }))
+    await this.findSlots(trials.slice(0, SHARING_TEST_LIMITS.probed))
     let events = 0
     for (const trial of trials) {
-      if (this.slots.length === 0 || events > MOST.events) break
+      if (this.slots.length === 0 || events > SHARING_TEST_LIMITS.events) break
       const shared = await this.run(trial, 'all')
       events += shared.events
       if ((await this.run(trial, 'start')).digest === shared.digest) continue
@@ -113,16 +123,16 @@ export class MemberSharing implements Batch {
 
   begins(): void {
     if (this.isProbing) this.slots.push(...this.state.takeChangedObjects())
-    for (const slot of this.slots) exchange(slot, this.outside, this.valuesOf(slot))
+    for (const slot of this.slots) swapVariable(slot, this.outside, this.valuesOf(slot))
   }
 
   ends(): void {
     // A variable may return to its value before the end of a run.
     if (this.isProbing) this.findChanges()
-    for (const slot of this.slots) exchange(slot, this.valuesOf(slot), this.outside)
+    for (const slot of this.slots) swapVariable(slot, this.valuesOf(slot), this.outside)
   }
 
-  private valuesOf(slot: Slot): Values {
+  private valuesOf(slot: RestorableVariable): SavedVariables {
     return this.separate.includes(slot) ? this.current : this.common
   }
 
@@ -137,7 +147,7 @@ export class MemberSharing implements Batch {
     return values
   }
 
-  private async findSlots(trials: readonly Trial[]): Promise<void> {
+  private async findSlots(trials: readonly SharingTrial[]): Promise<void> {
     const before = this.findChanges()
     const runAll = async (): Promise<void> => {
       for (const trial of trials) await this.run(trial, 'all')
@@ -156,36 +166,36 @@ export class MemberSharing implements Batch {
   }
 
   /** Describes the dependence on shared state as a violation; undefined if the runs differ for another reason, which the determinism rerun reports. */
-  private async violationIn(trial: Trial, digest: string): Promise<Violation | undefined> {
+  private async violationIn(trial: SharingTrial, digest: string): Promise<Violation | undefined> {
     const shared = await this.run(trial, 'all', this.slots, true)
     const apart = await this.run(trial, 'start', this.slots, true)
-    const divergence = divergenceOf(shared.trace!, apart.trace!)
+    const divergence = findDivergence(shared.trace!, apart.trace!)
     if (shared.digest !== digest || divergence === undefined) return undefined
-    const guilty: Slot[] = []
-    for (const name of [...new Set(this.slots.map(nameOf))].slice(0, MOST.named)) {
-      const own = this.slots.filter((slot) => nameOf(slot) === name)
+    const guilty: RestorableVariable[] = []
+    for (const name of [...new Set(this.slots.map(describeVariable))].slice(0, SHARING_TEST_LIMITS.named)) {
+      const own = this.slots.filter((slot) => describeVariable(slot) === name)
       if ((await this.run(trial, 'start', own)).digest !== digest) guilty.push(own[0])
     }
     const isBetween = (await this.run(trial, 'member')).digest !== digest
     const { at, node } = (divergence.one ?? divergence.other)!
     const message = [
-      `${subjectWith(guilty.length > 0 ? guilty : this.slots, 'carries', 'carry')} data ${isBetween ? 'between members' : 'across a crash'}: the run is different when each start of a member has its own`,
+      `${formatVariablesWithVerb(guilty.length > 0 ? guilty : this.slots, 'carries', 'carry')} data ${isBetween ? 'between members' : 'across a crash'}: the run is different when each start of a member has its own`,
       divergence.sentence,
-      `members share the modules of the test. To give each its own, ${REMEDY}`,
+      `members share the modules of the test. To give each its own, ${LOAD_MODULE_REMEDY}`,
     ].join('\n')
-    return { check: SHARED_STATE, message, at, ...(node !== undefined && { node }) }
+    return { check: SHARED_STATE_CHECK, message, at, ...(node !== undefined && { node }) }
   }
 
   private run(
-    { seed, plan, parts }: Trial,
-    owner: Owner,
+    { seed, plan, parts }: SharingTrial,
+    owner: IsolationScope,
     separate = this.slots,
     trace = false,
   ): Promise<RunResult> {
     this.common = new Map()
     this.current = new Map()
     this.separate = owner === 'all' ? [] : separate
-    const members = new Map<string, Values>()
+    const members = new Map<string, SavedVariables>()
     const made = (env: Env): object => {
       if (owner === 'start' || !members.has(env.id)) members.set(env.id, new Map())
       return this.withValues(createProcess(parts.servers.process, env), members.get(env.id)!)
@@ -193,15 +203,15 @@ export class MemberSharing implements Batch {
     const servers = { ...parts.servers, process: Object.assign(made, parts.servers.process) }
     const subject = { ...this.subject, parts: { ...parts, servers } }
     const options = { quiet: true, outsideModel: true, watchesClosely: true, placesOfCalls: true, trace }
-    return inOwnTurns(() => simulate(subject, plan, seed, options), this)
+    return runInOwnMacrotasks(() => simulate(subject, plan, seed, options), this)
   }
 
   /** Swaps in a member's variable values before each of its events. All member code runs inside `act`. */
-  private withValues(process: object, values: Values): object {
+  private withValues(process: object, values: SavedVariables): object {
     if (!isHosted(process)) return process
     const act = process.act.bind(process)
     const value = (work: () => unknown): unknown => {
-      if (this.current !== values) for (const slot of this.separate) exchange(slot, this.current, values)
+      if (this.current !== values) for (const slot of this.separate) swapVariable(slot, this.current, values)
       this.current = values
       return act(work)
     }
@@ -210,22 +220,23 @@ export class MemberSharing implements Batch {
 }
 
 /** Saves a variable's value in `from`, and restores its value from `to`. */
-function exchange(slot: Slot, from: Values, to: Values): void {
+function swapVariable(slot: RestorableVariable, from: SavedVariables, to: SavedVariables): void {
   if (!(from.get(slot) ?? slot.first).isSame()) from.set(slot, slot.save())
   const next = to.get(slot) ?? slot.first
   if (!next.isSame()) next.restore()
 }
 
-const REMEDY =
+const LOAD_MODULE_REMEDY =
   "replace the static import by a line in the function of cluster: const { Server } = await loadModule(() => import('./server.js'))"
 
-function nameOf({ name, file }: Named): string {
+function describeVariable({ name, file }: VariableLabel): string {
   const [, inPackage] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file ?? '') ?? []
   const place = inPackage === undefined ? file?.split('/').at(-1) : `the package ${inPackage}`
   return place ? `${name} of ${place}` : name
 }
 
-const listOf = (all: readonly Named[]): string => [...new Set(all.map(nameOf))].slice(0, 3).join(', ')
+const formatVariables = (all: readonly VariableLabel[]): string =>
+  [...new Set(all.map(describeVariable))].slice(0, 3).join(', ')
 
-const subjectWith = (all: readonly Named[], singular: string, plural: string): string =>
-  `${listOf(all)} ${new Set(all.map(nameOf)).size === 1 ? singular : plural}`
+const formatVariablesWithVerb = (all: readonly VariableLabel[], singular: string, plural: string): string =>
+  `${formatVariables(all)} ${new Set(all.map(describeVariable)).size === 1 ? singular : plural}`

@@ -1,69 +1,69 @@
 /** Finds the module variables and objects that given functions can reach and have changed, including those in packages. */
-import { isSaved } from '../../../engine/kernel/guard/saved-calls.js'
-import { unwrapped } from '../../../engine/kernel/guard/wrappers.js'
-import { Allowance, allOf, type Contents, contentsOf } from './contents.js'
-import { isModule, isObject, Scopes, type Variables } from './scopes.js'
+import { isSavedClockOrRandom } from '../../../engine/kernel/guard/saved-calls.js'
+import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
+import { SnapshotBudget, takeFullSnapshot, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
+import { isModule, isObjectOrFunction, ScopeInspector, type ScopeVariables } from './scopes.js'
 
 /** The largest numbers of functions and objects to read, beginning with the nearest ones. */
-const MOST = { functions: 1_000, objects: 10_000 }
+const TRAVERSAL_LIMITS = { functions: 1_000, objects: 10_000 }
 
 /** Test runners keep their own state, such as the calls of a mock. */
-const OF_RUNNER = /node_modules\/(@?vitest|vite|jiti|tsx|@?jest|expect|tinyspy|chai)\b/
+const TEST_RUNNER_PATH = /node_modules\/(@?vitest|vite|jiti|tsx|@?jest|expect|tinyspy|chai)\b/
 
 /** Each run exchanges these global variables if the test has fake timers. Members do not change them. */
-const CLOCKS = new Set(['performance', 'Intl', 'Temporal'])
+const CLOCK_GLOBALS = new Set(['performance', 'Intl', 'Temporal'])
 
 /** The name of a variable, and its file. */
-export interface Named {
+export interface VariableLabel {
   readonly name: string
   readonly file: string | undefined
 }
 
-export type Saved = Pick<Contents, 'isSame' | 'restore'>
+export type SavedValue = Pick<ObjectSnapshot, 'isSame' | 'restore'>
 
 /** A variable or object whose contents can be saved and restored. An object has the name of the variable through which it was found. */
-export interface Slot extends Named {
+export interface RestorableVariable extends VariableLabel {
   /** The contents when the state was read. */
-  readonly first: Saved
-  save(): Saved
+  readonly first: SavedValue
+  save(): SavedValue
 }
 
 /** A scope that some of the functions have in common. */
-interface Scope {
+interface ClosureScope {
   readonly file: string | undefined
   /** The nesting depth, counted from the outermost scope. */
   readonly depth: number
   /** The functions that close over this scope. The scope's variables are read through the first function. */
   readonly functions: object[]
-  readonly atFirst: Variables
+  readonly atFirst: ScopeVariables
   /** The initial values of the variables that the functions mention. */
   readonly first: Record<string, unknown>
 }
 
-export interface Variable extends Named {
-  readonly scope: Scope
+export interface ClosureVariable extends VariableLabel {
+  readonly scope: ClosureScope
 }
 
-type Access = readonly [get: () => unknown, set: (value: unknown) => void]
+type VariableAccessors = readonly [get: () => unknown, set: (value: unknown) => void]
 
-let captures = 0
+let nextCaptureId = 0
 
 export class ModuleState {
   /** Whether a module holds one of Node's real clocks or sources of randomness. */
   hasSavedClock = false
   /** The objects that have changed, and are too large to restore. */
-  readonly tooLarge: Named[] = []
-  private readonly unchanged = new Map<object, Named & { readonly first: Contents }>()
-  private readonly scopes = new Map<string, Scope>()
-  private readonly waiting: [value: unknown, origin: Named][] = []
-  private readonly allowance = new Allowance()
-  private readonly globals = globalVariables()
+  readonly tooLarge: VariableLabel[] = []
+  private readonly unchanged = new Map<object, VariableLabel & { readonly first: ObjectSnapshot }>()
+  private readonly scopes = new Map<string, ClosureScope>()
+  private readonly waiting: [value: unknown, origin: VariableLabel][] = []
+  private readonly allowance = new SnapshotBudget()
+  private readonly globals = readGlobalVariables()
   private readonly changedGlobals = new Set<string>()
   private functions = 0
 
   /** Reads the current state. Returns undefined if the host has no inspector. */
   static of(roots: readonly object[]): ModuleState | undefined {
-    return Scopes.use((scopes) => {
+    return ScopeInspector.use((scopes) => {
       const state = new ModuleState()
       state.walk(roots, scopes)
       return state
@@ -71,22 +71,22 @@ export class ModuleState {
   }
 
   /** Returns the objects and global variables that have changed, each only once. */
-  takeChangedObjects(): Slot[] {
-    const slots: Slot[] = []
+  takeChangedObjects(): RestorableVariable[] {
+    const slots: RestorableVariable[] = []
     for (const [object, known] of this.unchanged) {
       if (known.first.isSame()) continue
       this.unchanged.delete(object)
-      if (known.first.isWhole) slots.push({ ...known, save: () => allOf(object) })
+      if (known.first.isWhole) slots.push({ ...known, save: () => takeFullSnapshot(object) })
       else this.tooLarge.push(known)
     }
-    for (const [key, value] of globalVariables())
+    for (const [key, value] of readGlobalVariables())
       if (!this.changedGlobals.has(key) && !Object.is(value, this.globals.get(key))) {
         this.changedGlobals.add(key)
-        const save = (): Saved => savedGlobal(key, Reflect.get(globalThis, key))
+        const save = (): SavedValue => saveGlobal(key, Reflect.get(globalThis, key))
         slots.push({
           name: `globalThis.${key}`,
           file: undefined,
-          first: savedGlobal(key, this.globals.get(key)),
+          first: saveGlobal(key, this.globals.get(key)),
           save,
         })
       }
@@ -94,25 +94,25 @@ export class ModuleState {
   }
 
   /** Returns the reassigned variables with their current values. */
-  reassigned(): [Variable, unknown][] {
-    const read = (scopes: Scopes): [Variable, unknown][] =>
+  reassigned(): [ClosureVariable, unknown][] {
+    const read = (scopes: ScopeInspector): [ClosureVariable, unknown][] =>
       [...this.scopes.values()].flatMap((scope) => {
         const names = Object.keys(scope.first)
-        const now = names.length === 0 ? {} : variablesOf(scope, scopes)
+        const now = names.length === 0 ? {} : readScopeVariables(scope, scopes)
         return names
           .filter((name) => !Object.is(now[name], scope.first[name]))
-          .map((name): [Variable, unknown] => [{ name, file: scope.file, scope }, now[name]])
+          .map((name): [ClosureVariable, unknown] => [{ name, file: scope.file, scope }, now[name]])
       })
-    return Scopes.use(read) ?? []
+    return ScopeInspector.use(read) ?? []
   }
 
   /** Returns accessors for closure variables. Only code in a variable's scope can assign it, so a variable is omitted unless `work` calls a function of that scope. */
   async slotsFor(
-    variables: readonly Variable[],
+    variables: readonly ClosureVariable[],
     work: () => Promise<unknown>,
-  ): Promise<Map<Variable, Slot & { assign: Access[1] }>> {
-    const key = `seedbed$variables${captures++}`
-    const found = variables.map(() => new Map<number, Access>())
+  ): Promise<Map<ClosureVariable, RestorableVariable & { assign: VariableAccessors[1] }>> {
+    const key = `seedbed$variables${nextCaptureId++}`
+    const found = variables.map(() => new Map<number, VariableAccessors>())
     const conditions = new Map<object, string>()
     for (const [i, { name, scope }] of variables.entries())
       for (const [n, one] of scope.functions.entries()) {
@@ -120,23 +120,23 @@ export class ModuleState {
         conditions.set(one, `${conditions.get(one) ?? ''}try { ${capture} } catch {}`)
       }
     Reflect.set(globalThis, key, found)
-    await Scopes.evaluating(conditions, work).finally(() => Reflect.deleteProperty(globalThis, key))
-    const slots = new Map<Variable, Slot & { assign: Access[1] }>()
+    await ScopeInspector.evaluating(conditions, work).finally(() => Reflect.deleteProperty(globalThis, key))
+    const slots = new Map<ClosureVariable, RestorableVariable & { assign: VariableAccessors[1] }>()
     for (const [i, variable] of variables.entries()) {
-      const access = [...found[i].values()].find((one) => reaches(one, variable))
+      const access = [...found[i].values()].find((one) => canAccessVariable(one, variable))
       if (access === undefined) continue
-      const first = savedValue(access, variable.scope.first[variable.name])
+      const first = saveValue(access, variable.scope.first[variable.name])
       slots.set(variable, {
         ...variable,
         first,
-        save: () => savedValue(access, access[0]()),
+        save: () => saveValue(access, access[0]()),
         assign: access[1],
       })
     }
     return slots
   }
 
-  private walk(roots: readonly object[], scopes: Scopes): void {
+  private walk(roots: readonly object[], scopes: ScopeInspector): void {
     const seen = new Set<unknown>([
       globalThis,
       Reflect.get(globalThis, 'process'),
@@ -145,8 +145,8 @@ export class ModuleState {
     for (const root of roots) this.waiting.push([root, { name: '', file: undefined }])
     // The loop adds items to the list that it reads.
     for (const [value, origin] of this.waiting) {
-      if (this.unchanged.size >= MOST.objects) break
-      if (!isObject(value) || seen.has(value)) continue
+      if (this.unchanged.size >= TRAVERSAL_LIMITS.objects) break
+      if (!isObjectOrFunction(value) || seen.has(value)) continue
       seen.add(value)
       try {
         this.read(value, origin, scopes)
@@ -158,18 +158,18 @@ export class ModuleState {
     this.waiting.length = 0
   }
 
-  private read(value: object, origin: Named, scopes: Scopes): void {
+  private read(value: object, origin: VariableLabel, scopes: ScopeInspector): void {
     if (typeof value === 'function') return this.readFunction(value, origin, scopes)
     // The variables of an ES module belong to the scopes of its functions. Those of CommonJS may be fields of its exports.
     const isNamespace = isModule(value) && Symbol.toStringTag in value
-    if (!isNamespace && !isCoverage(value) && !isWindow(value)) this.readObject(value, origin, scopes)
+    if (!isNamespace && !isCoverageCounter(value) && !isWindow(value)) this.readObject(value, origin, scopes)
   }
 
-  private readObject(object: object, origin: Named, scopes: Scopes): void {
+  private readObject(object: object, origin: VariableLabel, scopes: ScopeInspector): void {
     const maker: unknown = (Object.getPrototypeOf(object) as { constructor?: unknown } | null)?.constructor
     const isInstance = typeof maker === 'function' && typeof object !== 'function' && !isNative(maker)
-    if (isInstance && OF_RUNNER.test(scopes.fileOf(maker) ?? '')) return
-    const first = contentsOf(object, this.allowance)
+    if (isInstance && TEST_RUNNER_PATH.test(scopes.fileOf(maker) ?? '')) return
+    const first = takeSnapshot(object, this.allowance)
     this.unchanged.set(object, { ...origin, first })
     for (const [key, value] of first.entries) {
       this.lookForSaved(value, object)
@@ -178,23 +178,23 @@ export class ModuleState {
     }
     if (!isInstance) return
     this.waiting.push([maker, origin])
-    if (/#\w/.test(sourceOf(maker)))
+    if (/#\w/.test(getSource(maker)))
       for (const [, value] of scopes.hiddenFieldsOf(object)) this.waiting.push([value, origin])
   }
 
-  private readFunction(code: object, origin: Named, scopes: Scopes): void {
-    if (this.functions++ >= MOST.functions) return
+  private readFunction(code: object, origin: VariableLabel, scopes: ScopeInspector): void {
+    if (this.functions++ >= TRAVERSAL_LIMITS.functions) return
     if (isNative(code)) {
       if (String(Reflect.get(code, 'name')).startsWith('bound '))
         for (const [, value] of scopes.hiddenFieldsOf(code)) this.waiting.push([value, origin])
       return
     }
     const { file, scopes: around } = scopes.closureOf(code)
-    if (!['user', 'package'].includes(scopes.authorOf(file)) || OF_RUNNER.test(file!)) return
-    const source = sourceOf(code)
-    const methods = methodsOf(code)
+    if (!['user', 'package'].includes(scopes.authorOf(file)) || TEST_RUNNER_PATH.test(file!)) return
+    const source = getSource(code)
+    const methods = listMethods(code)
     // A class's source text and scopes already include those of its methods.
-    const inside = methods.filter((method) => source.includes(sourceOf(method)))
+    const inside = methods.filter((method) => source.includes(getSource(method)))
     const own = { name: String(Reflect.get(code, 'name')) || origin.name, file }
     this.readObject(code, own, scopes)
     for (const other of [Object.getPrototypeOf(code) as object, ...methods])
@@ -213,7 +213,7 @@ export class ModuleState {
   }
 
   /** Reads the variables whose names a function contains. */
-  private readScope(scope: Scope, variables: Variables, words: ReadonlySet<string>): void {
+  private readScope(scope: ClosureScope, variables: ScopeVariables, words: ReadonlySet<string>): void {
     const { file } = scope
     // The engine lists variables in an order that differs between processes.
     for (const name of Object.keys(variables).sort()) {
@@ -226,36 +226,39 @@ export class ModuleState {
       this.waiting.push([value, { name, file }])
       if (!isModule(value)) continue
       for (const member of Object.keys(value))
-        if (words.has(member)) this.waiting.push([exportOf(value, member), { name: member, file: undefined }])
+        if (words.has(member))
+          this.waiting.push([readExport(value, member), { name: member, file: undefined }])
     }
   }
 
   private lookForSaved(value: unknown, holder?: object): void {
-    this.hasSavedClock ||= unwrapped(value) === value && isSaved(value, holder)
+    this.hasSavedClock ||= unwrapFunction(value) === value && isSavedClockOrRandom(value, holder)
   }
 }
 
-const sourceOf = (code: object): string => Function.prototype.toString.call(code)
-const isNative = (code: object): boolean => sourceOf(code).endsWith('[native code] }')
+const getSource = (code: object): string => Function.prototype.toString.call(code)
+const isNative = (code: object): boolean => getSource(code).endsWith('[native code] }')
 
 /** Recognises the counters that istanbul adds to a file. */
-const isCoverage = (value: object): boolean =>
+const isCoverageCounter = (value: object): boolean =>
   Object.hasOwn(value, 'statementMap') && Object.hasOwn(value, 's')
 
-/** Recognises the object in which jsdom keeps the global variables. `globalVariables` reads those. */
+/** Recognises the object in which jsdom keeps the global variables. `readGlobalVariables` reads those. */
 const isWindow = (value: object): boolean =>
   Object.hasOwn(value, 'window') && Reflect.get(value, 'window') === globalThis
 
 /** Returns the methods and accessors of a class, and its static ones. */
-function methodsOf(code: object): object[] {
+function listMethods(code: object): object[] {
   return [code, Reflect.get(code, 'prototype') as unknown]
-    .flatMap((holder) => (isObject(holder) ? Object.values(Object.getOwnPropertyDescriptors(holder)) : []))
+    .flatMap((holder) =>
+      isObjectOrFunction(holder) ? Object.values(Object.getOwnPropertyDescriptors(holder)) : [],
+    )
     .flatMap((property): unknown[] => Object.values(property))
     .filter((value): value is object => typeof value === 'function' && value !== code)
 }
 
 /** Reads a module export; undefined if it is not initialised yet. */
-function exportOf(module: Variables, name: string): unknown {
+function readExport(module: ScopeVariables, name: string): unknown {
   try {
     return module[name]
   } catch {
@@ -263,16 +266,16 @@ function exportOf(module: Variables, name: string): unknown {
   }
 }
 
-const variablesOf = ({ functions, depth }: Scope, scopes: Scopes): Variables =>
+const readScopeVariables = ({ functions, depth }: ClosureScope, scopes: ScopeInspector): ScopeVariables =>
   scopes.closureOf(functions[0]).scopes.at(-depth) ?? {}
 
 /** Returns whether a getter and setter access the closure variable, rather than a parameter that shadows it. */
-function reaches([get, set]: Access, { name, scope }: Variable): boolean {
+function canAccessVariable([get, set]: VariableAccessors, { name, scope }: ClosureVariable): boolean {
   const mark = {}
   try {
     const before = get()
     set(mark)
-    const found = Scopes.use((scopes) => variablesOf(scope, scopes)[name])
+    const found = ScopeInspector.use((scopes) => readScopeVariables(scope, scopes)[name])
     set(before)
     return found === mark
   } catch {
@@ -280,23 +283,25 @@ function reaches([get, set]: Access, { name, scope }: Variable): boolean {
   }
 }
 
-const savedValue = ([get, set]: Access, value: unknown): Saved => ({
+const saveValue = ([get, set]: VariableAccessors, value: unknown): SavedValue => ({
   isSame: () => Object.is(get(), value),
   restore: () => set(value),
 })
 
 /** Returns the global variables that hold data. Those of Node have getters or hold functions. */
-function globalVariables(): Map<string, unknown> {
+function readGlobalVariables(): Map<string, unknown> {
   return new Map(
     Object.keys(globalThis).flatMap((key): [string, unknown][] => {
       const value: unknown = Object.getOwnPropertyDescriptor(globalThis, key)?.value
-      return value === undefined || typeof value === 'function' || CLOCKS.has(key) ? [] : [[key, value]]
+      return value === undefined || typeof value === 'function' || CLOCK_GLOBALS.has(key)
+        ? []
+        : [[key, value]]
     }),
   )
 }
 
-function savedGlobal(key: string, value: unknown): Saved {
+function saveGlobal(key: string, value: unknown): SavedValue {
   const set = (next: unknown): unknown =>
     next === undefined ? Reflect.deleteProperty(globalThis, key) : Reflect.set(globalThis, key, next)
-  return savedValue([(): unknown => Reflect.get(globalThis, key), set], value)
+  return saveValue([(): unknown => Reflect.get(globalThis, key), set], value)
 }

@@ -1,22 +1,22 @@
-import { isSaved } from '../../../engine/kernel/guard/saved-calls.js'
+import { isSavedClockOrRandom } from '../../../engine/kernel/guard/saved-calls.js'
 import { configure, type Parameters, type Scenario } from '../../scenario/index.js'
-import { Allowance, type Contents, contentsOf } from './contents.js'
-import { PrivateView } from './private-view.js'
-import { isModule, isObject, Scopes, type Variables } from './scopes.js'
-import { unwrapped } from '../../../engine/kernel/guard/wrappers.js'
+import { SnapshotBudget, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
+import { IsolatedObjectView } from './private-view.js'
+import { isModule, isObjectOrFunction, ScopeInspector, type ScopeVariables } from './scopes.js'
+import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
 
 /** The largest number of functions and objects to check, beginning with those nearest to the scenario. */
-const MOST_FUNCTIONS = 150
-const MOST_OBJECTS = 5_000
+const MAX_FUNCTIONS = 150
+const MAX_OBJECTS = 5_000
 
 /** An object outside of all runs, and its original contents. */
-interface Holder {
+interface TrackedObject {
   readonly name: string
   /** A function that can reach the object. */
   readonly by: object | undefined
   /** The object or function through which this object was found. */
   readonly parent: object | undefined
-  readonly contents: Contents
+  readonly contents: ObjectSnapshot
 }
 
 /** A variable or object that a run has changed, and that later runs can see. @public */
@@ -27,16 +27,16 @@ export interface Outliving {
   readonly file?: string
 }
 
-const earliest = new WeakMap<Scenario, OuterState>()
-const latest = new WeakMap<Scenario, OuterState>()
+const firstSnapshots = new WeakMap<Scenario, OuterStateSnapshot>()
+const latestSnapshots = new WeakMap<Scenario, OuterStateSnapshot>()
 
 /**
  * The state outside of all runs that a scenario's functions can reach: variables of modules, variables of functions that created checks,
  * and static fields. A run that changes such state affects later runs.
  */
-export class OuterState {
-  private readonly holders = new Map<object, Holder>()
-  private readonly variables = new Map<object, Variables>()
+export class OuterStateSnapshot {
+  private readonly holders = new Map<object, TrackedObject>()
+  private readonly variables = new Map<object, ScopeVariables>()
   private readonly foreign = new Map<object, boolean>()
 
   /** The methods of functions that the scenario calls, such as `_.random`. */
@@ -51,32 +51,35 @@ export class OuterState {
    *
    * @throws InputError for an invalid parameter
    */
-  static take(scenario: Scenario, parameters: Parameters = {}): OuterState | undefined {
+  static take(scenario: Scenario, parameters: Parameters = {}): OuterStateSnapshot | undefined {
     // Exclude the story: it is part of a test, and can reach the test runner's state.
-    const state = OuterState.of({ ...scenario.options(configure(scenario, parameters)), story: undefined })
+    const state = OuterStateSnapshot.of({
+      ...scenario.options(configure(scenario, parameters)),
+      story: undefined,
+    })
     if (state === undefined) return undefined
-    if (!earliest.has(scenario)) earliest.set(scenario, state)
-    latest.set(scenario, state)
+    if (!firstSnapshots.has(scenario)) firstSnapshots.set(scenario, state)
+    latestSnapshots.set(scenario, state)
     return state
   }
 
   /** Returns the scenario's latest snapshot, or takes one. It is for runs outside a campaign. */
-  static latest(scenario: Scenario, parameters?: Parameters): OuterState | undefined {
-    return latest.get(scenario) ?? OuterState.take(scenario, parameters)
+  static latest(scenario: Scenario, parameters?: Parameters): OuterStateSnapshot | undefined {
+    return latestSnapshots.get(scenario) ?? OuterStateSnapshot.take(scenario, parameters)
   }
 
   /** Returns the scenario's first snapshot, or takes one. That snapshot identifies the scenario, because no campaign had changed the state yet. */
-  static earliest(scenario: Scenario): OuterState | undefined {
-    return earliest.get(scenario) ?? OuterState.take(scenario)
+  static earliest(scenario: Scenario): OuterStateSnapshot | undefined {
+    return firstSnapshots.get(scenario) ?? OuterStateSnapshot.take(scenario)
   }
 
   /** Records the state that the functions in an object can reach. */
-  static of(parts: object): OuterState | undefined {
-    return Scopes.use((scopes) => {
-      const state = new OuterState()
+  static of(parts: object): OuterStateSnapshot | undefined {
+    return ScopeInspector.use((scopes) => {
+      const state = new OuterStateSnapshot()
       state.walk(parts, scopes)
       // Package variables are not restored, so they go into a separate snapshot.
-      const ofMethods = new OuterState()
+      const ofMethods = new OuterStateSnapshot()
       ofMethods.walk(state.methods, scopes)
       state.reachesSaved ||= ofMethods.reachesSaved
       return state
@@ -89,7 +92,7 @@ export class OuterState {
     for (const { name, by, contents } of this.holders.values()) if (!contents.isSame()) changed.set(name, by)
     for (const [name, by] of this.reassigned()) changed.set(name, by)
     if (changed.size === 0) return []
-    const found = Scopes.use((scopes) =>
+    const found = ScopeInspector.use((scopes) =>
       [...changed].flatMap(([name, by]): Outliving[] => {
         const file = by && scopes.fileOf(by)
         if (scopes.isOfLibrary(file)) return []
@@ -109,12 +112,14 @@ export class OuterState {
       ),
     )
     const variables = [...this.variables.values()].flatMap((some) => Object.entries(some))
-    return [...variables, ...fields].filter(([, value]) => !isObject(value) && typeof value !== 'symbol')
+    return [...variables, ...fields].filter(
+      ([, value]) => !isObjectOrFunction(value) && typeof value !== 'symbol',
+    )
   }
 
   /** Returns whether any reachable function mentions a variable that holds this object or symbol. */
   reaches(value: unknown): boolean {
-    const isUnique = isObject(value) || typeof value === 'symbol'
+    const isUnique = isObjectOrFunction(value) || typeof value === 'symbol'
     return (
       isUnique && [...this.variables.values()].some((variables) => Object.values(variables).includes(value))
     )
@@ -146,45 +151,45 @@ export class OuterState {
   }
 
   /** Calls `work`, whose runs see the objects as they were in the snapshot. Other code sees neither those contents nor the runs' changes. */
-  asAtFirst<T>(work: () => Promise<T>): Promise<T> {
+  withOriginalState<T>(work: () => Promise<T>): Promise<T> {
     const whole = [...this.holders].flatMap(([object, { contents }]) => (contents.isWhole ? [object] : []))
     const original = this.changedObjects().filter(([object]) => this.canRestore(object))
-    return new PrivateView(whole, (object) => this.canRestore(object), new Map(original)).during(work)
+    return new IsolatedObjectView(whole, (object) => this.canRestore(object), new Map(original)).during(work)
   }
 
-  /** Makes one run with `asAtFirst`. Adds the variables that it has changed, and whether it began with the original state. */
+  /** Makes one run with `withOriginalState`. Adds the variables that it has changed, and whether it began with the original state. */
   alone<T>(run: () => Promise<T>): Promise<{ result: T; outliving: Outliving[]; alone: boolean }> {
-    const alone = this.returns
-    return this.asAtFirst(async () => ({ result: await run(), outliving: this.changed(), alone }))
+    const alone = this.isRestorable
+    return this.withOriginalState(async () => ({ result: await run(), outliving: this.changed(), alone }))
   }
 
   /** Calls `work`, and hides from other code what its runs do to the objects that earlier runs have changed. */
   withoutChanges<T>(work: () => Promise<T>): Promise<T> {
     const changed = this.changedObjects().flatMap(([object]) => (this.canRestore(object) ? [object] : []))
-    return changed.length === 0 ? work() : new PrivateView(changed, () => true).during(work)
+    return changed.length === 0 ? work() : new IsolatedObjectView(changed, () => true).during(work)
   }
 
-  /** Whether `asAtFirst` can restore everything. It cannot reassign variables, or restore large objects and those of Node and packages. */
-  get returns(): boolean {
+  /** Whether `withOriginalState` can restore everything. It cannot reassign variables, or restore large objects and those of Node and packages. */
+  get isRestorable(): boolean {
     return (
       this.changedObjects().every(([object]) => this.canRestore(object)) && this.reassigned().length === 0
     )
   }
 
-  private changedObjects(): [object, Contents][] {
-    return [...this.holders].flatMap(([object, { contents }]): [object, Contents][] =>
+  private changedObjects(): [object, ObjectSnapshot][] {
+    return [...this.holders].flatMap(([object, { contents }]): [object, ObjectSnapshot][] =>
       contents.isSame() ? [] : [[object, contents]],
     )
   }
 
   private canRestore(object: object): boolean {
     if (!this.foreign.has(object))
-      this.foreign.set(object, Scopes.use((scopes) => this.isForeign(object, scopes)) ?? true)
+      this.foreign.set(object, ScopeInspector.use((scopes) => this.isForeign(object, scopes)) ?? true)
     return this.holders.get(object)!.contents.isWhole && !this.foreign.get(object)
   }
 
   /** Returns whether an object belongs to Node or a package, such as a stream or its buffer. Its fields must agree with state that is not known here. */
-  private isForeign(object: object, scopes: Scopes): boolean {
+  private isForeign(object: object, scopes: ScopeInspector): boolean {
     const isOfOthers = (code: unknown): boolean =>
       typeof code === 'function' && ['node', 'package'].includes(scopes.authorOf(scopes.fileOf(code)))
     if (typeof object === 'function') return isOfOthers(object)
@@ -197,11 +202,12 @@ export class OuterState {
   }
 
   private reassigned(): [string, object][] {
-    const found = Scopes.use((scopes) =>
+    const found = ScopeInspector.use((scopes) =>
       [...this.variables].flatMap(([by, before]) => {
-        const now = Object.assign({}, ...scopes.around(by).reverse()) as Variables
+        const now = Object.assign({}, ...scopes.around(by).reverse()) as ScopeVariables
         const names = Object.keys(before).filter(
-          (name) => Object.hasOwn(now, name) && !Object.is(unwrapped(before[name]), unwrapped(now[name])),
+          (name) =>
+            Object.hasOwn(now, name) && !Object.is(unwrapFunction(before[name]), unwrapFunction(now[name])),
         )
         return names.map((name): [string, object] => [name, by])
       }),
@@ -209,25 +215,25 @@ export class OuterState {
     return found ?? []
   }
 
-  private walk(parts: object, scopes: Scopes): void {
-    const allowance = new Allowance()
+  private walk(parts: object, scopes: ScopeInspector): void {
+    const allowance = new SnapshotBudget()
     const waiting: [value: unknown, name: string, by?: object, parent?: object][] = [[parts, '']]
     // The loop adds items to the list that it reads.
     for (const [value, name, by, parent] of waiting) {
-      if (this.holders.size >= MOST_OBJECTS) break
-      if (!isState(value) || this.holders.has(value)) continue
+      if (this.holders.size >= MAX_OBJECTS) break
+      if (!isTrackedObject(value) || this.holders.has(value)) continue
       if (typeof value !== 'function') {
-        const contents = contentsOf(value, allowance)
+        const contents = takeSnapshot(value, allowance)
         this.holders.set(value, { name, by, parent, contents })
         for (const [key, inner] of contents.entries)
-          if (isObject(inner)) waiting.push([inner, inside(name, key, inner), by, value])
-        this.reachesSaved ||= contents.entries.some(([, inner]) => isSaved(inner, value))
+          if (isObjectOrFunction(inner)) waiting.push([inner, formatFieldPath(name, key, inner), by, value])
+        this.reachesSaved ||= contents.entries.some(([, inner]) => isSavedClockOrRandom(inner, value))
         continue
       }
       const source = Function.prototype.toString.call(value)
-      if (this.variables.size >= MOST_FUNCTIONS || source.includes('[native code]')) continue
-      this.holders.set(value, { name, by: value, parent, contents: contentsOf(value, allowance) })
-      const mentioned = mentionedIn(source, scopes.around(value))
+      if (this.variables.size >= MAX_FUNCTIONS || source.includes('[native code]')) continue
+      this.holders.set(value, { name, by: value, parent, contents: takeSnapshot(value, allowance) })
+      const mentioned = findMentionedVariables(source, scopes.around(value))
       this.variables.set(value, mentioned)
       for (const [variable, found] of Object.entries(mentioned)) waiting.push([found, variable, value, value])
       this.lookForSaved(Object.values(mentioned), source)
@@ -237,7 +243,7 @@ export class OuterState {
   private lookForSaved(mentioned: readonly unknown[], source: string): void {
     for (const value of mentioned) {
       if (typeof value !== 'function') continue
-      this.reachesSaved ||= isSaved(value)
+      this.reachesSaved ||= isSavedClockOrRandom(value)
       for (const key of Object.keys(value))
         if (source.includes(`.${key}(`)) this.methods.push(Object.getOwnPropertyDescriptor(value, key)?.value)
     }
@@ -245,16 +251,16 @@ export class OuterState {
 }
 
 /** Returns whether to track an object. Excludes `globalThis`, which Node and the determinism guard change, and istanbul's coverage counters. */
-function isState(value: unknown): value is object {
+function isTrackedObject(value: unknown): value is object {
   return (
-    isObject(value) &&
+    isObjectOrFunction(value) &&
     value !== globalThis &&
     !['statementMap', 'fnMap', 's'].every((key) => Object.hasOwn(value, key))
   )
 }
 
 /** Returns the variables whose names occur in a function, including imports from other modules. */
-function mentionedIn(source: string, scopes: readonly Variables[]): Variables {
+function findMentionedVariables(source: string, scopes: readonly ScopeVariables[]): ScopeVariables {
   const words = new Set(source.match(/[\w$]+/g))
   // `const { Server } = await loadModule(…)` shadows a static import of that name.
   for (const [, names] of source.matchAll(
@@ -274,7 +280,7 @@ function mentionedIn(source: string, scopes: readonly Variables[]): Variables {
   return mentioned
 }
 
-function inside(name: string, key: unknown, inner: object): string {
+function formatFieldPath(name: string, key: unknown, inner: object): string {
   if (name !== '') return typeof key === 'string' ? `${name}.${key}` : name
   return (inner as { name?: string }).name ?? String(key)
 }

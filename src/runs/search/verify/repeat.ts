@@ -1,26 +1,26 @@
 /** Tests that passing runs are reproducible. A pass that depends on more than its seed says nothing about the next run of that seed. */
 import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
 import { run, tracingRunner } from '../../run/run.js'
-import { lacksStacks } from '../../run/sample.js'
+import { isStacklessSeed } from '../../run/stack-sampling.js'
 import { type RunSummary, summarize } from '../../run/run-result.js'
 import type { Scenario } from '../../scenario/index.js'
 import type { CampaignResult } from '../campaign-result.js'
-import { outlives, runFrom } from './confirm.js'
-import { MemberSharing } from './member-sharing.js'
+import { outlives, runFromSnapshot } from './confirm.js'
+import { MemberSharingDetector } from './member-sharing.js'
 import type { Plan } from '../../run/plan.js'
-import { OuterState, type Outliving } from './outer-state.js'
+import { OuterStateSnapshot, type Outliving } from './outer-state.js'
 import { runTwice, type VerifyOptions } from './verify-run.js'
-import { subjectOf } from '../../run/subject.js'
-import { hostingOf } from '../../run/hosting.js'
+import { instantiateScenario } from '../../run/scenario-instance.js'
+import { getHosting } from '../../run/hosting.js'
 
 /** The distance between two seeds that run again. It limits their cost to 2 %, and is a prime so that their strategies differ. */
-const DISTANCE = 53
-const MOST_REPEATED = 40
+const RERUN_SEED_INTERVAL = 53
+const MAX_RERUN_SEEDS = 40
 /** The number of seeds whose calls are traced, if the scenario holds a saved reference to a real clock or random source. */
-const MOST_WATCHED = 100
+const MAX_WATCHED_SEEDS = 100
 
 /** The result of a seed that no earlier run has affected. */
-interface First {
+interface IsolatedRunResult {
   readonly summary: Pick<RunSummary, 'digest'>
   readonly outliving: readonly Outliving[]
 }
@@ -31,21 +31,24 @@ export interface RepeatOptions extends Omit<VerifyOptions, 'seed'> {
   /** Whether the scenario is built into seedbed. Those hold no reference to a real clock, so the search for one is skipped. */
   readonly isListed?: boolean
   /** The snapshot of module and closure state from the start of the campaign. Default: the scenario's latest snapshot. */
-  readonly outer?: OuterState | undefined
+  readonly outer?: OuterStateSnapshot | undefined
   /** Runs a seed as if it were the first. Default: in this thread. */
-  readonly runFirst?: (seed: number) => Promise<First | undefined>
+  readonly runFirst?: (seed: number) => Promise<IsolatedRunResult | undefined>
 }
 
 /** Where a run was made: in this process, or in an earlier one by this version of seedbed or by any version. */
-type Origin = 'here' | 'this-version' | 'any-version'
+type RunProvenance = 'here' | 'this-version' | 'any-version'
 
 /** Selects some runs of a campaign, and runs them again. The selection depends only on the first seed of the whole campaign. @internal */
 export class Repetition {
-  private readonly selected = new Map<number, { readonly first: RunSummary; readonly origin: Origin }>()
+  private readonly selected = new Map<
+    number,
+    { readonly first: RunSummary; readonly origin: RunProvenance }
+  >()
   private readonly early = new Set<number>()
   /** The first runs of the campaign, also those that have not passed. */
   private readonly $firstRuns: RunSummary[] = []
-  private readonly $members: MemberSharing | undefined
+  private readonly $members: MemberSharingDetector | undefined
   private $shared: Promise<RunSummary | undefined> | undefined
 
   /** @param from - the first seed of all shards */
@@ -54,26 +57,28 @@ export class Repetition {
     private readonly from: number,
     private readonly options: RepeatOptions,
   ) {
-    this.$members = options.isListed ? undefined : MemberSharing.of(subjectOf(scenario, options))
+    this.$members = options.isListed
+      ? undefined
+      : MemberSharingDetector.of(instantiateScenario(scenario, options))
   }
 
   /** Records a run, and may select it for a rerun. Call it for each run of the campaign. */
-  look(first: RunSummary, origin: Origin = 'here'): void {
+  look(first: RunSummary, origin: RunProvenance = 'here'): void {
     const { seed, verdict } = first
     const offset = seed - this.from
-    if (offset < MOST_WATCHED) this.$firstRuns.push(first)
+    if (offset < MAX_WATCHED_SEEDS) this.$firstRuns.push(first)
     if (verdict !== 'pass') return
-    if (offset < MOST_WATCHED) this.early.add(seed)
+    if (offset < MAX_WATCHED_SEEDS) this.early.add(seed)
     // Every tenth seed is coverage-guided, and needs three other runs for its plan.
     const isCheap = offset === 0 || seed % 10 !== 9
-    if (offset % DISTANCE === 0 && offset < DISTANCE * MOST_REPEATED && isCheap)
+    if (offset % RERUN_SEED_INTERVAL === 0 && offset < RERUN_SEED_INTERVAL * MAX_RERUN_SEEDS && isCheap)
       this.selected.set(seed, { first, origin })
   }
 
   /** Returns the first run that is not reproducible, marked as failed or undecided; undefined if all are reproducible. */
   async failure(): Promise<RunSummary | undefined> {
     const { scenario, options } = this
-    const { isIsolated } = hostingOf(subjectOf(scenario, options).parts)
+    const { isIsolated } = getHosting(instantiateScenario(scenario, options).parts)
     const outer = isIsolated || options.isListed ? undefined : this.$outer
     const shared = await this.$sharing()
     if (shared !== undefined) return shared
@@ -106,14 +111,16 @@ export class Repetition {
     const runs = this.$firstRuns.sort((a, b) => a.seed - b.seed)
     if (runs.length === 0) return undefined
     // A campaign may have ended at its first seed, because of a variable that matters only after a crash.
-    const found = await this.$members?.find(Array.from({ length: MOST_WATCHED }, (_, i) => runs[0].seed + i))
+    const found = await this.$members?.find(
+      Array.from({ length: MAX_WATCHED_SEEDS }, (_, i) => runs[0].seed + i),
+    )
     if (found === undefined) return undefined
     const run = runs.find(({ seed }) => seed === found.seed) ?? runs[0]
     return { ...run, verdict: 'fail', violations: [found.violation], undecided: [] }
   }
 
-  private get $outer(): OuterState | undefined {
-    return this.options.outer ?? OuterState.latest(this.scenario, this.options.parameters)
+  private get $outer(): OuterStateSnapshot | undefined {
+    return this.options.outer ?? OuterStateSnapshot.latest(this.scenario, this.options.parameters)
   }
 
   private optionsOf(seed: number): VerifyOptions {
@@ -135,7 +142,7 @@ export class Repetition {
       if (runs.every(({ digest, verdict }) => digest === runs[0].digest && verdict === runs[0].verdict))
         continue
       // A handler may send or log the stack of an error.
-      if (lacksStacks(seed) && (await this.repeatsWithoutStacks(first))) continue
+      if (isStacklessSeed(seed) && (await this.repeatsWithoutStacks(first))) continue
       const failure = await this.explained(first, origin)
       if (failure !== undefined) return failure
     }
@@ -153,44 +160,44 @@ export class Repetition {
       for (const seed of [...this.early].sort((a, b) => a - b))
         if (!isFound() && !this.options.signal?.aborted) last = await this.run(seed)
     })
-    return call?.byHandler ? failed(last!, call.sentence) : undefined
+    return call?.byHandler ? markNondeterministic(last!, call.sentence) : undefined
   }
 
   /** Finds the reason why two runs of a seed have differed. */
-  private async explained(first: RunSummary, origin: Origin): Promise<RunSummary | undefined> {
+  private async explained(first: RunSummary, origin: RunProvenance): Promise<RunSummary | undefined> {
     const { seed, software } = first
     const head = 'a second run of this seed differed'
     const call = await findSavedCall(() => this.run(seed))
-    if (call?.byHandler) return failed(first, `${head}: ${call.sentence}`)
+    if (call?.byHandler) return markNondeterministic(first, `${head}: ${call.sentence}`)
     const { differences, result } = await runTwice(this.scenario, this.optionsOf(seed))
     const [difference] = differences
     if (software !== undefined)
       // Other programs of the machine may disturb one run with an installed server.
-      return difference === undefined ? undefined : undecided(first, `${head}: ${difference}`)
+      return difference === undefined ? undefined : markUndecided(first, `${head}: ${difference}`)
     if (difference !== undefined && call !== undefined)
-      return failed(first, `${head}: ${call.sentence}\n${difference}`)
+      return markNondeterministic(first, `${head}: ${call.sentence}\n${difference}`)
     const alone = await this.runFirst(seed)
     const outliving = this.$outlivingIn(alone)
     if (difference !== undefined) {
       const isNamed = outliving === undefined || difference.includes(outliving)
-      return failed(first, `${head}: ${isNamed ? '' : `${outliving}\n`}${difference}`)
+      return markNondeterministic(first, `${head}: ${isNamed ? '' : `${outliving}\n`}${difference}`)
     }
     if (origin === 'this-version' && alone?.summary.digest === result.digest)
-      return undecided(
+      return markUndecided(
         first,
         'the journal has a different result for this seed, so the code or its data has changed. Delete the journal to start again',
       )
-    return failed(first, `${head}: ${outliving ?? call?.sentence ?? outlives([])}`)
+    return markNondeterministic(first, `${head}: ${outliving ?? call?.sentence ?? outlives([])}`)
   }
 
-  private $outlivingIn(alone: First | undefined): string | undefined {
+  private $outlivingIn(alone: IsolatedRunResult | undefined): string | undefined {
     const variables = alone?.outliving ?? this.$outer?.changed() ?? []
     return variables.length > 0 ? outlives(variables) : undefined
   }
 
-  private async runFirst(seed: number): Promise<First | undefined> {
+  private async runFirst(seed: number): Promise<IsolatedRunResult | undefined> {
     if (this.options.runFirst !== undefined) return this.options.runFirst(seed)
-    const { result, outliving } = await runFrom(this.$outer, this.scenario, {
+    const { result, outliving } = await runFromSnapshot(this.$outer, this.scenario, {
       ...this.optionsOf(seed),
       quiet: true,
     })
@@ -198,14 +205,14 @@ export class Repetition {
   }
 }
 
-const failed = (passed: RunSummary, message: string): RunSummary => ({
+const markNondeterministic = (passed: RunSummary, message: string): RunSummary => ({
   ...passed,
   verdict: 'fail',
   violations: [{ check: 'determinism', message }],
   undecided: [],
 })
 
-const undecided = (passed: RunSummary, reason: string): RunSummary => ({
+const markUndecided = (passed: RunSummary, reason: string): RunSummary => ({
   ...passed,
   verdict: 'undecided',
   undecided: [reason],

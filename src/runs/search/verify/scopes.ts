@@ -1,4 +1,4 @@
-import { builtinModule } from '../../../engine/kernel/guard/index.js'
+import { loadBuiltinModule } from '../../../engine/kernel/guard/index.js'
 
 /** The part of Node's `inspector` that reports which variables a function can reach. */
 interface Inspector {
@@ -25,27 +25,27 @@ interface Property {
 }
 
 /** Variables by their names. */
-export type Variables = Readonly<Record<string, unknown>>
+export type ScopeVariables = Readonly<Record<string, unknown>>
 
 /** The origin of some code. Functions of the engine and bound functions have no file, and count as `native`. */
-export type Author = 'user' | 'seedbed' | 'package' | 'node' | 'native'
+export type CodeAuthor = 'user' | 'seedbed' | 'package' | 'node' | 'native'
 
 interface Properties {
   readonly internalProperties?: readonly Property[]
   readonly privateProperties?: readonly Property[]
 }
 
-export function isObject(value: unknown): value is object {
+export function isObjectOrFunction(value: unknown): value is object {
   return (typeof value === 'object' && value !== null) || typeof value === 'function'
 }
 
-export function isModule(value: unknown): value is Variables {
+export function isModule(value: unknown): value is ScopeVariables {
   if (typeof value !== 'object' || value === null) return false
   return Reflect.get(value, Symbol.toStringTag) === 'Module' || Reflect.get(value, '__esModule') === true
 }
 
 /** Passes values between this code and the inspector, which identifies objects by its own numbers. */
-const exchange: { asked?: unknown; scopes?: ArrayLike<{ description?: string; object: Variables }> } = {}
+const exchange: { asked?: unknown; scopes?: ArrayLike<{ description?: string; object: ScopeVariables }> } = {}
 const EXCHANGE = 'seedbed/exchange'
 
 /** Script files by inspector script id. Scripts that were loaded after the last request are missing. */
@@ -60,7 +60,7 @@ function scriptOf(found: ReadonlyMap<string, Property['value']>): string | undef
  * Finds the variables that functions can reach: those of their modules, and those of the functions that returned them. This needs a host
  * with Node's inspector.
  */
-export class Scopes {
+export class ScopeInspector {
   private readonly session: InstanceType<Inspector['Session']>
 
   private constructor({ Session }: Inspector) {
@@ -68,8 +68,8 @@ export class Scopes {
   }
 
   /** Calls `work` with the scopes. Returns undefined if the host has no inspector. */
-  static use<T>(work: (scopes: Scopes) => T): T | undefined {
-    return Scopes.open((scopes) => {
+  static use<T>(work: (scopes: ScopeInspector) => T): T | undefined {
+    return ScopeInspector.open((scopes) => {
       try {
         return work(scopes)
       } finally {
@@ -83,8 +83,8 @@ export class Scopes {
     statements: ReadonlyMap<object, string>,
     work: () => Promise<unknown>,
   ): Promise<void> {
-    let session: Scopes['session'] | undefined
-    Scopes.open((scopes) => {
+    let session: ScopeInspector['session'] | undefined
+    ScopeInspector.open((scopes) => {
       ;({ session } = scopes)
       // The code of the user may contain `debugger`.
       session.on('Debugger.paused', () => scopes.post('Debugger.resume', {}))
@@ -102,12 +102,12 @@ export class Scopes {
   }
 
   /** Does the same as `use`, but `work` has to end the session. */
-  private static open<T>(work: (scopes: Scopes) => T): T | undefined {
-    const inspector = builtinModule<Inspector>('node:inspector')
+  private static open<T>(work: (scopes: ScopeInspector) => T): T | undefined {
+    const inspector = loadBuiltinModule<Inspector>('node:inspector')
     if (inspector === undefined) return undefined
-    const scopes = new Scopes(inspector)
+    const scopes = new ScopeInspector(inspector)
     // The inspector works in the main context. jest runs tests in another one.
-    const shared = builtinModule<Vm>('node:vm')!.runInThisContext('globalThis')
+    const shared = loadBuiltinModule<Vm>('node:vm')!.runInThisContext('globalThis')
     shared[Symbol.for(EXCHANGE)] = exchange
     try {
       scopes.session.connect()
@@ -127,14 +127,14 @@ export class Scopes {
    * Returns the variables that a function can reach, by scope, the innermost first. Global variables are omitted. For a function of a
    * library, the variables of its module are omitted as well.
    */
-  around(asked: object): Variables[] {
+  around(asked: object): ScopeVariables[] {
     const found = this.internal(asked)
     const variables = this.scopesIn(found)
     return this.isOfLibrary(files.get(scriptOf(found) ?? '')) ? variables.slice(0, -1) : variables
   }
 
   /** Returns the file of a function, and all its scopes except the global one, the innermost first. */
-  closureOf(asked: object): { readonly file: string | undefined; readonly scopes: Variables[] } {
+  closureOf(asked: object): { readonly file: string | undefined; readonly scopes: ScopeVariables[] } {
     const found = this.internal(asked)
     return { file: this.fileIn(found), scopes: this.scopesIn(found) }
   }
@@ -160,7 +160,7 @@ export class Scopes {
     return [...files.values()]
   }
 
-  private scopesIn(found: ReadonlyMap<string, Property['value']>): Variables[] {
+  private scopesIn(found: ReadonlyMap<string, Property['value']>): ScopeVariables[] {
     const scopes = found.get('[[Scopes]]')?.objectId
     if (scopes === undefined) return []
     const functionDeclaration = `function () { globalThis[Symbol.for('${EXCHANGE}')].scopes = this }`
@@ -190,10 +190,10 @@ export class Scopes {
     return file !== undefined && this.authorOf(file) !== 'user'
   }
 
-  authorOf(file: string | undefined): Author {
+  authorOf(file: string | undefined): CodeAuthor {
     if (file === undefined) return 'native'
     if (file.startsWith('node:')) return 'node'
-    own ??= /^.*\/(?=(src|dist)\/)/.exec(this.fileOf(Scopes) ?? '')?.[0] ?? ''
+    own ??= /^.*\/(?=(src|dist)\/)/.exec(this.fileOf(ScopeInspector) ?? '')?.[0] ?? ''
     const isOwn =
       own !== '' &&
       file.startsWith(own) &&

@@ -3,10 +3,10 @@ import { drawPlan } from '../../run/plan.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { run } from '../../run/run.js'
 import { configure, serverIds, type Parameters, type Scenario } from '../../scenario/index.js'
-import { divergenceOf } from './divergence.js'
-import { OuterState, type Outliving } from './outer-state.js'
+import { findDivergence } from './divergence.js'
+import { OuterStateSnapshot, type Outliving } from './outer-state.js'
 
-export const SHARED_STATE = 'shared-state'
+export const SHARED_STATE_CHECK = 'shared-state'
 
 /** Two servers that depend on variables they share. @internal */
 export interface Sharing {
@@ -29,11 +29,11 @@ export interface SharingOptions {
 }
 
 /** The number of events to compare in each run. If servers depend on a shared variable, a difference appears early. */
-const MOST_EVENTS = 10_000
+const MAX_EVENTS = 10_000
 /** The total numbers of events and of module loads after which servers without a difference count as independent. */
 const SHARING_LIMITS = { events: 200_000, loads: 150 }
 /** The maximum number of module instances for servers. Additional servers share the instances of the first ones. */
-const MOST_INSTANCES = 8
+const MAX_MODULE_INSTANCES = 8
 
 /**
  * Checks whether servers depend on variables that they share, such as a Map beside their class. If a run changes such a variable, it is run again
@@ -55,27 +55,27 @@ export async function findSharing(
   const scenario = await load()
   const parts = scenario.options(configure(scenario, parameters))
   const servers = serverIds(parts)
-  const outer = OuterState.take(scenario, parameters)
-  const runs = new Runs(load, parameters)
+  const outer = OuterStateSnapshot.take(scenario, parameters)
+  const runs = new ReloadingRunner(load, parameters)
   await runs.run(drawPlan(parts, seeds[0]), seeds[0], { scenario })
   const variables = outer?.changed() ?? []
   if (outer !== undefined && variables.length === 0) return undefined
   for (const seed of seeds) {
     if (runs.events > SHARING_LIMITS.events || runs.loads > SHARING_LIMITS.loads) break
-    const found = await differs(runs, servers, drawPlan(parts, seed), seed)
+    const found = await compareSharedAndIsolated(runs, servers, drawPlan(parts, seed), seed)
     if (found !== undefined) return { seed, variables, ...found }
   }
   return undefined
 }
 
 /** Compares a run whose servers share their modules with one in which each has its own. */
-async function differs(
-  runs: Runs,
+async function compareSharedAndIsolated(
+  runs: ReloadingRunner,
   servers: readonly string[],
   plan: Plan,
   seed: number,
 ): Promise<Pick<Sharing, 'nodes' | 'at' | 'sentence'> | undefined> {
-  const apart = servers.map((_id, server) => server % MOST_INSTANCES)
+  const apart = servers.map((_id, server) => server % MAX_MODULE_INSTANCES)
   const digest = async (groups?: readonly number[]): Promise<string> =>
     (await runs.run(plan, seed, { groups })).digest
   const shared = await digest()
@@ -85,7 +85,7 @@ async function differs(
   const other = await runs.run(plan, seed, { groups: apart, trace: true })
   // A module may behave differently each time it is loaded.
   if (one.digest !== shared || other.digest !== own) return undefined
-  const divergence = divergenceOf(one.trace!, other.trace!)!
+  const divergence = findDivergence(one.trace!, other.trace!)!
   const { at, node } = (divergence.one ?? divergence.other)!
   const first = Math.max(0, servers.indexOf(node ?? ''))
   for (const [second, group] of apart.entries()) {
@@ -97,7 +97,7 @@ async function differs(
   return undefined
 }
 
-interface Instances {
+interface ModuleInstanceOptions {
   /** The scenario to run. Default: a new instance. */
   readonly scenario?: Scenario
   /** A group number for each server. Servers of one group share their modules. Default: all servers and clients share them. */
@@ -106,7 +106,7 @@ interface Instances {
 }
 
 /** Runs plans without checks, because checks may depend on variables of their modules. */
-class Runs {
+class ReloadingRunner {
   /** The total number of events. */
   events = 0
 
@@ -126,7 +126,7 @@ class Runs {
   async run(
     plan: Plan,
     seed: number,
-    { scenario, groups = [], trace = false }: Instances,
+    { scenario, groups = [], trace = false }: ModuleInstanceOptions,
   ): Promise<RunResult> {
     const { parameters } = this
     const main = scenario ?? (await this.load())
@@ -139,7 +139,7 @@ class Runs {
       const process = (env: Env) =>
         createProcess(factories.get(groups[ids.indexOf(env.id)]) ?? parts.servers.process, env)
       const servers = { ...parts.servers, process }
-      return { ...parts, servers, checks: [], sometimes: [], limits: { events: MOST_EVENTS } }
+      return { ...parts, servers, checks: [], sometimes: [], limits: { events: MAX_EVENTS } }
     }
     const result = await run(
       { ...main, options },

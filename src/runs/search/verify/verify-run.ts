@@ -1,25 +1,25 @@
 import { type Env, type Process, type ProcessFactory, RandomStream } from '../../../engine/kernel/index.js'
 import { findSavedCall } from '../../../engine/kernel/guard/saved-calls.js'
-import { clusterOf } from '../../../engine/kernel/member-state.js'
+import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
 import { createProcess } from '../../../engine/kernel/process.js'
 import {
   type Mutant,
   type Parameters,
   type Scenario,
   type ScenarioOptions,
-  mutated,
+  applyMutant,
 } from '../../scenario/index.js'
 import type { Plan, RunResult } from '../../run/index.js'
 import { checkScenario } from '../../scenario/scenario.js'
 import { run, type RunOptions } from '../../run/run.js'
-import { differingField, type Divergence, divergenceOf } from './divergence.js'
+import { describeFirstDifference, type Divergence, findDivergence } from './divergence.js'
 import { outlives } from './confirm.js'
-import { OuterState, type Outliving } from './outer-state.js'
-import { SharedState } from './contents.js'
-import { hostingOf } from '../../run/hosting.js'
+import { OuterStateSnapshot, type Outliving } from './outer-state.js'
+import { SharedStateDetector } from './object-snapshot.js'
+import { getHosting } from '../../run/hosting.js'
 
 /** A random number that a process has drawn. */
-interface Draw {
+interface RandomDraw {
   readonly node: string
   /** The name of the stream in the process. */
   readonly stream: string
@@ -28,8 +28,8 @@ interface Draw {
 }
 
 /** Records the random numbers that each process draws, in the order of the whole run. */
-class DrawLog {
-  readonly draws: Draw[] = []
+class RandomDrawLog {
+  readonly draws: RandomDraw[] = []
   /** The prototypes of the environments of processes. A proxy of an environment has the same prototype. */
   readonly environments = new WeakSet<object>()
   private readonly incarnations = new Map<string, number>()
@@ -71,24 +71,24 @@ class DrawLog {
       return createProcess(of, env)
     }
     // Copy the factory's cluster metadata, which checks need to skip a member that is starting.
-    return clusterOf(of)?.starts.length ? Object.assign(watched, of) : watched
+    return getClusterMetadata(of)?.starts.length ? Object.assign(watched, of) : watched
   }
 }
 
 /** Describes the first draw that only one of two runs made. */
-function differingDraw(one: readonly Draw[], other: readonly Draw[]): string | undefined {
+function describeDifferingDraw(one: readonly RandomDraw[], other: readonly RandomDraw[]): string | undefined {
   for (let i = 0; i < Math.max(one.length, other.length); i++) {
     const a = one[i]
     const b = other[i]
     if (a !== undefined && b !== undefined && describeDraw(a) === describeDraw(b)) continue
-    const drawn = (draw: Draw | undefined): string =>
+    const drawn = (draw: RandomDraw | undefined): string =>
       draw === undefined ? 'nothing more' : describeDraw(draw)
     return `their draws part, too: the first drew ${drawn(a)}, the second ${drawn(b)}`
   }
   return undefined
 }
 
-function describeDraw({ node, stream, n, incarnation }: Draw): string {
+function describeDraw({ node, stream, n, incarnation }: RandomDraw): string {
   const restartText = incarnation === 1 ? '' : ` after restart ${incarnation - 1}`
   return `number ${n} of ${node}'s stream "${stream}"${restartText}`
 }
@@ -134,8 +134,8 @@ export async function verifyRun(scenario: Scenario, options: VerifyOptions): Pro
   const { result, shared, divergence, differences } = await runTwice(scenario, options)
   const isSuspected =
     differences.length > 0 ||
-    (OuterState.latest(scenario, options.parameters)?.reachesSaved === true &&
-      !hostingOf(scenario.options(result.parameters)).isIsolated)
+    (OuterStateSnapshot.latest(scenario, options.parameters)?.reachesSaved === true &&
+      !getHosting(scenario.options(result.parameters)).isIsolated)
   const call = isSuspected ? await findSavedCall(() => run(scenario, { ...options, quiet: true })) : undefined
   const reasons = [
     ...result.violations.flatMap(({ check, message }) => (check === 'determinism' ? message : [])),
@@ -147,35 +147,42 @@ export async function verifyRun(scenario: Scenario, options: VerifyOptions): Pro
 }
 
 /** The first of two runs of a seed, and how the second one differs. */
-interface Compared extends Watched {
+interface ComparedRuns extends InstrumentedRun {
   readonly divergence: Divergence | undefined
   readonly differences: readonly string[]
 }
 
 /** Runs a seed twice with a trace, the second time after a run of another seed. */
-export async function runTwice(scenario: Scenario, options: VerifyOptions): Promise<Compared> {
-  const outer = OuterState.latest(scenario, options.parameters)
-  const one = await watchedRun(scenario, options)
-  await run(scenario, { ...options, seed: other(options.seed), quiet: true })
-  const two = await watchedRun(scenario, options)
-  const divergence = divergenceOf(one.result.trace!, two.result.trace!)
-  return { ...one, divergence, differences: parting(one, two, divergence, () => outer?.changed() ?? []) }
+export async function runTwice(scenario: Scenario, options: VerifyOptions): Promise<ComparedRuns> {
+  const outer = OuterStateSnapshot.latest(scenario, options.parameters)
+  const one = await runInstrumented(scenario, options)
+  await run(scenario, { ...options, seed: pickOtherSeed(options.seed), quiet: true })
+  const two = await runInstrumented(scenario, options)
+  const divergence = findDivergence(one.result.trace!, two.result.trace!)
+  return {
+    ...one,
+    divergence,
+    differences: describeDifferences(one, two, divergence, () => outer?.changed() ?? []),
+  }
 }
 
-interface Watched {
+interface InstrumentedRun {
   readonly result: RunResult
-  readonly log: DrawLog
-  readonly shared: SharedState
+  readonly log: RandomDrawLog
+  readonly shared: SharedStateDetector
 }
 
-async function watchedRun(scenario: Scenario, { mutant, ...options }: VerifyOptions): Promise<Watched> {
-  const log = new DrawLog()
-  const shared = new SharedState(log.environments)
+async function runInstrumented(
+  scenario: Scenario,
+  { mutant, ...options }: VerifyOptions,
+): Promise<InstrumentedRun> {
+  const log = new RandomDrawLog()
+  const shared = new SharedStateDetector(log.environments)
   const watched: Scenario = {
     ...scenario,
     options(parameters) {
       const own = scenario.options(parameters)
-      const parts = log.watched(mutant ? mutated(own, mutant) : own)
+      const parts = log.watched(mutant ? applyMutant(own, mutant) : own)
       return { ...parts, checks: [...parts.checks, shared.check()] }
     },
   }
@@ -184,27 +191,29 @@ async function watchedRun(scenario: Scenario, { mutant, ...options }: VerifyOpti
 }
 
 /** Returns the reason why two runs of one seed differ. */
-function cause(outliving: readonly Outliving[]): string {
+function describeCause(outliving: readonly Outliving[]): string {
   return outliving.length > 0
     ? outlives(outliving)
     : 'something outlives a run (a variable outside of its processes), or is decided by more than the seed'
 }
 
 /** Describes the difference between two runs of one seed. */
-function parting(
-  one: Watched,
-  two: Watched,
+function describeDifferences(
+  one: InstrumentedRun,
+  two: InstrumentedRun,
   divergence: Divergence | undefined,
   outliving: () => readonly Outliving[],
 ): string[] {
-  const plans = differingField(plain(one.result.plan), plain(two.result.plan))
+  const plans = describeFirstDifference(toPlainJson(one.result.plan), toPlainJson(two.result.plan))
   if (plans !== undefined)
     return [`the seed does not decide the plan: ${plans}; the nemesis or the workload draws from elsewhere`]
   if (divergence !== undefined) {
-    const draws = differingDraw(one.log.draws, two.log.draws)
-    return [[divergence.sentence, ...(draws === undefined ? [] : [draws]), cause(outliving())].join('; ')]
+    const draws = describeDifferingDraw(one.log.draws, two.log.draws)
+    return [
+      [divergence.sentence, ...(draws === undefined ? [] : [draws]), describeCause(outliving())].join('; '),
+    ]
   }
-  const verdicts = differingField(judged(one.result), judged(two.result))
+  const verdicts = describeFirstDifference(pickVerdictFields(one.result), pickVerdictFields(two.result))
   if (verdicts !== undefined) {
     const left = outliving()
     const why = left.length === 0 ? '' : `: ${outlives(left)}`
@@ -213,14 +222,18 @@ function parting(
   return []
 }
 
-function judged({ verdict, violations, reached }: RunResult): unknown {
-  return plain({ verdict, violations: violations.map(({ check, message }) => ({ check, message })), reached })
+function pickVerdictFields({ verdict, violations, reached }: RunResult): unknown {
+  return toPlainJson({
+    verdict,
+    violations: violations.map(({ check, message }) => ({ check, message })),
+    reached,
+  })
 }
 
-function plain(value: unknown): unknown {
+function toPlainJson(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value))
 }
 
-function other(seed: number): number {
+function pickOtherSeed(seed: number): number {
   return seed === 0 ? 1 : seed - 1
 }

@@ -1,7 +1,7 @@
 import { Command } from 'commander'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { PARALLEL, TEST_DEFAULTS } from '../../../hosting/go/tests/parameters.js'
-import { MOST_WORKERS } from '../../../tools/campaign/threads/engine-settings.js'
+import { MAX_WORKERS } from '../../../tools/campaign/threads/engine-settings.js'
 import { FAILURES } from '../../../tools/files/reference.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
 import { budget, pair, wholeNumber } from '../../../tools/cli/options.js'
@@ -72,7 +72,7 @@ export function withGoFlags(args: readonly string[]): string[] {
 
 function switchOf(name: string, value = 'true'): string[] {
   if (!/^(true|false)$/.test(value))
-    throw new InputError(`-${name}`, `${shown(value)} is neither true nor false`)
+    throw new InputError(`-${name}`, `${formatValue(value)} is neither true nor false`)
   return value === 'true' ? [name === 'v' ? '-v' : `--${name}`] : []
 }
 
@@ -91,7 +91,7 @@ function timeout(text: string): number {
   const ms =
     text === '0' ? 0 : parts?.reduce((sum, [, amount, unit]) => sum + Number(amount) * UNITS[unit], 0)
   if (ms !== undefined && ms <= DAY) return Math.ceil(ms) || DAY
-  throw new InputError('-timeout', `${shown(text)} is not a duration such as 30s or 1m30s, at most 24h`)
+  throw new InputError('-timeout', `${formatValue(text)} is not a duration such as 30s or 1m30s, at most 24h`)
 }
 
 export function goCommand(done: (exit: Exit) => void): Command {
@@ -122,11 +122,7 @@ export function goCommand(done: (exit: Exit) => void): Command {
     .option('--seed <n>', 'run only this seed', wholeNumber('--seed', 0, 1e15))
     .option('--from <n>', 'the first seed (default: 0)', wholeNumber('--from', 0, 1e15))
     .option('--shard <i/n>', 'run only one of n parts of the seeds, such as 2/5')
-    .option(
-      '--workers <n>',
-      'number of threads (default: up to 4)',
-      wholeNumber('--workers', 1, MOST_WORKERS),
-    )
+    .option('--workers <n>', 'number of threads (default: up to 4)', wholeNumber('--workers', 1, MAX_WORKERS))
     .option(
       '--budget <time>',
       'start no seed after this time, such as 5m; the tests take turns',

@@ -3,7 +3,7 @@ import type { Parameters } from 'seedbed'
 import type { TestedSeed } from './worker-tasks.js'
 
 /** The most runs of each series of the experiment. */
-export const MOST_TRIES = 60
+export const MAX_TRIES = 60
 /** The runs with pauses or stalls that must have the failure. A rare bug may strike in one of them by chance. */
 const REPEATS = 3
 /** The longest pause of a run, in longest delays. Several delays add up, but with long pauses an earlier assertion may always fail first. */

@@ -2,13 +2,13 @@
 import { existsSync, rmSync } from 'node:fs'
 import type { Parameters } from 'seedbed'
 import { PARALLEL, TEST_DEFAULTS } from '../../../hosting/go/tests/parameters.js'
-import type { Kept } from '../../../tools/campaign/kept.js'
-import type { Recorded } from '../../../tools/campaign/story.js'
+import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
+import type { FailureRecord } from '../../../tools/campaign/failure-record.js'
 import { keepFailureAs, keepShrunk } from '../../../tools/cli/files/keep-failures.js'
 import { failurePath } from '../../../tools/files/failure-files.js'
 import { startThreads, type Threads } from '../../../tools/cli/threads/pool.js'
 import type { Selected } from './select-tests.js'
-import { MOST_TRIES, type NeedsSpeed, SpeedExperiment } from './speed-experiment.js'
+import { MAX_TRIES, type NeedsSpeed, SpeedExperiment } from './speed-experiment.js'
 import { Turns } from './turns.js'
 import type { GoTestTask, TestedSeed } from './worker-tasks.js'
 import type { ServiceTasks } from '../worker.js'
@@ -62,7 +62,7 @@ export interface Outcome {
   /** The failed runs whose experiment has not ended. */
   open: JudgedSeed[]
   /** The failure of the decisive run. */
-  kept?: Kept | undefined
+  kept?: SavedFailure | undefined
 }
 
 /** Returns the run that decides the verdict of a test. */
@@ -135,7 +135,7 @@ export class TestCampaign {
     const experiment = new SpeedExperiment(
       (seed, changes) => runWith(seed, { ...scale, ...changes }),
       scale.longest,
-      Math.min(MOST_TRIES, runsWithin(trial.steps)),
+      Math.min(MAX_TRIES, runsWithin(trial.steps)),
     )
     let next = Math.max(1, from)
     const work = async (): Promise<void> => {
@@ -207,7 +207,7 @@ export class TestCampaign {
     this.onProgress(outcome)
   }
 
-  private write(recorded: Recorded, { name, folder }: GoTest): Kept {
+  private write(recorded: FailureRecord, { name, folder }: GoTest): SavedFailure {
     const failure = { ...recorded.failure, scenario: name }
     const reference = { goPackage: folder }
     const path = failurePath(failure, reference, this.options.out)

@@ -1,7 +1,7 @@
 /** Describes the outcomes of Go tests: in the words of `go test`, as JSON and as JUnit XML. */
 import { stripVTControlCharacters } from 'node:util'
-import { placeOf, shortDelay } from '../../../engine/faults/kinds/settings.js'
-import type { Kept } from '../../../tools/campaign/kept.js'
+import { getDelayLocation, getHarmlessDelay } from '../../../engine/faults/kinds/settings.js'
+import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
 import { replayCommand } from '../../../tools/files/quoted.js'
 import { junitXml, type TestCase } from '../../../tools/report/junit.js'
 import { keptJson } from '../../../tools/cli/files/keep-failures.js'
@@ -14,7 +14,7 @@ import { decisive, type JudgedSeed, type Outcome } from './test-campaign.js'
 export type Verdict = 'FAIL' | 'UNDECIDED' | 'PASS' | 'SKIP'
 
 /** The most lines with delays, and the most further seeds, that are named. */
-const MOST_NAMED = 8
+const MAX_NAMED = 8
 const NOT_RUN = 'no seed has run within the budget'
 
 export function verdictOf(outcome: Outcome): Verdict {
@@ -29,15 +29,18 @@ export function verdictOf(outcome: Outcome): Verdict {
 }
 
 /** Returns the lines of the smallest plan, with their longest delays, and whether one of those is long. */
-function delaysOf({ failure, shrunk }: Kept): { lines: { place: string; ms: number }[]; isLong: boolean } {
+function delaysOf({ failure, shrunk }: SavedFailure): {
+  lines: { place: string; ms: number }[]
+  isLong: boolean
+} {
   const { plan, parameters } = shrunk?.failure ?? failure
   const lines = plan.faults.flatMap((one) =>
-    one.fault === 'setting' ? { place: placeOf(one), ms: Number(one.value) } : [],
+    one.fault === 'setting' ? { place: getDelayLocation(one), ms: Number(one.value) } : [],
   )
-  return { lines, isLong: lines.some(({ ms }) => ms > shortDelay(Number(parameters.period))) }
+  return { lines, isLong: lines.some(({ ms }) => ms > getHarmlessDelay(Number(parameters.period))) }
 }
 
-function delayLines(kept: Kept): string[] {
+function delayLines(kept: SavedFailure): string[] {
   const { failure, shrunk } = kept
   const { lines, isLong } = delaysOf(kept)
   if (lines.length === 0) return ['The test fails without any delay.']
@@ -45,11 +48,11 @@ function delayLines(kept: Kept): string[] {
     return [
       `Goroutines could be delayed at ${amount(lines.length, 'line')}. Shrinking finds those that matter.`,
     ]
-  const short = shortDelay(Number(failure.parameters.period))
-  const more = lines.length - MOST_NAMED
+  const short = getHarmlessDelay(Number(failure.parameters.period))
+  const more = lines.length - MAX_NAMED
   return [
     `The test fails when goroutines are delayed at ${amount(lines.length, 'line')} (of ${shrunk.before.faults}; shrunk in ${amount(shrunk.runs, 'run')}):`,
-    ...lines.slice(0, MOST_NAMED).map(({ place, ms }) => `    ${colour.bold(place)}, by up to ${ms} ms`),
+    ...lines.slice(0, MAX_NAMED).map(({ place, ms }) => `    ${colour.bold(place)}, by up to ${ms} ms`),
     ...(more > 0 ? [`    and ${more} more`] : []),
     ...(isLong
       ? [`The failure was seen only with long delays, of more than ${short} ms.`]
@@ -69,18 +72,18 @@ const speedLines = ({ by, paused, failed, fast }: NeedsSpeed): string[] => [
 
 const INTERRUPTED = 'The runs that show whether this check assumes a fast machine were interrupted.'
 
-function reasonLines(kept: Kept, { end, needsSpeed }: JudgedSeed): string[] {
+function reasonLines(kept: SavedFailure, { end, needsSpeed }: JudgedSeed): string[] {
   if (needsSpeed !== undefined) return speedLines(needsSpeed)
   return end === 'failed' ? delayLines(kept) : [INTERRUPTED]
 }
 
-function failureLines(kept: Kept, outcome: Outcome): string[] {
+function failureLines(kept: SavedFailure, outcome: Outcome): string[] {
   const first = decisive(outcome)!
   const { needsSpeed } = first
   const { shrunk, story, file } = kept
   const others = outcome.runs.filter((one) => one !== first && one.end === first.end)
   const named = others
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .map(
       ({ seed, message }) =>
         `Seed ${seed} ${first.end === 'failed' ? 'fails' : 'is undecided'} too: ${message.split('\n')[0]}`,
@@ -113,8 +116,8 @@ function detailLines(outcome: Outcome): string[] {
 }
 
 const namesOf = (names: readonly string[]): string =>
-  names.slice(0, MOST_NAMED).join(', ') +
-  (names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '')
+  names.slice(0, MAX_NAMED).join(', ') +
+  (names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '')
 
 /** Returns the numbers of runs by their end, such as `seed 7; 7 passed, 1 failed`. */
 function tally(outcome: Outcome): string {

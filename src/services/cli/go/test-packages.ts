@@ -1,8 +1,8 @@
 /** `seedbed go test`: finds the tests of packages, runs their campaigns, and prints the outcomes in the order of the tests. */
 import { goTestPackages } from 'seedbed/node'
 import { parseShard, seedsOfShard } from 'seedbed/search'
-import { InputError, shown } from '../../../engine/input/index.js'
-import { defaultWorkers } from '../../../tools/campaign/executor.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
+import { getDefaultWorkerCount } from '../../../tools/campaign/executor.js'
 import { assertWritableFile, assertWritableFolder, writeWhole } from '../../../tools/files/write-whole.js'
 import { Exit } from '../../../tools/cli/exit-code.js'
 import { attempt } from '../../../tools/cli/files/unwritten.js'
@@ -104,7 +104,9 @@ function noTests(
     )
   const pattern = list ?? run
   const problem =
-    pattern === undefined ? `no test is left in ${names}` : `${shown(pattern)} matches no test in ${names}`
+    pattern === undefined
+      ? `no test is left in ${names}`
+      : `${formatValue(pattern)} matches no test in ${names}`
   return new InputError(
     list === undefined ? '-run' : '-list',
     `${problem}${skip === undefined ? '' : ' after -skip'}; "-list ." prints all tests`,
@@ -166,7 +168,7 @@ function campaignOptions(given: GoTestArguments, usualSeeds: number): CampaignOp
     parameters: Object.fromEntries(
       parameters.filter((pair): pair is [string, string | number] => pair[1] !== undefined),
     ),
-    workers: given.workers ?? defaultWorkers(),
+    workers: given.workers ?? getDefaultWorkerCount(),
     bail: given.bail,
     failfast: given.failfast === true,
     logs: given.verbose === true && own.seeds === 1,

@@ -3,7 +3,7 @@ import { type Parameters, run, type Scenario } from 'seedbed'
 import type { Check } from 'seedbed/check'
 import type { TestFacts, TestRun } from '../../../hosting/go/tests/test-run.js'
 import type { Program } from '../../../hosting/machine/program.js'
-import { type Recorded, recordOf } from '../../../tools/campaign/story.js'
+import { type FailureRecord, createFailureRecord } from '../../../tools/campaign/failure-record.js'
 import { cannotRun } from '../../../tools/files/bad-input.js'
 import { loadScenario } from '../../../tools/load/scenario.js'
 
@@ -23,7 +23,7 @@ export interface TestedSeed extends TestFacts {
   /** The tests and subtests that have called `t.Parallel`. They are listed only for seed 0. */
   readonly parallel: readonly string[]
   /** Present if it has failed. */
-  readonly recorded?: Recorded
+  readonly recorded?: FailureRecord
 }
 
 const NOT_ENDED: TestFacts = {
@@ -67,7 +67,7 @@ export async function runGoTest({ folder, parameters, seed, logs }: GoTestTask):
     parallel,
   }
   if (verdict === 'fail')
-    return { ...known, end: 'failed', message: violations[0].message, recorded: recordOf(result) }
+    return { ...known, end: 'failed', message: violations[0].message, recorded: createFailureRecord(result) }
   const isOpen = facts === undefined || (verdict === 'undecided' && facts.end === 'passed')
   return isOpen ? { ...known, end: 'undecided', message: undecided[0] } : known
 }

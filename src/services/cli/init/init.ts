@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { orGuess } from 'seedbed/races'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { isInputError } from '../../../tools/files/bad-input.js'
 import { FAILURES } from '../../../tools/files/reference.js'
 import { withRelativePaths } from '../../../tools/files/relative-paths.js'
@@ -185,7 +185,7 @@ function asJson(
 
 function checkOut(out: string): void {
   if (!/\.m?[jt]s$/.test(out))
-    throw new InputError('--out', `found ${shown(out)}; expected a file such as shop.scenario.mjs`)
+    throw new InputError('--out', `found ${formatValue(out)}; expected a file such as shop.scenario.mjs`)
   if (lstatSync(out, { throwIfNoEntry: false }) !== undefined)
     throw new InputError('--out', `${out} exists; give a new file`)
 }

@@ -1,8 +1,8 @@
 /** Says whether a service works in its scenario, and else shows the first cause and the line to change. */
 import { resolve } from 'node:path'
 import { findFlow } from 'seedbed/races'
-import { smokeWarnings } from '../../../runs/search/campaign-warnings.js'
-import { type KeptSmokeTest, keepSmokeTest } from '../../../tools/campaign/smoke-test.js'
+import { collectSmokeWarnings } from '../../../runs/search/campaign-warnings.js'
+import { type SavedSmokeTest, runAndSaveSmokeTest } from '../../../tools/campaign/smoke-test.js'
 import { isInputError } from '../../../tools/files/bad-input.js'
 import { quotedPath } from '../../../tools/files/quoted.js'
 import { FAILURES } from '../../../tools/files/reference.js'
@@ -23,7 +23,7 @@ import { smokeFailureLines, smokeJson } from '../../../tools/cli/run/smoke-test.
 import { trafficLines } from '../../../tools/cli/run/warning-lines.js'
 
 const WIDTH = 86
-const MOST_NOTES = 5
+const MAX_NOTES = 5
 
 const STEP_FIRST =
   'Remove the cause in the note about `setUp`, and then the // before that step in the scenario'
@@ -92,9 +92,9 @@ function causeLines(found: FoundFlow): string[] {
       ? paragraph(
           'also',
           `not tested: ${untested
-            .slice(1, MOST_NOTES + 1)
+            .slice(1, MAX_NOTES + 1)
             .map((one) => one.route)
-            .join(', ')}${untested.length > MOST_NOTES + 1 ? ', …' : ''}. The flow has their refusals`,
+            .join(', ')}${untested.length > MAX_NOTES + 1 ? ', …' : ''}. The flow has their refusals`,
         )
       : []),
   ]
@@ -108,11 +108,11 @@ function flowLines(found: FoundFlow): string[] {
       : `: ${written.length} of ${writing} writing routes have changed ${databases.join(' or ')}`
   return [
     ...labelled('flow', [nameOf(file) + share]),
-    ...notes.slice(0, MOST_NOTES).flatMap((note) => paragraph('note', note)),
+    ...notes.slice(0, MAX_NOTES).flatMap((note) => paragraph('note', note)),
   ]
 }
 
-function wordsOf({ verdict }: KeptSmokeTest, found: FoundFlow | undefined): string | undefined {
+function wordsOf({ verdict }: SavedSmokeTest, found: FoundFlow | undefined): string | undefined {
   if (found === undefined)
     return verdict === 'pass' ? 'runs without faults, and has got no writing request' : undefined
   if (verdict === 'pass' || verdict === 'skipped') return successOf(found)
@@ -127,7 +127,7 @@ export async function verdictOn(
   lacksStep = false,
 ): Promise<{ lines: string[]; json: object; exit: Exit }> {
   const job = await prepare(resolve(file), { strategy: 'portfolio', out: FAILURES, shrink: false })
-  const result = (await keepSmokeTest(examinationOf(job)))!
+  const result = (await runAndSaveSmokeTest(examinationOf(job)))!
   const success = wordsOf(result, found)
   const works = success !== undefined && !lacksStep
   const causes = lacksStep ? paragraph('change', STEP_FIRST) : found === undefined ? [] : causeLines(found)
@@ -173,16 +173,16 @@ const flowJson = (found: FoundFlow | undefined): object | undefined =>
     untested: found.untested,
   }
 
-function smokeLines(result: KeptSmokeTest, isBrief: boolean): string[] {
+function smokeLines(result: SavedSmokeTest, isBrief: boolean): string[] {
   if (result.failsAtStart) return ['', ...startLines(result)]
   const failure = isBrief ? briefLines(result) : smokeFailureLines(result)
   return [
-    ...trafficLines(result.traffic, smokeWarnings(result)),
+    ...trafficLines(result.traffic, collectSmokeWarnings(result)),
     ...(['pass', 'skipped'].includes(result.verdict) ? [] : ['', ...failure]),
   ]
 }
 
-const startLines = ({ message = '', kept }: KeptSmokeTest): string[] => [
+const startLines = ({ message = '', kept }: SavedSmokeTest): string[] => [
   ...labelled(
     'cause',
     withRelativePaths(message)
@@ -193,7 +193,7 @@ const startLines = ({ message = '', kept }: KeptSmokeTest): string[] => [
   ...(kept?.file === undefined ? [] : fileLines(kept.file)),
 ]
 
-const briefLines = ({ message = '', kept }: KeptSmokeTest): string[] => [
+const briefLines = ({ message = '', kept }: SavedSmokeTest): string[] => [
   ...paragraph('smoke', message.split('\nlast output')[0].replaceAll('\n', '; ')),
   ...(kept?.file === undefined ? [] : fileLines(kept.file)),
 ]

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { Command, Option } from 'commander'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
 import { type GivenToRun, runCommand, runScenario } from '../../../tools/cli/run/command.js'
 import { DEFAULTS, FAULTS, type Given } from '../../../hosting/maelstrom/parameters.js'
@@ -100,7 +100,10 @@ function programIn(words: readonly string[], bin: string | undefined): readonly 
   // A web page may have turned two hyphens into a dash. The option would silently become an argument of the program.
   const dashed = rest.find((word) => /^-?[‐-―−]-?[a-z]/.test(word))
   if (dashed !== undefined)
-    throw new InputError('', `${shown(dashed)} begins with a dash; an option begins with two hyphens: --`)
+    throw new InputError(
+      '',
+      `${formatValue(dashed)} begins with a dash; an option begins with two hyphens: --`,
+    )
   const all = bin === undefined ? rest : [bin, ...rest]
   if (all.length > 0) return all
   throw new InputError(
@@ -116,7 +119,7 @@ function parametersIn(options: Arguments, args: readonly string[]): Given {
     if (text === undefined) continue
     const isNumber = typeof DEFAULTS[name] === 'number'
     if (isNumber && !/^\d+(\.\d+)?$/.test(text))
-      throw new InputError(`--${name}`, `${shown(text)} is not a number from 0 on`)
+      throw new InputError(`--${name}`, `${formatValue(text)} is not a number from 0 on`)
     given[name] = isNumber ? Number(text) : text
   }
   // As in Maelstrom, --node-count replaces --nodes.

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { entriesByWord } from '../../../../servers/by-word.js'
-import { InputError, nearest, shown } from '../../../engine/input/index.js'
+import { InputError, findSimilarWord, formatValue } from '../../../engine/input/index.js'
 import { createJiti } from '../../../tools/system/jiti.js'
 import {
   type Companion,
@@ -78,10 +78,10 @@ function fileOfPackage(name: string): string {
   const file = installed(name)
   if (file !== undefined) return file
   const words = Object.keys(entriesByWord)
-  const near = nearest(name, words)
+  const near = findSimilarWord(name, words)
   throw new InputError(
     '--with',
-    `found ${shown(name)}; expected ${words.join(', ')}, or a file or an installed package that exports a server${near === undefined ? '' : `; did you mean "${near}"?`}`,
+    `found ${formatValue(name)}; expected ${words.join(', ')}, or a file or an installed package that exports a server${near === undefined ? '' : `; did you mean "${near}"?`}`,
   )
 }
 
@@ -101,7 +101,7 @@ function optionsOf(
   if (value !== undefined && (argument === undefined || value === ''))
     throw new InputError(
       '--with',
-      `found ${shown(`${written}=${value}`)}; expected ${written}${argument === undefined ? ' without a value' : ` or ${written}=${argument.example}`}`,
+      `found ${formatValue(`${written}=${value}`)}; expected ${written}${argument === undefined ? ' without a value' : ` or ${written}=${argument.example}`}`,
     )
   return (path) =>
     value === undefined ? {} : argument!.options(argument!.isPath === true ? path(resolve(value)) : value)

@@ -1,6 +1,6 @@
 import type { Servers } from 'seedbed'
 import type { SmokeTestOptions, VisitorRequest } from 'seedbed/node'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { forwardTo, scenarioText, serversOf, survey, unvisited, type Visits } from '../../init/index.js'
@@ -11,7 +11,7 @@ import { print, printNote } from '../../../tools/cli/output/print.js'
 import { runMany } from '../../../tools/cli/run/many.js'
 import { prepare } from '../../../tools/cli/run/prepare.js'
 import { companionsIn } from './companions.js'
-import { type Settings, settingsIn } from '../../../tools/campaign/declared-options.js'
+import { type CampaignSettings, pickSettings } from '../../../tools/campaign/declared-options.js'
 import { refuseIdleLimit } from '../../../tools/cli/campaign-options.js'
 
 /** The time during which faults strike after the programs have started, s. */
@@ -49,7 +49,7 @@ function expectedBy({ expect = [], optional = [] }: NodeArguments): SmokeTestOpt
   const statuses = expect.flatMap((text) => text.split(','))
   const wrong = statuses.find((text) => !/^4\d\d$/.test(text))
   if (wrong !== undefined)
-    throw new InputError('--expect', `found ${shown(wrong)}; expected a status from 400 to 499`)
+    throw new InputError('--expect', `found ${formatValue(wrong)}; expected a status from 400 to 499`)
   return {
     ...(statuses.length > 0 && { statuses: statuses.map(Number) }),
     ...(optional.length > 0 && { optional: optional.flatMap((text) => text.split(',')) }),
@@ -62,7 +62,7 @@ export function asked(text: string): VisitorRequest {
   if (url === undefined || !/^https?:\/\//.test(url) || !URL.canParse(url))
     throw new InputError(
       '--ask',
-      `${shown(text)} does not have the form [METHOD] URL [JSON], such as POST http://shop:3000/orders {"order":"{id}"}`,
+      `${formatValue(text)} does not have the form [METHOD] URL [JSON], such as POST http://shop:3000/orders {"order":"{id}"}`,
     )
   return { url, ...(method !== undefined && { method }), ...(body !== undefined && { body: parsed(body) }) }
 }
@@ -71,7 +71,7 @@ function parsed(body: string): unknown {
   try {
     return JSON.parse(body)
   } catch {
-    throw new InputError('--ask', `${shown(body)} is not JSON`)
+    throw new InputError('--ask', `${formatValue(body)} is not JSON`)
   }
 }
 
@@ -115,7 +115,7 @@ export async function runPrograms(given: readonly string[], options: NodeArgumen
     ...(options.accept && { accept: true }),
     ...(options.accepted !== undefined && { accepted: options.accepted }),
     ...(report !== undefined && { report }),
-    ...settingsIn(options),
+    ...pickSettings(options),
   }
   const job = await prepare(resolve(file), settings)
   return runMany(job, {
@@ -166,11 +166,11 @@ export function named(given: readonly string[]): Files {
     const [file = '', ...args] = existsSync(whole) ? [whole] : wordsOf(whole)
     const name = given ?? basename(resolve(file)).replace(/\.[^.]*$/, '')
     if (!/^[a-zA-Z][\w-]*$/.test(name))
-      throw new InputError('programs', `${shown(name)} is not a host name; give name=file`)
+      throw new InputError('programs', `${formatValue(name)} is not a host name; give name=file`)
     if (name in files)
       throw new InputError(
         'programs',
-        `two programs are named ${shown(name)}; give name=file for one of them`,
+        `two programs are named ${formatValue(name)}; give name=file for one of them`,
       )
     files[name] = { file: resolve(file), args }
   }
@@ -198,7 +198,7 @@ export interface ProgramCall {
 export type Files = Readonly<Record<string, ProgramCall>>
 
 /** The options of `seedbed node`. */
-export interface NodeArguments extends Settings {
+export interface NodeArguments extends CampaignSettings {
   readonly env?: Readonly<Record<string, string>>
   readonly ask?: readonly string[]
   readonly header?: readonly string[]

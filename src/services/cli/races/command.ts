@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { MOST_WORKERS } from '../../../tools/campaign/threads/engine-settings.js'
+import { MAX_WORKERS } from '../../../tools/campaign/threads/engine-settings.js'
 import { FAILURES } from '../../../tools/files/reference.js'
 import type { Exit } from '../../../tools/cli/exit-code.js'
 import { pair, wholeNumber } from '../../../tools/cli/options.js'
@@ -69,7 +69,7 @@ export function racesCommand(done: (exit: Exit) => void): Command {
     .option(
       '--workers <n>',
       'number of threads (default: up to 4 for a large service)',
-      wholeNumber('--workers', 1, MOST_WORKERS),
+      wholeNumber('--workers', 1, MAX_WORKERS),
     )
     .option('--shard <i/n>', 'race only one of n parts of the routes, such as 2/4')
     .option(

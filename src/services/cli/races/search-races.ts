@@ -4,7 +4,7 @@ import type { Scenario } from 'seedbed'
 import type { RacesOptions, RacesResult, RaceFinding } from 'seedbed/races'
 import { parseShard } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { defaultWorkers } from '../../../tools/campaign/executor.js'
+import { getDefaultWorkerCount } from '../../../tools/campaign/executor.js'
 import {
   acceptedFileOf,
   addAccepted,
@@ -150,10 +150,10 @@ async function search(
     const options = { ...subject.options, onProgress, signal: stop.signal }
     const local = new RaceRunner(scenario, options)
     // Without `--workers`, threads start only if there is work for them.
-    const mayGrow = workers === undefined && defaultWorkers() > 1
+    const mayGrow = workers === undefined && getDefaultWorkerCount() > 1
     const result = await findRacesWith(scenario.name, options, {
       runners: workers === undefined || workers === 1 ? local : start(workers),
-      ...(mayGrow && { grow: (batches: number) => start(Math.min(batches, defaultWorkers())) }),
+      ...(mayGrow && { grow: (batches: number) => start(Math.min(batches, getDefaultWorkerCount())) }),
     })
     return { result, isInterrupted: stop.signal.aborted }
   } catch (error) {

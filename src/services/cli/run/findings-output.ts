@@ -1,6 +1,6 @@
 import { BY_SPLIT } from '../../../hosting/campaign/findings/causes-in.js'
-import type { Kept } from '../../../tools/campaign/kept.js'
-import { INDENT, traceWidth } from '../../../tools/campaign/story-layout.js'
+import type { SavedFailure } from '../../../tools/campaign/saved-failure.js'
+import { INDENT, getTraceWidth } from '../../../tools/campaign/explanation-layout.js'
 import { replayCommand } from '../../../tools/files/quoted.js'
 import { oneLine } from '../../../tools/report/text/safe-text.js'
 import { keptJson } from '../../../tools/cli/files/keep-failures.js'
@@ -8,13 +8,18 @@ import { label } from '../../../tools/cli/output/layout.js'
 import { colour } from '../../../tools/cli/output/print.js'
 import { count } from '../../../tools/cli/output/table.js'
 import { sizeText } from '../../../tools/cli/shrink/shrunk-line.js'
-import { type Finding, type Findings, runsOf, newFindings } from '../../../tools/campaign/findings.js'
+import {
+  type CauseFinding,
+  type CauseFindings,
+  countFailedRuns,
+  listNewFindings,
+} from '../../../tools/campaign/findings.js'
 import type { ExampleOf } from '../../../tools/cli/extension.js'
 
 /** The most causes that are printed, and the most seeds, outages and ids for each. */
 const MOST = { causes: 20, seeds: 10, outages: 2, ids: 5 }
 /** The most characters of a line of text, without its indentation. */
-const width = (): number => Math.max(60, Math.min(traceWidth(), 160) - INDENT)
+const width = (): number => Math.max(60, Math.min(getTraceWidth(), 160) - INDENT)
 
 const ENDS_RUNS =
   '  An accepted uncaught error hides later ones in its run. With mayFail, the program only restarts'
@@ -40,7 +45,7 @@ function differing(id: string, other: string): string {
   return same === -1 ? id : `… ${words.slice(Math.max(1, same - 1)).join(' ')}`
 }
 
-function entry(finding: Finding, kept: Kept | undefined, isInFull: boolean): string[] {
+function entry(finding: CauseFinding, kept: SavedFailure | undefined, isInFull: boolean): string[] {
   const { detail, violation } = finding
   const [id, ...others] = [...finding.ids]
   const seeds = [...finding.seeds]
@@ -67,7 +72,10 @@ function entry(finding: Finding, kept: Kept | undefined, isInFull: boolean): str
     ...runs.map((line) => colour.dim(cut(line))),
     ...(file === undefined ? [] : [`${size}${replayCommand(file)}`]),
   ]
-  return [`${count(runsOf(finding)).padStart(8)} ×  ${title}`, ...lines.map((line) => label('') + line)]
+  return [
+    `${count(countFailedRuns(finding)).padStart(8)} ×  ${title}`,
+    ...lines.map((line) => label('') + line),
+  ]
 }
 
 function listed(heading: string, texts: readonly string[]): string[] {
@@ -84,9 +92,13 @@ function listed(heading: string, texts: readonly string[]): string[] {
  *
  * @param full - the failure that is shown in full below
  */
-export function findingLines(findings: Findings, exampleOf: ExampleOf, full: Kept | undefined): string[] {
+export function findingLines(
+  findings: CauseFindings,
+  exampleOf: ExampleOf,
+  full: SavedFailure | undefined,
+): string[] {
   const { all, unseen, file, added } = findings
-  const fresh = newFindings(findings)
+  const fresh = listNewFindings(findings)
   const known = all.filter(({ isAccepted }) => isAccepted)
   const more = fresh.length - MOST.causes
   const blocks = [
@@ -103,7 +115,7 @@ export function findingLines(findings: Findings, exampleOf: ExampleOf, full: Kep
       `  ${added === undefined ? 'accepted in' : `added ${counted(added, 'id')} to`} ${file}`,
       ...listed(
         'accepted',
-        known.map((one) => `${count(runsOf(one))} × ${[...one.ids][0]}`),
+        known.map((one) => `${count(countFailedRuns(one))} × ${[...one.ids][0]}`),
       ),
       ...listed('not seen', unseen),
       ...(known.some(({ violation }) => violation.check === 'no-uncaught-errors') ? [ENDS_RUNS] : []),
@@ -113,7 +125,7 @@ export function findingLines(findings: Findings, exampleOf: ExampleOf, full: Kep
 }
 
 /** Returns the fields of `--json` about causes. */
-export function findingsJson({ all, acceptedRuns, unseen }: Findings, exampleOf: ExampleOf): object {
+export function findingsJson({ all, acceptedRuns, unseen }: CauseFindings, exampleOf: ExampleOf): object {
   return {
     accepted: acceptedRuns,
     findings: all.map((finding) => {
@@ -126,7 +138,7 @@ export function findingsJson({ all, acceptedRuns, unseen }: Findings, exampleOf:
         message,
         place,
         accepted: isAccepted,
-        count: runsOf(finding),
+        count: countFailedRuns(finding),
         seeds: [...seeds],
         outages: [...outages],
         ...files,
@@ -137,8 +149,8 @@ export function findingsJson({ all, acceptedRuns, unseen }: Findings, exampleOf:
 }
 
 /** Returns the parts of the verdict line about causes. */
-export function findingsVerdict(findings: Findings | undefined): string[] {
-  const outages = new Set(newFindings(findings).flatMap(({ outages }) => [...outages])).size
+export function findingsVerdict(findings: CauseFindings | undefined): string[] {
+  const outages = new Set(listNewFindings(findings).flatMap(({ outages }) => [...outages])).size
   return [
     ...(outages > 0 ? [`${counted(outages, 'standard outage')} failed`] : []),
     ...(findings?.acceptedRuns ? [`${count(findings.acceptedRuns)} with accepted causes only`] : []),

@@ -2,7 +2,7 @@ import { replayCommand } from '../../../tools/files/quoted.js'
 import { label } from '../../../tools/cli/output/layout.js'
 import { colour } from '../../../tools/cli/output/print.js'
 import { table } from '../../../tools/cli/output/table.js'
-import type { KeptOutage } from '../../../tools/campaign/findings.js'
+import type { SavedOutage } from '../../../tools/campaign/findings.js'
 
 const UNCOUNTED =
   "  These outages do not count for the verdict, because they are undecided or not among the scenario's faults:"
@@ -10,7 +10,7 @@ const UNCOUNTED =
 const words = { pass: 'ok', fail: 'fails', undecided: 'undecided' } as const
 
 /** Returns a table with a row for each outage and a column for each node, and the commands that replay what the list of causes lacks. */
-export function outageLines(results: readonly KeptOutage[]): string[] {
+export function outageLines(results: readonly SavedOutage[]): string[] {
   if (results.length === 0) return []
   const nodes = [...new Set(results.map(({ node }) => node))]
   const rows = [...new Set(results.map(({ outage }) => outage))].map((outage) => [

@@ -2,16 +2,16 @@ import type { RouteAnswers, Traffic } from 'seedbed/search'
 import { visible } from '../../../tools/report/text/safe-text.js'
 import { count, table } from '../../../tools/cli/output/table.js'
 
-const MOST_ROWS = 12
+const MAX_ROWS = 12
 /** The longest route, and the largest number of statuses in a row. With them a row fits into 100 columns. */
 const LONGEST = 36
-const MOST_STATUSES = 4
-const MOST_REASONS = 5
+const MAX_STATUSES = 4
+const MAX_REASONS = 5
 
 /** Returns a table of the answers by route and status, and one of the reasons of server errors. Each begins with an empty line. */
 export function answerLines(traffic: Traffic | undefined): string[] {
   const { answers = [], reasons = [] } = traffic ?? {}
-  const rows = answers.slice(0, MOST_ROWS).map(rowOf)
+  const rows = answers.slice(0, MAX_ROWS).map(rowOf)
   const more = answers.length - rows.length
   return [
     ...(rows.length > 0 ? ['', table(['server', 'route', 'from', 'answers'], rows)] : []),
@@ -23,7 +23,7 @@ export function answerLines(traffic: Traffic | undefined): string[] {
 function reasonLines(reasons: NonNullable<Traffic['reasons']>): string[] {
   if (reasons.length === 0) return []
   const rows = reasons
-    .slice(0, MOST_REASONS)
+    .slice(0, MAX_REASONS)
     .map(({ server, status, times, body }) => [server, `${status} ×${count(times)}`, bodyCell(body)])
   const more = reasons.length - rows.length
   return [
@@ -41,7 +41,7 @@ function bodyCell(body: string): string {
 
 function rowOf({ server, route, from, statuses }: RouteAnswers): string[] {
   const all = Object.entries(statuses)
-  const frequent = [...all].sort(([, a], [, b]) => b - a).slice(0, MOST_STATUSES)
+  const frequent = [...all].sort(([, a], [, b]) => b - a).slice(0, MAX_STATUSES)
   const texts = all
     .filter((one) => frequent.includes(one))
     .map(([status, times]) => `${status} ×${count(times)}`)

@@ -10,7 +10,7 @@ import { type Renewal, renewalsOf } from './renewed.js'
 
 /** The largest number of repetitions: in general, and if a number in the data is seen to fall towards zero. */
 const MOST = 26
-const MOST_TO_ZERO = 250
+const MAX_TO_ZERO = 250
 /** A quantity is raised by up to this power of two. */
 const LARGEST_POWER = 20
 /** The largest numbers of quantities in one request that are raised, and of its ids that are replaced. */
@@ -113,7 +113,7 @@ function deltasOf({ row, before }: Change): { readonly value: number; readonly b
 
 function repeated({ outcome }: Visit, request: HttpRequest): Series {
   const toZero = outcome.changes.flatMap(deltasOf).map(({ value, by }) => Math.ceil(value / -by) + 2)
-  const length = Math.max(MOST, ...toZero.filter((count) => count <= MOST_TO_ZERO))
+  const length = Math.max(MOST, ...toZero.filter((count) => count <= MAX_TO_ZERO))
   return seriesOf(Array.from({ length }, () => request))
 }
 

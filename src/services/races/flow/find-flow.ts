@@ -92,7 +92,7 @@ export async function findFlow(
   }
 }
 
-const MOST_PROBED = 3
+const MAX_PROBED = 3
 
 /** Calls `probe` for the first routes that are denied without a token. Logins come last: they look for the user before they refuse. */
 async function probeGuards(
@@ -104,7 +104,7 @@ async function probeGuards(
   const all = visits
     .filter(({ answer, request }) => isDenied(answer) || request.headers.authorization)
     .sort((a, b) => isLogin(a) - isLogin(b))
-  let left = MOST_PROBED
+  let left = MAX_PROBED
   for (const request of new Map(all.map((one) => [one.request.route, one.request])).values()) {
     const headers = { ...request.headers }
     delete headers.authorization

@@ -19,7 +19,7 @@ import { isEdit } from '../trials/edits.js'
 import { ask, isSuccess } from '../trials/http.js'
 
 /** After so many errors in a row, a visitor signs up again. A request or a crash may have removed its account. */
-const MOST_ERRORS = 15
+const MAX_ERRORS = 15
 
 const NO_VALUES = 'no request of the flow has values for its variables'
 const VISITORS = 3
@@ -108,7 +108,7 @@ class Visitor {
     const { steps, counts, done } = this
     const own = ++counts.visits
     const start = steps.length * Math.ceil(counts.steps / steps.length)
-    if (counts.errors >= MOST_ERRORS) [counts.steps, counts.errors, this.needsAccounts] = [start, 0, true]
+    if (counts.errors >= MAX_ERRORS) [counts.steps, counts.errors, this.needsAccounts] = [start, 0, true]
     let best: HttpAnswer | undefined
     // An operation that has timed out leaves the rest to the next one.
     while (counts.steps < start + steps.length && own === counts.visits) {

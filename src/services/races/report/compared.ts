@@ -23,14 +23,14 @@ export interface Compared {
 /** The versions of one row, by the position of their outcome. */
 type Versions = (RaceRow | undefined)[]
 
-const MOST_ROWS = 6
-const MOST_FIELDS = 8
+const MAX_ROWS = 6
+const MAX_FIELDS = 8
 /** The number of equal fields that identify a row for the reader, and their largest length. */
-const MOST_EQUAL = 4
+const MAX_EQUAL = 4
 const LONG = 28
 const LONGEST_VALUE = 64
 /** The number of rows with which a row is compared to find its other versions. */
-const MOST_CANDIDATES = 50
+const MAX_CANDIDATES = 50
 const ABSENT = '–'
 
 /** Returns the answers and the rows of a finding beside those of the correct outcomes. */
@@ -40,11 +40,11 @@ export function compared({ outcome, serial, requests, isInterrupted, leak }: Rac
   const different = all.filter(isDifferent)
   // Many rows of one table must not hide the other tables.
   const firsts = [...grouped(different, tableOf).values()].map(([row]) => row)
-  const differing = [...new Set([...firsts, ...different])].slice(0, MOST_ROWS)
+  const differing = [...new Set([...firsts, ...different])].slice(0, MAX_ROWS)
   const tables = new Set(differing.map(tableOf))
   // An equal row of the same table often explains the difference, such as the first of two accounts.
   const equal = all.filter((row) => !isDifferent(row) && (tables.size === 0 || tables.has(tableOf(row))))
-  const shown = [...equal.slice(0, Math.min(2, MOST_ROWS - differing.length)), ...differing]
+  const shown = [...equal.slice(0, Math.min(2, MAX_ROWS - differing.length)), ...differing]
   const byTable = [...grouped(shown, tableOf).values()].flat()
   const answers = requests.flatMap((request, by) =>
     isRequest(request)
@@ -134,7 +134,7 @@ function aligned(outcomes: readonly RaceOutcome[]): Versions[] {
       if (versions !== undefined) versions[column] = row
       return versions === undefined
     })
-    const free = all.filter((versions) => versions[column] === undefined).slice(0, MOST_CANDIDATES)
+    const free = all.filter((versions) => versions[column] === undefined).slice(0, MAX_CANDIDATES)
     for (const row of unmatched) {
       const scores = free.map((versions) => similarity(row, versions.find(Boolean)!))
       const best = Math.max(0, ...scores)
@@ -180,10 +180,10 @@ function rowLines(versions: Versions): ComparedLine[] {
     values.some((value) => /^-?\d{1,8}(\.\d+)?$/.test(value) && Number(value) !== 0) &&
     !/(^|_|\.)id$|Id$/.test(name)
   const equal = ranked(2).toSorted((a, b) => Number(isAmount(b)) - Number(isAmount(a)))
-  const most = Math.max(MOST_EQUAL, equal.filter(isAmount).length + 2)
-  const shown = new Set([...ranked(0), ...ranked(1), ...equal.slice(0, most)].slice(0, MOST_FIELDS))
-  const isWide = shown.size > MOST_EQUAL
-  const more = ranked(0).length - MOST_FIELDS
+  const most = Math.max(MAX_EQUAL, equal.filter(isAmount).length + 2)
+  const shown = new Set([...ranked(0), ...ranked(1), ...equal.slice(0, most)].slice(0, MAX_FIELDS))
+  const isWide = shown.size > MAX_EQUAL
+  const more = ranked(0).length - MAX_FIELDS
   const field = (name: string, cells: readonly string[], differs: boolean): ComparedLine => ({
     kind: 'field',
     name,

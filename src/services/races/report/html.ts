@@ -20,8 +20,8 @@ import {
   untested,
 } from './parts.js'
 
-const MOST_STEPS = 30
-const MOST_OUTPUT = 40
+const MAX_STEPS = 30
+const MAX_OUTPUT = 40
 const LONGEST_TEXT = 2_000
 
 const style = `
@@ -86,7 +86,7 @@ function findingCard(finding: RaceFinding, number: number, { replay, script }: C
     name,
     code(line) + (body === undefined ? '' : `<br>${code(body)}`),
   ])
-  const output = death?.output.flatMap((line) => line.split('\n')).slice(-MOST_OUTPUT) ?? []
+  const output = death?.output.flatMap((line) => line.split('\n')).slice(-MAX_OUTPUT) ?? []
   const copies = Object.entries({ replay, 'try it': script, id }).flatMap(([heading, line]) =>
     line === undefined ? [] : [[heading, `<code class="copy">${text(line)}</code>`]],
   )
@@ -107,7 +107,7 @@ function findingCard(finding: RaceFinding, number: number, { replay, script }: C
 function stepsTable(finding: RaceFinding): string {
   if (finding.steps.length === 0) return ''
   const names = [0, 1].map((by) => nameOfRequest(by, finding.isInterrupted))
-  const rows = shownSteps(finding, MOST_STEPS).map((step) => {
+  const rows = shownSteps(finding, MAX_STEPS).map((step) => {
     if (typeof step === 'number')
       return `<tr><td class="gap" colspan="2">${counted(step, 'more statement')}</td></tr>`
     const { by, isDecisive, place } = step

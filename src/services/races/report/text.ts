@@ -31,13 +31,13 @@ const WIDTH = 99
 /** The column at which the text after a heading begins. */
 const INDENT = 14
 const GAP = 2
-const MOST_STEPS = 9
-const MOST_OUTPUT = 10
-const MOST_UNTESTED = 20
-const MOST_BRANCHES = 10
-const MOST_NAMED = 4
+const MAX_STEPS = 9
+const MAX_OUTPUT = 10
+const MAX_UNTESTED = 20
+const MAX_BRANCHES = 10
+const MAX_NAMED = 4
 /** The largest number of lines for the routes of one refusal and its text. */
-const MOST_REFUSAL = 10
+const MAX_REFUSAL = 10
 
 /**
  * Returns the result of `findRaces` as the text that `seedbed races` prints, without colours.
@@ -61,19 +61,19 @@ export class RacesText {
       result.verdict
     ]
     const routes = byReason(untested(result))
-    const more = routes.length - MOST_UNTESTED
+    const more = routes.length - MAX_UNTESTED
     return this.joined([
       ...newFindings(result).flatMap((finding, i) => [...this.findingLines(finding, `${i + 1}. `), '']),
       [bold(fitted(result.scenario, 40, 1)[0]), word, ...headline(result).map(visible)].join(' · '),
       '',
-      ...overview(result, MOST_BRANCHES).flatMap(([heading, text]) => this.paragraph(heading, text)),
+      ...overview(result, MAX_BRANCHES).flatMap(([heading, text]) => this.paragraph(heading, text)),
       ...this.labelled('not tested', [
-        ...routes.slice(0, MOST_UNTESTED).flatMap(({ text, remedy }, i) => {
+        ...routes.slice(0, MAX_UNTESTED).flatMap(({ text, remedy }, i) => {
           const isRepeated = routes.slice(0, i).some((one) => one.remedy?.line === remedy?.line)
           const advice =
             remedy === undefined || isRepeated ? [] : fitted(`${remedy.advice}:`, WIDTH - INDENT - 2, 3)
           const help = remedy === undefined ? [] : [...advice, `→ ${visible(remedy.line)}`]
-          return [...hanging(text, MOST_REFUSAL), ...help.map((line) => `  ${this.colour.dim(line)}`)]
+          return [...hanging(text, MAX_REFUSAL), ...help.map((line) => `  ${this.colour.dim(line)}`)]
         }),
         ...(more > 0 ? [`and ${counted(more, 'other reason')}; --report and --json list all routes`] : []),
       ]),
@@ -93,7 +93,7 @@ export class RacesText {
   private findingLines(finding: RaceFinding, number: string): string[] {
     const { kind, summary, breaks, death, also, id } = finding
     const { replay, script }: Commands = this.commands.get(id) ?? {}
-    const output = death?.output.flatMap((text) => text.split('\n')).slice(-MOST_OUTPUT) ?? []
+    const output = death?.output.flatMap((text) => text.split('\n')).slice(-MAX_OUTPUT) ?? []
     const blocks = [
       fitted(`${number}${TITLES[kind]}: ${summary}`, WIDTH, 6).map((line) => this.colour.bold(line)),
       requestsOf(finding).flatMap(({ name, line, body }) =>
@@ -134,7 +134,7 @@ export class RacesText {
     const names = [0, 1].map((by) => `${nameOfRequest(by, finding.isInterrupted)} `.padEnd(column, '─'))
     return [
       placed(0, ' ', dim(names.join(' '.repeat(2 * GAP)))),
-      ...shownSteps(finding, MOST_STEPS).flatMap((step) => {
+      ...shownSteps(finding, MAX_STEPS).flatMap((step) => {
         if (typeof step === 'number') return [placed(0, ' ', dim(`… ${counted(step, 'more statement')}`))]
         const { by, isDecisive = false, reset } = step
         const outcome = outcomeOf(step, finding)
@@ -209,8 +209,8 @@ export class RacesText {
 /** Returns a text for each reason, with its routes. */
 function byReason(routes: ReturnType<typeof untested>): { text: string; remedy: Remedy | undefined }[] {
   return [...grouped(routes, ({ why }) => why)].map(([why, same]) => {
-    const named = same.slice(0, MOST_NAMED).map(({ route }) => route)
-    const more = same.length > MOST_NAMED ? ` and ${same.length - MOST_NAMED} more` : ''
+    const named = same.slice(0, MAX_NAMED).map(({ route }) => route)
+    const more = same.length > MAX_NAMED ? ` and ${same.length - MAX_NAMED} more` : ''
     return { text: `${named.join(', ')}${more}: ${why}`, remedy: same[0].remedy }
   })
 }

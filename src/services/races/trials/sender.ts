@@ -1,4 +1,4 @@
-import { InputError, isObject, shown } from '../../../engine/input/index.js'
+import { InputError, isObject, formatValue } from '../../../engine/input/index.js'
 import type { RequestHook } from '../../../runs/scenario/options.js'
 import { type HttpRequest, OF_ISSUER } from '../../requests/index.js'
 import { Secrets } from './secrets.js'
@@ -43,7 +43,7 @@ export class Sender {
     const texts = Object.entries<unknown>(next.headers).filter(([, value]) => value !== undefined)
     for (const [name, value] of [...texts, ['url', next.url], ['body', next.body ?? '']] as const)
       if (typeof value !== 'string')
-        throw failure(`${shown(name)} has the type ${typeof value}; expected a string`)
+        throw failure(`${formatValue(name)} has the type ${typeof value}; expected a string`)
     const changed = {
       ...request,
       url: next.url,

@@ -10,7 +10,7 @@ import { callsOfSchema, Inputs, operationsOf, scalarOf } from './schema-calls.js
 import { graphqlIn } from './written-graphql.js'
 
 /** The largest number of names and signs in a file. The parser keeps an object for each. */
-const MOST_TOKENS = 1_000_000
+const MAX_TOKENS = 1_000_000
 const BUILT_IN = ['ID', 'String', 'Int', 'Float', 'Boolean']
 
 export const isGraphqlFile = (file: string): boolean =>
@@ -83,7 +83,7 @@ function refusing<T>(name: string, read: () => T): T {
     if (/contains more tha\w \d+ tokens/.test(message))
       throw new InputError(
         name,
-        `it has more than ${MOST_TOKENS} names and signs. Leave out the types that you do not test`,
+        `it has more than ${MAX_TOKENS} names and signs. Leave out the types that you do not test`,
       )
     throw locations === undefined ? new InputError(name, cause) : atLine(name, locations[0].line, cause)
   }
@@ -98,7 +98,7 @@ function definitionsIn(file: string): readonly GraphQL.DefinitionNode[] {
     const introspection = (json?.data ?? json) as GraphQL.IntrospectionQuery | undefined
     const body = introspection ? printSchema(buildClientSchema(introspection, { assumeValid: true })) : text
     if (body.replace(/#.*/g, '').trim() === '') return []
-    return parse(new Source(body, name), { maxTokens: MOST_TOKENS }).definitions
+    return parse(new Source(body, name), { maxTokens: MAX_TOKENS }).definitions
   })
 }
 

@@ -26,7 +26,7 @@ interface SchemaCall {
 export type SchemaCalls = readonly SchemaCall[]
 
 /** The limits of a selection: its levels, the fields of one type, and all its fields. */
-const [DEEPEST, WIDEST, MOST_FIELDS] = [4, 30, 120]
+const [DEEPEST, WIDEST, MAX_FIELDS] = [4, 30, 120]
 
 const tagOf = (value: unknown): unknown =>
   (value as Record<symbol, unknown> | undefined)?.[Symbol.toStringTag]
@@ -154,7 +154,7 @@ export const scalarOf = (name: string): Schema => SCALARS.find(([pattern]) => pa
 
 /** Selects the values of a result. Of the things that a stored one refers to, it selects only the ids: more would cost statements and rights. */
 class Selection {
-  private left = MOST_FIELDS
+  private left = MAX_FIELDS
 
   of(type: GraphQL.GraphQLNamedType, depth: number): string {
     if (isLeaf(type)) return ''

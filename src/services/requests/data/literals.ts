@@ -3,14 +3,14 @@
 const LITERAL = /(['"`])([^\s'"`\\]{2,64})\1/g
 /** The number of characters around a text in which those of the same list or enum stand. */
 const REACH = 120
-const MOST_PLACES = 20
+const MAX_PLACES = 20
 
 /** Returns the other texts that stand near a text in quotes, the nearest first. */
 export function literalsNear(code: readonly string[], text: string, reach = REACH, line = /^/): string[] {
   const found = code.flatMap((file) => {
     if (!file.includes(text)) return []
     const all = [...file.matchAll(LITERAL)]
-    const places = all.filter(([, , one]) => one === text).slice(0, MOST_PLACES)
+    const places = all.filter(([, , one]) => one === text).slice(0, MAX_PLACES)
     return all
       .map(({ 2: literal, index }) => ({
         literal,

@@ -16,8 +16,8 @@ const HASHES = [
 ]
 const HASH =
   /^\$(2[abxy]?\$|argon2|scrypt|pbkdf2)|^(\w+[:$.])*[\da-f]{64,}([:$.]\w+)*$|^[\w+/=]{16,}[:$.][\w+/=]{40,}$/i
-const MOST_ACCOUNTS = 3
-const MOST_PASSWORDS = 2
+const MAX_ACCOUNTS = 3
+const MAX_PASSWORDS = 2
 
 /** The cell with the password of an account. */
 interface Secret extends Row {
@@ -91,10 +91,10 @@ function seededAccounts(data: Data, { table, column }: Lookup): SeededAccount[] 
       const written = literalsNear(data.inside.code, name, 3000, /pass|hash/i).filter(
         (text) => !/[/]|^\w{1,4}$/.test(text),
       )
-      const passwords = HASH.test(stored) ? written.slice(0, MOST_PASSWORDS) : [stored]
+      const passwords = HASH.test(stored) ? written.slice(0, MAX_PASSWORDS) : [stored]
       return [{ name, passwords, replacePassword: (model) => replace(data, name, secret, model) }]
     })
-    .slice(0, MOST_ACCOUNTS)
+    .slice(0, MAX_ACCOUNTS)
 }
 
 /** Returns whether a table has accounts whose passwords are hashed. */

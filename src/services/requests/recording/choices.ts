@@ -23,7 +23,7 @@ export interface Moment {
 }
 
 /** The largest numbers of values for a slot that come from one kind of guess, and of answers without content that are searched for them. */
-const [MOST_GUESSES, MOST_SEARCHED] = [3, 8]
+const [MAX_GUESSES, MAX_SEARCHED] = [3, 8]
 
 /** Returns the text by which equal slots share their value; undefined for a short value, which may be equal by chance. */
 export function keyOf({ place, name, value }: TracedSlot, flow: Flow): string | undefined {
@@ -135,13 +135,13 @@ function guesses({ place, name, value, origins }: TracedSlot, { flow, visitor, n
   const pool = [
     ...cookies.map(([key, text]) => ({ name: plain(key), value: unescaped(text) })),
     ...blind
-      .slice(-MOST_SEARCHED)
+      .slice(-MAX_SEARCHED)
       .reverse()
       .flatMap((step) => visitor.valuesIn(step)),
   ].filter((one) => isAlike(value, one.value))
   const isNamed = (one: NamedValue): boolean => one.name !== '' && one.name === plain(name)
   const valuesOf = (some: readonly NamedValue[]): string[] =>
-    [...new Set(some.map((one) => one.value))].slice(0, MOST_GUESSES)
+    [...new Set(some.map((one) => one.value))].slice(0, MAX_GUESSES)
   // Of numbers, only the long ones are ids that the simulation has made.
   const rank = (one: NamedValue): number =>
     Number(one.value.length >= 9) * 2 + Number(one.name.endsWith('id'))
@@ -159,7 +159,7 @@ function fromMails(slot: TracedSlot, { flow, visitor, sent }: Moment): Guesses {
   const text = (own.length > 0 ? own : mails).join('\n')
   const used = new Set([...visitor.kept.values(), ...(visitor.first?.kept.values() ?? [])])
   const unused = (values: readonly string[]): string[] =>
-    values.filter((one) => !used.has(one)).slice(0, MOST_GUESSES)
+    values.filter((one) => !used.has(one)).slice(0, MAX_GUESSES)
   const opened = [...flow.pages, ...flow.steps.map(({ target }) => target)]
     .map(unescaped)
     .find((one) => one.includes(value))

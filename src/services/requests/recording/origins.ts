@@ -19,7 +19,7 @@ export interface Origin {
 }
 
 /** The largest numbers of places that are kept for a slot, of fields that are kept for a value, and of answers whose text is searched for it. */
-const [MOST_ORIGINS, MOST_FIELDS, MOST_TEXTS] = [4, 30, 4]
+const [MAX_ORIGINS, MAX_FIELDS, MAX_TEXTS] = [4, 30, 4]
 const WORD = /[\p{L}\d]+/gu
 
 /** The answers of a recording so far. */
@@ -53,7 +53,7 @@ export class Answers {
 
   private placesOf(slot: Slot): Origin[] {
     const { name, value, place } = slot
-    const inFields = (this.fields.get(value) ?? []).slice(-MOST_FIELDS).map(({ step, keys }) => {
+    const inFields = (this.fields.get(value) ?? []).slice(-MAX_FIELDS).map(({ step, keys }) => {
       const key = keys.at(-1) ?? ''
       // `productId` and `/products/7` both name the `id` in an answer about products.
       const thing = plain(name).replace(/(id|e?s)$/, '')
@@ -64,12 +64,12 @@ export class Answers {
     })
     const inTexts = (isId(value) || (place !== 'path' && /^\S{6,}$/.test(value)) ? this.stepsWith(value) : [])
       .filter((step) => !inFields.some((one) => one.step === step))
-      .slice(isToken(value) ? -MOST_TEXTS : -4 * MOST_TEXTS)
+      .slice(isToken(value) ? -MAX_TEXTS : -4 * MAX_TEXTS)
       .flatMap((step) => this.inText(slot, step))
     // A request that writes answers with the thing itself, and a list has many.
     const rank = ({ step, isNamed }: Origin): number =>
       (Number(isNamed) * 2 + Number(this.all[step].isWrite)) * this.all.length + step
-    return [...inFields.reverse(), ...inTexts].sort((a, b) => rank(b) - rank(a)).slice(0, MOST_ORIGINS)
+    return [...inFields.reverse(), ...inTexts].sort((a, b) => rank(b) - rank(a)).slice(0, MAX_ORIGINS)
   }
 
   /** A short number counts only as a whole attribute or segment of a path, because any page has one by chance. */

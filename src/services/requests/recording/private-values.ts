@@ -8,7 +8,7 @@ import { ofSecondUser } from './shapes.js'
 /** Matches values that say next to nothing, and occur everywhere by chance. */
 const TRIVIAL = /^\s*(.{0,2}|-?[1-9]0*|true|false|null|XMLHttpRequest)\s*$/s
 /** The largest number of cells of one file that are values of their own. */
-const MOST_CELLS = 2000
+const MAX_CELLS = 2000
 
 /**
  * Returns the values of the requests, in the order of their first use. Failure files name them by their positions, so new kinds belong at the end.
@@ -62,7 +62,7 @@ function outsideSlots({ target, body = '', slots }: RecordedStep): string[] {
     ...files.map(({ file }) => file!.name.replace(/\.\w+$/, '')),
     ...wholes.flatMap((whole) => [
       whole,
-      ...whole.split(/[\n\t,;:=&|"{}]/, MOST_CELLS).map((cell) => cell.trim()),
+      ...whole.split(/[\n\t,;:=&|"{}]/, MAX_CELLS).map((cell) => cell.trim()),
     ]),
     ...[...inXml, ...accounts].map((match) => match.slice(1).join('')),
   ]

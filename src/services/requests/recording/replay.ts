@@ -13,7 +13,7 @@ import { cookiesSetBy } from './secrets.js'
 import { Visitor } from './visitor.js'
 
 /** The largest numbers of requests for a step that writes, and for one that reads. */
-const MOST_TRIES = { write: 16, read: 5 }
+const MAX_TRIES = { write: 16, read: 5 }
 
 /** Returns whether a step is not sent. A restore does not bring back a session in memory, so no race could use it after its logout. */
 export const isLogout = ({ operation, slots }: RecordedStep): boolean =>
@@ -146,7 +146,7 @@ class Pass {
   ): Promise<Sent> {
     const step = this.flow.steps[n]
     const tries = draft.tries(
-      !isSuccess(step.answer) ? 1 : isReading(step) ? MOST_TRIES.read : MOST_TRIES.write,
+      !isSuccess(step.answer) ? 1 : isReading(step) ? MAX_TRIES.read : MAX_TRIES.write,
     )
     const send = async (ranks: readonly number[]): Promise<Sent> => {
       const chosen = draft.chosen(ranks)

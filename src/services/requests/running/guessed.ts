@@ -5,7 +5,7 @@ import { fieldsReadIn } from './inputs.js'
 import { type Observed, operationOf } from './observe.js'
 
 const NOTE = 'the routes are guessed from paths in the code: add the missing ones to the flow'
-const MOST_PATHS = 100
+const MAX_PATHS = 100
 const PATH = /(?<=['"`](?:[A-Z]+ )?)(?:\/[\w:{}-]+)+(?=['"`])/g
 
 /** Adds the paths in the code that answer otherwise than an unknown path. A POST must also differ from a GET, and other writes from an unknown method. */
@@ -16,7 +16,7 @@ export async function withGuesses(
 ): Promise<Observed> {
   if (code === undefined) return seen
   const operations = [...seen.operations]
-  const paths = [...new Set(code.flatMap((text) => text.match(PATH) ?? []))].slice(0, MOST_PATHS)
+  const paths = [...new Set(code.flatMap((text) => text.match(PATH) ?? []))].slice(0, MAX_PATHS)
   for (const origin of operations.length + seen.endpoints.length === 0 ? session.origins : []) {
     const inputs = new Map([['body', { required: [...new Set(code.flatMap(fieldsReadIn))].slice(0, 12) }]])
     const ask = async (method: string, path: string): Promise<string> => {

@@ -6,7 +6,7 @@ import { isThing, type RunningProgram } from './reach.js'
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
 /** Matches the file of a route handler or of an API route, in the sources or in the build. */
 const ROUTE_FILE = /.*\/(?:app((?:\/[^/]+)*)\/route|pages(\/api(?:\/[^/]+?)*?)(?:\/index)?)\.[jt]sx?$/
-const MOST_LOADED = 500
+const MAX_LOADED = 500
 
 const slashed = (file: string): string => file.replaceAll('\\', '/')
 
@@ -21,7 +21,7 @@ export function pathsOfNext(files: readonly string[]): string[] {
       ? []
       : (ofApp ?? ofPages).replace(/\/\([^/]*\)/g, '').replace(/\[+\.*([^/\]]*)\]+/g, ':$1') || '/'
   })
-  return [...new Set(paths)].sort().slice(0, MOST_LOADED)
+  return [...new Set(paths)].sort().slice(0, MAX_LOADED)
 }
 
 /** Returns the route handlers and the API routes that are loaded. */

@@ -25,7 +25,7 @@ export interface Observed {
 type Get = (path: string) => Promise<HttpAnswer>
 
 /** The largest numbers of routes that are read at one port, and of paths at which GraphQL is tried. */
-const [MOST_ROUTES, MOST_PATHS] = [2000, 30]
+const [MAX_ROUTES, MAX_PATHS] = [2000, 30]
 const METHODS = ['POST', 'GET', 'PUT', 'PATCH', 'DELETE']
 
 /**
@@ -114,7 +114,7 @@ interface Seen extends Pick<Observed, 'operations' | 'mounts'> {
 }
 
 function lookAt(program: RunningProgram, origin: string): Seen {
-  const all = handledBy(program).slice(0, MOST_ROUTES)
+  const all = handledBy(program).slice(0, MAX_ROUTES)
   const takesAll = ({ path, method }: Handled): boolean =>
     method === 'ALL' || (method === 'POST' && all.some((one) => one.method === 'GET' && one.path === path))
   const mounted = new Map<string, Operation[]>()
@@ -138,7 +138,7 @@ function lookAt(program: RunningProgram, origin: string): Seen {
     'query' in fieldsOf(flattened(body?.schema).properties ?? { query: 1 })
   const mounts = [...new Set(all.filter(isMount).map(({ path }) => baseOf(path)))]
     .filter((path) => path !== '' && !path.includes(':'))
-    .slice(0, MOST_PATHS)
+    .slice(0, MAX_PATHS)
   const paths = [
     ...program.listeners.map((one) => at(one, 'graphqlEndpoint')).filter((one) => typeof one === 'string'),
     ...mounts,
@@ -147,7 +147,7 @@ function lookAt(program: RunningProgram, origin: string): Seen {
   return {
     operations: [...routes, ...[...mounted.values()].flat()],
     mounts,
-    paths: mayBeGraphql ? [...paths.slice(0, MOST_PATHS), '/graphql', '/'] : [],
+    paths: mayBeGraphql ? [...paths.slice(0, MAX_PATHS), '/graphql', '/'] : [],
   }
 }
 

@@ -32,7 +32,7 @@ export const isThing = (value: unknown): value is object =>
   typeof value === 'function' || (typeof value === 'object' && value !== null)
 
 const LONGEST_CODE = 20_000
-const MOST_KEYS = 200
+const MAX_KEYS = 200
 
 export const codeOf = (value: unknown): string =>
   typeof value === 'function' ? Function.prototype.toString.call(value).slice(0, LONGEST_CODE) : ''
@@ -126,11 +126,11 @@ function partsOf(value: object): Named[] {
   try {
     if (ArrayBuffer.isView(value)) return []
     if (value instanceof Map || value instanceof Set)
-      return [...(value.values() as Iterable<unknown>)].slice(0, MOST_KEYS).map((one) => ['', one])
+      return [...(value.values() as Iterable<unknown>)].slice(0, MAX_KEYS).map((one) => ['', one])
     // The exports of a compiled module are getters.
     const isModule = at(value, '__esModule') === true
     return Object.keys(value)
-      .slice(0, MOST_KEYS)
+      .slice(0, MAX_KEYS)
       .map((key) => [key, isModule ? at(value, key) : Object.getOwnPropertyDescriptor(value, key)?.value])
   } catch {
     return []

@@ -7,7 +7,7 @@ import type * as Acorn from 'acorn'
 import { type Callable, isUnknown, memberOf, pure, UNKNOWN, Unknown } from './built-ins.js'
 
 /** The largest numbers of steps in a script, of nested steps, and of characters or items in a value. */
-const [MOST_STEPS, DEEPEST, LONGEST] = [100_000, 200, 1_000_000]
+const [MAX_STEPS, DEEPEST, LONGEST] = [100_000, 200, 1_000_000]
 
 const require = createRequire(import.meta.url)
 let loaded: typeof Acorn | undefined
@@ -95,7 +95,7 @@ export class Evaluation {
 
   private value(node: Acorn.AnyNode | null | undefined, scope: Scope): unknown {
     if (!node) return undefined
-    if (++this.steps > MOST_STEPS || this.depth >= DEEPEST) return UNKNOWN
+    if (++this.steps > MAX_STEPS || this.depth >= DEEPEST) return UNKNOWN
     this.depth++
     const value = /(Statement|Declaration)$/.test(node.type)
       ? this.statement(node, scope)

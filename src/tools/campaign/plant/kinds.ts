@@ -1,26 +1,37 @@
 /** Classifies the mutations of mutation testing. The kind only decides where a report lists a mutation. */
-import { isCall, methodOf, type Place, type Syntax } from './syntax.js'
+import { isCall, getCalledMethod, type NodeInSource, type BabelNode } from './syntax.js'
 
 /** The mutation kinds, ordered from most to least likely to break a guarantee. */
-export const KINDS = ['once', 'durable', 'flush', 'quorum', 'guard', 'write', 'other', 'constant'] as const
+export const MUTATION_KINDS = [
+  'once',
+  'durable',
+  'flush',
+  'quorum',
+  'guard',
+  'write',
+  'other',
+  'constant',
+] as const
 
-export type Kind = (typeof KINDS)[number]
+export type MutationKind = (typeof MUTATION_KINDS)[number]
 
-const WRITES = /^(set|put|write|save|persist|update|append|replace|truncate|push|add|delete|clear)$/
+const WRITE_METHOD_NAMES =
+  /^(set|put|write|save|persist|update|append|replace|truncate|push|add|delete|clear)$/
 
 /** Classifies a mutation that deletes a statement. */
-export function kindOfOmission(statement: Syntax): Kind {
-  if (isExit(statement)) return 'guard'
+export function classifyDeletion(statement: BabelNode): MutationKind {
+  if (isEarlyExit(statement)) return 'guard'
   const { expression } = statement
   if (expression === undefined) return 'other'
   const effect = expression.type === 'AwaitExpression' ? expression.argument! : expression
   if (isFlush(effect)) return 'flush'
-  const isWrite = /^(Assignment|Update)Expression$/.test(effect.type) || WRITES.test(methodOf(effect))
+  const isWrite =
+    /^(Assignment|Update)Expression$/.test(effect.type) || WRITE_METHOD_NAMES.test(getCalledMethod(effect))
   return isWrite ? 'write' : 'other'
 }
 
 /** Classifies a mutation that replaces an expression. */
-export function kindOfReplacement({ node, parent }: Place, wrong: string): Kind {
+export function classifyReplacement({ node, parent }: NodeInSource, wrong: string): MutationKind {
   if (isFlush(node)) return 'flush'
   if (node.type === 'NumericLiteral') {
     const isOffByOne = (node.value === 0 || node.value === 1) && parent.operator !== undefined
@@ -28,15 +39,15 @@ export function kindOfReplacement({ node, parent }: Place, wrong: string): Kind 
   }
   if (parent.test === node && /^(true|false)$/.test(wrong))
     // A guard condition either exits early, or encloses the code that it protects.
-    return isExit(parent.consequent!) === (wrong === 'false') ? 'guard' : 'other'
+    return isEarlyExit(parent.consequent!) === (wrong === 'false') ? 'guard' : 'other'
   return node.type === 'LogicalExpression' ? 'guard' : 'other'
 }
 
-export const isFlush = (node: Syntax): boolean =>
-  isCall(node) && /^flush(Only)?$/.test(node.callee!.name ?? methodOf(node))
+export const isFlush = (node: BabelNode): boolean =>
+  isCall(node) && /^flush(Only)?$/.test(node.callee!.name ?? getCalledMethod(node))
 
 /** Returns whether a statement or block ends with `return`, `continue`, `break` or `throw`. */
-function isExit({ type, body }: Syntax): boolean {
-  const last = type === 'BlockStatement' ? (body as readonly Syntax[]).at(-1)?.type : type
+function isEarlyExit({ type, body }: BabelNode): boolean {
+  const last = type === 'BlockStatement' ? (body as readonly BabelNode[]).at(-1)?.type : type
   return /^(Return|Continue|Break|Throw)Statement$/.test(last ?? '')
 }

@@ -2,7 +2,7 @@ import { relative } from 'node:path'
 import type { UnreachedLines } from './switchboard.js'
 
 /** Formats a source location, such as `raft.ts:12-15`. */
-export const placeText = ({
+export const formatLineRange = ({
   file,
   line,
   lastLine = line,
@@ -12,17 +12,17 @@ export const placeText = ({
   lastLine?: number
 }): string => `${relative('', file)}:${line}${lastLine > line ? `-${lastLine}` : ''}`
 
-export const shortened = (code: string, most: number): string =>
+export const truncateCode = (code: string, most: number): string =>
   code.length > most ? `${code.slice(0, most - 1)}…` : code
 
 /** Returns a heading, and a line for each piece of code that no run has reached. */
-export function unreachedText(unreached: readonly UnreachedLines[]): string[] {
+export function formatUnreachedLines(unreached: readonly UnreachedLines[]): string[] {
   if (unreached.length === 0) return ['each statement of your processes has run at least once']
-  const width = Math.max(...unreached.map((one) => placeText(one).length))
+  const width = Math.max(...unreached.map((one) => formatLineRange(one).length))
   // Callers indent the lines, which then have at most 100 columns unless the paths are very long.
   const most = Math.min(70, Math.max(20, 94 - width))
   return [
     'no run has reached:',
-    ...unreached.map((one) => `  ${placeText(one).padEnd(width)}  ${shortened(one.code, most)}`),
+    ...unreached.map((one) => `  ${formatLineRange(one).padEnd(width)}  ${truncateCode(one.code, most)}`),
   ]
 }

@@ -2,19 +2,19 @@ import { dirname, resolve } from 'node:path'
 import type { Scenario } from 'seedbed'
 import { InputError } from '../../../engine/input/index.js'
 import {
-  callback,
-  checkedOptions,
-  optional,
-  type Rule,
-  signal,
-  whole,
-} from '../../../runs/run/check-options.js'
+  functionRule,
+  applyOptionRules,
+  optionalRule,
+  type OptionValidator,
+  signalRule,
+  integerRule,
+} from '../../../runs/run/option-rules.js'
 import { checkScenario } from '../../../runs/scenario/scenario.js'
-import { type JudgeOptions, OPTIONS_OF_TESTS, usualSeedsOf } from '../declared-options.js'
-import { defaultWorkers } from '../executor.js'
-import { callingFile, plainPath } from '../home.js'
-import { jobOf } from '../options.js'
-import { plant, type Planting, realFiles } from './plant.js'
+import { type JudgeOptions, SHARED_OPTION_RULES, getDefaultSeedCount } from '../declared-options.js'
+import { getDefaultWorkerCount } from '../executor.js'
+import { findCallingFile, toFilePath } from '../scenario-module.js'
+import { createCampaignJob } from '../options.js'
+import { runMutationTests, type Planting, resolveRealPaths } from './plant.js'
 
 interface PlantOptions extends Pick<JudgeOptions, 'from' | 'parameters' | 'module' | 'signal'> {
   /** The files to mutate, relative to the calling file. Default: all files that the scenario loads, except packages. */
@@ -27,14 +27,14 @@ interface PlantOptions extends Pick<JudgeOptions, 'from' | 'parameters' | 'modul
   readonly onProgress?: (tried: number, all: number) => void
 }
 
-const { from, parameters, module, workers } = OPTIONS_OF_TESTS
-const isPaths = (found: unknown): boolean =>
+const { from, parameters, module, workers } = SHARED_OPTION_RULES
+const isPathArray = (found: unknown): boolean =>
   Array.isArray(found) && found.length > 0 && found.every((path) => typeof path === 'string')
-const rules: Record<keyof PlantOptions, Rule> = {
-  ...{ from, parameters, module, workers, signal },
-  files: optional('a non-empty array of file paths', isPaths),
-  seeds: whole(1, 1e5),
-  onProgress: callback,
+const OPTION_RULES: Record<keyof PlantOptions, OptionValidator> = {
+  ...{ from, parameters, module, workers, signal: signalRule },
+  files: optionalRule('a non-empty array of file paths', isPathArray),
+  seeds: integerRule(1, 1e5),
+  onProgress: functionRule,
 }
 
 /**
@@ -53,17 +53,21 @@ const rules: Record<keyof PlantOptions, Rule> = {
  */
 export async function plantMistakes(scenario: Scenario, options: PlantOptions = {}): Promise<Planting> {
   checkScenario(scenario)
-  const { files, seeds, workers, onProgress, ...rest } = checkedOptions('plantMistakes', options, rules)
-  const caller = callingFile(plantMistakes)
-  const paths = files?.map((file) => resolve(dirname(caller ?? '.'), plainPath(file)))
-  const { source, code, from } = await jobOf(scenario, { ...rest, workers: 1 }, caller)
+  const { files, seeds, workers, onProgress, ...rest } = applyOptionRules(
+    'plantMistakes',
+    options,
+    OPTION_RULES,
+  )
+  const caller = findCallingFile(plantMistakes)
+  const paths = files?.map((file) => resolve(dirname(caller ?? '.'), toFilePath(file)))
+  const { source, code, from } = await createCampaignJob(scenario, { ...rest, workers: 1 }, caller)
   const subject = await source.subjectFor('planting').finally(() => source.close())
   if (subject === undefined)
     throw new InputError('module', `other threads cannot load "${scenario.name}", because ${source.obstacle}`)
-  return plant({
+  return runMutationTests({
     ...{ ...subject, from, onProgress, signal: rest.signal },
-    files: paths && realFiles(paths, 'files'),
-    seeds: seeds ?? usualSeedsOf(scenario.options(code.parameters)),
-    workers: workers ?? defaultWorkers(),
+    files: paths && resolveRealPaths(paths, 'files'),
+    seeds: seeds ?? getDefaultSeedCount(scenario.options(code.parameters)),
+    workers: workers ?? getDefaultWorkerCount(),
   })
 }

@@ -3,18 +3,18 @@ import { realpathSync } from 'node:fs'
 import type { Signal } from 'seedbed/search'
 import { assertFile } from '../../load/module.js'
 import type { Subject } from '../../load/subject.js'
-import { WORKER } from '../source.js'
-import { Thread } from '../threads/thread.js'
-import type { Kind } from './kinds.js'
+import { CAMPAIGN_WORKER_FILE } from '../source.js'
+import { TaskThread } from '../threads/thread.js'
+import type { MutationKind } from './kinds.js'
 import type { UnreachedLines } from './switchboard.js'
-import type { Judged, PlantTask, Survey } from './trials.js'
+import type { MutationResult, MutationTestTask, MutationBaseline } from './trials.js'
 
 /** A mutation: a small change to a process's code. */
 export interface PlantedMistake {
   readonly file: string
   readonly line: number
   /** The mutation's kind, inferred from its syntax. */
-  readonly kind: Kind
+  readonly kind: MutationKind
   /** The original code. */
   readonly before: string
   /** The mutated code. Empty if the code was deleted. */
@@ -42,30 +42,35 @@ export interface Planting {
   readonly skipped: number
 }
 
-export interface PlantJob extends PlantTask {
+export interface MutationTestJob extends MutationTestTask {
   readonly workers: number
   readonly signal?: Signal | undefined
   readonly onProgress?: ((tried: number, all: number) => void) | undefined
 }
 
 /** Returns the real paths of files. @throws InputError */
-export const realFiles = (files: readonly string[], field: string): string[] =>
+export const resolveRealPaths = (files: readonly string[], field: string): string[] =>
   files.map((file) => (assertFile(file, field), realpathSync(file)))
 
 /** Tests each mutation separately. The result does not depend on the number of threads. @throws InputError */
-export async function plant({ workers, signal, onProgress, ...task }: PlantJob): Promise<Planting> {
-  const threads = Array.from({ length: workers }, () => new Thread(WORKER))
+export async function runMutationTests({
+  workers,
+  signal,
+  onProgress,
+  ...task
+}: MutationTestJob): Promise<Planting> {
+  const threads = Array.from({ length: workers }, () => new TaskThread(CAMPAIGN_WORKER_FILE))
   try {
     const [{ mistakes, unreached, checks }] = await Promise.all(
-      threads.map((thread) => thread.ask<Survey>('survey', task)),
+      threads.map((thread) => thread.ask<MutationBaseline>('survey', task)),
     )
     const left = mistakes.values()
     const tried = new Map<number, PlantedMistake>()
-    const judge = (i: number, number: number): Promise<Judged> =>
-      threads[i].ask<Judged>('judge', { number }).catch(async () => {
+    const judge = (i: number, number: number): Promise<MutationResult> =>
+      threads[i].ask<MutationResult>('judge', { number }).catch(async () => {
         // The mutation has blocked the thread or exhausted its memory.
         await threads[i].end()
-        await (threads[i] = new Thread(WORKER)).ask('survey', task)
+        await (threads[i] = new TaskThread(CAMPAIGN_WORKER_FILE)).ask('survey', task)
         return { caughtBy: 'a run that does not end', changedRuns: 1 }
       })
     const work = async (i: number): Promise<void> => {
@@ -77,7 +82,7 @@ export async function plant({ workers, signal, onProgress, ...task }: PlantJob):
     }
     onProgress?.(0, mistakes.length)
     await Promise.all(threads.map((_, i) => work(i)))
-    const all = mistakes.flatMap(({ number }) => tried.get(number) ?? []).sort(byPlace)
+    const all = mistakes.flatMap(({ number }) => tried.get(number) ?? []).sort(compareByLocation)
     const passed = all.filter(({ caughtBy }) => caughtBy === undefined)
     return {
       checks: checks.map((name) => ({
@@ -87,7 +92,7 @@ export async function plant({ workers, signal, onProgress, ...task }: PlantJob):
       caught: all.filter(({ caughtBy }) => caughtBy !== undefined),
       survivors: passed.filter(({ changedRuns }) => changedRuns > 0),
       unchanged: passed.filter(({ changedRuns }) => changedRuns === 0),
-      unreached: unreached.toSorted(byPlace),
+      unreached: unreached.toSorted(compareByLocation),
       skipped: mistakes.length - all.length,
     }
   } finally {
@@ -96,16 +101,18 @@ export async function plant({ workers, signal, onProgress, ...task }: PlantJob):
 }
 
 /** Reruns a campaign's seeds in a new thread, and returns the process code that no run reaches. @throws InputError */
-export async function unreachedLines(
+export async function findUnreachedLines(
   subject: Subject,
   { from, runs }: { readonly from: number; readonly runs: number },
 ): Promise<UnreachedLines[]> {
-  const thread = new Thread(WORKER)
-  const task: PlantTask = { ...subject, from, seeds: runs }
-  return (await thread.ask<UnreachedLines[]>('unreached', task).finally(() => thread.end())).sort(byPlace)
+  const thread = new TaskThread(CAMPAIGN_WORKER_FILE)
+  const task: MutationTestTask = { ...subject, from, seeds: runs }
+  return (await thread.ask<UnreachedLines[]>('unreached', task).finally(() => thread.end())).sort(
+    compareByLocation,
+  )
 }
 
-type Placed = Pick<UnreachedLines, 'file' | 'line'>
+type FileAndLine = Pick<UnreachedLines, 'file' | 'line'>
 
-const byPlace = (a: Placed, b: Placed): number =>
+const compareByLocation = (a: FileAndLine, b: FileAndLine): number =>
   a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1

@@ -4,8 +4,14 @@ import { actingHost, actingTurn } from '../../../engine/kernel/index.js'
 import { editSources } from '../../system/edited-sources.js'
 import { isOwnFile } from '../../system/callers-folder.js'
 import { isOfPackage } from '../../system/loops.js'
-import { disablerOf } from './library-mistakes.js'
-import { AT_LOAD, SWITCH, SWITCH_VALUE, type Switch, withSwitches } from './switches.js'
+import { findBrokenReplacement } from './library-mutations.js'
+import {
+  LOAD_TIME_INDEX,
+  SWITCH_FUNCTION_NAME,
+  VALUE_FUNCTION_NAME,
+  type MutationSwitch,
+  instrumentMutations,
+} from './switches.js'
 
 /** Lines of a file that no process has run. */
 export interface UnreachedLines {
@@ -16,15 +22,15 @@ export interface UnreachedLines {
   readonly code: string
 }
 
-export class Switchboard {
-  readonly switches: Switch[] = []
+export class MutationSwitchboard {
+  readonly switches: MutationSwitch[] = []
   /** The index of the active mutation. */
   on: number | undefined
   /** The instrumented locations that processes have reached since the last call of `take`. */
   private recent = new Set<number>()
   private readonly byProcesses = new Set<number>()
   /** The instrumented locations that checks, workloads and test scripts have reached. Mutating them would say nothing about the checks. */
-  private readonly byOthers = new Set([AT_LOAD])
+  private readonly byOthers = new Set([LOAD_TIME_INDEX])
 
   /** @param files - the real paths of the files to instrument. Default: all files outside packages */
   constructor(files: readonly string[] | undefined) {
@@ -33,11 +39,11 @@ export class Switchboard {
     editSources((path, source) => {
       const file = realpathSync(path)
       if (!(files?.includes(file) ?? !(isOfPackage(file) || isOwnFile(file)))) return source
-      if (!texts.has(file)) texts.set(file, withSwitches(file, source, this.switches))
+      if (!texts.has(file)) texts.set(file, instrumentMutations(file, source, this.switches))
       return texts.get(file)!
     })
-    Object.defineProperty(globalThis, SWITCH, { value: this.ask })
-    Object.defineProperty(globalThis, SWITCH_VALUE, { value: this.askForValue })
+    Object.defineProperty(globalThis, SWITCH_FUNCTION_NAME, { value: this.ask })
+    Object.defineProperty(globalThis, VALUE_FUNCTION_NAME, { value: this.askForValue })
   }
 
   private readonly ask = (number: number): boolean => {
@@ -52,7 +58,7 @@ export class Switchboard {
     value: unknown,
   ): { readonly value: unknown } | undefined => {
     if (value === undefined || value === null) return undefined
-    const disable = disablerOf(this.switches[number].kind!, value)
+    const disable = findBrokenReplacement(this.switches[number].kind!, value)
     return { value: disable !== undefined && this.ask(number) ? disable() : value }
   }
 
@@ -80,7 +86,7 @@ export class Switchboard {
   unreached(): UnreachedLines[] {
     const files = this.files()
     const found = [] as UnreachedLines[]
-    let previous: Switch | undefined
+    let previous: MutationSwitch | undefined
     for (const [number, one] of this.switches.entries()) {
       const { file, line, lastLine, before: code, after, within } = one
       if (after !== undefined || !files.includes(file)) continue

@@ -1,20 +1,27 @@
 /** Instruments a file with all its mutations at once. Each mutation is guarded by a switch: a call that returns whether the mutation is active. */
-import { type Kind, kindOfOmission } from './kinds.js'
-import { libraryMistake } from './library-mistakes.js'
-import { mayBeLeftOut, type Mistake, onlyReports, wrongExpressions } from './mistakes.js'
-import { isFunction, partsOf, type Place, type Syntax, textOf, withSyntax } from './syntax.js'
+import { type MutationKind, classifyDeletion } from './kinds.js'
+import { findLibraryMutation } from './library-mutations.js'
+import { canDeleteStatement, type CodeMutation, isLoggingCall, mutateExpression } from './mutations.js'
+import {
+  isFunction,
+  listChildNodes,
+  type NodeInSource,
+  type BabelNode,
+  getNodeText,
+  readSyntaxTree,
+} from './syntax.js'
 
 /** The name of the global function that takes a mutation's index, and returns whether the mutation is active. */
-export const SWITCH = '$seedbedSwitch'
+export const SWITCH_FUNCTION_NAME = '$seedbedSwitch'
 
 /** The name of the global function that takes a mutation's index and a value. It returns `{ value }` with the value to use, or undefined for a nullish value. */
-export const SWITCH_VALUE = '$seedbedSwitchValue'
+export const VALUE_FUNCTION_NAME = '$seedbedSwitchValue'
 
 /** The pseudo-index of code that runs when a file is loaded, such as a call that creates a check. */
-export const AT_LOAD = -1
+export const LOAD_TIME_INDEX = -1
 
 /** An instrumented location: a mutation, or a probe that only records coverage. */
-export interface Switch {
+export interface MutationSwitch {
   readonly file: string
   readonly line: number
   readonly lastLine: number
@@ -23,18 +30,18 @@ export interface Switch {
   /** The mutated code. Empty if the code is deleted, and absent for a coverage probe. */
   readonly after?: string
   /** The mutation's kind. Absent for a coverage probe. */
-  readonly kind?: Kind
+  readonly kind?: MutationKind
   /** The index of the enclosing coverage probe. Absent directly inside a top-level function or class. */
   readonly within: number | undefined
 }
 
-interface Context {
+interface RewriteContext {
   /** Whether the code runs after the file has been loaded, as a function body does. */
   readonly runsLater: boolean
   readonly hasMistakes: boolean
   readonly within: number | undefined
-  readonly parent: Syntax
-  readonly grandparent?: Syntax
+  readonly parent: BabelNode
+  readonly grandparent?: BabelNode
 }
 
 /**
@@ -42,106 +49,108 @@ interface Context {
  *
  * @param switches - receives the instrumented locations, which the code refers to by array index
  */
-export function withSwitches(file: string, source: string, switches: Switch[]): string {
-  const rewriter = new Rewriter(file, source, switches)
+export function instrumentMutations(file: string, source: string, switches: MutationSwitch[]): string {
+  const rewriter = new MutationRewriter(file, source, switches)
   const atTop = { runsLater: false, hasMistakes: true, within: undefined }
-  const rewritten = (program: Syntax): string =>
+  const rewritten = (program: BabelNode): string =>
     source.slice(0, program.start) +
     rewriter.withParts(program, { ...atTop, parent: program }) +
     source.slice(program.end)
-  return withSyntax(file, source, rewritten) ?? source
+  return readSyntaxTree(file, source, rewritten) ?? source
 }
 
-class Rewriter {
+class MutationRewriter {
   constructor(
     private readonly file: string,
     private readonly source: string,
-    private readonly switches: Switch[],
+    private readonly switches: MutationSwitch[],
   ) {}
 
-  withParts(node: Syntax, context: Context): string {
+  withParts(node: BabelNode, context: RewriteContext): string {
     const isField = /^Class(Private)?Property$/.test(node.type) && !node.static
     const runsLater = context.runsLater || isFunction(node) || isField
     const isCallAtLoad = !runsLater && /^(Call|New)Expression$/.test(node.type)
-    const within = isCallAtLoad ? AT_LOAD : context.within
+    const within = isCallAtLoad ? LOAD_TIME_INDEX : context.within
     const inner = { ...context, runsLater, within, parent: node, grandparent: context.parent }
     let text = ''
     let from = node.start
-    for (const part of partsOf(node)) {
+    for (const part of listChildNodes(node)) {
       text += this.source.slice(from, part.start) + this.rewritten(part, inner)
       from = part.end
     }
     return text + this.source.slice(from, node.end)
   }
 
-  private rewritten(node: Syntax, outer: Context): string {
+  private rewritten(node: BabelNode, outer: RewriteContext): string {
     const { parent } = outer
     // A label must stay in front of its loop.
     if (!outer.runsLater || parent.type === 'LabeledStatement') return this.withParts(node, outer)
     const place = { node, parent, source: this.source }
-    const hasMistakes = outer.hasMistakes && !onlyReports(place)
+    const hasMistakes = outer.hasMistakes && !isLoggingCall(place)
     if (isStatement(place)) return this.statement(place, { ...outer, hasMistakes })
     const reach = isBranch(place) ? this.add(node, outer) : undefined
     const context = { ...outer, hasMistakes, within: reach ?? outer.within }
-    const wrong = (hasMistakes ? wrongExpressions(place, outer.grandparent) : []).map(
-      (mistake) => `${SWITCH}(${this.add(node, context, mistake)}) ? (${mistake.after}) : `,
+    const wrong = (hasMistakes ? mutateExpression(place, outer.grandparent) : []).map(
+      (mistake) => `${SWITCH_FUNCTION_NAME}(${this.add(node, context, mistake)}) ? (${mistake.after}) : `,
     )
     const text = this.replaceable(place, context)
-    const before = [...(reach === undefined ? [] : [`${SWITCH}(${reach}), `]), ...wrong]
+    const before = [...(reach === undefined ? [] : [`${SWITCH_FUNCTION_NAME}(${reach}), `]), ...wrong]
     return before.length === 0 ? text : `(${before.join('')}${text})`
   }
 
   /** Wraps an expression that may refer to a seedbed helper, so that a mutation can replace its value. */
-  private replaceable(place: Place, context: Context): string {
+  private replaceable(place: NodeInSource, context: RewriteContext): string {
     const text = this.withParts(place.node, context)
-    const mistake = context.hasMistakes ? libraryMistake(place, context.grandparent) : undefined
+    const mistake = context.hasMistakes ? findLibraryMutation(place, context.grandparent) : undefined
     if (mistake === undefined) return text
-    const call = `${SWITCH_VALUE}(${this.add(mistake.call, context, mistake)}, (${text}))`
+    const call = `${VALUE_FUNCTION_NAME}(${this.add(mistake.call, context, mistake)}, (${text}))`
     // The wrapper call splits an optional chain, which must still short-circuit.
     return place.parent.type.startsWith('Optional') ? `${call}?.value` : `(${call}.value)`
   }
 
-  private statement(place: Place, outer: Context): string {
+  private statement(place: NodeInSource, outer: RewriteContext): string {
     const { node, parent } = place
     const within = this.add(node, outer)
     const context = { ...outer, within }
-    const isOptional = outer.hasMistakes && mayBeLeftOut(place, outer.grandparent)
-    const omission = { kind: kindOfOmission(node), after: '' }
-    const condition = isOptional ? `if (!${SWITCH}(${this.add(node, context, omission)})) ` : ''
-    const text = `${SWITCH}(${within}); ${condition}${this.withParts(node, context)}`
+    const isOptional = outer.hasMistakes && canDeleteStatement(place, outer.grandparent)
+    const omission = { kind: classifyDeletion(node), after: '' }
+    const condition = isOptional ? `if (!${SWITCH_FUNCTION_NAME}(${this.add(node, context, omission)})) ` : ''
+    const text = `${SWITCH_FUNCTION_NAME}(${within}); ${condition}${this.withParts(node, context)}`
     return Array.isArray(parent.body) || parent.type === 'SwitchCase' ? text : `{ ${text} }`
   }
 
-  private add(node: Syntax, { within, parent }: Context, mistake?: Mistake): number {
+  private add(node: BabelNode, { within, parent }: RewriteContext, mistake?: CodeMutation): number {
     const wrong = mistake?.after
     const { file, source, switches } = this
     const { start, end } = node.loc
     // Show a literal with its parent expression, because a line may contain the same literal twice.
     const shown = wrong && node.type.endsWith('Literal') && !isFunction(parent) ? parent : node
     const isChoice = wrong === undefined && parent.type === 'ConditionalExpression'
-    const context = isChoice ? ` in ${oneLine(textOf(parent, source))}` : ''
+    const context = isChoice ? ` in ${collapseToOneLine(getNodeText(parent, source))}` : ''
     const one = {
       file,
       line: start.line,
       lastLine: end.line,
-      before: oneLine(textOf(shown, source)) + context,
+      before: collapseToOneLine(getNodeText(shown, source)) + context,
       within,
     }
     const after = source.slice(shown.start, node.start) + wrong + source.slice(node.end, shown.end)
     return (
-      switches.push(mistake === undefined ? one : { ...one, kind: mistake.kind, after: oneLine(after) }) - 1
+      switches.push(
+        mistake === undefined ? one : { ...one, kind: mistake.kind, after: collapseToOneLine(after) },
+      ) - 1
     )
   }
 }
 
-function isStatement({ node: { type }, parent }: Place): boolean {
+function isStatement({ node: { type }, parent }: NodeInSource): boolean {
   // A declaration in a loop header is not a separate statement.
   if (type === 'VariableDeclaration') return Array.isArray(parent.body) || parent.type === 'SwitchCase'
   return type.endsWith('Statement') && !/^(Block|Empty)/.test(type)
 }
 
 /** Returns whether an expression may be skipped although its statement runs. */
-const isBranch = ({ node, parent }: Place): boolean =>
+const isBranch = ({ node, parent }: NodeInSource): boolean =>
   parent.type === 'ConditionalExpression'
     ? parent.test !== node
     : parent.type === 'ArrowFunctionExpression' &&
@@ -149,4 +158,4 @@ const isBranch = ({ node, parent }: Place): boolean =>
       // `loadModule` never calls its arrow.
       !['BlockStatement', 'ImportExpression'].includes(node.type)
 
-const oneLine = (text: string): string => text.replace(/\s+/g, ' ').replace(/;$/, '')
+const collapseToOneLine = (text: string): string => text.replace(/\s+/g, ' ').replace(/;$/, '')

@@ -2,7 +2,7 @@
 import { createJiti } from '../../system/jiti.js'
 
 /** A Babel AST node, with the fields that mutation testing reads. */
-export interface Syntax {
+export interface BabelNode {
   readonly type: string
   readonly start: number
   readonly end: number
@@ -12,33 +12,37 @@ export interface Syntax {
   readonly value?: unknown
   readonly computed?: boolean
   readonly static?: boolean
-  readonly left?: Syntax
-  readonly right?: Syntax
-  readonly argument?: Syntax
-  readonly test?: Syntax
-  readonly key?: Syntax
-  readonly callee?: Syntax
-  readonly object?: Syntax
-  readonly property?: Syntax
-  readonly expression?: Syntax
-  readonly consequent?: Syntax
-  readonly arguments?: readonly Syntax[]
-  readonly body?: Syntax | readonly Syntax[]
+  readonly left?: BabelNode
+  readonly right?: BabelNode
+  readonly argument?: BabelNode
+  readonly test?: BabelNode
+  readonly key?: BabelNode
+  readonly callee?: BabelNode
+  readonly object?: BabelNode
+  readonly property?: BabelNode
+  readonly expression?: BabelNode
+  readonly consequent?: BabelNode
+  readonly arguments?: readonly BabelNode[]
+  readonly body?: BabelNode | readonly BabelNode[]
 }
 
 /** An AST node with its parent and the file's source. */
-export interface Place {
-  readonly node: Syntax
-  readonly parent: Syntax
+export interface NodeInSource {
+  readonly node: BabelNode
+  readonly parent: BabelNode
   readonly source: string
 }
 
-export const textOf = ({ start, end }: Syntax, source: string): string => source.slice(start, end)
+export const getNodeText = ({ start, end }: BabelNode, source: string): string => source.slice(start, end)
 
 /** Calls `read` with a file's AST, before the compiler transforms it. Returns undefined for invalid code. */
-export function withSyntax<T>(filename: string, source: string, read: (program: Syntax) => T): T | undefined {
+export function readSyntaxTree<T>(
+  filename: string,
+  source: string,
+  read: (program: BabelNode) => T,
+): T | undefined {
   let outcome: { readonly result: T } | { readonly error: unknown } | undefined
-  const pre = ({ ast }: { readonly ast: { readonly program: Syntax } }): void => {
+  const pre = ({ ast }: { readonly ast: { readonly program: BabelNode } }): void => {
     // Catch errors from `read`, which jiti would report as errors in the parsed file.
     try {
       outcome = { result: read(ast.program) }
@@ -63,27 +67,29 @@ export function withSyntax<T>(filename: string, source: string, read: (program: 
 }
 
 /** The TypeScript AST nodes that contain runtime code. All other `TS…` nodes are types. */
-const RUNS =
+const RUNTIME_TS_NODES =
   /^TS(AsExpression|SatisfiesExpression|NonNullExpression|TypeAssertion|ParameterProperty|Module\w+)$/
 
 /** Returns an AST node's children in source order, without types and comments. */
-export function partsOf(node: Syntax): Syntax[] {
+export function listChildNodes(node: BabelNode): BabelNode[] {
   const parts = Object.values(node)
     .flat()
-    .filter((part: Partial<Syntax> | null): part is Syntax => typeof part?.type === 'string')
-    .filter(({ type }) => !type.startsWith('Comment') && (!type.startsWith('TS') || RUNS.test(type)))
+    .filter((part: Partial<BabelNode> | null): part is BabelNode => typeof part?.type === 'string')
+    .filter(
+      ({ type }) => !type.startsWith('Comment') && (!type.startsWith('TS') || RUNTIME_TS_NODES.test(type)),
+    )
     .sort((a, b) => a.start - b.start || b.end - a.end)
   // In `{ a = 1 }`, the key is also a part of the value.
   return parts.filter(({ start }, i) => i === 0 || start >= parts[i - 1].end)
 }
 
-export const isFunction = ({ type }: Syntax): boolean =>
+export const isFunction = ({ type }: BabelNode): boolean =>
   /Function(Expression|Declaration)$|Method$/.test(type)
 
-export const isCall = ({ type }: Syntax): boolean => /^(Optional)?CallExpression$/.test(type)
+export const isCall = ({ type }: BabelNode): boolean => /^(Optional)?CallExpression$/.test(type)
 
 /** Returns the name of the method that an AST node calls, or an empty string if it is not a method call. */
-export function methodOf(node: Syntax): string {
+export function getCalledMethod(node: BabelNode): string {
   if (!isCall(node)) return ''
   const { computed, property } = node.callee!
   const name = computed ? property!.value : property?.name

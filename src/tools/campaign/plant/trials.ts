@@ -3,51 +3,51 @@ import { relative } from 'node:path'
 import { type Plan, run, type RunResult } from 'seedbed'
 import { seedPlanner, seedRunner } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { macrotask } from '../../../engine/kernel/macrotask.js'
-import { hostingOf } from '../../../runs/run/hosting.js'
-import { spoilsPass } from '../../../runs/run/run-result.js'
-import { reasonsOfRuns } from '../../../runs/search/verdict.js'
+import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
+import { getHosting } from '../../../runs/run/hosting.js'
+import { isBlockingPass } from '../../../runs/run/run-result.js'
+import { getRunReasons } from '../../../runs/search/verdict.js'
 import { cannotRun } from '../../files/bad-input.js'
 import { loaded, type Subject } from '../../load/subject.js'
-import { Switchboard, type UnreachedLines } from './switchboard.js'
-import type { Switch } from './switches.js'
+import { MutationSwitchboard, type UnreachedLines } from './switchboard.js'
+import type { MutationSwitch } from './switches.js'
 
-export interface PlantTask extends Subject {
+export interface MutationTestTask extends Subject {
   readonly files?: readonly string[] | undefined
   readonly from: number
   readonly seeds: number
 }
 
 /** The results of the baseline runs, without any mutation. */
-export interface Survey {
-  readonly mistakes: readonly (Switch & { readonly number: number })[]
+export interface MutationBaseline {
+  readonly mistakes: readonly (MutationSwitch & { readonly number: number })[]
   readonly unreached: readonly UnreachedLines[]
   /** The names of the checks of the scenario. */
   readonly checks: readonly string[]
 }
 
 /** The results of the runs with one mutation. */
-export interface Judged {
+export interface MutationResult {
   readonly caughtBy?: string
   readonly seed?: number
   readonly changedRuns: number
 }
 
-interface CorrectRun extends Pick<RunResult, 'seed' | 'digest' | 'reached'> {
+interface BaselineRun extends Pick<RunResult, 'seed' | 'digest' | 'reached'> {
   readonly again: () => Promise<RunResult>
   readonly switches: ReadonlySet<number>
 }
 
 /** A mutation counts as caught if it prevents a `sometimes` state that this many baseline runs reached. A longer campaign would miss the state too, and fail. */
-const USUAL_STATE = 10
+const MIN_RUNS_REACHING_STATE = 10
 
-let planted: { readonly board: Switchboard; readonly runs: CorrectRun[] } | undefined
+let currentBaseline: { readonly board: MutationSwitchboard; readonly runs: BaselineRun[] } | undefined
 
-async function loadedWith({ files, ...subject }: PlantTask) {
-  const board = new Switchboard(files)
+async function loadInstrumented({ files, ...subject }: MutationTestTask) {
+  const board = new MutationSwitchboard(files)
   const { scenario, ...options } = await loaded(subject)
   const parts = scenario.options(options.parameters)
-  if (hostingOf(parts).isIsolated)
+  if (getHosting(parts).isIsolated)
     throw new InputError(
       '',
       `"${scenario.name}" has programs; expected processes that use Env, or a cluster that a function starts: cluster(() => new Server())`,
@@ -56,7 +56,7 @@ async function loadedWith({ files, ...subject }: PlantTask) {
 }
 
 /** @throws InputError if processes have run no code from one of the selected files, or from any file at all */
-function refuseIdleFiles(board: Switchboard, { files }: PlantTask): void {
+function rejectUnreachedFiles(board: MutationSwitchboard, { files }: MutationTestTask): void {
   const used = board.files()
   const idle = files?.find((file) => !used.includes(file))
   if (idle !== undefined)
@@ -68,20 +68,20 @@ function refuseIdleFiles(board: Switchboard, { files }: PlantTask): void {
 }
 
 /** Repeats the seeds of a campaign, and returns the lines that none of them has reached. */
-export async function unreached(task: PlantTask): Promise<readonly UnreachedLines[]> {
-  const { board, scenario, options } = await loadedWith(task)
+export async function unreached(task: MutationTestTask): Promise<readonly UnreachedLines[]> {
+  const { board, scenario, options } = await loadInstrumented(task)
   const runSeed = seedRunner(scenario, options)
   for (let seed = task.from; seed < task.from + task.seeds; seed++) await runSeed(seed).catch(cannotRun(seed))
   board.take()
-  refuseIdleFiles(board, task)
+  rejectUnreachedFiles(board, task)
   return board.unreached()
 }
 
 /** Runs all seeds without a mutation, as a baseline. @throws InputError if a seed does not pass */
-export async function survey(task: PlantTask): Promise<Survey> {
-  const { board, scenario, options, parts } = await loadedWith(task)
+export async function survey(task: MutationTestTask): Promise<MutationBaseline> {
+  const { board, scenario, options, parts } = await loadInstrumented(task)
   const planOf = seedPlanner(scenario, options)
-  const runs = [] as CorrectRun[]
+  const runs = [] as BaselineRun[]
   for (let seed = task.from; seed < task.from + task.seeds; seed++) {
     // Some plans depend on other runs, so build each plan only once. An explicit plan would disable `furtherFaults`.
     const plan: Plan | undefined = parts.story?.furtherFaults
@@ -89,15 +89,21 @@ export async function survey(task: PlantTask): Promise<Survey> {
       : await planOf(seed).catch(cannotRun(seed))
     const again = (): Promise<RunResult> => run(scenario, { ...options, seed, plan, quiet: true })
     const result = await again().catch(cannotRun(seed))
-    if (spoilsPass(result))
+    if (isBlockingPass(result))
       throw new InputError(
         '',
-        `the scenario must pass without mistakes, but ${reasonsOfRuns([result])[0].message}`,
+        `the scenario must pass without mistakes, but ${getRunReasons([result])[0].message}`,
       )
-    runs.push({ seed, digest: result.digest, reached: requiredStates(result), again, switches: board.take() })
+    runs.push({
+      seed,
+      digest: result.digest,
+      reached: listRequiredStates(result),
+      again,
+      switches: board.take(),
+    })
   }
-  refuseIdleFiles(board, task)
-  planted = { board, runs }
+  rejectUnreachedFiles(board, task)
+  currentBaseline = { board, runs }
   return {
     mistakes: board.reachedMistakes().map((number) => ({ ...board.switches[number], number })),
     unreached: board.unreached(),
@@ -105,29 +111,31 @@ export async function survey(task: PlantTask): Promise<Survey> {
   }
 }
 
-const requiredStates = ({ reached, optionalStates = [] }: RunResult): string[] =>
+const listRequiredStates = ({ reached, optionalStates = [] }: RunResult): string[] =>
   reached.filter((state) => !optionalStates.includes(state))
 
 /** Tests one mutation with the seeds that reach it, until a seed does not pass. Call `survey` first. */
-export async function judge({ number }: { readonly number: number }): Promise<Judged> {
-  const { board, runs } = planted!
+export async function judge({ number }: { readonly number: number }): Promise<MutationResult> {
+  const { board, runs } = currentBaseline!
   const states = new Set<string>()
   let changedRuns = 0
   let isVacuous = true
   board.on = number
   for (const correct of runs) {
     const { seed, digest, switches, again } = correct
-    await macrotask()
+    await waitForMacrotask()
     const result = switches.has(number) ? await again().catch((error: unknown) => ({ error })) : correct
     if ('error' in result) return { caughtBy: 'an error that ends the campaign', seed, changedRuns }
     if (result.digest !== digest) changedRuns++
-    if ('verdict' in result && spoilsPass(result))
+    if ('verdict' in result && isBlockingPass(result))
       return { caughtBy: result.violations[0]?.check ?? 'an undecided run', seed, changedRuns }
     isVacuous &&= 'vacuousChecks' in result
     for (const state of result.reached) states.add(state)
   }
   if (isVacuous) return { caughtBy: 'an undecided run', seed: runs[0].seed, changedRuns }
   const lost = runs.flatMap(({ reached }) => reached).filter((state) => !states.has(state))
-  const isMissed = lost.some((state) => lost.filter((other) => other === state).length >= USUAL_STATE)
+  const isMissed = lost.some(
+    (state) => lost.filter((other) => other === state).length >= MIN_RUNS_REACHING_STATE,
+  )
   return isMissed ? { caughtBy: 'a state that is never reached', changedRuns } : { changedRuns }
 }

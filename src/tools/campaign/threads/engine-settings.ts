@@ -1,6 +1,6 @@
 /** V8 settings that save CPU time. They were measured with Node 20, so later versions keep their default flags. */
 
-function setFlags(...flags: string[]): void {
+function setV8Flags(...flags: string[]): void {
   if (!process.versions.node.startsWith('20.')) return
   for (const flag of flags) process.getBuiltinModule('node:v8').setFlagsFromString(flag)
 }
@@ -9,14 +9,14 @@ function setFlags(...flags: string[]): void {
  * Makes V8 wait about nine times longer before it optimises a function. This saves a sixth of the CPU time of a single run. Use it only
  * for short work: the runs of a long campaign become 6 % slower.
  */
-export const optimiseLater = (): void => setFlags('--interrupt-budget=600000')
+export const delayV8Optimisation = (): void => setV8Flags('--interrupt-budget=600000')
 
 /** Halves the work of V8's background threads in a long protocol campaign. The other cores are better used for more seeds. */
-export const saveBackgroundWork = (): void =>
-  setFlags('--max-inlined-bytecode-size-cumulative=250', '--no-parallel-scavenge')
+export const reduceV8BackgroundWork = (): void =>
+  setV8Flags('--max-inlined-bytecode-size-cumulative=250', '--no-parallel-scavenge')
 
 /** The heap limits of worker threads. Most objects live until their run ends, so a larger young generation avoids copying them. */
 export const resourceLimits = { maxYoungGenerationSizeMb: 192 }
 
 /** The largest number of worker threads. */
-export const MOST_WORKERS = 256
+export const MAX_WORKERS = 256

@@ -1,5 +1,5 @@
 /** Gives each piece of work a free slot, such as a thread, in the order of the requests. */
-export class Slots<T extends object> {
+export class SlotPool<T extends object> {
   private readonly waiting: ((slot: T) => void)[] = []
 
   constructor(private readonly free: T[]) {}

@@ -6,13 +6,13 @@ import { leftOpen } from '../../load/left-open.js'
 import { importAgain, loadModule } from '../../load/module.js'
 import { scenarioIn } from '../../load/scenario.js'
 import { importByNode, loaded, type Subject } from '../../load/subject.js'
-import { type Fingerprint, fingerprintOf } from '../fingerprint.js'
-import { type Loaded, loadedWith, outlineOf } from '../likeness.js'
+import { type Fingerprint, createFingerprint } from '../fingerprint.js'
+import { type LoaderSnapshot, takeLoaderSnapshot, summarizeScenario } from '../loader-mismatch.js'
 import {
-  type FirstRun,
-  type FirstTask,
-  type NotedSummary,
-  runAsFirst,
+  type IsolatedRun,
+  type IsolatedRunTask,
+  type AnnotatedRunSummary,
+  runIsolatedTask,
   runSeeds,
   type SeedsTask,
 } from '../runs.js'
@@ -25,7 +25,7 @@ export async function load(subject: Subject): Promise<void> {
 
 export async function seeds(
   task: Subject & SeedsTask,
-  onRun: (summary: NotedSummary) => void,
+  onRun: (summary: AnnotatedRunSummary) => void,
   signal: Signal,
 ): Promise<void> {
   await runSeeds(await loaded(task), task, onRun, signal)
@@ -40,10 +40,10 @@ export async function candidate(task: Subject & { readonly candidate: unknown })
 export async function first({
   tasks,
   ...subject
-}: Subject & { readonly tasks: readonly FirstTask[] }): Promise<FirstRun[]> {
-  const runs: FirstRun[] = []
+}: Subject & { readonly tasks: readonly IsolatedRunTask[] }): Promise<IsolatedRun[]> {
+  const runs: IsolatedRun[] = []
   for (const task of tasks) {
-    const run = await runAsFirst(await loaded(subject), task)
+    const run = await runIsolatedTask(await loaded(subject), task)
     if (!run.alone) break
     runs.push(run)
   }
@@ -59,7 +59,7 @@ export async function locate({
   const fits = async (reference: Reference): Promise<boolean> =>
     outline ===
     (await loaded({ ...subject, reference })
-      .then(outlineOf)
+      .then(summarizeScenario)
       .catch(() => undefined))
   if (file === undefined || member !== undefined)
     return (await fits(subject.reference)) ? subject.reference : undefined
@@ -73,11 +73,11 @@ export async function locate({
 }
 
 export async function fingerprint(subject: Subject): Promise<Fingerprint | string> {
-  return fingerprintOf(await loaded(subject))()
+  return createFingerprint(await loaded(subject))()
 }
 
-export async function likeness(subject: Subject): Promise<Loaded | undefined> {
-  return loadedWith(await loaded(subject))
+export async function likeness(subject: Subject): Promise<LoaderSnapshot | undefined> {
+  return takeLoaderSnapshot(await loaded(subject))
 }
 
 /** Looks for servers that depend on shared variables. Returns undefined if there are none, or if the modules cannot be loaded again. */

@@ -5,19 +5,19 @@ import type { Signal } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../system/own-package.js'
 import { resourceLimits } from './engine-settings.js'
-import { endThreads, sharePulse, watchPulses } from './pulse.js'
+import { terminateThreads, shareHeartbeat, watchHeartbeats } from './heartbeat.js'
 
 /** A function that a worker thread offers. It may send progress messages through `onNews`. */
-type Task = (task: never, onNews: (news: unknown) => void, signal: Signal) => Promise<unknown>
+type WorkerTask = (task: never, onNews: (news: unknown) => void, signal: Signal) => Promise<unknown>
 
-export interface AskOptions<News = never> {
+export interface WorkerCallOptions<News = never> {
   readonly onNews?: (news: News) => void
   /** Aborts the task. The worker sees the abort after its next progress message. */
   readonly signal?: Signal | undefined
   readonly transfer?: readonly Transferable[]
 }
 
-interface Request {
+interface TaskRequest {
   readonly id: number
   readonly name: string
   readonly task: never
@@ -25,14 +25,14 @@ interface Request {
   readonly aborted?: Int32Array
 }
 
-type Answer = { readonly news: never } | { readonly result: unknown } | { readonly error: string }
+type TaskResponse = { readonly news: never } | { readonly result: unknown } | { readonly error: string }
 
-/** This thread's entry module, if a `Thread` has started it as a worker. */
+/** This thread's entry module, if a `TaskThread` has started it as a worker. */
 export const servedFile = (workerData as { readonly servedFile?: string } | null)?.servedFile
 
-export class Thread {
+export class TaskThread {
   private readonly worker: Worker
-  private readonly open = new Map<number, (answer: Answer) => void>()
+  private readonly open = new Map<number, (answer: TaskResponse) => void>()
   private readonly endWatch: () => void
   private requests = 0
   /** The reason why the thread accepts no more tasks. */
@@ -43,7 +43,7 @@ export class Thread {
    * @param where - returns advice on how to find the code in which a blocked thread is stuck
    */
   constructor(file: string, where = (seed: number): string => `\`--seed ${seed}\` shows its position`) {
-    this.endWatch = watchPulses(1, (seed, text) => {
+    this.endWatch = watchHeartbeats(1, (seed, text) => {
       // A debugger may have paused the thread.
       if (inspector.url() === undefined) void this.end(`${text}: ${where(seed)}`)
     })
@@ -53,8 +53,8 @@ export class Thread {
       workerData: { servedFile: file },
       env: { ...process.env },
     })
-      .on('message', ([id, answer]: [number, Answer]) => this.open.get(id)?.(answer))
-      .on('error', (error: unknown) => this.refuse(messageOf(error)))
+      .on('message', ([id, answer]: [number, TaskResponse]) => this.open.get(id)?.(answer))
+      .on('error', (error: unknown) => this.refuse(getErrorMessage(error)))
       .on('exit', () => this.refuse('a worker thread has ended'))
   }
 
@@ -62,7 +62,7 @@ export class Thread {
   ask<Result, News = never>(
     name: string,
     task: object,
-    { onNews, signal, transfer = [] }: AskOptions<News> = {},
+    { onNews, signal, transfer = [] }: WorkerCallOptions<News> = {},
   ): Promise<Result> {
     const id = this.requests++
     const aborted = signal && new Int32Array(new SharedArrayBuffer(4))
@@ -85,7 +85,7 @@ export class Thread {
   /** Terminates the thread immediately. Pending tasks are rejected. */
   async end(reason?: string): Promise<void> {
     this.ended ??= reason
-    await endThreads([this.worker])
+    await terminateThreads([this.worker])
   }
 
   private refuse(reason: string): void {
@@ -95,13 +95,13 @@ export class Thread {
   }
 }
 
-const messageOf = (error: unknown): string => String((error as Error | null)?.message ?? error)
+const getErrorMessage = (error: unknown): string => String((error as Error | null)?.message ?? error)
 
-/** Handles the task requests of the parent's `Thread` object. Call it in the worker. */
-export function serve(tasks: Readonly<Record<string, Task>>): void {
+/** Handles the task requests of the parent's `TaskThread` object. Call it in the worker. */
+export function serveTasks(tasks: Readonly<Record<string, WorkerTask>>): void {
   if (servedFile === undefined) return
-  sharePulse()
-  parentPort!.on('message', ({ id, name, task, aborted }: Request) => {
+  shareHeartbeat()
+  parentPort!.on('message', ({ id, name, task, aborted }: TaskRequest) => {
     const answer = (content: object): void => parentPort!.postMessage([id, content])
     const signal = {
       get aborted() {
@@ -110,6 +110,6 @@ export function serve(tasks: Readonly<Record<string, Task>>): void {
     }
     tasks[name](task, (news) => answer({ news }), signal)
       .then((result) => answer({ result }))
-      .catch((error: unknown) => answer({ error: messageOf(error) }))
+      .catch((error: unknown) => answer({ error: getErrorMessage(error) }))
   })
 }

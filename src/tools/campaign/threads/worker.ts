@@ -1,4 +1,4 @@
 import * as tasks from './tasks.js'
-import { serve } from './thread.js'
+import { serveTasks } from './thread.js'
 
-serve(tasks)
+serveTasks(tasks)

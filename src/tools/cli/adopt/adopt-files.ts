@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { InputError, invalidValue, shown, unknownWord } from '../../../engine/input/index.js'
+import { InputError, invalidValue, formatValue, unknownWord } from '../../../engine/input/index.js'
 import { refused } from '../../files/bad-input.js'
 import { replayCommand } from '../../files/quoted.js'
 import {
@@ -130,7 +130,7 @@ async function testFor(
     throw invalidValue(
       '--test',
       `one of ${namesOf(fitting)
-        .map((name) => shown(name))
+        .map((name) => formatValue(name))
         .join(', ')}`,
       undefined,
     )

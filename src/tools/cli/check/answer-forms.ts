@@ -1,7 +1,7 @@
 import type { Operation } from 'seedbed/history'
-import { areSteps } from '../../../checks/check/answered-steps.js'
+import { isStepArray } from '../../../checks/check/response-steps.js'
 import { isCollection } from '../../../checks/check/values.js'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 
 /** The description of a valid answer, and its test. `asked` is the value of the request. */
 type Form = readonly [expected: string, fits: (output: unknown, asked: unknown) => boolean]
@@ -16,7 +16,7 @@ const STEPS: Form = [
   'its steps, with the values that were read',
   (output, asked) =>
     output !== undefined ||
-    !areSteps(asked) ||
+    !isStepArray(asked) ||
     asked.every(([f, , value]) => f !== 'r' || (value ?? null) !== null),
 ]
 
@@ -33,13 +33,14 @@ const forms: Readonly<Record<string, Readonly<Record<string, Form | undefined>> 
     // The output is undefined if the completion repeats the value.
     send: [
       'its offset',
-      (output, asked) => output === undefined || (areSteps(asked) ? areSteps(output) : isNumber(output)),
+      (output, asked) =>
+        output === undefined || (isStepArray(asked) ? isStepArray(output) : isNumber(output)),
     ],
     poll: [
       'a list of [offset value]',
       (output, asked) =>
-        areSteps(asked)
-          ? areSteps(output)
+        isStepArray(asked)
+          ? isStepArray(output)
           : output === null || (Array.isArray(output) && output.every(isEntry)),
     ],
   },
@@ -88,7 +89,7 @@ export function assertAnswers(model: string, history: readonly Operation[], sour
     if (outcome !== 'ok' || !Array.isArray(form)) continue
     const [expected, fits] = form as Form
     if (fits(output, input.value)) continue
-    const found = output === undefined ? 'has no return value' : `returned ${shown(output)}`
+    const found = output === undefined ? 'has no return value' : `returned ${formatValue(output)}`
     throw new InputError(`${source}:${completed}`, `${input.f} ${found}; expected ${expected}`)
   }
 }

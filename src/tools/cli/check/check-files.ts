@@ -14,7 +14,7 @@ import { table } from '../output/table.js'
 import { isInputError } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
 import { Progress } from '../output/progress.js'
-import { optimiseLater } from '../../campaign/threads/engine-settings.js'
+import { delayV8Optimisation } from '../../campaign/threads/engine-settings.js'
 import { assertHistoryFiles, readHistoryFile, sourceOf } from './read-history-file.js'
 
 const ORDERS: readonly string[] = ['lines', 'time']
@@ -107,7 +107,7 @@ function sum(judged: readonly (Judged | Refused)[]): string {
 export async function checkFiles(files: readonly string[], options: CheckArguments): Promise<Exit> {
   const judge = chooseJudge(options)
   assertHistoryFiles(files)
-  optimiseLater()
+  delayV8Optimisation()
   const progress = new Progress()
   const judged: (Judged | Refused)[] = []
   try {

@@ -1,10 +1,10 @@
 /** Sentences about the likely reason of a violation. */
 import { sameValue } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
-import { areSteps } from '../../../checks/check/answered-steps.js'
+import { isStepArray } from '../../../checks/check/response-steps.js'
 import { isCollection } from '../../../checks/check/values.js'
-import { answers } from '../../../checks/history/import/operation-names.js'
-import { shown } from '../../../engine/input/index.js'
+import { hasResponseValue } from '../../../checks/history/import/operation-names.js'
+import { formatValue } from '../../../engine/input/index.js'
 
 interface Write {
   /** Undefined if it depends on the previous value. */
@@ -47,14 +47,14 @@ export function aboutInitialValue(history: readonly Operation[]): string | undef
   // Workloads often write the usual initial values too.
   const isUsual = value === 0 || value === '' || value === false
   if (!isUsual && history.flatMap(effectsOf).some((effect) => effect.value === value)) return undefined
-  return `${shown(value)} is read before anything writes it. That is a bug, unless the test began with this value: then add --initial ${typed(value)}`
+  return `${formatValue(value)} is read before anything writes it. That is a bug, unless the test began with this value: then add --initial ${typed(value)}`
 }
 
 const hasFailed = ({ input, outcome, output }: Operation<{ f: string }>): boolean =>
   outcome === 'fail' || (input.f === 'cas' && output === false)
 
 /** The largest number of failed operations that a hint names. */
-const MOST_NAMED = 3
+const MAX_NAMED = 3
 
 /**
  * Names the failed writes whose values appear in an answer. A counterexample omits them, because they must have no effect.
@@ -79,7 +79,7 @@ export function aboutFailedWrites(
       model === 'counter'
         ? effect.value === surplus || all === surplus
         : appearsIn(value, effect) && !others.some((other) => sameValue(other.value, effect.value))
-    const named = failed.filter(isSource).slice(-MOST_NAMED).map(describeEffect)
+    const named = failed.filter(isSource).slice(-MAX_NAMED).map(describeEffect)
     if (named.length > 0)
       return `The response in line ${blocked.completed} shows the effect of an operation that was reported as failed: ${named.join(', ')}. A failed operation must have no effect.`
   }
@@ -95,7 +95,7 @@ interface Effect {
 
 function effectsOf(operation: Operation): Effect[] {
   const { f, value } = operation.input as { f: string; value?: unknown }
-  if (f === 'remove' || (answers(f) && f !== 'txn' && f !== 'add-and-get')) return []
+  if (f === 'remove' || (hasResponseValue(f) && f !== 'txn' && f !== 'add-and-get')) return []
   return accessesOf(operation)
     .filter(({ reads }) => !reads)
     .map((access) => ({
@@ -121,7 +121,7 @@ function appearsIn(answer: unknown, { operation, value }: Effect): boolean {
 }
 
 function describeEffect({ operation: { input, invoked, completed }, value }: Effect): string {
-  return `${input.f} of ${shown(value)} (lines ${invoked} and ${completed})`
+  return `${input.f} of ${formatValue(value)} (lines ${invoked} and ${completed})`
 }
 
 /** Returns a hint if a value was written as a number and read as text, or vice versa. */
@@ -145,7 +145,7 @@ function accessesOf({ input, output, outcome }: Operation<any, unknown>): {
 }[] {
   const { f, key, value, to } = input as { f: string; key?: unknown; value?: unknown; to?: unknown }
   if (f === 'txn') {
-    const steps = outcome === 'ok' && areSteps(output) ? output : (value as unknown[][])
+    const steps = outcome === 'ok' && isStepArray(output) ? output : (value as unknown[][])
     return steps.map(([step, name, found]) => ({ key: name, reads: step === 'r', value: found }))
   }
   if (f === 'read' || f === 'get') return [{ key, reads: true, value: output }]
@@ -154,7 +154,7 @@ function accessesOf({ input, output, outcome }: Operation<any, unknown>): {
 
 /** Returns a value as it must be typed after `--initial`. */
 function typed(value: unknown): string {
-  if (typeof value !== 'string') return shown(value)
+  if (typeof value !== 'string') return formatValue(value)
   try {
     JSON.parse(value)
     return `'${JSON.stringify(value)}'`

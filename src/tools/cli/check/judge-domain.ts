@@ -11,7 +11,7 @@ import {
   type DomainResult,
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
-import { logOperations } from '../../../checks/check/domain/log-offsets.js'
+import { LOG_OPERATION_NAMES } from '../../../checks/check/domain/log-offsets.js'
 import { InputError, invalidValue, unknownWord } from '../../../engine/input/index.js'
 import { type CheckArguments, type HistoryJudge, type Judged, noted, since } from './judged.js'
 import { haveKeys } from './stock-model.js'
@@ -37,7 +37,7 @@ const withInitial: readonly string[] = ['bank', 'counter-bounds']
 /** The operations that each of these checks reads. It would ignore all others, even if one of them is misspelt. */
 const known: Readonly<Record<string, readonly string[]>> = {
   'counter-bounds': ['add', 'read'],
-  'log-offsets': logOperations,
+  'log-offsets': LOG_OPERATION_NAMES,
   'long-fork': ['read', 'write', 'txn'],
   'set-full': ['add', 'read'],
   'total-queue': ['enqueue', 'dequeue', 'drain'],
@@ -110,7 +110,7 @@ function judgeKeys(
 
 export const domainChecks: readonly string[] = Object.keys(judges)
 
-const MOST_LISTED = 10
+const MAX_LISTED = 10
 
 /**
  * Returns the judge of a domain check, or undefined for a model.
@@ -169,7 +169,7 @@ function storyOf(
   const line = ({ operations }: (typeof problems)[number]): number =>
     Math.max(...operations.map(({ invoked, completed = invoked }) => completed))
   const described = problems
-    .slice(0, MOST_LISTED)
+    .slice(0, MAX_LISTED)
     .map((problem) => `line ${line(problem)}: ${problem.description}`)
   const more = problems.length - described.length
   return {

@@ -7,8 +7,8 @@ import {
   type Model,
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
-import { TOO_MANY } from '../../../checks/check/linearizability/verify.js'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { TOO_MANY_TO_VERIFY } from '../../../checks/check/linearizability/verify.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { count, wrapped } from '../output/table.js'
 import { since, type HistoryJudge, type Judged } from './judged.js'
 import { assertInputs } from './stock-model.js'
@@ -29,7 +29,7 @@ export function linearizabilityJudge(model: Model, { every, verify, steps }: Jud
     const ms = since(begun)
     const { verdict, algorithm, operations } = result
     const wrong = verify ? verifyResult(history, model, result) : undefined
-    const isTooMuch = wrong === TOO_MANY
+    const isTooMuch = wrong === TOO_MANY_TO_VERIFY
     if (wrong !== undefined && !isTooMuch)
       throw new InputError(source, `internal error in seedbed: the certificate does not verify: ${wrong}`)
     const counterexample = explained(result)
@@ -83,7 +83,7 @@ function storyOf(
 ): Judged['story'] {
   if (verdict === 'ok') return undefined
   const of =
-    partition === undefined ? '' : ` · ${model.name === 'kv' ? 'key' : 'partition'} ${shown(partition)}`
+    partition === undefined ? '' : ` · ${model.name === 'kv' ? 'key' : 'partition'} ${formatValue(partition)}`
   const others = linesByVerdict(partitions)
   if (verdict === 'unknown') {
     const spent = `undecided after ${count(steps)} steps; --steps allows more`
@@ -119,14 +119,14 @@ function linesByVerdict(partitions: LinearizabilityResult['partitions']): string
 }
 
 /** The maximum number of operations to draw. If there are more, only the last ones with contradictory answers are drawn. */
-const MOST_DRAWN = 24
+const MAX_DRAWN = 24
 
 /** Returns a picture of the operations that cause the violation, each with its lines in the file. */
 function drawn({ operations, essential, blocked, minimal }: Counterexample, model: Model): string[] {
-  const all = operations.length <= MOST_DRAWN
+  const all = operations.length <= MAX_DRAWN
   // The blocked operation completes last.
   const answered = essential.map(({ operation }) => operation).sort((a, b) => a.completed! - b.completed!)
-  const some = all ? [...operations] : answered.slice(-MOST_DRAWN)
+  const some = all ? [...operations] : answered.slice(-MAX_DRAWN)
   some.sort((a, b) => a.invoked - b.invoked || a.id - b.id)
   const rows = drawHistory(some, { model, blocked }).split('\n')
   const others = count(operations.length - some.length)

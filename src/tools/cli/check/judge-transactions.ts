@@ -13,7 +13,7 @@ import {
   type TransactionResult,
 } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { wrapped } from '../output/table.js'
 import { since, type HistoryJudge, type Judged } from './judged.js'
 
@@ -156,20 +156,22 @@ function describe(anomaly: Anomaly, times: number): string[] {
   const countText = times === 1 ? '' : ` (the first of ${times})`
   const named = involved(anomaly).map(({ operation, steps }) => {
     const words = steps
-      .map(([f, key, value]) => `${f} ${typeof key === 'string' ? key : shown(key)} ${shown(value)}`)
+      .map(
+        ([f, key, value]) => `${f} ${typeof key === 'string' ? key : formatValue(key)} ${formatValue(value)}`,
+      )
       .join(', ')
     return `  T${operation.id}, line ${operation.invoked}: ${words}`
   })
-  const more = named.length > MOST_LISTED ? [`  and ${named.length - MOST_LISTED} more`] : []
+  const more = named.length > MAX_LISTED ? [`  and ${named.length - MAX_LISTED} more`] : []
   return [
     `${meaningOf(kind)}:`,
     ...wrapped(`${description}${countText}`.split(' '), 100),
-    ...named.slice(0, MOST_LISTED),
+    ...named.slice(0, MAX_LISTED),
     ...more,
   ]
 }
 
-const MOST_LISTED = 12
+const MAX_LISTED = 12
 
 /** Returns the transactions of an anomaly and of its explanation. */
 function involved({ transactions, shownBy, cycle = [] }: Anomaly): Transaction[] {
@@ -198,7 +200,7 @@ function assertTransactions(history: readonly Operation<unknown>[], writes: stri
     if (Array.isArray(steps) && wrong === undefined) return
     throw new InputError(
       `${source}:${line}`,
-      `expected a transaction, a list of steps [${writes} key value] and [r key value]; found ${Array.isArray(steps) ? 'the step ' : ''}${shown(wrong)}`,
+      `expected a transaction, a list of steps [${writes} key value] and [r key value]; found ${Array.isArray(steps) ? 'the step ' : ''}${formatValue(wrong)}`,
     )
   }
   for (const { input, output, invoked, completed = invoked } of history) {

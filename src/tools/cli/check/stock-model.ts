@@ -1,7 +1,7 @@
 import { type Model, modelByName } from 'seedbed/check'
 import type { Operation } from 'seedbed/history'
 import { isUnknownOperation } from '../../../checks/check/model.js'
-import { InputError, invalidValue, shown } from '../../../engine/input/index.js'
+import { InputError, invalidValue, formatValue } from '../../../engine/input/index.js'
 
 /** The models that accept `--initial`. */
 export const withInitial: readonly string[] = ['register', 'cas-register', 'multi-register', 'kv', 'counter']
@@ -40,7 +40,7 @@ export function haveKeys(history: readonly Operation<{ key?: unknown }>[], sourc
   if (without === undefined) return true
   throw new InputError(
     `${source}:${without.invoked}`,
-    `expected a field key, which other operations have; found ${shown(without.input)}`,
+    `expected a field key, which other operations have; found ${formatValue(without.input)}`,
   )
 }
 
@@ -63,7 +63,7 @@ export function assertInputs(model: Model, history: readonly Operation[], source
   for (const { input, output, invoked, completed = invoked } of history as readonly Operation<unknown>[]) {
     // Operations without a key would count as operations on one key.
     if (model.name === 'kv' && (input as { key?: unknown }).key === undefined) {
-      const found = shown(input)
+      const found = formatValue(input)
       throw new InputError(`${source}:${invoked}`, `expected a field key for the model kv, found ${found}`)
     }
     attempt(model, input, undefined, `${source}:${invoked}`)
@@ -78,10 +78,10 @@ function attempt(model: Model, input: unknown, output: unknown, place: string): 
     else model.step(model.init(), input, output)
   } catch (error) {
     if (isUnknownOperation(error)) throw new InputError(place, error.message)
-    const answered = output === undefined ? '' : ` that returned ${shown(output)}`
+    const answered = output === undefined ? '' : ` that returned ${formatValue(output)}`
     throw new InputError(
       place,
-      `expected an operation of the model ${model.name}, found ${shown(input)}${answered}`,
+      `expected an operation of the model ${model.name}, found ${formatValue(input)}${answered}`,
     )
   }
 }

@@ -16,7 +16,7 @@ import { refused } from '../../files/bad-input.js'
 /** The width of the timeline of a run, in characters. */
 const STRETCHES = 60
 /** The maximum number of pictures in the terminal. The HTML report has all. */
-const MOST_PICTURES = 3
+const MAX_PICTURES = 3
 /** The preferred width of a column's heading. */
 const HEAD = 9
 
@@ -37,7 +37,7 @@ export function comparisonLines(found: Comparison): string[] {
     '',
     measuresTable(found, names),
     '',
-    ...(sides.length > MOST_PICTURES ? [] : [...pictures(found), '']),
+    ...(sides.length > MAX_PICTURES ? [] : [...pictures(found), '']),
     ...givenUp(found).flatMap((words, i) => paragraph(names[i].padEnd(widest), words)),
   ]
 }

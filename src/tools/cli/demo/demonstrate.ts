@@ -2,8 +2,8 @@ import { relative, resolve } from 'node:path'
 import { run, type RunResult } from 'seedbed'
 import { type Failure, hunt, recordFailure, shrink } from 'seedbed/search'
 import { mutantNamed, scenarioNamed } from '../../../../scenarios/by-name.js'
-import { INDENT } from '../../campaign/story-layout.js'
-import { storyIn } from '../../campaign/story.js'
+import { INDENT } from '../../campaign/explanation-layout.js'
+import { buildExplanation } from '../../campaign/failure-record.js'
 import { replayCommand } from '../../files/quoted.js'
 import { assertWritableFile, assertWritableFolder } from '../../files/write-whole.js'
 import { packedFile } from '../../system/own-package.js'
@@ -71,7 +71,7 @@ export async function demonstrate({ report, out, open }: DemoArguments): Promise
     run(scenario, { seed, parameters, plan, mutant, trace: true })
   section('', inLines(failure.violation.message))
   section('plan', inLines(shrunkLine(small).replace(/;.*/, '')))
-  print(storyLines(storyIn(await traced(failure), WIDTH, STEPS)).join('\n'))
+  print(storyLines(buildExplanation(await traced(failure), WIDTH, STEPS)).join('\n'))
   section('in short', ['The old leader is cut off, misses the write, and answers with the old value.'])
 
   const isDrawn = await writeRunReport(report, { scenario, mutant }, failure)

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { Failure } from 'seedbed/search'
-import type { FailureFiles, Kept, KeptShrunk } from '../../campaign/kept.js'
-import type { LimitedShrunk } from '../../campaign/shrink-within.js'
+import type { FailureFiles, SavedFailure, SavedShrunkFailure } from '../../campaign/saved-failure.js'
+import type { LimitedShrinkResult } from '../../campaign/shrink-within.js'
 import { failurePath, shrunkPath, writeFailure } from '../../files/failure-files.js'
 import { replayCommand } from '../../files/quoted.js'
 import type { Reference } from '../../files/reference.js'
@@ -30,16 +30,16 @@ export function filesIn(folder: string, reference: Reference): FailureFiles {
 
 /** Writes a shrunk failure next to the original file, which is not changed. */
 export function keepShrunk(
-  shrunk: LimitedShrunk,
+  shrunk: LimitedShrinkResult,
   kept: { readonly failure: Failure; readonly file?: string | undefined },
   reference: Reference,
-): KeptShrunk {
+): SavedShrunkFailure {
   const file = kept.file && keepFailureAs(shrunkPath(kept.file), shrunk.failure, reference)
   return { ...shrunk, ...(file !== undefined && { file }) }
 }
 
 /** Returns the fields that `--json` prints about the files and the events of a failure. */
-export function keptJson(kept: Kept | undefined): object {
+export function keptJson(kept: SavedFailure | undefined): object {
   if (kept === undefined) return { file: null }
   const { file, shrunk } = kept
   const { waiting } = (shrunk ?? kept).failure.violation
@@ -53,7 +53,7 @@ export function keptJson(kept: Kept | undefined): object {
 }
 
 /** Returns the fields that `--json` prints for a shrunk failure. */
-export function shrunkJson(shrunk: KeptShrunk): object {
+export function shrunkJson(shrunk: SavedShrunkFailure): object {
   const { file, before, after, minimal, keptOnPurpose, mayBeAnotherBug, exhausted, runs, stop } = shrunk
   const ending = { minimal, keptOnPurpose, mayBeAnotherBug, exhausted, runs, stopped: stop?.by }
   return { file: file ?? null, before, after, ...ending }

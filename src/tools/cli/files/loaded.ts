@@ -1,24 +1,24 @@
 import type { Failure } from 'seedbed/search'
-import type { Marks } from '../../../runs/search/found-by.js'
-import type { Accepted } from '../../campaign/findings.js'
-import { jobOf } from '../../campaign/options.js'
-import type { FirstRun, FirstTask } from '../../campaign/runs.js'
+import type { StoredTestMetadata } from '../../../runs/search/failing-test.js'
+import type { AcceptedFailures } from '../../campaign/findings.js'
+import { createCampaignJob } from '../../campaign/options.js'
+import type { IsolatedRun, IsolatedRunTask } from '../../campaign/runs.js'
 import { ModuleSource } from '../../campaign/source.js'
-import type { Played } from '../../campaign/with-states.js'
+import type { ScenarioAndMutant } from '../../campaign/rerun-with-states.js'
 import { refused } from '../../files/bad-input.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
 
 /** The code of a failure, as this command or the runner of its test has loaded it. */
-export interface Loaded extends Played {
-  readonly accepted: () => Promise<Accepted | undefined>
+export interface Loaded extends ScenarioAndMutant {
+  readonly accepted: () => Promise<AcceptedFailures | undefined>
   /** Runs a plan as if it were the first. Returns undefined if that is not possible. */
-  readonly runFirst: (task: FirstTask) => Promise<FirstRun | undefined>
+  readonly runFirst: (task: IsolatedRunTask) => Promise<IsolatedRun | undefined>
   /** Returns the address of the studio for a report. */
   readonly studio?: (report: string) => Promise<{ readonly studio?: string }>
   /** Present inside a test. Only then may the stored failures of the test change. */
-  readonly marksOf?: (failure: Failure) => Marks
+  readonly marksOf?: (failure: Failure) => StoredTestMetadata
   /** The working directory of the command, if this process has another one. */
   readonly cwd?: string
 }
@@ -38,7 +38,11 @@ export async function loadFailure(
       mutant,
       async accepted() {
         const module = reference.file && { file: reference.file, export: reference.member }
-        const job = await jobOf(scenario, { module, mutant, parameters, seeds: 1 }, reference.file)
+        const job = await createCampaignJob(
+          scenario,
+          { module, mutant, parameters, seeds: 1 },
+          reference.file,
+        )
         await job.source.close()
         return job.accepted
       },

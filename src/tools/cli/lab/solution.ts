@@ -1,4 +1,4 @@
-import { InputError, thrownAt, withPlace } from '../../../engine/input/index.js'
+import { InputError, findThrowLocation, appendLocation } from '../../../engine/input/index.js'
 import type { Env, Process, ProcessFactory } from 'seedbed'
 import type { Lab } from 'seedbed/lab'
 import { realpathSync } from 'node:fs'
@@ -63,7 +63,7 @@ export class Solution {
       // An error of the operating system is no mistake of the student.
       if (error instanceof InputError || 'syscall' in Object(error)) throw error
       const what = `${this.nameOf(this.path)} cannot be loaded: ${errorText(error)}`
-      throw new InputError('', withPlace(what, thrownAt(error)))
+      throw new InputError('', appendLocation(what, findThrowLocation(error)))
     }
   }
 

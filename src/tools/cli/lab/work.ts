@@ -6,14 +6,14 @@ import { formatTime } from '../../report/text/times.js'
 import { plain } from '../../report/values.js'
 import { ownEntries } from '../../load/module.js'
 import { storyLines } from '../output/layout.js'
-import { storyIn } from '../../campaign/story.js'
+import { buildExplanation } from '../../campaign/failure-record.js'
 import { sentence } from '../sentence.js'
 import type { JudgeTask, Message, Result } from './judging.js'
 import { loadLab } from './labs.js'
 import { seedsOf } from './seeds.js'
 import { Solution } from './solution.js'
 
-const MOST_LINES = 14
+const MAX_LINES = 14
 
 type Send = (message: Message) => void
 
@@ -75,7 +75,7 @@ function asResult(judgement: Judgement, solution: Solution): Result {
   const happened =
     heard === undefined
       ? result?.trace
-        ? storyLines(storyIn(result))
+        ? storyLines(buildExplanation(result))
         : []
       : conversationLines(heard, judgement.tested)
   return {
@@ -110,11 +110,11 @@ function conversationLines(lines: readonly Line[], tested = 'n1'): string[] {
     recent.get(text)!.times++
   }
   const last = shown
-    .slice(-MOST_LINES)
+    .slice(-MAX_LINES)
     .map(
       ({ at, text, times }) => `${formatTime(at).padStart(8)}  ${text}${times > 1 ? `  ${times} times` : ''}`,
     )
-  return shown.length > MOST_LINES
+  return shown.length > MAX_LINES
     ? [`${'…'.padStart(8)}  --report shows the earlier messages`, ...last]
     : last
 }

@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { InputError } from '../../../engine/input/index.js'
-import { MOST_WORKERS } from '../../campaign/threads/engine-settings.js'
+import { MAX_WORKERS } from '../../campaign/threads/engine-settings.js'
 import type { Exit } from '../exit-code.js'
 import { exclude, pair, wholeNumber } from '../options.js'
 import type { MutantsArguments } from './hunt-mutants.js'
@@ -42,7 +42,7 @@ export function mutantsCommand(done: (exit: Exit) => void): Command {
       wholeNumber('--campaigns', 1, 1000),
     )
     .option('--strategy <name>', 'strategy that generates faults and message order', 'portfolio')
-    .option('--workers <n>', 'number of threads', wholeNumber('--workers', 1, MOST_WORKERS))
+    .option('--workers <n>', 'number of threads', wholeNumber('--workers', 1, MAX_WORKERS))
     .option('--no-shrink', 'do not shrink the failures')
     .option('--out <dir>', 'write a failure file for each mutant to this folder')
     .option('--json', 'print one line with a JSON object for each mutant')

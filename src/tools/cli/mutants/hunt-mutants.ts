@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os'
 import type { Check, Mutant } from 'seedbed'
 import { type Failure, type PlanSize, type Signal, strategyNamed } from 'seedbed/search'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
-import type { LimitedShrunk } from '../../campaign/shrink-within.js'
+import type { LimitedShrinkResult } from '../../campaign/shrink-within.js'
 import { assertWritableFolder } from '../../files/write-whole.js'
 import { kindOfCatcher, loadMutants, type Target } from '../../load/mutant.js'
 import { loadScenario } from '../../load/scenario.js'
@@ -85,7 +85,7 @@ export function printHunts(hunted: readonly Hunted[], asked: number, runs: numbe
 export interface KeptHunt {
   /** Its failure file, if `--out` is given. */
   readonly file?: string
-  readonly shrunk?: LimitedShrunk
+  readonly shrunk?: LimitedShrinkResult
 }
 
 /** The first run that caught a mutant. */
@@ -118,7 +118,7 @@ function caughtBy({ caughtBy: check }: Mutant, failure: Failure): Failure {
   return failure.violation.check === check ? failure : { ...failure, violation: { check, message: '' } }
 }
 
-const MOST_WORKERS_BY_DEFAULT = 4
+const MAX_WORKERS_BY_DEFAULT = 4
 
 /** Runs the mutants of a file or of the package until they are caught, and prints the results. */
 export async function huntMutants(file: string | undefined, options: MutantsArguments): Promise<Exit> {
@@ -127,7 +127,7 @@ export async function huntMutants(file: string | undefined, options: MutantsArgu
   const strategy = strategyNamed(options.strategy, '--strategy').name
   if (out !== undefined) assertWritableFolder(out, '--out')
   const size =
-    options.workers ?? Math.min(availableParallelism(), MOST_WORKERS_BY_DEFAULT, chosen.length * campaigns)
+    options.workers ?? Math.min(availableParallelism(), MAX_WORKERS_BY_DEFAULT, chosen.length * campaigns)
   const threads = size === 1 ? thisThread : startThreads(size)
   const interrupt = new Interrupt()
   const progress = new Progress()

@@ -1,9 +1,9 @@
-import { counted } from '../../../runs/run/further/tally.js'
+import { formatCount } from '../../../runs/run/further/extra-fault-counts.js'
 import { strategyNamed } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { usualSeedsOf } from '../../campaign/declared-options.js'
-import { defaultWorkers } from '../../campaign/executor.js'
-import { plant, realFiles } from '../../campaign/plant/plant.js'
+import { getDefaultSeedCount } from '../../campaign/declared-options.js'
+import { getDefaultWorkerCount } from '../../campaign/executor.js'
+import { runMutationTests, resolveRealPaths } from '../../campaign/plant/plant.js'
 import { parseRunnable } from '../../files/reference.js'
 import { loadScenario, settings } from '../../load/scenario.js'
 import { Exit } from '../exit-code.js'
@@ -30,23 +30,26 @@ export async function plantFiles(file: string | undefined, options: PlantArgumen
       '--plant',
       'name the file of your scenario first, as in: seedbed mutants ./store.ts --plant',
     )
-  const files = options.plant === true ? undefined : realFiles(options.plant, '--plant')
+  const files = options.plant === true ? undefined : resolveRealPaths(options.plant, '--plant')
   const strategy = strategyNamed(options.strategy, '--strategy').name
   const scenario = await loadScenario(reference, 'scenario')
   const parameters = settings(scenario, options.set ?? {})
-  const { runs: seeds = usualSeedsOf(scenario.options(parameters)), workers = defaultWorkers() } = options
+  const {
+    runs: seeds = getDefaultSeedCount(scenario.options(parameters)),
+    workers = getDefaultWorkerCount(),
+  } = options
   const signal = new Interrupt()
   const progress = new Progress()
   const onProgress = (tried: number, all: number): void => {
-    const text = `${tried} of ${counted(all, 'mistake')} tried`
+    const text = `${tried} of ${formatCount(all, 'mistake')} tried`
     // A log gets ten lines.
     if (process.stderr.isTTY) progress.show(() => text)
     else if (tried % Math.ceil(all / 10) === 0) printNote(text)
   }
   try {
-    progress.show(() => `running ${counted(seeds, 'seed')} without mistakes`)
+    progress.show(() => `running ${formatCount(seeds, 'seed')} without mistakes`)
     const task = { reference, parameters, strategy, files, from: 0, seeds }
-    const planting = await plant({ ...task, workers, signal, onProgress })
+    const planting = await runMutationTests({ ...task, workers, signal, onProgress })
     progress.clear()
     if (options.json) printJson({ scenario: scenario.name, seeds, ...planting })
     else print(plantingLines(planting, scenario.name, seeds).join('\n'))

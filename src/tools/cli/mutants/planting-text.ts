@@ -1,7 +1,7 @@
 /** The text that `mutants --plant` prints. */
-import { counted } from '../../../runs/run/further/tally.js'
-import { type Kind, KINDS } from '../../campaign/plant/kinds.js'
-import { placeText, shortened, unreachedText } from '../../campaign/plant/lines-text.js'
+import { formatCount } from '../../../runs/run/further/extra-fault-counts.js'
+import { type MutationKind, MUTATION_KINDS } from '../../campaign/plant/kinds.js'
+import { formatLineRange, truncateCode, formatUnreachedLines } from '../../campaign/plant/lines-text.js'
 import type { PlantedMistake, Planting } from '../../campaign/plant/plant.js'
 import { widthOf } from '../../report/text/width.js'
 import { colour } from '../output/print.js'
@@ -15,11 +15,11 @@ export function plantingLines(planting: Planting, name: string, seeds: number): 
   const sections = [
     catchesTable(planting),
     mistakesTable(['changed no run', 'mistake'], unchanged),
-    unreached.length > 0 ? unreachedText(unreached).map((line) => `  ${line}`) : [],
+    unreached.length > 0 ? formatUnreachedLines(unreached).map((line) => `  ${line}`) : [],
     mistakesTable(['survived', 'mistake', 'changed runs'], survivors),
   ]
   const all = caught.length + survivors.length + unchanged.length
-  const tried = `${colour.bold(name)} · ${counted(all, 'mistake')}, each with up to ${counted(seeds, 'seed')}`
+  const tried = `${colour.bold(name)} · ${formatCount(all, 'mistake')}, each with up to ${formatCount(seeds, 'seed')}`
   const sums = `${caught.length} caught, ${survivors.length} survived, ${unchanged.length} changed no run`
   const line = `${tried} · ${sums}`
   return [
@@ -36,7 +36,7 @@ function catchesTable({ checks, caught }: Planting): string[] {
   for (const { caughtBy } of caught) catches.set(caughtBy!, (catches.get(caughtBy!) ?? 0) + 1)
   const rows = [...catches]
     .sort((a, b) => b[1] - a[1])
-    .map(([name, count]) => [shortened(name, 70), count, count === 0 ? 'caught nothing' : ''])
+    .map(([name, count]) => [truncateCode(name, 70), count, count === 0 ? 'caught nothing' : ''])
   return rows.length > 0 ? [table(['caught by', 'mistakes', ''], rows)] : []
 }
 
@@ -59,19 +59,19 @@ function mistakesTable(head: readonly string[], mistakes: readonly PlantedMistak
   if (mistakes.length === 0) return []
   const listed = mistakes
     .filter(({ kind }) => kind !== 'constant')
-    .sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind))
-  const places = listed.map((one) => placeText(one).replace(/^.+.(.{35})$/, '…$1'))
+    .sort((a, b) => MUTATION_KINDS.indexOf(a.kind) - MUTATION_KINDS.indexOf(b.kind))
+  const places = listed.map((one) => formatLineRange(one).replace(/^.+.(.{35})$/, '…$1'))
   const others = [Math.max(head[0].length, ...places.map(widthOf)), ...head.slice(2).map(widthOf)]
   const width = others.reduce((left, column) => left - column - 2, COLUMNS - 2)
   const rows = listed.map((one, i) => [places[i], changeText(one, width), one.changedRuns])
   const folded = mistakes.length - listed.length
-  const constants = `${counted(folded, 'small change')} of a constant, which --json lists`
+  const constants = `${formatCount(folded, 'small change')} of a constant, which --json lists`
   if (listed.length === 0) return [`  ${head[0]}: ${constants}`]
   const cells = rows.map((row) => row.slice(0, head.length))
   return [table(head, cells), ...(folded > 0 ? [`  and ${constants}`] : [])]
 }
 
-const LABELS: Partial<Record<Kind, string>> = {
+const LABELS: Partial<Record<MutationKind, string>> = {
   once: 'without once',
   durable: 'not kept on the disk',
   quorum: 'quorum one too small',
@@ -80,12 +80,12 @@ const LABELS: Partial<Record<Kind, string>> = {
 /** Puts long code into two lines. Both then begin near their first difference. */
 function changeText({ kind, before, after }: PlantedMistake, width: number): string {
   const label = LABELS[kind]
-  if (label !== undefined) return shortened(`${label}: ${after.replace(/ \/\*[^*]*\*\/$/, '')}`, width)
-  if (after === '' || kind === 'flush') return shortened(`without ${before}`, width)
+  if (label !== undefined) return truncateCode(`${label}: ${after.replace(/ \/\*[^*]*\*\/$/, '')}`, width)
+  if (after === '' || kind === 'flush') return truncateCode(`without ${before}`, width)
   if (before.length + after.length + 3 <= width) return `${before} → ${after}`
   const same = [...before].findIndex((letter, i) => letter !== after[i])
   const skipped = same > width - 20 ? same - 20 : 0
   const part = (code: string): string =>
-    shortened(`${skipped > 0 ? '…' : ''}${code.slice(skipped)}`, width - 2)
+    truncateCode(`${skipped > 0 ? '…' : ''}${code.slice(skipped)}`, width - 2)
   return `${part(before)}\n→ ${part(after)}`
 }

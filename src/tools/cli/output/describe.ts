@@ -1,8 +1,8 @@
 import type { Plan, RunResult, RunVerdict, ThrownError, Violation } from 'seedbed'
 import type { FaultCounts } from 'seedbed/faults'
 import { describePlan } from 'seedbed/search'
-import type { Kept, KeptShrunk } from '../../campaign/kept.js'
-import { anotherBugLines, type Story } from '../../campaign/story-layout.js'
+import type { SavedFailure, SavedShrunkFailure } from '../../campaign/saved-failure.js'
+import { formatDifferentBugNote, type ExplanationLines } from '../../campaign/explanation-layout.js'
 import { replayCommand } from '../../files/quoted.js'
 import { formatTime } from '../../report/text/times.js'
 import { type Exit, EXIT_OF } from '../exit-code.js'
@@ -30,7 +30,7 @@ export function faultsTable(faults: FaultCounts): string {
 /** Returns a table of the errors that service methods threw and their callers received. */
 export function thrownTable(thrown: readonly ThrownError[], isSample = false): string {
   const rows = thrown
-    .slice(0, MOST_THROWN)
+    .slice(0, MAX_THROWN)
     .map(({ error, place = '', times }) => [error.slice(0, 80), place, times])
   const more = thrown.length - rows.length
   return table(
@@ -75,7 +75,7 @@ export function unusedLines(unused: RunResult['unused']): string[] {
   return [`${label('hint')}the plan has entries without effect: ${entries.join('; ')}`]
 }
 
-const MOST_THROWN = 10
+const MAX_THROWN = 10
 
 /** The parts of a failure that are printed. */
 interface PrintedFailure {
@@ -83,11 +83,11 @@ interface PrintedFailure {
   readonly violation: Violation
   readonly plan: Plan
   readonly file?: string | undefined
-  readonly story?: Story | undefined
+  readonly story?: ExplanationLines | undefined
   readonly mayBeAnotherBug?: true | undefined
 }
 
-const NOT_YET: Story = {
+const NOT_YET: ExplanationLines = {
   race: [],
   happened: ['the command was ended before it listed the steps; a replay lists them'],
 }
@@ -97,7 +97,7 @@ const NOT_YET: Story = {
  *
  * @param shrunk - the shrunk failure, which is described instead
  */
-export function failureLines(failure: PrintedFailure, shrunk?: KeptShrunk): string[] {
+export function failureLines(failure: PrintedFailure, shrunk?: SavedShrunkFailure): string[] {
   const { seed, file } = failure
   const { violation, plan } = shrunk?.failure ?? failure
   const { at: until = Infinity } = violation
@@ -105,7 +105,7 @@ export function failureLines(failure: PrintedFailure, shrunk?: KeptShrunk): stri
     ...(shrunk === undefined ? [] : [shrunkLine(shrunk)]),
     ...describePlan(plan, { until }),
   ]
-  const doubt = (shrunk ?? failure).mayBeAnotherBug ? anotherBugLines(violation.check) : []
+  const doubt = (shrunk ?? failure).mayBeAnotherBug ? formatDifferentBugNote(violation.check) : []
   return [
     ...violationLines(violation),
     `${label('seed')}${seed}`,
@@ -119,7 +119,7 @@ export function failureLines(failure: PrintedFailure, shrunk?: KeptShrunk): stri
 }
 
 /** Describes a stored failure, and the reason if it could not be shrunk. */
-export function keptLines({ failure, file, shrunk, unshrunk, story }: Kept): string[] {
+export function keptLines({ failure, file, shrunk, unshrunk, story }: SavedFailure): string[] {
   const lines = failureLines({ ...failure, file, story }, shrunk)
   return unshrunk === undefined ? lines : [...lines, `${label('not shrunk')}${withRelativePaths(unshrunk)}`]
 }
@@ -153,12 +153,12 @@ export function violationLines({ check, kind, message, at, node, stack, waiting 
   ]
 }
 
-const MOST_LINES = 50
+const MAX_LINES = 50
 
 function messageLines(message: string): string[] {
   const lines = message.split('\n')
-  const more = lines.length - MOST_LINES
-  const shown = more > 0 ? [...lines.slice(0, MOST_LINES), `and ${count(more)} more lines`] : lines
+  const more = lines.length - MAX_LINES
+  const shown = more > 0 ? [...lines.slice(0, MAX_LINES), `and ${count(more)} more lines`] : lines
   return shown.map((line) => `${label('')}${line}`)
 }
 

@@ -1,4 +1,4 @@
-import { formatStory, INDENT, type Story } from '../../campaign/story-layout.js'
+import { formatExplanation, INDENT, type ExplanationLines } from '../../campaign/explanation-layout.js'
 import { colour } from './print.js'
 
 /** Returns a heading for the left column. */
@@ -6,4 +6,4 @@ export function label(text: string): string {
   return `  ${colour.dim(text.padEnd(INDENT - 2))}`
 }
 
-export const storyLines = (story: Story): string[] => formatStory(story, label)
+export const storyLines = (story: ExplanationLines): string[] => formatExplanation(story, label)

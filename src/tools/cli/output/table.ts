@@ -1,4 +1,4 @@
-import { counted, grouped } from '../../../runs/run/further/tally.js'
+import { formatCount, formatThousands } from '../../../runs/run/further/extra-fault-counts.js'
 import { widthOf } from '../../report/text/width.js'
 import { colour } from './print.js'
 
@@ -18,12 +18,12 @@ export function table(head: readonly string[], rows: readonly (readonly (string 
 
 /** Returns the lines of a row, each with a text for every cell. */
 function linesOf(row: readonly (string | number | undefined)[]): string[][] {
-  const cells = row.map((cell = '') => (typeof cell === 'number' ? grouped(cell) : cell).split('\n'))
+  const cells = row.map((cell = '') => (typeof cell === 'number' ? formatThousands(cell) : cell).split('\n'))
   const length = Math.max(...cells.map((cell) => cell.length))
   return Array.from({ length }, (_, line) => cells.map((cell) => cell[line] ?? ''))
 }
 
-export { counted as amount, grouped as count }
+export { formatCount as amount, formatThousands as count }
 
 /** Wraps words into lines of a maximum length. */
 export function wrapped(words: readonly string[], width: number): string[] {

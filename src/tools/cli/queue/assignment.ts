@@ -1,5 +1,5 @@
 import type { Job, Worker } from 'bullmq'
-import type { NotedSummary } from '../../campaign/runs.js'
+import type { AnnotatedRunSummary } from '../../campaign/runs.js'
 import { keyOf } from '../../load/file-states.js'
 import { printNote } from '../output/print.js'
 import { storable } from '../run/journal.js'
@@ -11,7 +11,7 @@ import { type Order, subjectOf } from './order.js'
 import type { QueueStore } from './queue-store.js'
 
 /** A job fails when this many workers have died with it, because it is then the likely cause. */
-const MOST_DEATHS = 5
+const MAX_DEATHS = 5
 
 /** The work of a worker on one campaign. It has threads of its own, so that no code of another campaign is loaded in them. */
 export class Assignment {
@@ -37,7 +37,7 @@ export class Assignment {
       // This thread runs no seeds, so it renews its locks also during a long run.
       lockDuration: overdueAfter(),
       stalledInterval: Math.ceil(overdueAfter() / 3),
-      maxStalledCount: MOST_DEATHS - 1,
+      maxStalledCount: MAX_DEATHS - 1,
     })
     // After a lost connection or lock, the job runs again.
     this.worker.on('error', () => undefined)
@@ -68,10 +68,10 @@ export class Assignment {
     const subject = subjectOf(this.order)
     if ('failure' in work) return this.threads.ask('shrink', { ...subject, ...work })
     const seeds = Array.from({ length: work.seeds }, (_, i) => work.from + i)
-    const summaries: NotedSummary[] = []
+    const summaries: AnnotatedRunSummary[] = []
     // The files of the first seed are part of the campaign's id. Only other files need a check.
     const known = new Set(this.order.samples[0].files.map(keyOf))
-    const keep = ({ files = [], ...summary }: NotedSummary): void => {
+    const keep = ({ files = [], ...summary }: AnnotatedRunSummary): void => {
       const others = files.filter((file) => !known.has(keyOf(file)))
       summaries.push({ ...storable(summary), ...(others.length > 0 && { files: others }) })
     }

@@ -1,4 +1,4 @@
-import type { NotedSummary } from '../../campaign/runs.js'
+import type { AnnotatedRunSummary } from '../../campaign/runs.js'
 import { difference, type FileState, keyOf, localState } from '../../load/file-states.js'
 import { type Order, type Sample, sampleOf, subjectOf } from './order.js'
 
@@ -17,12 +17,14 @@ export class Audit {
   }
 
   /** Returns whether these runs have used a file that is already known to differ. */
-  rejects(runs: readonly NotedSummary[]): boolean {
+  rejects(runs: readonly AnnotatedRunSummary[]): boolean {
     return runs.some(({ files = [] }) => files.some((file) => this.different.has(keyOf(file))))
   }
 
   /** Returns a run of this machine that shows a difference to these runs, and its description. Returns undefined if there is none. */
-  async examine(runs: readonly NotedSummary[]): Promise<{ sample: Sample; reason: string } | undefined> {
+  async examine(
+    runs: readonly AnnotatedRunSummary[],
+  ): Promise<{ sample: Sample; reason: string } | undefined> {
     for (const { seed, digest, files = [] } of runs) {
       const unknown = files.filter((file) => !this.same.has(keyOf(file)) && !matchesLocalFile(file))
       if (unknown.length === 0) continue

@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { MOST_WORKERS } from '../../campaign/threads/engine-settings.js'
+import { MAX_WORKERS } from '../../campaign/threads/engine-settings.js'
 import type { Exit } from '../exit-code.js'
 import { budget, wholeNumber } from '../options.js'
 import { QUEUE_VARIABLE, queueAddress } from './address.js'
@@ -21,7 +21,7 @@ export function workerCommand(done: (exit: Exit) => void): Command {
     .option(
       '--workers <n>',
       'number of threads (default: one per core)',
-      wholeNumber('--workers', 1, MOST_WORKERS),
+      wholeNumber('--workers', 1, MAX_WORKERS),
     )
     .option('--idle <time>', 'end after this time without work, such as 30s or 5m', budget('--idle'))
     .addHelpText('after', workerHelp)

@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path'
 import { InputError } from '../../../engine/input/index.js'
 import { buildName } from '../../system/own-package.js'
-import type { NotedSummary } from '../../campaign/runs.js'
+import type { AnnotatedRunSummary } from '../../campaign/runs.js'
 import { parseReference, writeReference } from '../../files/reference.js'
 import {
   difference,
@@ -113,9 +113,12 @@ function isInWorkingDirectory(path: string): boolean {
 }
 
 /** Runs a seed in a new thread, and returns its result and the files that it has used. @throws InputError when it cannot be run */
-async function probeOf({ seed, ...subject }: Subject & { readonly seed: number }): Promise<NotedSummary> {
+async function probeOf({
+  seed,
+  ...subject
+}: Subject & { readonly seed: number }): Promise<AnnotatedRunSummary> {
   const thread = startThreads(1)
-  const summaries: NotedSummary[] = []
+  const summaries: AnnotatedRunSummary[] = []
   await thread
     .ask('seedsWithFiles', { ...subject, seeds: [seed] }, { onNews: (summary) => summaries.push(summary) })
     .finally(() => thread.destroy())

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { RunSummary, Signal } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
 import type { Executor, ShrinkTask } from '../../campaign/executor.js'
-import type { NotedSummary, SeedsTask } from '../../campaign/runs.js'
-import type { LimitedShrunk, ShrinkWatch } from '../../campaign/shrink-within.js'
+import type { AnnotatedRunSummary, SeedsTask } from '../../campaign/runs.js'
+import type { LimitedShrinkResult, ShrinkCallbacks } from '../../campaign/shrink-within.js'
 import { printNote } from '../output/print.js'
 import { Audit } from './audit.js'
 import { batchesFrom, batchOf, idOf, unpacked, type Work } from './jobs.js'
@@ -16,7 +16,7 @@ const BULK = 1_000
 /** The time in which workers notice a new sample, ms. */
 const NOTICE_MS = 2_000
 /** How often the results of one job may be rejected. */
-const MOST_REJECTIONS = 5
+const MAX_REJECTIONS = 5
 
 /**
  * Lets the workers of a queue run the seeds of a campaign and shrink its failures. All seeds are in the queue from the start, so the workers go on
@@ -68,10 +68,10 @@ export class RemoteExecutor implements Executor {
 
   async shrinkFailure(
     { failure, limits = {} }: ShrinkTask,
-    { interrupt }: ShrinkWatch,
-  ): Promise<LimitedShrunk | null> {
+    { interrupt }: ShrinkCallbacks,
+  ): Promise<LimitedShrinkResult | null> {
     const work = { failure, limits }
-    return (await this.resultOf<LimitedShrunk | null>(work, () => [work], interrupt)) ?? null
+    return (await this.resultOf<LimitedShrinkResult | null>(work, () => [work], interrupt)) ?? null
   }
 
   /**
@@ -79,14 +79,14 @@ export class RemoteExecutor implements Executor {
    *
    * @throws InputError when this happens again and again
    */
-  private async auditedRuns(seed: number, signal: Signal): Promise<NotedSummary[] | undefined> {
+  private async auditedRuns(seed: number, signal: Signal): Promise<AnnotatedRunSummary[] | undefined> {
     const rest = (): Work[] => batchesFrom(this.order, seed)
     for (let rejections = 1; ; rejections++) {
-      const runs = await this.resultOf<NotedSummary[]>(batchOf(this.order, seed), rest, signal)
+      const runs = await this.resultOf<AnnotatedRunSummary[]>(batchOf(this.order, seed), rest, signal)
       const found = runs && (await this.audit.examine(runs))
       if (found === undefined) return runs
       const { sample, reason } = found
-      if (rejections === MOST_REJECTIONS) throw new InputError('--queue', `${reason}, ${rejections} times`)
+      if (rejections === MAX_REJECTIONS) throw new InputError('--queue', `${reason}, ${rejections} times`)
       printNote(`${reason}; these results are discarded, and their seeds run again`)
       this.order = { ...this.order, samples: [...this.order.samples, sample] }
       await this.store.revise(this.order)

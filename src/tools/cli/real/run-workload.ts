@@ -18,7 +18,7 @@ import { print, printNote } from '../output/print.js'
 import { loadParts, type Source } from './parts.js'
 import { freePorts, ServerProcess } from './server-process.js'
 import { isHosting } from '../../../engine/kernel/index.js'
-import { preparedBy } from '../../../engine/kernel/process.js'
+import { prepareInput } from '../../../engine/kernel/process.js'
 
 export interface RealArguments extends Source {
   readonly seed: number
@@ -26,7 +26,7 @@ export interface RealArguments extends Source {
   readonly history: string
 }
 
-const MOST_SERVERS = 30
+const MAX_SERVERS = 30
 /** The time for which the last operations may go on after the duration of the scenario, ms. */
 const PATIENCE = 10_000
 /** In one of so many rounds, all servers are killed. Only then must the data come from their disks. */
@@ -44,8 +44,8 @@ export async function runWorkload(name: string, options: RealArguments): Promise
       'scenario',
       `${name} has ${parts.clients ? 'programs' : 'no clients'}; expected servers and clients that use Env`,
     )
-  if (parts.servers.count > MOST_SERVERS)
-    throw new InputError('scenario', `found ${parts.servers.count} servers; expected at most ${MOST_SERVERS}`)
+  if (parts.servers.count > MAX_SERVERS)
+    throw new InputError('scenario', `found ${parts.servers.count} servers; expected at most ${MAX_SERVERS}`)
   const run = new RealRun(name, parts, options)
   const exit = await run.play()
   const history = run.history.operations()
@@ -157,7 +157,7 @@ class RealRun {
       await this.until(at)
       // An operation with an unknown outcome stays open, so its client goes on under a new name.
       const name = unknown === 0 ? client : `${client}.${unknown}`
-      const id = this.history.invoke(name, preparedBy(node.process, input), this.now)
+      const id = this.history.invoke(name, prepareInput(node.process, input), this.now)
       const answer = await node.invoke(input)
       this.history.complete(id, answer.outcome, answer.output, this.now)
       if (answer.outcome === 'info') unknown++

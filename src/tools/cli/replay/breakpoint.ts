@@ -1,6 +1,6 @@
 import inspector from 'node:inspector'
 import type { TraceEvent } from 'seedbed/trace'
-import { InputError, invalidValue, shown } from '../../../engine/input/index.js'
+import { InputError, invalidValue, formatValue } from '../../../engine/input/index.js'
 import type { OnStep } from '../../../runs/run/simulation-options.js'
 
 /** Programs get other versions of these. */
@@ -47,7 +47,7 @@ export class Breakpoint {
     if (!this.hasStopped)
       throw new InputError(
         '--break',
-        `the run has no step ${shown(this.text)}; the nearest one is ${nameOf(this.nearest!)}`,
+        `the run has no step ${formatValue(this.text)}; the nearest one is ${nameOf(this.nearest!)}`,
       )
   }
 }

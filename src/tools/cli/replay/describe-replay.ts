@@ -1,7 +1,7 @@
 /** Describes how a replay compares with its failure. */
 import type { RunResult, RunVerdict } from 'seedbed'
 import type { Failure, Replay } from 'seedbed/search'
-import { shown } from '../../../engine/input/index.js'
+import { formatValue } from '../../../engine/input/index.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import { version } from '../../system/own-package.js'
 import { softwareLines, unusedLines, verdictWord, violationLines } from '../output/describe.js'
@@ -101,7 +101,7 @@ export function printReplay(failure: Failure, again: Replay, withoutMutant: bool
     if (event !== undefined) {
       const { kind, node, peer, payload } = event
       const where = [node, peer].filter((id) => id !== undefined).join(' ')
-      print(`${label('')}now ${kind}${where === '' ? '' : ` ${where}`} ${shown(payload)}`)
+      print(`${label('')}now ${kind}${where === '' ? '' : ` ${where}`} ${formatValue(payload)}`)
     }
   }
   for (const violation of result.violations) for (const line of violationLines(violation)) print(line)

@@ -1,12 +1,12 @@
 import { join, resolve } from 'node:path'
 import type { RunResult } from 'seedbed'
 import type { Failure, Nearby } from 'seedbed/search'
-import { answerOf, judgeFix } from '../../campaign/judge-fix.js'
-import type { Kept } from '../../campaign/kept.js'
-import type { Outdated } from '../../campaign/outdated.js'
-import { unexplained } from '../../campaign/runs.js'
-import { shrinkWithin } from '../../campaign/shrink-within.js'
-import { recordOf } from '../../campaign/story.js'
+import { describeNearbyResult, checkFix } from '../../campaign/check-fix.js'
+import type { SavedFailure } from '../../campaign/saved-failure.js'
+import type { OutdatedFailure } from '../../campaign/outdated-plan.js'
+import { recordWithoutExplanation } from '../../campaign/runs.js'
+import { shrinkWithinLimits } from '../../campaign/shrink-within.js'
+import { createFailureRecord } from '../../campaign/failure-record.js'
 import { withVersion } from '../../files/failure-files.js'
 import { replayCommand } from '../../files/quoted.js'
 import { FAILURES } from '../../files/reference.js'
@@ -52,7 +52,7 @@ interface SearchOptions {
 export async function replayOutdated(
   stored: StoredFailure,
   loaded: Loaded,
-  { reason, renewed }: Outdated,
+  { reason, renewed }: OutdatedFailure,
   options: { readonly nearby?: boolean; readonly json?: boolean },
 ): Promise<Exit> {
   const { file, failure, retired = false } = stored
@@ -93,7 +93,7 @@ export async function tryNearby(
   const lines = [
     ...(kept ? ['', ...keptLines(kept), ''] : []),
     ...(recorded ? [`${label('commit')}${recorded}: ${effect}`] : []),
-    ...wrapped(answerOf(nearby, failure).split(' '), WIDTH).map(
+    ...wrapped(describeNearbyResult(nearby, failure).split(' '), WIDTH).map(
       (line, i) => label(i === 0 ? 'nearby' : '') + line,
     ),
   ]
@@ -111,12 +111,12 @@ export async function tryNearby(
   }
 }
 
-const foundJson = (kept: Kept): object => ({ ...kept.failure.violation, ...keptJson(kept) })
+const foundJson = (kept: SavedFailure): object => ({ ...kept.failure.violation, ...keptJson(kept) })
 
 /** Returns what `--json` prints if the command is ended during the search, or while a new failure is shrunk. */
 function interruptedJson(
   { file, failure: { scenario, seed, violation } }: StoredFailure,
-  kept?: Kept,
+  kept?: SavedFailure,
 ): string {
   const nearby = kept && { answer: 'fails', failure: foundJson(kept) }
   return jsonText({ file, scenario, seed, interrupted: true, expected: { violation }, nearby })
@@ -130,7 +130,7 @@ async function search(failure: Failure, { scenario, mutant, accepted }: Loaded):
       () => `further faults and similar plans · ${amount(runs, 'run')} · ${Math.floor(100 * part)} %`,
     )
   try {
-    return await judgeFix(failure, job, { isDeep: true, onRun })
+    return await checkFix(failure, job, { isDeep: true, onRun })
   } finally {
     progress.clear()
   }
@@ -142,20 +142,20 @@ async function keep(
   stored: StoredFailure,
   { scenario, mutant, marksOf, cwd = '' }: Loaded,
   json: boolean,
-): Promise<Kept> {
+): Promise<SavedFailure> {
   const { file, reference, test, isLine } = stored
   const stem = isLine
     ? join(cwd, FAILURES, `${scenario.name}-${idOf(stored.failure)}`)
     : file.replace(/(\.min|\.nearby)*(\.json)?$/, '')
-  const write = (found: Omit<Failure, 'scenario'>): Kept => {
+  const write = (found: Omit<Failure, 'scenario'>): SavedFailure => {
     const own = withVersion({ ...found, scenario: scenario.name })
     const failure = { ...own, test: test && { ...test, ...marksOf?.(own), scenario: scenario.name } }
     return { failure, file: keepFailureAs(`${stem}.nearby.json`, failure, reference) }
   }
-  const whole = unexplained(failed).failure
+  const whole = recordWithoutExplanation(failed).failure
   const early = write(whole)
   saveInterimResult(json ? interruptedJson(stored, early) : '', Exit.failed)
-  const small = (await shrinkWithin(whole, scenario, mutant, {}, {})) ?? recordOf(failed)
+  const small = (await shrinkWithinLimits(whole, scenario, mutant, {}, {})) ?? createFailureRecord(failed)
   return { ...write(small.failure), story: small.story }
 }
 

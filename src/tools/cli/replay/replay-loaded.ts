@@ -1,9 +1,9 @@
 import type { Violation } from 'seedbed'
 import { type Failure, replay, type Replay, replayOnce } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { outdatedLine } from '../../campaign/outdated.js'
-import { withAssignments } from '../../campaign/with-assignments.js'
-import { type Played, withStates } from '../../campaign/with-states.js'
+import { detectOutdatedRegression } from '../../campaign/outdated-plan.js'
+import { traceAssignments } from '../../campaign/trace-assignments.js'
+import { type ScenarioAndMutant, rerunWithStates } from '../../campaign/rerun-with-states.js'
 import { refused } from '../../files/bad-input.js'
 import { publicMessage, usesRecording } from '../../files/private-text.js'
 import { quoted, quotedPath, replayCommand } from '../../files/quoted.js'
@@ -44,7 +44,7 @@ export async function replayLoaded(
   const exports = exportFiles(options)
   const played = await load()
   // A field of a failure file that does not fit is invalid input. People edit these files.
-  const outdated = stored.isLine && (await outdatedLine({ ...stored.test, failure }, played))
+  const outdated = stored.isLine && (await detectOutdatedRegression({ ...stored.test, failure }, played))
   if (outdated) return (await import('./nearby-plans.js')).replayOutdated(stored, played, outdated, options)
   saveInterimOutput(file, failure, failure.violation, json, Exit.interrupted)
   const watch = watchThisThread(failure.scenario)
@@ -61,7 +61,7 @@ export async function replayLoaded(
       const studio = await played.studio?.(report)
       writeWhole(
         report,
-        runReport(await withStates(played, result, around), { command, around, source, ...studio }),
+        runReport(await rerunWithStates(played, result, around), { command, around, source, ...studio }),
       )
     })
     if (isWritten) observed.push(`report to open: ${report}`)
@@ -98,11 +98,13 @@ export async function replayLoaded(
     }
     printReplay(failure, again, withoutMutant, searches)
     if (trace === undefined && !hasSecrets) {
-      const { storyIn, withExperiments } = await import('../../campaign/story.js')
+      const { buildExplanation, addFaultRemovalEffects } = await import('../../campaign/failure-record.js')
       // Further runs would hit each breakpoint again.
-      if (!isDebugged() && result.verdict === 'fail') await withAssignments(played, result)
-      const story = storyIn(result, undefined, options.allSteps === true ? Infinity : undefined)
-      for (const line of storyLines(isDebugged() ? story : await withExperiments(story, result, played)))
+      if (!isDebugged() && result.verdict === 'fail') await traceAssignments(played, result)
+      const story = buildExplanation(result, undefined, options.allSteps === true ? Infinity : undefined)
+      for (const line of storyLines(
+        isDebugged() ? story : await addFaultRemovalEffects(story, result, played),
+      ))
         print(line)
     }
     if (isOpen && search !== undefined)
@@ -165,7 +167,7 @@ function saveInterimOutput(
 
 async function rerun(
   { failure, file }: StoredFailure,
-  { scenario, mutant }: Played,
+  { scenario, mutant }: ScenarioAndMutant,
   breakpoint?: Breakpoint,
 ): Promise<Replay> {
   try {

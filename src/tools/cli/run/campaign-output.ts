@@ -2,12 +2,12 @@ import { type CampaignResult, ENOUGH_RUNS, neverReached, unjudged, unreached } f
 import { DEFAULT_STATES } from '../../../runs/scenario/default-checks.js'
 import { describeSkipped } from '../../../runs/scenario/index.js'
 import type { Reason } from '../../../runs/search/verdict.js'
-import type { Judgement } from '../../campaign/judge.js'
-import type { Kept } from '../../campaign/kept.js'
-import { SHARED_STATE } from '../../../runs/search/verify/sharing.js'
+import type { CampaignOutcome } from '../../campaign/judge.js'
+import type { SavedFailure } from '../../campaign/saved-failure.js'
+import { SHARED_STATE_CHECK } from '../../../runs/search/verify/sharing.js'
 import type { Cause } from '../causes/find-causes.js'
 import { EXIT_OF, Exit } from '../exit-code.js'
-import { FIRST_SAMPLED } from '../../../runs/run/sample.js'
+import { FIRST_STACKLESS_SEED } from '../../../runs/run/stack-sampling.js'
 import { keptJson } from '../files/keep-failures.js'
 import {
   verdictWord,
@@ -30,12 +30,12 @@ import { collectCampaignWarnings } from '../../../runs/search/campaign-warnings.
 import { withRelativePaths } from '../../files/relative-paths.js'
 import { trafficLines, warningLines } from './warning-lines.js'
 import { extension } from '../extension.js'
-import type { KeptOutage } from '../../campaign/findings.js'
-import { describeKnown } from '../../campaign/known-failures.js'
-import { keptRuns } from '../../../runs/search/campaign-result.js'
+import type { SavedOutage } from '../../campaign/findings.js'
+import { describeKnownFailures } from '../../campaign/known-failures.js'
+import { countKeptRuns } from '../../../runs/search/campaign-result.js'
 
 /** A judgement with the results of the command's further work. */
-export interface Shown extends Judgement {
+export interface Shown extends CampaignOutcome {
   readonly causes?: readonly Cause[] | undefined
   readonly addition?: Addition | undefined
 }
@@ -46,10 +46,10 @@ export interface Addition {
   readonly json: object
 }
 
-export const exitOf = ({ verdict, ended }: Judgement): Exit =>
+export const exitOf = ({ verdict, ended }: CampaignOutcome): Exit =>
   verdict === 'undecided' && ended === 'interrupt' ? Exit.interrupted : EXIT_OF[verdict]
 
-const ofKind = ({ reasons }: Judgement, kind: Reason['kind']): Reason[] =>
+const ofKind = ({ reasons }: CampaignOutcome, kind: Reason['kind']): Reason[] =>
   reasons.filter((one) => one.kind === kind)
 
 /** Returns the progress of a campaign as a line that fits a terminal. */
@@ -77,7 +77,7 @@ export function campaignJson(job: Job, shown: Shown): string {
   const { faults, reached, operations, strategies, thrown } = result
   const { parameters, mutant, strategy } = job.subject
   const { kept: ofSeeds, exampleOf } = shown.found
-  const kept = (seed: number, digest: string): Kept | undefined =>
+  const kept = (seed: number, digest: string): SavedFailure | undefined =>
     digest === smoke?.run?.digest ? smoke.kept : ofSeeds.get(seed)
   const fails = result.failures.filter(({ verdict }) => verdict === 'fail')
   const open = result.failures.filter(({ verdict }) => verdict === 'undecided')
@@ -86,7 +86,7 @@ export function campaignJson(job: Job, shown: Shown): string {
     ...(mutant !== undefined && { mutant }),
     verdict,
     verdictReasons: shown.reasons,
-    seed: fails.find(({ violations }) => violations[0].check === SHARED_STATE)?.seed,
+    seed: fails.find(({ violations }) => violations[0].check === SHARED_STATE_CHECK)?.seed,
     parameters,
     strategy,
     from,
@@ -139,7 +139,7 @@ export function campaignJson(job: Job, shown: Shown): string {
   })
 }
 
-const MOST_LISTED = 20
+const MAX_LISTED = 20
 
 /** Returns the summary for people. A violation comes first, and the verdict last, directly above the prompt. */
 export function campaignText(job: Job, shown: Shown): string {
@@ -170,11 +170,11 @@ export function campaignText(job: Job, shown: Shown): string {
   return lines.filter((line, i) => line !== '' || lines[i - 1]).join('\n')
 }
 
-const outageLines = (outages: readonly KeptOutage[]): string[] => extension()?.outageLines(outages) ?? []
+const outageLines = (outages: readonly SavedOutage[]): string[] => extension()?.outageLines(outages) ?? []
 
 function tableLines(job: Job, { result, outages }: Shown): string[] {
   const states = Object.entries(result.reached)
-  const isSample = !job.hasPrograms && result.from + result.runs > FIRST_SAMPLED
+  const isSample = !job.hasPrograms && result.from + result.runs > FIRST_STACKLESS_SEED
   return [
     ...outageLines(outages),
     faultsTable(result.faults),
@@ -242,7 +242,7 @@ function knownFailureLines(
   { accepted }: Job,
   { acceptedCounts = {}, regressions = [], result }: Shown,
 ): string[] {
-  const known = describeKnown(acceptedCounts, result.runs).map((line) => label('known') + line)
+  const known = describeKnownFailures(acceptedCounts, result.runs).map((line) => label('known') + line)
   return [
     ...known,
     ...(known.length > 0 ? [`${label('')}accepted in ${accepted!.file}`] : []),
@@ -262,15 +262,15 @@ function firstFailure({ failures }: CampaignResult): string[] {
 }
 
 /** Lists why seeds are undecided, each reason once with its seeds and the file of the first one. */
-function undecidedLines({ failures }: CampaignResult, { kept }: Judgement['found']): string[] {
+function undecidedLines({ failures }: CampaignResult, { kept }: CampaignOutcome['found']): string[] {
   const reasons = new Map<string, number[]>()
   for (const { seed, verdict, undecided } of failures) {
     if (verdict !== 'undecided') continue
     reasons.set(undecided[0], [...(reasons.get(undecided[0]) ?? []), seed])
   }
-  return [...reasons].slice(0, MOST_LISTED).map(([reason, seeds]) => {
-    const more = seeds.length > MOST_LISTED ? ` and ${count(seeds.length - MOST_LISTED)} more` : ''
-    const which = `${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.slice(0, MOST_LISTED).join(', ')}${more}`
+  return [...reasons].slice(0, MAX_LISTED).map(([reason, seeds]) => {
+    const more = seeds.length > MAX_LISTED ? ` and ${count(seeds.length - MAX_LISTED)} more` : ''
+    const which = `${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.slice(0, MAX_LISTED).join(', ')}${more}`
     const file = kept.get(seeds[0])?.file
     return `${label('undecided')}${which}: ${withRelativePaths(reason)}${file === undefined ? '' : ` · ${file}`}`
   })
@@ -334,7 +334,7 @@ function verdictLine(job: Job, shown: Shown): string {
   const databases = ofKind(shown, 'unreached-database').length
   const word = exitOf(shown) === Exit.interrupted ? colour.yellow('interrupted') : verdictWord(shown.verdict)
   const mutant = job.mutant === undefined ? '' : ` with the mutant ${job.mutant.name}`
-  const known = shown.acceptedCounts ? keptRuns(result) - passed - failed - undecided : 0
+  const known = shown.acceptedCounts ? countKeptRuns(result) - passed - failed - undecided : 0
   const parts = [
     `${count(passed)} of ${count(runs)} runs passed`,
     ...(failed > 0 ? [`${count(failed)} failed`] : []),

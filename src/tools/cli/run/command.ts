@@ -1,8 +1,8 @@
 import { Command } from 'commander'
 import type { Shard } from 'seedbed/search'
 import { InputError, invalidValue } from '../../../engine/input/index.js'
-import { hasOutages } from '../../campaign/job.js'
-import { optimiseLater, saveBackgroundWork } from '../../campaign/threads/engine-settings.js'
+import { hasOutagesByDefault } from '../../campaign/job.js'
+import { delayV8Optimisation, reduceV8BackgroundWork } from '../../campaign/threads/engine-settings.js'
 import { type Reference, FAILURES } from '../../files/reference.js'
 import {
   junitOption,
@@ -17,12 +17,12 @@ import { budget, exclude, exportFile, pair, wholeNumber } from '../options.js'
 import { QUEUE_VARIABLE, queueAddress } from '../queue/address.js'
 import type { Seeds } from './many.js'
 import type { Job, RunArguments } from './prepare.js'
-import { DEFAULT_SEEDS, usualSeedsOf } from '../../campaign/declared-options.js'
+import { DEFAULT_SEEDS, getDefaultSeedCount } from '../../campaign/declared-options.js'
 
 /** The default number of events to list. Most runs have fewer. */
 const LISTED = 1000
 /** The most seeds of a campaign in a queue. Redis holds all its jobs and results in memory. */
-const MOST_QUEUED = 10_000_000
+const MAX_QUEUED = 10_000_000
 const LARGEST_SEED = Number.MAX_SAFE_INTEGER
 
 const help = `
@@ -134,8 +134,8 @@ export async function runScenario(
   const many = seedsOf(options, job)
   if (options.lines && (job.hasPrograms || job.subject.reference.file === undefined))
     throw new InputError('--lines', 'it needs the file of a scenario whose processes use Env')
-  if (typeof many.seeds === 'number' && many.seeds <= DEFAULT_SEEDS) optimiseLater()
-  else if (!job.hasPrograms) saveBackgroundWork()
+  if (typeof many.seeds === 'number' && many.seeds <= DEFAULT_SEEDS) delayV8Optimisation()
+  else if (!job.hasPrograms) reduceV8BackgroundWork()
   if (options.verify) {
     const { verifySeeds } = await import('./verify.js')
     return seed === undefined ? verifySeeds(job, many.from, Number(many.seeds)) : verifySeeds(job, seed, 1)
@@ -158,13 +158,13 @@ const listLines: Seeds['afterPass'] = async (job, result) =>
 
 function seedsOf(options: RunArguments, { hasPrograms, scenario, subject }: Job): Seeds {
   const { seed, shard, queue, verify, from = 0, workers, budget, resume, causes } = options
-  const usual = (): number => usualSeedsOf(scenario.options(subject.parameters))
+  const usual = (): number => getDefaultSeedCount(scenario.options(subject.parameters))
   const isFixed = hasPrograms || [seed, shard, queue, verify].some((one) => one !== undefined)
   const seeds = options.seeds ?? (budget !== undefined ? undefined : isFixed ? usual() : 'auto')
   return {
     seeds,
     from,
-    outages: options.outages === true && hasOutages({ seeds, from }),
+    outages: options.outages === true && hasOutagesByDefault({ seeds, from }),
     workers,
     budget,
     resume,
@@ -178,10 +178,10 @@ function refuseConflicts(options: RunArguments): void {
   const { accept, accepted } = options
   exclude(seeds === 'auto', '--seeds auto', { queue, verify })
   exclude(queue, '--queue', { seed, workers, shard, budget, resume, bail, verify })
-  if (queue !== undefined && typeof seeds === 'number' && seeds > MOST_QUEUED)
+  if (queue !== undefined && typeof seeds === 'number' && seeds > MAX_QUEUED)
     throw invalidValue(
       '--seeds',
-      `at most ${MOST_QUEUED} with --queue`,
+      `at most ${MAX_QUEUED} with --queue`,
       seeds,
       'Split the campaign with --from.',
     )

@@ -1,26 +1,26 @@
 import type { CampaignResult } from 'seedbed/search'
-import { describeTried } from '../../../runs/run/further/tally.js'
-import { openNemeses } from '../../../runs/run/live-faults.js'
-import { ONE_ROUND } from '../../../runs/search/check-warnings.js'
-import { depthText } from '../../campaign/pass-line.js'
-import { unreachedText } from '../../campaign/plant/lines-text.js'
+import { describeTriedFaults } from '../../../runs/run/further/extra-fault-counts.js'
+import { getLiveNemeses } from '../../../runs/run/live-faults.js'
+import { PORTFOLIO_CYCLE_SEEDS } from '../../../runs/search/check-warnings.js'
+import { describeSearchDepth } from '../../campaign/pass-line.js'
+import { formatUnreachedLines } from '../../campaign/plant/lines-text.js'
 import { label } from '../output/layout.js'
 import type { Job } from './prepare.js'
 
 /** Says what the pass of a campaign is worth: whether its last seeds still reached something new, and how to search deeper. */
 export function depthLines(job: Job, result: CampaignResult): string[] {
-  if (result.tried) return [`${label('depth')}${describeTried(result.tried)}`]
+  if (result.tried) return [`${label('depth')}${describeTriedFaults(result.tried)}`]
   const parts = job.scenario.options(job.subject.parameters)
   // Without a nemesis, seeds differ only in latencies and operations.
   if (typeof parts.faults !== 'function') return []
   const { from, runs } = result
-  const isOpen = openNemeses(parts).length > 0
-  const more = `--from ${from + runs} --seeds ${10 * Math.max(runs, ONE_ROUND)}`
+  const isOpen = getLiveNemeses(parts).length > 0
+  const more = `--from ${from + runs} --seeds ${10 * Math.max(runs, PORTFOLIO_CYCLE_SEEDS)}`
   const advice =
     isOpen || job.subject.reference.program !== undefined
       ? `${more}; rare bugs take thousands of seeds`
       : `${more}, or a plain nemesis() for more faults`
-  return [`${label('depth')}${depthText(result)}`, `${label('deeper')}${advice}`]
+  return [`${label('depth')}${describeSearchDepth(result)}`, `${label('deeper')}${advice}`]
 }
 
 /** Returns the output of `--lines`. */
@@ -28,10 +28,10 @@ export async function linesAddition(
   { subject }: Job,
   result: CampaignResult,
 ): Promise<{ lines: string[]; json: object }> {
-  const { unreachedLines } = await import('../../campaign/plant/plant.js')
-  const unreached = await unreachedLines(subject, result)
+  const { findUnreachedLines } = await import('../../campaign/plant/plant.js')
+  const unreached = await findUnreachedLines(subject, result)
   return {
-    lines: unreachedText(unreached).map((line, i) => label(i === 0 ? 'lines' : '') + line.trim()),
+    lines: formatUnreachedLines(unreached).map((line, i) => label(i === 0 ? 'lines' : '') + line.trim()),
     json: { unreachedLines: unreached },
   }
 }

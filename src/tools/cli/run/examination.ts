@@ -1,13 +1,13 @@
 import type { Sharing, Signal } from 'seedbed/search'
-import { ThisMachine } from '../../campaign/executor.js'
-import type { Examination, Listener } from '../../campaign/job.js'
+import { LocalExecutor } from '../../campaign/executor.js'
+import type { CampaignContext, CampaignListener } from '../../campaign/job.js'
 import { ModuleSource } from '../../campaign/source.js'
 import { sharing } from '../../campaign/threads/tasks.js'
 import { filesIn } from '../files/keep-failures.js'
 import { announceFailure } from '../supervised/known.js'
 import { watched, watchThisThread } from '../threads/watch.js'
 import type { Job } from './prepare.js'
-import { settingsIn } from '../../campaign/declared-options.js'
+import { pickSettings } from '../../campaign/declared-options.js'
 
 class CommandSource extends ModuleSource {
   /** The thread of the command can load modules itself. */
@@ -20,9 +20,9 @@ class CommandSource extends ModuleSource {
 export function examinationOf(
   job: Job,
   signal: Signal = { aborted: false },
-  listener: Listener = {},
+  listener: CampaignListener = {},
   workers = 1,
-): Examination {
+): CampaignContext {
   const { scenario, mutant, subject, accepted } = job
   const code = {
     scenario,
@@ -32,8 +32,8 @@ export function examinationOf(
   }
   const source = new CommandSource(subject)
   return {
-    ...{ ...settingsIn(job), code, source, accepted, signal },
-    executor: new ThisMachine(code, source, workers, (work, isHere) => watched(subject, work, isHere)),
+    ...{ ...pickSettings(job), code, source, accepted, signal },
+    executor: new LocalExecutor(code, source, workers, (work, isHere) => watched(subject, work, isHere)),
     isListed: subject.reference.name !== undefined,
     files: filesIn(job.out, subject.reference),
     explainsAll: job.json,

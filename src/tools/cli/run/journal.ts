@@ -1,7 +1,7 @@
 import { closeSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import type { RunSummary } from 'seedbed/search'
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 import { assertWritableFile, openToAppend, statOf } from '../../files/write-whole.js'
 import { attempt } from '../files/unwritten.js'
 import { codeOf } from '../../load/module.js'
@@ -132,7 +132,7 @@ function runsOf(lines: readonly object[], file: string): RunSummary[] {
   lines.slice(1).forEach((run, index) => {
     const { seed, verdict, digest } = run as Partial<RunSummary>
     if (!Number.isSafeInteger(seed) || typeof verdict !== 'string' || typeof digest !== 'string')
-      throw new InputError('--resume', `${file}:${index + 2}: ${shown(run)} is not a run`)
+      throw new InputError('--resume', `${file}:${index + 2}: ${formatValue(run)} is not a run`)
     bySeed.set(seed!, run as RunSummary)
   })
   return [...bySeed.values()]
@@ -146,7 +146,7 @@ function parsed(line: string, file: string, number: number): object {
     // The error is thrown below, with the line number.
   }
   if (number === 1) throw noJournal(file)
-  throw new InputError('--resume', `${file}:${number}: ${shown(line)} is not valid JSON`)
+  throw new InputError('--resume', `${file}:${number}: ${formatValue(line)} is not valid JSON`)
 }
 
 function refuseOther(has: Readonly<Record<string, unknown>>, wanted: object, file: string): void {
@@ -161,7 +161,7 @@ function refuseOther(has: Readonly<Record<string, unknown>>, wanted: object, fil
       )
     throw new InputError(
       '--resume',
-      `${file} is the journal of another campaign: there, ${key} is ${shown(has[key])}, here ${shown(value)}`,
+      `${file} is the journal of another campaign: there, ${key} is ${formatValue(has[key])}, here ${formatValue(value)}`,
     )
   }
 }

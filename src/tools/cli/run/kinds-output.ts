@@ -1,6 +1,6 @@
 import { type CampaignResult, type FailureKind, groupFailures } from 'seedbed/search'
-import { type FoundFailures, MOST_KINDS } from '../../campaign/found-failures.js'
-import type { Kept } from '../../campaign/kept.js'
+import { type FoundFailures, MAX_FAILURE_KINDS } from '../../campaign/found-failures.js'
+import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { replayCommand } from '../../files/quoted.js'
 import type { Cause } from '../causes/find-causes.js'
 import { colour } from '../output/print.js'
@@ -38,7 +38,7 @@ export function kindLines(
   { out }: Job,
   result: CampaignResult,
   { kept }: Pick<FoundFailures, 'kept'>,
-  full: Kept | undefined,
+  full: SavedFailure | undefined,
 ): string[] {
   if (result.failed < 2) return []
   const kinds = kindsOf(result)
@@ -49,7 +49,7 @@ export function kindLines(
     `  ${count(result.failed)} failures of ${kinds.length === 1 ? 'one kind' : `${count(kinds.length)} kinds`}` +
       (files === 0 ? '' : `; ${stored} ${files === 1 ? 'is' : 'are'} in ${out}`),
     ...kinds
-      .slice(0, MOST_KINDS)
+      .slice(0, MAX_FAILURE_KINDS)
       .flatMap((kind) => linesOf(kind, result.runs, kept.get(kind.seeds[0]), full)),
     ...rarerLines(kinds.length, 'kind'),
   ]
@@ -76,7 +76,7 @@ export function causeLines(
   return [
     '',
     `  ${causes.length === 1 ? 'one group' : `${count(causes.length)} groups`} of ${which}, by suspect line`,
-    ...causes.slice(0, MOST_KINDS).flatMap((cause) => linesOfCause(cause, kept)),
+    ...causes.slice(0, MAX_FAILURE_KINDS).flatMap((cause) => linesOfCause(cause, kept)),
     ...rarerLines(causes.length, 'group'),
   ]
 }
@@ -101,7 +101,7 @@ function checksOf(failures: Cause['failures']): Record<string, number> {
 }
 
 function rarerLines(all: number, what: string): string[] {
-  const more = all - MOST_KINDS
+  const more = all - MAX_FAILURE_KINDS
   return more > 0 ? [`  and ${count(more)} rarer ${what}${more === 1 ? '' : 's'}, which --json lists`] : []
 }
 
@@ -112,15 +112,20 @@ function percent(share: number): string {
 function linesOf(
   { violation, seeds }: FailureKind,
   runs: number,
-  kept: Kept | undefined,
-  full: Kept | undefined,
+  kept: SavedFailure | undefined,
+  full: SavedFailure | undefined,
 ): string[] {
   const { check, message } = kept?.shrunk?.failure.violation ?? violation
   const title = `${colour.bold(check.replaceAll('\n', '\\n'))} · ${percent(seeds.length / runs)} of the runs`
   return entry(title, seeds[0] === full?.failure.seed ? 'described below' : message, seeds, kept)
 }
 
-function entry(title: string, text: string, seeds: readonly number[], kept: Kept | undefined): string[] {
+function entry(
+  title: string,
+  text: string,
+  seeds: readonly number[],
+  kept: SavedFailure | undefined,
+): string[] {
   const [line] = text.split('\n', 1)
   const left = seeds.length - SEEDS
   const listed = `${seeds.slice(0, SEEDS).join(' ')}${left > 0 ? ` and ${count(left)} more` : ''}`

@@ -1,12 +1,12 @@
 import { run, type RunResult } from 'seedbed'
 import { type CampaignResult, type RunSummary, seedsOfShard } from 'seedbed/search'
-import { emptyResult } from '../../../runs/search/campaign-result.js'
-import { reasonsOf } from '../../../runs/search/verdict.js'
-import { defaultWorkers, type Executor } from '../../campaign/executor.js'
-import { MOST_KINDS, type FoundFailures } from '../../campaign/found-failures.js'
-import type { CampaignJob, Listener } from '../../campaign/job.js'
-import { Judge, type Judgement } from '../../campaign/judge.js'
-import type { Kept } from '../../campaign/kept.js'
+import { createEmptyResult } from '../../../runs/search/campaign-result.js'
+import { getVerdictReasons } from '../../../runs/search/verdict.js'
+import { getDefaultWorkerCount, type Executor } from '../../campaign/executor.js'
+import { MAX_FAILURE_KINDS, type FoundFailures } from '../../campaign/found-failures.js'
+import type { CampaignJob, CampaignListener } from '../../campaign/job.js'
+import { CampaignRunner, type CampaignOutcome } from '../../campaign/judge.js'
+import type { SavedFailure } from '../../campaign/saved-failure.js'
 import { addAccepted } from '../../files/accepted.js'
 import type { Exit } from '../exit-code.js'
 import { attempt } from '../files/unwritten.js'
@@ -40,7 +40,7 @@ export interface Seeds extends Pick<CampaignJob, 'seeds' | 'from' | 'shard' | 'b
   /** Called when runs and shrinking have ended, before the results are printed. */
   readonly onAllDone?: () => void
   /** A further test after all seeds have passed. It returns an addition to the results, or prints its own and returns the exit code. */
-  readonly afterPass?: (job: Job, result: Judgement['result']) => Promise<Addition | Exit>
+  readonly afterPass?: (job: Job, result: CampaignOutcome['result']) => Promise<Addition | Exit>
 }
 
 /** The minimum number of runs for which several threads are faster than one. */
@@ -54,26 +54,26 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
   const { seeds, from, shard, budget, outages } = asked
   const isSmall =
     typeof seeds === 'number' && seeds / (shard?.count ?? 1) - (journal?.known.length ?? 0) < WORTH_THREADS
-  const workers = asked.workers ?? (isSmall ? 1 : defaultWorkers())
+  const workers = asked.workers ?? (isSmall ? 1 : getDefaultWorkerCount())
   const interrupt = new Interrupt()
   const progress = new Progress()
   const shrinking = new ShownShrinking()
   const summaries: RunSummary[] = []
-  let judge: Judge
+  let judge: CampaignRunner
   let causes: Shown['causes']
   let allRun = false
   let nextReport = 0
   /** Gives the main thread the text to print if the command is ended in the middle of a run. */
   const saveProgress = (): void => {
     const now = judge.elapsed
-    const sofar = judge.sofar()
+    const sofar = judge.getInterimOutcome()
     if (sofar === undefined) return
     const { timeLeft: within, isUnexplained } = judge.found
     saveInterimResult(textOf(job, { ...sofar, causes }), exitOf(sofar), { within, isUnexplained })
     // The text of a large campaign takes longer to make. It gets 2 % of the time at most.
     nextReport = now + Math.max(REPORT_EVERY_MS, 50 * (judge.elapsed - now))
   }
-  const listener: Listener = {
+  const listener: CampaignListener = {
     onOutage: ({ outage, node }) => progress.show(() => `standard outages: ${node} ${outage}`),
     onRun(summary, all) {
       if (judge.elapsed >= nextReport) saveProgress()
@@ -96,7 +96,7 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
   }
   const examination = examinationOf(job, interrupt, listener, workers)
   try {
-    judge = await Judge.of({
+    judge = await CampaignRunner.of({
       ...{ ...examination, seeds, from, shard, budget, outages },
       executor: asked.executor ?? examination.executor,
       known: journal?.known,
@@ -130,11 +130,11 @@ export async function runMany(given: Job, asked: Seeds): Promise<Exit> {
 function withoutRuns(
   { scenario }: Job,
   { from, seeds, shard }: Seeds,
-  { found, requested, elapsed }: Judge,
-): Judgement {
+  { found, requested, elapsed }: CampaignRunner,
+): CampaignOutcome {
   const first = shard && typeof seeds === 'number' ? seedsOfShard(shard, { from, seeds }).from : from
-  const result = emptyResult(scenario.name, first, [])
-  const reasons = reasonsOf(result, {
+  const result = createEmptyResult(scenario.name, first, [])
+  const reasons = getVerdictReasons(result, {
     cutShort: 'the campaign was interrupted before its first run had ended',
   })
   return {
@@ -169,7 +169,7 @@ async function likelyCauses(
   const onProgress = (done: number, all: number): void =>
     progress.show(() => `looking for causes: ${count(done)} of ${count(all)} runs repeated`)
   const causes = await findCauses([{ subject, runs }], { processes, signal, onProgress })
-  for (const { failures } of causes?.slice(0, MOST_KINDS) ?? []) found.keepOneOf(failures)
+  for (const { failures } of causes?.slice(0, MAX_FAILURE_KINDS) ?? []) found.keepOneOf(failures)
   return causes
 }
 
@@ -193,7 +193,7 @@ async function printResults(job: Job, shown: Shown, summaries: readonly RunSumma
 }
 
 /** Repeats the run of the printed failure if its handlers write to the console. Other runs of a campaign print nothing. */
-async function printConsoleOutput({ scenario, mutant }: Job, kept: Kept): Promise<void> {
+async function printConsoleOutput({ scenario, mutant }: Job, kept: SavedFailure): Promise<void> {
   const { failure, silenced } = kept.shrunk ?? kept
   const { seed, parameters, plan } = failure
   if (silenced) await run(scenario, { seed, parameters, plan, outsideModel: true, ...(mutant && { mutant }) })

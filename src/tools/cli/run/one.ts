@@ -1,11 +1,11 @@
 import { run, type RunResult } from 'seedbed'
 import { summarize } from 'seedbed/search'
 import { describeSkipped } from '../../../runs/scenario/index.js'
-import { collectRunWarnings, trafficWarnings } from '../../../runs/search/campaign-warnings.js'
-import { reasonsOfRuns } from '../../../runs/search/verdict.js'
-import { judgeRun, type JudgedRun } from '../../campaign/judge-run.js'
-import type { Kept } from '../../campaign/kept.js'
-import { traceWidth } from '../../campaign/story-layout.js'
+import { collectRunWarnings, collectTrafficWarnings } from '../../../runs/search/campaign-warnings.js'
+import { getRunReasons } from '../../../runs/search/verdict.js'
+import { evaluateRun, type EvaluatedRun } from '../../campaign/evaluate-run.js'
+import type { SavedFailure } from '../../campaign/saved-failure.js'
+import { getTraceWidth } from '../../campaign/explanation-layout.js'
 import { cannotRun } from '../../files/bad-input.js'
 import { Exit } from '../exit-code.js'
 import { keptJson } from '../files/keep-failures.js'
@@ -33,7 +33,7 @@ import type { Job } from './prepare.js'
 import { reasonLines } from './smoke-test.js'
 import { writeJunit } from './write-junit.js'
 import { trafficLines, warningLines } from './warning-lines.js'
-import { hooksOf } from '../../campaign/hooks.js'
+import { getCampaignHooks } from '../../campaign/hooks.js'
 
 /** Runs one seed and prints all details. */
 export async function runOne(job: Job, seed: number): Promise<Exit> {
@@ -55,18 +55,20 @@ export async function runOne(job: Job, seed: number): Promise<Exit> {
     run(scenario, options)
       .catch(cannotRun(seed))
       .finally(() => watch(null))
-  const [found, costly] = (await hooksOf({ scenario, parameters })?.sampled(runIt)) ?? [await runIt()]
+  const [found, costly] = (await getCampaignHooks({ scenario, parameters })?.sampled(runIt)) ?? [
+    await runIt(),
+  ]
   if (found.verdict !== 'fail') printCostly(costly, seed)
   if (job.trace !== undefined) await printTrace(found, job.trace)
   const wallMs = Math.round(performance.now() - begun)
-  const textOf = (result: RunResult, kept?: Kept): string =>
+  const textOf = (result: RunResult, kept?: SavedFailure): string =>
     job.json ? jsonText(asJson(result, wallMs, kept)) : printable(runText(job, result, kept))
   const { result, kept } = await judged(job, found, textOf)
   const exit = exitOfRun(result)
   saveInterimResult(textOf(result, kept), exit)
   const described = kept && (await withWholeStory(job, found, kept))
   const files = await writeFiles(job, result, kept)
-  writeJunit(job, `seed ${seed}`, reasonsOfRuns([result]), () => runText(job, result, described))
+  writeJunit(job, `seed ${seed}`, getRunReasons([result]), () => runText(job, result, described))
   printResult(textOf(result, described), exit)
   if (!job.json) for (const line of files) print(`\n${line}`)
   return exit
@@ -75,7 +77,7 @@ export async function runOne(job: Job, seed: number): Promise<Exit> {
 /** Prints the last events of a run. */
 async function printTrace({ trace }: RunResult, most: number): Promise<void> {
   const { traceLines } = await import('seedbed/report')
-  const lines = traceLines(trace, { last: most + 1, width: traceWidth() })
+  const lines = traceLines(trace, { last: most + 1, width: getTraceWidth() })
   if (lines.length > most) print(`earlier events are omitted; --trace ${10 * most} lists more`)
   for (const line of lines.slice(-most)) print(line)
   print()
@@ -86,7 +88,7 @@ async function printTrace({ trace }: RunResult, most: number): Promise<void> {
  *
  * @returns lines that name the files
  */
-async function writeFiles(job: Job, result: RunResult, kept: Kept | undefined): Promise<string[]> {
+async function writeFiles(job: Job, result: RunResult, kept: SavedFailure | undefined): Promise<string[]> {
   const { scenario, mutant, report, history, observations, exports, around } = job
   const lines: string[] = []
   if (report !== undefined) {
@@ -115,23 +117,27 @@ async function writeFiles(job: Job, result: RunResult, kept: Kept | undefined): 
 }
 
 /** Repeats a long run whose trace has gaps, because its list of events may need the omitted ones. A shrunk run has its own list. */
-async function withWholeStory({ scenario, mutant }: Job, found: RunResult, kept: Kept): Promise<Kept> {
+async function withWholeStory(
+  { scenario, mutant }: Job,
+  found: RunResult,
+  kept: SavedFailure,
+): Promise<SavedFailure> {
   if (kept.shrunk !== undefined || found.verdict !== 'fail' || found.trace!.gaps.length === 0) return kept
   const { seed, parameters, plan, digest } = kept.failure
   const options = { seed, parameters, plan, trace: true, outsideModel: true, quiet: true }
   const result = await run(scenario, { ...options, ...(mutant && { mutant }) })
   // The result may differ if runs depend on those before them.
   if (result.digest !== digest) return kept
-  const { recordOf } = await import('../../campaign/story.js')
-  return { ...kept, story: recordOf(result).story }
+  const { createFailureRecord } = await import('../../campaign/failure-record.js')
+  return { ...kept, story: createFailureRecord(result).story }
 }
 
 /** Judges a run, and shows the progress of shrinking. */
 async function judged(
   job: Job,
   found: RunResult,
-  textOf: (result: RunResult, kept?: Kept) => string,
-): Promise<JudgedRun> {
+  textOf: (result: RunResult, kept?: SavedFailure) => string,
+): Promise<EvaluatedRun> {
   const interrupt = new Interrupt()
   const progress = new ShownShrinking()
   const end = job.shrinkFor && performance.now() + job.shrinkFor
@@ -151,7 +157,7 @@ async function judged(
     onShrinking: (partial) => progress.show(partial),
   })
   try {
-    return await judgeRun(examination, found)
+    return await evaluateRun(examination, found)
   } finally {
     progress.clear()
     interrupt.release()
@@ -159,7 +165,7 @@ async function judged(
   }
 }
 
-function asJson(result: RunResult, wallMs: number, kept: Kept | undefined): object {
+function asJson(result: RunResult, wallMs: number, kept: SavedFailure | undefined): object {
   const { scenario, seed, parameters, mutant, verdict, digest, events, virtualMs, violations, undecided } =
     result
   const { operations, reached, faults, thrown = [] } = summarize(result)
@@ -203,7 +209,7 @@ function asJson(result: RunResult, wallMs: number, kept: Kept | undefined): obje
   }
 }
 
-function runText(job: Job, result: RunResult, kept: Kept | undefined): string {
+function runText(job: Job, result: RunResult, kept: SavedFailure | undefined): string {
   const lines: string[] = []
   const print = (line = ''): void => void lines.push(line)
   const { scenario, seed, verdict, digest, events, virtualMs, mutant, undecided, outsideModel } = result
@@ -222,7 +228,7 @@ function runText(job: Job, result: RunResult, kept: Kept | undefined): string {
   const hasStatistics = verdict !== 'fail' || job.stats
   if (hasStatistics) print(`\n${faultsTable(faults)}`)
   lines.push(
-    ...(hasStatistics ? trafficLines(result.traffic) : warningLines(trafficWarnings(result.traffic))),
+    ...(hasStatistics ? trafficLines(result.traffic) : warningLines(collectTrafficWarnings(result.traffic))),
     ...warningLines(collectRunWarnings(result)),
   )
   if (hasStatistics && thrown.length > 0) print(`\n${thrownTable(thrown)}`)

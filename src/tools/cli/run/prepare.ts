@@ -8,9 +8,9 @@ import { assertWritableFile, assertWritableFolder, statOf } from '../../files/wr
 import { loadMutant } from '../../load/mutant.js'
 import { loadScenario, settings } from '../../load/scenario.js'
 import type { Subject } from '../../load/subject.js'
-import { hostingOf } from '../../../runs/run/hosting.js'
-import type { Accepted } from '../../campaign/findings.js'
-import { type Settings, settingsIn } from '../../campaign/declared-options.js'
+import { getHosting } from '../../../runs/run/hosting.js'
+import type { AcceptedFailures } from '../../campaign/findings.js'
+import { type CampaignSettings, pickSettings } from '../../campaign/declared-options.js'
 import { exportFiles, type ObservationFiles, observationFiles } from './output-files.js'
 
 /** @throws InputError when the file of `--junit` cannot be written, or would replace another one */
@@ -30,7 +30,7 @@ function junitFile(
 }
 
 /** A run or a campaign whose input has been checked. */
-export interface Job extends Settings {
+export interface Job extends CampaignSettings {
   readonly hasPrograms: boolean
   readonly scenario: Scenario
   readonly subject: Subject
@@ -59,7 +59,7 @@ export interface Job extends Settings {
   readonly bail: boolean
   readonly json: boolean
   /** The accepted causes. Only campaigns of programs group their failures by causes. */
-  readonly accepted?: Accepted
+  readonly accepted?: AcceptedFailures
   /** Whether to add the causes of this campaign to them. */
   readonly accept?: boolean
 }
@@ -120,7 +120,7 @@ export async function prepare(named: string | Reference, options: RunArguments):
     throw new InputError('--around', 'it selects what the report shows; give --report as well')
   if (report !== undefined) assertWritableFile(report, '--report')
   if (history !== undefined) assertWritableFile(history, '--history')
-  const hasPrograms = hostingOf(scenario.options(parameters)).isCostly
+  const hasPrograms = getHosting(scenario.options(parameters)).isCostly
   const observations = observationFiles({ metrics, traces })
   return {
     scenario,
@@ -138,7 +138,7 @@ export async function prepare(named: string | Reference, options: RunArguments):
     exports: exportFiles(options),
     ...(trace !== undefined && { trace }),
     shrink: shrink && options.accept !== true,
-    ...settingsIn(options),
+    ...pickSettings(options),
     bail,
     json,
     ...acceptedOf(reference, hasPrograms, options),
@@ -146,7 +146,7 @@ export async function prepare(named: string | Reference, options: RunArguments):
 }
 
 /** The options of `seedbed run`. */
-export interface RunArguments extends Settings {
+export interface RunArguments extends CampaignSettings {
   readonly seed?: number
   readonly seeds?: number | 'auto'
   readonly from?: number

@@ -65,17 +65,17 @@ function asJson({ result, deterministic, reasons, divergence }: Verification): o
   }
 }
 
-const MOST_LISTED = 5
+const MAX_LISTED = 5
 
 function printVerified({ scenario }: Job, verified: readonly Verification[]): void {
   const wrong = verified.filter(({ deterministic }) => !deterministic)
   const failed = verified.filter(({ result, deterministic }) => deterministic && result.verdict === 'fail')
-  for (const { result, reasons } of wrong.slice(0, MOST_LISTED)) {
+  for (const { result, reasons } of wrong.slice(0, MAX_LISTED)) {
     print(`${label('seed')}${result.seed}`)
     for (const reason of reasons) print(`${label('')}${reason}`)
     print()
   }
-  if (wrong.length > MOST_LISTED) print(`${label('')}and ${count(wrong.length - MOST_LISTED)} more seeds\n`)
+  if (wrong.length > MAX_LISTED) print(`${label('')}and ${count(wrong.length - MAX_LISTED)} more seeds\n`)
   const word = wrong.length === 0 ? colour.green('deterministic') : colour.red('not deterministic')
   const seeds = `${count(verified.length)} ${verified.length === 1 ? 'seed' : 'seeds'}`
   const parts = [

@@ -1,5 +1,5 @@
 import type { Traffic } from 'seedbed/search'
-import { trafficWarnings } from '../../../runs/search/campaign-warnings.js'
+import { collectTrafficWarnings } from '../../../runs/search/campaign-warnings.js'
 import { extension } from '../extension.js'
 import { label } from '../output/layout.js'
 import { colour } from '../output/print.js'
@@ -12,7 +12,7 @@ import { colour } from '../output/print.js'
 export function trafficLines(traffic: Traffic | undefined, others: readonly string[] = []): string[] {
   return [
     ...(extension()?.answerLines(traffic) ?? []),
-    ...warningLines([...trafficWarnings(traffic), ...others]),
+    ...warningLines([...collectTrafficWarnings(traffic), ...others]),
   ]
 }
 

@@ -1,6 +1,6 @@
 import { run, type RunResult } from 'seedbed'
 import { toMermaid, toPerfetto, toShiViz } from 'seedbed/report'
-import type { Played, RunInput } from '../../campaign/with-states.js'
+import type { ScenarioAndMutant, RunInput } from '../../campaign/rerun-with-states.js'
 import { writeWhole } from '../../files/write-whole.js'
 import { attempt } from '../files/unwritten.js'
 import { exportFormat } from '../options.js'
@@ -21,7 +21,7 @@ const formats = {
  */
 export async function writeExports(
   paths: readonly string[],
-  { scenario, mutant }: Played,
+  { scenario, mutant }: ScenarioAndMutant,
   { seed, parameters, plan }: RunInput,
 ): Promise<string[]> {
   // Only the roles are needed of the states, and these are recorded for the whole run.

@@ -8,7 +8,7 @@ import {
   toTraces,
   type ServiceLaws,
 } from 'seedbed/report'
-import type { Played } from '../../campaign/with-states.js'
+import type { ScenarioAndMutant } from '../../campaign/rerun-with-states.js'
 import { isDevice, writeWhole } from '../../files/write-whole.js'
 import { attempt } from '../files/unwritten.js'
 import { colour } from '../output/print.js'
@@ -17,7 +17,7 @@ import type { ObservationFiles } from './output-files.js'
 
 /** Runs the plan of a result again with a full trace. */
 export function tracedAgain(
-  { scenario, mutant }: Played,
+  { scenario, mutant }: ScenarioAndMutant,
   { seed, parameters, plan }: RunResult,
 ): Promise<RunResult> {
   const options = { seed, parameters, plan, outsideModel: true, quiet: true, trace: true }
@@ -54,7 +54,7 @@ const json = (value: object): string => `${JSON.stringify(value, null, 1)}\n`
 
 /** Returns a table of the busiest services, with measured values and those predicted by queueing theory. */
 function lawsTable(laws: readonly ServiceLaws[]): string {
-  const busiest = [...laws].sort((a, b) => b.present.measured - a.present.measured).slice(0, MOST_LISTED)
+  const busiest = [...laws].sort((a, b) => b.present.measured - a.present.measured).slice(0, MAX_LISTED)
   const rows = busiest.map(({ node, throughput, serviceTime, responseTime, expected, working, present }) => [
     node,
     short(throughput),
@@ -74,7 +74,7 @@ function lawsTable(laws: readonly ServiceLaws[]): string {
   return [table(head, rows), ...legend.map((line) => `  ${colour.dim(line)}`)].join('\n')
 }
 
-const MOST_LISTED = 10
+const MAX_LISTED = 10
 
 /** Returns a number with three significant digits. */
 const short = (value: number): string => String(Number(value.toPrecision(3)))

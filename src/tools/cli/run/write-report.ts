@@ -1,20 +1,20 @@
 import { run, type RunResult } from 'seedbed'
 import { campaignReport, runReport, type RunReportOptions } from 'seedbed/report'
 import type { RunSummary } from 'seedbed/search'
-import type { Judgement } from '../../campaign/judge.js'
-import type { Kept } from '../../campaign/kept.js'
-import { type Played, type RunInput, withStates } from '../../campaign/with-states.js'
+import type { CampaignOutcome } from '../../campaign/judge.js'
+import type { SavedFailure } from '../../campaign/saved-failure.js'
+import { type ScenarioAndMutant, type RunInput, rerunWithStates } from '../../campaign/rerun-with-states.js'
 import { quoted, quotedPath } from '../../files/quoted.js'
 import { writeReference } from '../../files/reference.js'
 import { writeWhole } from '../../files/write-whole.js'
 import { attemptLater } from '../files/unwritten.js'
 import { studioFor } from '../studio/studio-page.js'
 import type { Job } from './prepare.js'
-import { runsOf } from '../../campaign/findings.js'
+import { countFailedRuns } from '../../campaign/findings.js'
 import { extension } from '../extension.js'
 
 /** Returns the command that writes the report of one run again, from its failure file if there is one. */
-export function reportCommand(job: Job, seed: number, kept: Kept | undefined): string {
+export function reportCommand(job: Job, seed: number, kept: SavedFailure | undefined): string {
   const report = `--report ${quotedPath(job.report!)}${job.hasSource === false ? ' --no-source' : ''}`
   const file = kept?.shrunk?.file ?? kept?.file
   if (file !== undefined) return `npx seedbed replay ${quotedPath(file)} ${report}`
@@ -43,14 +43,14 @@ export function reportCommand(job: Job, seed: number, kept: Kept | undefined): s
  */
 export async function writeRunReport(
   path: string,
-  played: Played,
+  played: ScenarioAndMutant,
   input: RunInput | RunResult,
   options: RunReportOptions = {},
 ): Promise<boolean> {
   return attemptLater('--report', path, async () =>
     writeWhole(
       path,
-      runReport(asJudged(await withStates(played, input, options.around), input), {
+      runReport(asJudged(await rerunWithStates(played, input, options.around), input), {
         ...options,
         ...(await studioFor(played.scenario, path)),
       }),
@@ -80,7 +80,7 @@ function asJudged(
 export async function writeCampaignReport(
   path: string,
   job: Job,
-  judgement: Judgement,
+  judgement: CampaignOutcome,
   ran: readonly RunSummary[],
 ): Promise<boolean> {
   const { result, ended, known, smoke } = judgement
@@ -98,7 +98,7 @@ export async function writeCampaignReport(
 
 async function campaignPage(
   job: Job,
-  { result, reasons, findings, found, worst }: Judgement,
+  { result, reasons, findings, found, worst }: CampaignOutcome,
   summaries: readonly RunSummary[],
   path: string,
 ): Promise<string> {
@@ -108,7 +108,7 @@ async function campaignPage(
   const kept = worst ?? (example && found.kept.get(example.seed))
   const shrunk = kept?.shrunk?.failure
   const plan = shrunk ?? kept?.failure ?? (example && (await planned(job, example.seed)))
-  const story = plan && asJudged(await withStates({ scenario, mutant }, plan), kept ? {} : example!)
+  const story = plan && asJudged(await rerunWithStates({ scenario, mutant }, plan), kept ? {} : example!)
   return campaignReport({
     result,
     reasons,
@@ -116,7 +116,7 @@ async function campaignPage(
     parameters,
     causes: (findings?.all ?? []).map((one) => ({
       ids: [...one.ids],
-      runs: runsOf(one),
+      runs: countFailedRuns(one),
       isAccepted: one.isAccepted,
     })),
     ...(story && {

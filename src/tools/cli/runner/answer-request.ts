@@ -4,10 +4,10 @@ import inspector from 'node:inspector'
 import { join, relative, resolve } from 'node:path'
 import { format } from 'node:util'
 import { type Failure, replay, validateFailure } from 'seedbed/search'
-import type { Marks } from '../../../runs/search/found-by.js'
-import type { Examination } from '../../campaign/job.js'
-import { isOf } from '../../campaign/judge-fix.js'
-import { runAsFirst } from '../../campaign/runs.js'
+import type { StoredTestMetadata } from '../../../runs/search/failing-test.js'
+import type { CampaignContext } from '../../campaign/job.js'
+import { isSameConfiguration } from '../../campaign/check-fix.js'
+import { runIsolatedTask } from '../../campaign/runs.js'
 import { isInputError } from '../../files/bad-input.js'
 import { errorText } from '../../files/error-text.js'
 import { readStored, type StoredFailure } from '../../files/stored-failures.js'
@@ -15,10 +15,10 @@ import { Exit } from '../exit-code.js'
 import type { Loaded } from '../files/loaded.js'
 import { type Answer, ANSWERS, type ListedTest, REQUEST, type Request, type Work } from './request.js'
 
-export interface AskedTest extends Pick<Examination, 'code' | 'accepted'> {
+export interface AskedTest extends Pick<CampaignContext, 'code' | 'accepted'> {
   readonly testFile: string
   readonly name: string
-  readonly marksOf: (failure: Failure) => Marks
+  readonly marksOf: (failure: Failure) => StoredTestMetadata
   /** Starts the watch for an event that never ends. */
   readonly watch: () => void
 }
@@ -78,7 +78,7 @@ async function factsOf(
   runs: boolean,
 ): Promise<Partial<ListedTest>> {
   const { scenario, mutant } = code
-  if (!runs && !isOf(failure, scenario, code)) return {}
+  if (!runs && !isSameConfiguration(failure, scenario, code)) return {}
   try {
     validateFailure(failure, scenario)
     if (!runs) return { marks: marksOf(failure) }
@@ -114,7 +114,7 @@ async function doWork(
     scenario: code.scenario,
     mutant: 'withoutMutant' in options ? undefined : code.mutant,
     accepted: () => Promise.resolve(accepted),
-    runFirst: (task) => runAsFirst(code, task),
+    runFirst: (task) => runIsolatedTask(code, task),
     marksOf,
     cwd: located('', request),
   }

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { InputError, invalidValue } from '../../../engine/input/index.js'
-import type { TestRunner } from '../../../runs/search/found-by.js'
+import type { TestRunner } from '../../../runs/search/failing-test.js'
 import { isInProject, packageOf, textOf } from '../../files/project.js'
 import { writeReference } from '../../files/reference.js'
 

@@ -1,5 +1,5 @@
 /** The messages between the command and the tests of a runner that it has started. Both are files in a temporary folder. */
-import type { Marks } from '../../../runs/search/found-by.js'
+import type { StoredTestMetadata } from '../../../runs/search/failing-test.js'
 import type { Exit } from '../exit-code.js'
 import type { ReplayArguments } from '../replay/replay-loaded.js'
 import type { ShrinkArguments } from '../shrink/shrink-loaded.js'
@@ -36,7 +36,7 @@ export interface ListedTest {
   /** The result of the plan. Absent if it was not tried, or does not fit. */
   readonly run?: { readonly digest: string; readonly verdict: string }
   /** Present if the test describes itself, and has the parameters and the mutant of the failure. */
-  readonly marks?: Marks
+  readonly marks?: StoredTestMetadata
   /** The reason why the plan does not fit its scenario. */
   readonly misfit?: string
 }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { relative } from 'node:path'
 import { InputError, unknownWord } from '../../../engine/input/index.js'
-import type { FoundBy } from '../../../runs/search/found-by.js'
+import type { FailingTestInfo } from '../../../runs/search/failing-test.js'
 import { quotedPath } from '../../files/quoted.js'
 import type { StoredFailure } from '../../files/stored-failures.js'
 import { Exit } from '../exit-code.js'
@@ -42,7 +42,7 @@ export async function throughRunner(stored: StoredFailure, work: Work): Promise<
   return printed(await first.again({ ...question, work: { ...work, by: number! } }), test)
 }
 
-function printed(answers: Answers, { file, runner }: FoundBy): Exit {
+function printed(answers: Answers, { file, runner }: FailingTestInfo): Exit {
   const { exit, stdout } = answers
   saveInterimResult('', exit ?? Exit.badInput)
   if (exit === undefined) throw answers.silence(file)
@@ -57,7 +57,7 @@ function printed(answers: Answers, { file, runner }: FoundBy): Exit {
 function missing(
   answers: Answers | undefined,
   { failure }: StoredFailure,
-  { file, name }: FoundBy,
+  { file, name }: FailingTestInfo,
 ): InputError {
   const path = relative('', file)
   if (answers === undefined) return new InputError('test', `there is no file ${path}`)
@@ -74,7 +74,7 @@ function missing(
 function chosen(
   tests: readonly ListedTest[],
   { failure }: StoredFailure,
-  { file, name }: FoundBy,
+  { file, name }: FailingTestInfo,
 ): ListedTest {
   const fitting = tests.filter(({ run }) => run !== undefined)
   const same = fitting.find(({ run }) => run!.digest === failure.digest && run!.verdict !== 'pass')

@@ -3,10 +3,14 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { type Failure, outlives } from 'seedbed/search'
 import { InputError } from '../../../engine/input/index.js'
-import { notYetShrunk } from '../../campaign/kept.js'
-import { again, isSame } from '../../campaign/runs.js'
-import { type LimitedShrunk, type ShrinkWatch, shrinkWithin } from '../../campaign/shrink-within.js'
-import type { Story } from '../../campaign/story-layout.js'
+import { createUnshrunkResult } from '../../campaign/saved-failure.js'
+import { createRerunTask, isSameFailure } from '../../campaign/runs.js'
+import {
+  type LimitedShrinkResult,
+  type ShrinkCallbacks,
+  shrinkWithinLimits,
+} from '../../campaign/shrink-within.js'
+import type { ExplanationLines } from '../../campaign/explanation-layout.js'
 import { refused } from '../../files/bad-input.js'
 import { shrunkPath } from '../../files/failure-files.js'
 import { usesRecording } from '../../files/private-text.js'
@@ -21,7 +25,7 @@ import { printResult, saveInterimResult } from '../supervised/known.js'
 import { Interrupt } from '../supervised/supervision.js'
 import { ShownShrinking, shrunkLine } from './shrunk-line.js'
 
-const NO_STORY: Story = { race: [], happened: [] }
+const NO_STORY: ExplanationLines = { race: [], happened: [] }
 
 /** Shrinks a failure file and writes the result to another file. */
 export async function shrinkLoaded(
@@ -36,13 +40,13 @@ export async function shrinkLoaded(
     throw new InputError('--out', `${out} is the file that is to be shrunk`)
   assertWritableFile(out, '--out')
   const begun = performance.now()
-  const textOf = (shrunk: LimitedShrunk | null, kept?: string): string =>
+  const textOf = (shrunk: LimitedShrinkResult | null, kept?: string): string =>
     json
       ? jsonText(asJson(file, failure, shrunk, kept, Math.round(performance.now() - begun)))
       : printable(shrunkText(failure, shrunk, kept))
   const restore = backUp(out)
   let written = false
-  const keep = (shrunk: LimitedShrunk): string | undefined => {
+  const keep = (shrunk: LimitedShrinkResult): string | undefined => {
     written = true
     const kept = keepFailureAs(out, { ...shrunk.failure, test }, reference)
     saveInterimResult(textOf(shrunk, kept), Exit.passed, { isUnexplained: shrunk.story === undefined })
@@ -50,19 +54,19 @@ export async function shrinkLoaded(
   }
   const interrupt = new Interrupt()
   const progress = new ShownShrinking()
-  const watch: ShrinkWatch = {
+  const watch: ShrinkCallbacks = {
     interrupt,
     onRun: (partial) => progress.show(partial),
     ...(!isDevice(out) && { onSmaller: keep }),
   }
   try {
-    saveInterimResult(textOf(notYetShrunk({ failure, story: NO_STORY }), file), Exit.interrupted)
+    saveInterimResult(textOf(createUnshrunkResult({ failure, story: NO_STORY }), file), Exit.interrupted)
     const loaded = await load()
     const limits = {
       ...(runs !== undefined && { runs }),
       ...(shrinkFor !== undefined && { time: shrinkFor }),
     }
-    const shrunk = await shrinkWithin(failure, loaded.scenario, loaded.mutant, limits, watch).catch(
+    const shrunk = await shrinkWithinLimits(failure, loaded.scenario, loaded.mutant, limits, watch).catch(
       (error: unknown) => {
         throw refused(error, `${file} cannot be run`, file)
       },
@@ -101,8 +105,8 @@ function defaultOut(file: string): string {
  * @throws InputError when it fails only because of state that other runs left
  */
 async function assertFailsAlone(small: Failure, { runFirst }: Loaded, file: string): Promise<void> {
-  const alone = await runFirst(again(small))
-  if (alone === undefined || isSame(small, alone)) return
+  const alone = await runFirst(createRerunTask(small))
+  if (alone === undefined || isSameFailure(small, alone)) return
   const why = outlives(alone.outliving)
   throw new InputError('', `${file} cannot be shrunk, as runs depend on those before them: ${why}`)
 }
@@ -110,7 +114,7 @@ async function assertFailsAlone(small: Failure, { runFirst }: Loaded, file: stri
 function asJson(
   file: string,
   failure: Failure,
-  shrunk: LimitedShrunk | null,
+  shrunk: LimitedShrinkResult | null,
   out: string | undefined,
   wallMs: number,
 ): object {
@@ -133,7 +137,7 @@ function asJson(
   }
 }
 
-function shrunkText(failure: Failure, shrunk: LimitedShrunk | null, file: string | undefined): string {
+function shrunkText(failure: Failure, shrunk: LimitedShrinkResult | null, file: string | undefined): string {
   const { mutant, seed, violation } = failure
   const scenario = failure.test?.scenario ?? failure.scenario
   const title = colour.bold(

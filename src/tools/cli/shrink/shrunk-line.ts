@@ -2,8 +2,8 @@ import { performance } from 'node:perf_hooks'
 import type { PlanSize, ShrinkProgress } from 'seedbed/search'
 import { quotedPath } from '../../files/quoted.js'
 import { amount, count } from '../output/table.js'
-import type { Stopped } from '../../campaign/shrink-within.js'
-import { keptText } from '../../campaign/story-layout.js'
+import type { ShrinkStopReason } from '../../campaign/shrink-within.js'
+import { describeUnneededParts } from '../../campaign/explanation-layout.js'
 import { Progress } from '../output/progress.js'
 
 /** Returns the progress of shrinking as a line that fits a terminal. */
@@ -19,7 +19,7 @@ export function shrunkLine(shrunk: {
   readonly keptOnPurpose?: number
   readonly exhausted: boolean
   readonly runs: number
-  readonly stop?: Stopped
+  readonly stop?: ShrinkStopReason
 }): string {
   const { before, after, runs } = shrunk
   return `shrunk from ${sizeText(before)} to ${sizeText(after)} in ${amount(runs, 'run')}; ${endText(shrunk)}`
@@ -36,7 +36,7 @@ function endText({ minimal, keptOnPurpose, exhausted, stop }: Parameters<typeof 
     return `${stop.by === 'interrupt' ? 'interrupted' : 'stopped'} after ${count(seconds)} s`
   }
   const more = '`seedbed shrink --runs 10000` may make it smaller'
-  if (keptOnPurpose !== undefined) return keptText(keptOnPurpose)
+  if (keptOnPurpose !== undefined) return describeUnneededParts(keptOnPurpose)
   if (!minimal) return more
   return exhausted ? `no single part can be removed, but ${more}` : 'nothing more can be removed'
 }

@@ -5,7 +5,7 @@ import { Exit } from '../exit-code.js'
 import { oneLine, safeText } from '../../report/text/safe-text.js'
 import { resourceLimits } from '../../campaign/threads/engine-settings.js'
 import { COMMAND, overdue, type Activity, type Given, type Known, type Report } from './supervision.js'
-import { endThreads, watchPulses } from '../../campaign/threads/pulse.js'
+import { terminateThreads, watchHeartbeats } from '../../campaign/threads/heartbeat.js'
 import { writeWhole } from './output-streams.js'
 
 /** Clears the progress line of a terminal. */
@@ -28,7 +28,7 @@ const ANSWER = 20_000
 export function supervise(): void {
   const interrupted = new Int32Array(new SharedArrayBuffer(4))
   const columns = isatty(1) ? process.stdout.columns : undefined
-  watchPulses(1, (_seed, text) => void supervisor.blocked(text))
+  watchHeartbeats(1, (_seed, text) => void supervisor.blocked(text))
   const thread = new Worker(new URL('./command.js', import.meta.url), {
     argv: process.argv.slice(2),
     env: SHARE_ENV,
@@ -121,7 +121,7 @@ class Supervisor {
   /** Ends the command, because one event blocks its thread. */
   async blocked(text: string): Promise<void> {
     const where = await this.where()
-    await Promise.race([endThreads([this.thread.removeAllListeners('exit')]), sleep(ANSWER)])
+    await Promise.race([terminateThreads([this.thread.removeAllListeners('exit')]), sleep(ANSWER)])
     this.giveUp(`${text}: ${where}`, Exit.badInput)
   }
 

@@ -3,7 +3,7 @@ import { Session } from 'node:inspector/promises'
 import type { Worker } from 'node:worker_threads'
 
 /** The number of stack frames to read: more than a handler needs. */
-const MOST_FRAMES = 40
+const MAX_FRAMES = 40
 const ARGUMENTS = 'JSON.stringify([...arguments]).slice(1, -1).slice(0, 200)'
 
 /**
@@ -66,7 +66,7 @@ class Thread {
     const [{ functionName, url, location }] = frames
     let where = `it is in ${functionName || 'a function'}${url && ` (${url}:${location.lineNumber + 1})`}`
     // The name of the outermost method of a process shows what the node handles.
-    for (const frame of frames.slice(0, MOST_FRAMES)) {
+    for (const frame of frames.slice(0, MAX_FRAMES)) {
       const node = await this.valueOf(frame, 'this?.env?.id')
       if (typeof node !== 'string') continue
       const given = (await this.valueOf(frame, ARGUMENTS)) as string

@@ -1,7 +1,7 @@
 import type { Signal } from 'seedbed/search'
-import { macrotask } from '../../../engine/kernel/macrotask.js'
-import { Slots } from '../../campaign/threads/slots.js'
-import { type AskOptions, Thread } from '../../campaign/threads/thread.js'
+import { waitForMacrotask } from '../../../engine/kernel/macrotask.js'
+import { SlotPool } from '../../campaign/threads/slots.js'
+import { type WorkerCallOptions, TaskThread } from '../../campaign/threads/thread.js'
 import type * as ofScenarios from './tasks.js'
 
 type Task = (...given: never[]) => unknown
@@ -15,7 +15,7 @@ export interface Threads<Tasks extends Record<keyof Tasks, Task> = typeof ofScen
   ask<Name extends keyof Tasks & string>(
     name: Name,
     task: Parameters<Tasks[Name]>[0] & object,
-    options?: AskOptions<NewsOf<Tasks[Name]>>,
+    options?: WorkerCallOptions<NewsOf<Tasks[Name]>>,
   ): Promise<Awaited<ReturnType<Tasks[Name]>>>
   destroy(): Promise<void>
 }
@@ -31,8 +31,8 @@ export function startThreads<Tasks extends Record<keyof Tasks, Task> = typeof of
   where?: (seed: number) => string,
   file = 'cli/worker.js',
 ): Threads<Tasks> {
-  const threads = Array.from({ length: size }, () => new Thread(file, where))
-  const slots = new Slots([...threads])
+  const threads = Array.from({ length: size }, () => new TaskThread(file, where))
+  const slots = new SlotPool([...threads])
   return {
     size,
     ask: (name, task, options) => slots.use((thread) => thread.ask(name, task, options)),
@@ -46,7 +46,7 @@ export const thisThread: Threads = {
   async ask(name, task, { onNews = () => undefined, signal = { aborted: false } } = {}): Promise<never> {
     const tasks = await import('./tasks.js')
     // Let signals and timers be handled between tasks. A run with synchronous handlers never yields the thread.
-    await macrotask()
+    await waitForMacrotask()
     return (tasks[name] as (...given: unknown[]) => Promise<never>)(task, onNews, signal)
   },
   destroy: async () => undefined,

@@ -1,9 +1,9 @@
 /** The tasks of `mutants`, `go test` and the workers of a queue. Each loads its scenario. */
 import { hunt, type ShrinkProgress, type Signal } from 'seedbed/search'
 import type { ShrinkTask } from '../../campaign/executor.js'
-import { type NotedSummary, recordSeed, runSeeds, type SeedsTask } from '../../campaign/runs.js'
-import { type LimitedShrunk, shrinkWithin } from '../../campaign/shrink-within.js'
-import type { Recorded } from '../../campaign/story.js'
+import { type AnnotatedRunSummary, recordSeed, runSeeds, type SeedsTask } from '../../campaign/runs.js'
+import { type LimitedShrinkResult, shrinkWithinLimits } from '../../campaign/shrink-within.js'
+import type { FailureRecord } from '../../campaign/failure-record.js'
 import { cannotRun, refused } from '../../files/bad-input.js'
 import type { Reference } from '../../files/reference.js'
 import { FileRecorder } from '../../load/file-states.js'
@@ -13,13 +13,13 @@ import { loaded, type Subject } from '../../load/subject.js'
 /** Runs seeds. Each result lists the files that its run has used, unless an earlier run of the task has. */
 export async function seedsWithFiles(
   task: Subject & SeedsTask,
-  onRun: (summary: NotedSummary) => void,
+  onRun: (summary: AnnotatedRunSummary) => void,
   signal: Signal,
 ): Promise<void> {
   const { file } = task.reference
   // The code of seedbed's own scenarios is part of its version.
   const recorder = file === undefined ? undefined : new FileRecorder()
-  const ran = (summary: NotedSummary): void =>
+  const ran = (summary: AnnotatedRunSummary): void =>
     onRun({ ...summary, ...(recorder && { files: recorder.take([file!, ...usersModules()]) }) })
   try {
     await runSeeds(await loaded(task), { ...task, notesCauses: true }, ran, signal)
@@ -28,7 +28,7 @@ export async function seedsWithFiles(
   }
 }
 
-export async function record(task: Subject & { readonly seed: number }): Promise<Recorded | undefined> {
+export async function record(task: Subject & { readonly seed: number }): Promise<FailureRecord | undefined> {
   return recordSeed(await loaded(task), task.seed, true)
 }
 
@@ -37,10 +37,12 @@ export async function shrink(
   { failure, limits = {}, ...subject }: ShrinkTask & Pick<Subject, 'reference' | 'mutant'>,
   onProgress: (progress: ShrinkProgress) => void,
   interrupt: Signal,
-): Promise<LimitedShrunk | null> {
+): Promise<LimitedShrinkResult | null> {
   const { scenario, mutant } = await loaded({ ...subject, parameters: failure.parameters, strategy: '' })
   const onRun = ({ runs, size }: ShrinkProgress): void => onProgress({ runs, size })
-  return shrinkWithin(failure, scenario, mutant, limits, { interrupt, onRun }).catch(cannotRun(failure.seed))
+  return shrinkWithinLimits(failure, scenario, mutant, limits, { interrupt, onRun }).catch(
+    cannotRun(failure.seed),
+  )
 }
 
 export interface HuntTask {

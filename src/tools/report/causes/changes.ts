@@ -1,5 +1,5 @@
-import { ON_DISK } from '../../../engine/kernel/shown-as.js'
-import { sameData } from '../../../engine/trace/same-data.js'
+import { ON_DISK_LABEL } from '../../../engine/kernel/shown-as.js'
+import { isSameData } from '../../../engine/trace/same-data.js'
 
 /** A difference between two versions of a process's fields, or of a record. */
 export interface Change {
@@ -24,17 +24,17 @@ export const isRecord = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value)
 
 /** The largest number of elements of a list whose changes are listed one by one. */
-const MOST_BY_INDEX = 3
+const MAX_BY_INDEX = 3
 
 /** Returns the differences between two values, down to the innermost parts that differ. */
 export function changesOf(from: unknown, to: unknown, path = ''): Change[] {
   if (Object.is(from, to)) return []
   if (Array.isArray(from) && Array.isArray(to)) return ofLists(from, to, path)
   if (isRecord(from) && isRecord(to))
-    return ON_DISK in from && ON_DISK in to
-      ? ofStored(from[ON_DISK], to[ON_DISK], path)
+    return ON_DISK_LABEL in from && ON_DISK_LABEL in to
+      ? ofStored(from[ON_DISK_LABEL], to[ON_DISK_LABEL], path)
       : ofRecords(from, to, path)
-  return sameData(from, to) ? [] : [{ path, kind: 'set', from, to }]
+  return isSameData(from, to) ? [] : [{ path, kind: 'set', from, to }]
 }
 
 export const ofStored = (from: unknown, to: unknown, path: string): Change[] =>
@@ -63,8 +63,8 @@ function ofLists(from: readonly unknown[], to: readonly unknown[], path: string)
   const shorter = Math.min(from.length, to.length)
   let first = 0
   let last = 0
-  while (first < shorter && sameData(from[first], to[first])) first++
-  while (first + last < shorter && sameData(from.at(-1 - last), to.at(-1 - last))) last++
+  while (first < shorter && isSameData(from[first], to[first])) first++
+  while (first + last < shorter && isSameData(from.at(-1 - last), to.at(-1 - last))) last++
   const [removed, added] = [from, to].map((list) => list.slice(first, list.length - last))
   const left = removed.length > 1 && added.length > 0 ? slidBy(from, to) : 0
   if (left > 0)
@@ -72,7 +72,7 @@ function ofLists(from: readonly unknown[], to: readonly unknown[], path: string)
       { path, kind: 'remove', from: from.slice(0, left) },
       { path, kind: 'add', to: to.slice(from.length - left) },
     ]
-  if (removed.length === added.length && added.length <= MOST_BY_INDEX)
+  if (removed.length === added.length && added.length <= MAX_BY_INDEX)
     return added.flatMap((part, i) => changesOf(removed[i], part, `${path}[${first + i}]`))
   const isOfObjects = [...removed, ...added].some((part) => typeof part === 'object')
   const place = { path, ...(isOfObjects && { index: first }) }
@@ -84,7 +84,7 @@ function ofLists(from: readonly unknown[], to: readonly unknown[], path: string)
 /** Returns the number of elements that have left the beginning of a list while new ones have come at its end; 0 unless most have stayed. */
 function slidBy(from: readonly unknown[], to: readonly unknown[]): number {
   for (let left = 1; 2 * left <= from.length; left++)
-    if (to.length > from.length - left && from.every((part, i) => i < left || sameData(part, to[i - left])))
+    if (to.length > from.length - left && from.every((part, i) => i < left || isSameData(part, to[i - left])))
       return left
   return 0
 }

@@ -12,7 +12,7 @@ export interface Cycle {
   readonly period: number
 }
 
-const MOST_STEPS = 10
+const MAX_STEPS = 10
 /** The number of these that the requests of clients get for certain. */
 const OF_CLIENTS = 3
 /** The number of times that a step must occur to be part of a cycle. */
@@ -64,7 +64,7 @@ export function cycleOf(
     ...[turn[0], ...ofClients.different.slice(0, OF_CLIENTS), ...ofServers.different],
     ...[...ofClients.different, ...ofServers.alike, ...ofClients.alike],
   ]
-  const chosen = new Set([...new Set(ranked)].slice(0, MOST_STEPS))
+  const chosen = new Set([...new Set(ranked)].slice(0, MAX_STEPS))
   return {
     steps: turn.filter((step) => chosen.has(step)),
     omitted: recurring.length - chosen.size,

@@ -15,12 +15,12 @@ export interface Explanation extends Analysis {
 }
 
 /** The largest number of events to read. In a longer trace, those near the violation are read. */
-const MOST_READ = 100_000
+const MAX_READ = 100_000
 
 /** Divides a run into steps. @throws RangeError if the run has no trace */
 export function stepsOf(result: RunResult): Pick<Explanation, 'trace' | 'wire' | 'run'> {
   const whole = wholeOf(result)
-  const trace = whole.length > MOST_READ ? Excerpt.of(whole, momentsOf(result)) : whole
+  const trace = whole.length > MAX_READ ? Excerpt.of(whole, momentsOf(result)) : whole
   const wire = wireOf(trace)
   return { trace, wire, run: new Steps(trace, wire, Boolean(result.plan.splits?.length)) }
 }

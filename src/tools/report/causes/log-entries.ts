@@ -2,10 +2,10 @@ import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import {
   isContinuation,
   isNodeWarning,
-  isRefusal,
+  isUnsimulatedCallLine,
   type Severity,
-  severityOf,
-  STDERR,
+  getLogSeverity,
+  STDERR_PREFIX,
 } from '../../../engine/trace/log-level.js'
 import { logSummary, logText, placeIn } from '../text/log-text.js'
 
@@ -19,7 +19,7 @@ export interface LogEntry {
 }
 
 /** The largest number of lines of an entry that are read. */
-const MOST_LINES = 60
+const MAX_LINES = 60
 
 const FRAME = /^\s+(?:at |\.\.\. \d+ (?:lines|more))/
 
@@ -36,7 +36,7 @@ export class LogEntries {
       else groups.push([event])
     }
     for (const group of groups)
-      if (![isNodeWarning, isRefusal].some((is) => is(String(group[0].payload))))
+      if (![isNodeWarning, isUnsimulatedCallLine].some((is) => is(String(group[0].payload))))
         this.entries.set(group[0].id, entryOf(group))
   }
 
@@ -51,16 +51,21 @@ function continues({ id, node, at, payload }: TraceEvent, lines: readonly TraceE
   if (id !== before.id + 1 || node !== before.node || at !== before.at || typeof payload !== 'string')
     return false
   // The further lines of a warning are not indented.
-  const isOfWarning = isNodeWarning(String(lines[0].payload)) && payload.startsWith(STDERR)
-  return isContinuation(payload) || (isOfWarning && severityOf(payload.slice(STDERR.length)) === undefined)
+  const isOfWarning = isNodeWarning(String(lines[0].payload)) && payload.startsWith(STDERR_PREFIX)
+  return (
+    isContinuation(payload) ||
+    (isOfWarning && getLogSeverity(payload.slice(STDERR_PREFIX.length)) === undefined)
+  )
 }
 
 function entryOf(events: readonly TraceEvent[]): LogEntry {
-  const [first, ...later] = events.slice(0, MOST_LINES).map(({ payload }) => logText(payload))
-  const lines = later.map((line) => (line.startsWith(STDERR) ? line.slice(STDERR.length) : line))
+  const [first, ...later] = events.slice(0, MAX_LINES).map(({ payload }) => logText(payload))
+  const lines = later.map((line) =>
+    line.startsWith(STDERR_PREFIX) ? line.slice(STDERR_PREFIX.length) : line,
+  )
   // The last frame of an error is followed by the brace that opens its fields.
   const fields = lines.map((line) => (FRAME.test(line) ? (line.endsWith(' {') ? '{' : '') : line.trim()))
   const place = placeIn(lines.join('\n'))
   const text = [logSummary(first), place, ...fields].filter(Boolean).join(' ')
-  return { event: events[0], text, severity: severityOf([first, ...fields].join(' ')) }
+  return { event: events[0], text, severity: getLogSeverity([first, ...fields].join(' ')) }
 }

@@ -1,5 +1,5 @@
-import type { Fields } from '../../../engine/trace/process-log.js'
-import { sameData } from '../../../engine/trace/same-data.js'
+import type { ProcessFields } from '../../../engine/trace/process-log.js'
+import { isSameData } from '../../../engine/trace/same-data.js'
 import { grouped, plain } from '../values.js'
 import { fieldOf } from './changes.js'
 import type { Cycle } from './cycle.js'
@@ -103,16 +103,16 @@ function isAlike(a: Step, b: Step): boolean {
     a.event.kind !== 'invoke' &&
     a.cause === b.cause &&
     isSoon &&
-    sameData(factsOf(a), factsOf(b))
+    isSameData(factsOf(a), factsOf(b))
   )
 }
 
 /** The largest number of calls of a story that are shown. */
-const MOST_CALLS = 16
+const MAX_CALLS = 16
 
 /** Inserts the last calls of a story. */
 function withStory(rows: Row[], { trace, hasAll }: Explanation): Row[] {
-  for (const { at, position, text } of trace.processes.story.slice(hasAll ? 0 : -MOST_CALLS)) {
+  for (const { at, position, text } of trace.processes.story.slice(hasAll ? 0 : -MAX_CALLS)) {
     // The positions do not apply to an excerpt with gaps.
     const next = rows.findIndex(
       ({ step }) => step && (trace.gaps.length === 0 ? step.event.id >= position : step.event.at >= at),
@@ -140,7 +140,7 @@ function withFairPhase(rows: readonly Row[], { trace, run }: Explanation, until:
 /** Describes what each process holds at the end, when that last changed, and what it waits for. Those that the violation names come first. */
 function stateRows(
   { run, trace, violation, isClock, past }: Explanation,
-  format: (fields: Fields) => string,
+  format: (fields: ProcessFields) => string,
   at: number,
 ): Row[] {
   if (!run.knowsFields) return []

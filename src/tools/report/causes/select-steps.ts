@@ -1,5 +1,5 @@
 /** Selects the steps that a report shows: those that are near the violation, and those that are rare. */
-import { patternOf } from '../../../engine/trace/log-level.js'
+import { normalizeLogLine } from '../../../engine/trace/log-level.js'
 import { grouped, plain } from '../values.js'
 import type { Analysis } from './analysis.js'
 import { fieldOf } from './changes.js'
@@ -152,7 +152,7 @@ function lastChangesOf({ listed, run, trace, isClock }: Analysis): Step[] {
   const lastWriters = new Map<string, Step>()
   for (const step of listed)
     for (const change of run.serverIds.has(step.event.node) ? step.changes : [])
-      if (!isClock(change)) lastWriters.set(`${step.event.node} ${patternOf(change.path)}`, step)
+      if (!isClock(change)) lastWriters.set(`${step.event.node} ${normalizeLogLine(change.path)}`, step)
   const lasting = [...new Set(lastWriters.values())]
     .filter(({ event }) => event.at <= middle)
     .sort((a, b) => b.event.id - a.event.id)
@@ -216,8 +216,8 @@ function signatureOf(step: Step, { isLate, isClock }: Analysis): string {
   const { received, changes, results, logs, sent } = step
   const parts = [
     ...changes.flatMap((change) => (isClock(change) ? [] : fieldOf(change))),
-    ...results.map(({ kind, payload }) => (kind === 'note' ? patternOf(plain(payload, 80)) : kind)),
-    ...logs.map(({ text }) => patternOf(text)),
+    ...results.map(({ kind, payload }) => (kind === 'note' ? normalizeLogLine(plain(payload, 80)) : kind)),
+    ...logs.map(({ text }) => normalizeLogLine(text)),
     ...sent.map(kindOf),
   ]
   return `${triggerOf(step)} ${received !== undefined && isLate(received)} ${[...new Set(parts)].join()}`

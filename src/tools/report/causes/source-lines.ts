@@ -1,6 +1,6 @@
 /** Selects one line of the user's code for each step. Only observed stacks decide. */
-import { frameOf } from '../../../engine/input/index.js'
-import { usersFrames } from '../../../engine/kernel/guard/calling-line.js'
+import { parseStackFrame } from '../../../engine/input/index.js'
+import { getUserFrames } from '../../../engine/kernel/guard/calling-line.js'
 import type { Trace } from '../../../engine/trace/index.js'
 import type { Step, Steps } from './steps.js'
 
@@ -41,7 +41,7 @@ const SAMPLE_SIZE = 20
 export function findSourceLines(trace: Trace, run: Steps): (step: Step) => SourceLine | undefined {
   const findFrame = findSourceFrames(trace, run)
   return (step) => {
-    const frame = frameOf(findFrame(step) ?? '')
+    const frame = parseStackFrame(findFrame(step) ?? '')
     return frame && { file: frame.path.slice(frame.path.lastIndexOf('/') + 1), line: Number(frame.line) }
   }
 }
@@ -90,8 +90,8 @@ function groupEffects({ gaps, processes }: Trace, run: Steps): Map<Step, Effect[
 }
 
 function parseFrames(stack: Error): Frame[] {
-  return usersFrames(stack).flatMap((text) => {
-    const frame = frameOf(text)
+  return getUserFrames(stack).flatMap((text) => {
+    const frame = parseStackFrame(text)
     return frame ? { text, place: frame.path + /:\d+:\d+(?=\)?$)/.exec(text)![0] } : []
   })
 }

@@ -1,13 +1,13 @@
-import { patternOf } from '../../../engine/trace/log-level.js'
+import { normalizeLogLine } from '../../../engine/trace/log-level.js'
 import { typeIn } from '../text/shorten.js'
 import { grouped } from '../values.js'
 import type { Change } from './changes.js'
 import type { Message, Step } from './steps.js'
-import { timerNameOf } from '../../../engine/kernel/storage-event.js'
+import { getTimerName } from '../../../engine/kernel/storage-event.js'
 
 /** The smallest number of comparisons, and the share of them that must agree, for a statement about a field. */
 const FEWEST = 3
-const MOST_OF = 0.7
+const MAX_OF = 0.7
 /** The number of characters by which the requests of programs are compared. */
 const OF_NAME = 80
 
@@ -22,20 +22,20 @@ export function clockFields(steps: readonly Step[]): (change: Change) => boolean
       last.set(`${event.node} ${path}`, { at: event.at, value: to })
       const passed = event.at - (before?.at ?? Infinity)
       if (before === undefined || passed < 2) continue
-      const own = votes.get(patternOf(path)) ?? []
+      const own = votes.get(normalizeLogLine(path)) ?? []
       own.push(Math.abs(to - before.value - passed) <= passed / 2)
-      votes.set(patternOf(path), own)
+      votes.set(normalizeLogLine(path), own)
     }
   const clocks = new Set([...votes].flatMap(([path, own]) => (isMostly(own) ? [path] : [])))
-  return ({ path, to }) => typeof to === 'number' && clocks.has(patternOf(path))
+  return ({ path, to }) => typeof to === 'number' && clocks.has(normalizeLogLine(path))
 }
 
 const isMostly = (votes: readonly boolean[]): boolean =>
-  votes.length >= FEWEST && votes.filter(Boolean).length >= MOST_OF * votes.length
+  votes.length >= FEWEST && votes.filter(Boolean).length >= MAX_OF * votes.length
 
 /** Returns the kind of a message. The texts of a program that differ only in numbers have one kind. */
 export function kindOf({ name, content, isOfProgram }: Message): string {
-  if (isOfProgram) return patternOf(name).slice(0, OF_NAME)
+  if (isOfProgram) return normalizeLogLine(name).slice(0, OF_NAME)
   return (isNameless(name) ? typeIn(content) : undefined) ?? name
 }
 
@@ -44,7 +44,7 @@ export const isNameless = (name: string): boolean => name === 'message' || name 
 /** Returns a text that is equal for steps that begin in the same way. */
 export function triggerOf({ event: { kind, payload }, received }: Step): string {
   if (received !== undefined) return kindOf(received)
-  return kind === 'timeout' ? `timer ${patternOf(timerNameOf(payload))}` : kind
+  return kind === 'timeout' ? `timer ${normalizeLogLine(getTimerName(payload))}` : kind
 }
 
 /** The number of first requests on a connection that may belong to its greeting. */
@@ -59,7 +59,7 @@ export function greetingsIn(steps: readonly Step[]): Set<Step> {
   // Several requests may arrive in one step.
   const partsOf = ({ event, received, sent }: Step): string[] =>
     [received!, ...sent].flatMap(({ name }) =>
-      name.split('; ').map((part) => `${event.node} ${patternOf(part).slice(0, OF_NAME)}`),
+      name.split('; ').map((part) => `${event.node} ${normalizeLogLine(part).slice(0, OF_NAME)}`),
     )
   const connections = new Map<string, Set<string | undefined>>()
   for (const step of first.filter(({ operation }) => operation === undefined))

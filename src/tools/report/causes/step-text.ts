@@ -12,7 +12,7 @@ import { type Effect, joinEffects, Priority, priorityOf } from './effects.js'
 import { isNameless, kindOf } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
 import type { Message, Step, Write } from './steps.js'
-import { storageLabelOf } from '../../../engine/kernel/storage-event.js'
+import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
 /** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step. */
 export type Detail = 'compact' | 'usual' | 'all'
@@ -28,7 +28,7 @@ const OF_PROGRAM = 160
 const OF_ERROR = 240
 const MAX_FRAMES = 8
 /** The number of values in the fields of a process with which a record is compared. */
-const MOST_COMPARED = 2_000
+const MAX_COMPARED = 2_000
 
 type Context = Pick<Explanation, 'trace' | 'wire' | 'run' | 'isClock' | 'isLate'> &
   Partial<Pick<Explanation, 'past'>>
@@ -76,7 +76,7 @@ export class StepTexts {
     // A program may have several timers of one length.
     if (event.kind === 'timeout')
       return (
-        storageLabelOf(event.payload) ?? `timer ${String(event.payload).replace(/^(of .* ms), \d+$/, '$1')}`
+        getStorageLabel(event.payload) ?? `timer ${String(event.payload).replace(/^(of .* ms), \d+$/, '$1')}`
       )
     if (event.kind !== 'operate') return eventText(event, trace, wire, { show: this.show }) ?? event.kind
     const { command, given } = event.payload as { readonly command: string; readonly given?: unknown }
@@ -251,7 +251,7 @@ export class StepTexts {
     if (operation !== 'append' && operation !== 'replace')
       return `${operation}s ${file}${payload === undefined ? '' : ` to ${this.show(payload)}`}`
     const held = new Set(
-      [...scalarsOf(fields, '', MOST_COMPARED)].flatMap(([path, value]) => [value, ...path.split('.')]),
+      [...scalarsOf(fields, '', MAX_COMPARED)].flatMap(([path, value]) => [value, ...path.split('.')]),
     )
     const values = scalarsOf(changes?.map(({ to }) => to) ?? payload).values()
     const isCopy =

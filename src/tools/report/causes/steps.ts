@@ -1,12 +1,12 @@
-import { VALUE_BEFORE } from '../../../engine/kernel/shown-as.js'
+import { PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
-import type { Snapshot } from '../../../engine/trace/process-log.js'
+import type { ProcessSnapshot } from '../../../engine/trace/process-log.js'
 import { isOfConnection, messageContent, messageName, sentIn } from '../messages.js'
 import { type Change, changesOf, isRecord, ofStored } from './changes.js'
 import { LogEntries, type LogEntry } from './log-entries.js'
 import { PolicyNotes } from './policy-notes.js'
 import type { Wire } from '../trace-reader.js'
-import { storageLabelOf } from '../../../engine/kernel/storage-event.js'
+import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
 /** A message between two steps. For a program, it is a whole request or answer, and not a segment. */
 export interface Message {
@@ -62,7 +62,7 @@ export interface Step {
   readonly received: Message | undefined
   changes: readonly Change[]
   /** The fields of its process after it, if it has changed them. */
-  fields?: Snapshot['fields']
+  fields?: ProcessSnapshot['fields']
   readonly writes: Write[]
   /** Its calls of `env` that have ended with an error, such as `writes log (refused: the disk is full)`. */
   refusals?: readonly string[]
@@ -116,7 +116,7 @@ export class Steps {
   /** Whether all changes of fields are known. They are not in a very long run. */
   readonly knowsFields: boolean
   /** The fields of each process at the end of the run. */
-  readonly lastFields = new Map<string, Snapshot['fields']>()
+  readonly lastFields = new Map<string, ProcessSnapshot['fields']>()
   readonly policyNotes: PolicyNotes
   /** The step of each event. An event that a program does not notice has the step that has led to it. */
   private readonly ofEvent: (Step | undefined)[] = []
@@ -126,7 +126,7 @@ export class Steps {
   private readonly current = new Map<string | undefined, Step>()
   private readonly messages = new Map<number, Message>()
   /** The fields of each process before its current step. */
-  private readonly fieldsBefore = new Map<string, Snapshot['fields'] | undefined>()
+  private readonly fieldsBefore = new Map<string, ProcessSnapshot['fields'] | undefined>()
   /** The arrival of the unanswered request of each connection. */
   private readonly requests = new Map<string, TraceEvent>()
   private readonly calls = new Map<string, Message>()
@@ -227,7 +227,7 @@ export class Steps {
   private continued({ kind, node, at, payload }: TraceEvent, cause = this.last.get(node)): Step | undefined {
     if (kind === 'deliver') return cause
     if (kind !== 'timeout' && kind !== 'wake') return undefined
-    if (storageLabelOf(payload) !== undefined) return this.continuedByStorage(node, cause)
+    if (getStorageLabel(payload) !== undefined) return this.continuedByStorage(node, cause)
     // The timers of a server only take the time of its work.
     if (this.servers.has(node) || isInternalTimer(payload, cause)) return cause
     if (this.hosts.has(node)) return /^of /.test(String(payload)) ? undefined : cause
@@ -237,7 +237,7 @@ export class Steps {
 
   /** Once the storage calls of a node overlap with its other steps, each gets its own step, because their order may be the race. */
   private continuedByStorage(node: TraceEvent['node'], cause: Step | undefined): Step | undefined {
-    return this.last.get(node) === cause && storageLabelOf(cause?.event.payload) === undefined
+    return this.last.get(node) === cause && getStorageLabel(cause?.event.payload) === undefined
       ? cause
       : undefined
   }
@@ -368,9 +368,9 @@ export class Steps {
     if (this.hosts.has(node)) return
     const key = `${node} ${write.file}`
     if (this.internalFiles.has(key)) return
-    if (Array.isArray(write.payload) && VALUE_BEFORE in write.payload) {
+    if (Array.isArray(write.payload) && PREVIOUS_VALUE_KEY in write.payload) {
       const [payload] = write.payload as unknown[]
-      const changes = ofStored(write.payload[VALUE_BEFORE], payload, write.file)
+      const changes = ofStored(write.payload[PREVIOUS_VALUE_KEY], payload, write.file)
       this.internalFiles.add(`${key}.answers`)
       return void step.writes.push({ ...write, payload, changes, isDurable: true })
     }
@@ -396,7 +396,7 @@ export class Steps {
     return before === undefined ? undefined : changesOf(before, content, path)
   }
 
-  private addChanges({ node, fields }: Snapshot): void {
+  private addChanges({ node, fields }: ProcessSnapshot): void {
     const before = this.lastFields.get(node)
     const step = this.current.get(node)
     this.lastFields.set(node, fields)

@@ -1,8 +1,8 @@
 import { describeEffect } from '../../../engine/faults/index.js'
-import { ordinal } from '../../../engine/faults/kinds/links.js'
+import { toOrdinal } from '../../../engine/faults/kinds/links.js'
 import type { Plan, run as runOnce, RunResult } from '../../../runs/run/index.js'
 import type { Mutant, Scenario } from '../../../runs/scenario/index.js'
-import { sameViolation } from '../../../runs/search/shrink/same-violation.js'
+import { createViolationMatcher } from '../../../runs/search/shrink/same-violation.js'
 import { wrapped } from '../text/width.js'
 import { brief, grouped, plain } from '../values.js'
 import type { Change } from './changes.js'
@@ -60,7 +60,7 @@ export async function turningPoints(
 function experimentsOf(plan: Plan): Experiment[] {
   const { faults, delays = [], losses = [], splits = [] } = plan
   const message = ({ link, n }: { link: string; n: number }): string =>
-    `the ${ordinal(n + 1)} message from ${link.replace('>', ' to ')}`
+    `the ${toOrdinal(n + 1)} message from ${link.replace('>', ' to ')}`
   return [
     ...faults
       .toSorted((a, b) => a.at - b.at)
@@ -85,7 +85,7 @@ function experimentsOf(plan: Plan): Experiment[] {
 
 function otherVerdict({ violations }: RunResult, { violations: [own], plan }: RunResult): string {
   if (violations.length === 0) return 'the run is undecided'
-  if (violations.some(sameViolation(own, plan.operations))) return 'the run still fails'
+  if (violations.some(createViolationMatcher(own, plan.operations))) return 'the run still fails'
   const [{ check, message }] = violations
   return `the run violates ${check}${check === own.check ? ` in another way: ${brief(message, OF_EFFECTS)}` : ''}`
 }

@@ -1,4 +1,4 @@
-import { nearStack } from '../../../engine/kernel/guard/calling-line.js'
+import { captureShortStack } from '../../../engine/kernel/guard/calling-line.js'
 import { isHosted } from '../../../engine/kernel/member-state.js'
 import type { FieldWrite } from '../../../engine/trace/process-log.js'
 import type { RunResult } from '../../../runs/run/index.js'
@@ -24,7 +24,7 @@ export async function addAssignments(
   const watch = (process: object, field: string, first: unknown): void => {
     let value = first
     function set(next: unknown): void {
-      if (!Object.is(value, next) && writes.push({ event, field, stack: nearStack() }) > 2 * MOST)
+      if (!Object.is(value, next) && writes.push({ event, field, stack: captureShortStack() }) > 2 * MOST)
         writes.splice(0, MOST)
       value = next
     }

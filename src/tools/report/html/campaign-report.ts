@@ -1,7 +1,7 @@
 import type { RunResult, RunVerdict } from '../../../runs/run/index.js'
 import type { Parameters } from '../../../runs/scenario/index.js'
 import type { CampaignResult, RunSummary } from '../../../runs/search/index.js'
-import { type Reason, reasonsOf, verdictOf } from '../../../runs/search/verdict.js'
+import { type Reason, getVerdictReasons, deriveVerdict } from '../../../runs/search/verdict.js'
 import { screenStyle } from '../picture/screen-style.js'
 import { brief } from '../values.js'
 import { escape } from './escape.js'
@@ -20,7 +20,7 @@ import { runSection } from './run-report.js'
 
 const WIDTH = 1240
 const HEIGHT = 110
-const MOST_BARS = 310
+const MAX_BARS = 310
 const rank: Record<RunVerdict, number> = { pass: 0, undecided: 1, fail: 2 }
 
 /**
@@ -29,7 +29,7 @@ const rank: Record<RunVerdict, number> = { pass: 0, undecided: 1, fail: 2 }
  */
 function seedsChart(summaries: readonly RunSummary[]): string {
   const inOrder = [...summaries].sort((a, b) => a.seed - b.seed)
-  const size = Math.max(1, Math.ceil(inOrder.length / MOST_BARS))
+  const size = Math.max(1, Math.ceil(inOrder.length / MAX_BARS))
   const groups = Array.from({ length: Math.ceil(inOrder.length / size) }, (_, i) =>
     inOrder.slice(i * size, (i + 1) * size),
   )
@@ -99,7 +99,7 @@ export function campaignReport({
   studio,
   source,
   causes = [],
-  reasons = reasonsOf(result),
+  reasons = getVerdictReasons(result),
 }: CampaignStory): string {
   const {
     scenario,
@@ -116,7 +116,7 @@ export function campaignReport({
     operations,
     strategies,
   } = result
-  const verdict = verdictOf(reasons)
+  const verdict = deriveVerdict(reasons)
   const set = Object.entries(parameters).map(([key, value]) => `${key}=${value}`)
   const seeds =
     runs === 0
@@ -170,21 +170,21 @@ function causesTable(causes: readonly ListedCause[]): string {
   return `<h2>Causes</h2><div class="card"><table>${head}${rows.join('')}</table></div>`
 }
 
-const MOST_FAILURES = 100
+const MAX_FAILURES = 100
 /** The largest number of characters of a message in the table. The details above it and the failure files contain full messages. */
-const MOST_OF_A_MESSAGE = 160
+const MAX_OF_A_MESSAGE = 160
 
 function failuresTable({ failures }: CampaignResult): string {
   if (failures.length === 0) return ''
   const rows = failures
-    .slice(0, MOST_FAILURES)
+    .slice(0, MAX_FAILURES)
     .map(({ seed, violations: [violation], undecided: [reason] }) => {
       const what =
         violation === undefined ? ['undecided', reason ?? ''] : [violation.check, violation.message]
-      return `<tr><td class="number">${seed}</td><td>${escape(what[0])}</td><td>${escape(brief(what[1], MOST_OF_A_MESSAGE))}</td></tr>`
+      return `<tr><td class="number">${seed}</td><td>${escape(what[0])}</td><td>${escape(brief(what[1], MAX_OF_A_MESSAGE))}</td></tr>`
     })
   const more =
-    failures.length > MOST_FAILURES ? `<p class="sub">and ${failures.length - MOST_FAILURES} more</p>` : ''
+    failures.length > MAX_FAILURES ? `<p class="sub">and ${failures.length - MAX_FAILURES} more</p>` : ''
   const head = '<tr><th class="number">seed</th><th>check</th><th>what happened</th></tr>'
   return `<h2>Failures</h2><div class="card"><table>${head}${rows.join('')}</table>${more}</div>`
 }

@@ -4,7 +4,7 @@ import type { Story } from './story-data.js'
 
 export type Steps = Pick<Story, 'steps' | 'omitted' | 'chain' | 'decisive'>
 
-const MOST_EVENTFUL = 12
+const MAX_EVENTFUL = 12
 
 /** Returns the faults, crashes and elections of a run without a violation that are nearest to the shown time, and its operations if there are few. */
 export function eventfulSteps(story: Omit<Story, keyof Steps>): Steps {
@@ -27,12 +27,12 @@ export function eventfulSteps(story: Omit<Story, keyof Steps>): Steps {
       .filter(({ kind }) => kind === 'leads')
       .map(({ from, node, text }) => row(from, node, `becomes ${brief(text, 40)}`)),
     ...operations
-      .filter(({ probe }) => asked <= MOST_EVENTFUL && probe !== true)
+      .filter(({ probe }) => asked <= MAX_EVENTFUL && probe !== true)
       .map(({ from, to, node, text }) =>
         row(from, node, to === undefined ? `${text}, never answered` : text),
       ),
   ]
-  const steps = nearest(all, MOST_EVENTFUL, ({ at }) => Math.abs(at - moment)).toSorted((a, b) => a.at - b.at)
+  const steps = nearest(all, MAX_EVENTFUL, ({ at }) => Math.abs(at - moment)).toSorted((a, b) => a.at - b.at)
   const left = all.length - steps.length
   const omitted = `The picture has ${counted(left, 'more event')} of these kinds.`
   return { steps, ...(left > 0 && { omitted }), chain: [], decisive: [] }

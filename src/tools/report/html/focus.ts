@@ -29,7 +29,7 @@ export function focusOf(result: RunResult, around?: number): StateWindow {
   )
 }
 
-const MOST_MOMENTS = 4
+const MAX_MOMENTS = 4
 
 /**
  * Returns the times that explain a run, ms: the time of the violation, and the start of each operation that the violation names or that was
@@ -53,7 +53,7 @@ export function momentsOf(result: RunResult, around?: number): number[] {
     ({ process, outcome }) => outcome === undefined && waiting.includes(nodeOf(process)),
   )
   const asked = [...namedOperations(history, violation), ...unanswered].map(({ invoked }) => invoked)
-  return [at, ...asked.slice(-MOST_MOMENTS + 1)]
+  return [at, ...asked.slice(-MAX_MOMENTS + 1)]
 }
 
 /**
@@ -83,7 +83,7 @@ type Length = Pick<RunResult, 'virtualMs' | 'events'>
 
 const WIDEST_FOCUS = 2_000
 /** The average number of events in the first view. It is shorter if many events happen in little time. */
-const MOST_IN_FOCUS = 20_000
+const MAX_IN_FOCUS = 20_000
 /** The factor for the length of the picture, so that the last events are not at its edge. */
 const MARGIN = 1.03
 
@@ -103,7 +103,7 @@ function busiestPart(run: Length, moments: readonly number[]): StateWindow {
 }
 
 function widthIn({ virtualMs: end, events }: Length): number {
-  return Math.min(WIDEST_FOCUS, end * MARGIN, (end * MOST_IN_FOCUS) / Math.max(1, events))
+  return Math.min(WIDEST_FOCUS, end * MARGIN, (end * MAX_IN_FOCUS) / Math.max(1, events))
 }
 
 function within(start: number, width: number, end: number): StateWindow {

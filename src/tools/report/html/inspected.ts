@@ -1,6 +1,6 @@
 /** Collects what the inspector shows of each step: its message, its effects with their lines, and its changes of state. */
 import type { TraceEvent } from '../../../engine/trace/index.js'
-import type { Call, Fields, FieldWrite, ProcessLog } from '../../../engine/trace/process-log.js'
+import type { HandlerCall, ProcessFields, FieldWrite, ProcessLog } from '../../../engine/trace/process-log.js'
 import type { Explanation } from '../causes/explanation.js'
 import type { Message, Step, Write } from '../causes/steps.js'
 import { isOfConnection, messageContent, messageName } from '../messages.js'
@@ -12,10 +12,10 @@ import { type Code, Sources } from './sources.js'
 import { differences, wholeText } from './whole-values.js'
 
 /** The largest number of steps, besides those that explain a violation; of their senders; and of effects in each step. */
-const MOST_STEPS = 1_000
-const MOST_EFFECTS = 200
+const MAX_STEPS = 1_000
+const MAX_EFFECTS = 200
 /** The largest number of characters of all values. Beyond it, only the steps that explain a violation have whole values. */
-const MOST_CHARACTERS = 1_000_000
+const MAX_CHARACTERS = 1_000_000
 const SHORT = 140
 
 type Run = Pick<Explanation, 'trace' | 'wire' | 'run'> & Partial<Pick<Explanation, 'shown' | 'lineOf'>>
@@ -25,7 +25,7 @@ export const inspected = (run: Run, moment: number, code: Code): Inspected =>
   new Inspection(run, moment, new Sources(code)).data()
 
 /** Returns whether an event of a host is a TCP segment, a message to itself, or a write without a line of the user's code. */
-const isInternalToHost = ({ kind, node, peer, payload }: TraceEvent, stack: Call['stack']): boolean =>
+const isInternalToHost = ({ kind, node, peer, payload }: TraceEvent, stack: HandlerCall['stack']): boolean =>
   kind === 'send' ? isOfConnection(payload) || peer === node : kind === 'write' && stack === undefined
 
 class Inspection {
@@ -33,11 +33,11 @@ class Inspection {
   private readonly decisive: ReadonlySet<Step | undefined>
   private readonly indexes: ReadonlyMap<Step | undefined, number>
   private readonly texts = new Map<string, number>()
-  private charactersLeft = MOST_CHARACTERS
+  private charactersLeft = MAX_CHARACTERS
   private readonly effects = new Map<Step, Effect[]>()
   private readonly assignments = new Map<Step, InspectedStep['assignments'][number][]>()
   /** The variables of a closure after each step that has changed them. */
-  private readonly variables = new Map<Step | undefined, Fields>()
+  private readonly variables = new Map<Step | undefined, ProcessFields>()
   /** The messages, by the id of the event that has sent them. */
   private readonly messages = new Map<number | undefined, Message>()
 
@@ -49,9 +49,9 @@ class Inspection {
     const { run, shown = [] } = context
     this.all = run.all.filter(({ event }) => event.node !== undefined)
     this.decisive = new Set([...shown, ...shown.map(({ cause }) => cause)])
-    const near = new Set(nearest(this.all, MOST_STEPS, ({ event }) => Math.abs(event.at - moment)))
+    const near = new Set(nearest(this.all, MAX_STEPS, ({ event }) => Math.abs(event.at - moment)))
     const wanted = new Set([...this.decisive, ...near])
-    const limit = wanted.size + MOST_STEPS
+    const limit = wanted.size + MAX_STEPS
     // The loop also visits the senders that it adds, so a reader can follow messages back to a timer or a client.
     for (const step of wanted) if (step?.received && wanted.size < limit) wanted.add(step.received.sender)
     const kept = this.all.filter((step) => wanted.has(step))
@@ -63,7 +63,10 @@ class Inspection {
   data(): Inspected {
     this.readTrace()
     /** The fields of each node after its last step, and after its last step that is kept. */
-    const states = new Map<string, { fields?: Fields; variables?: Fields; kept: Fields }>()
+    const states = new Map<
+      string,
+      { fields?: ProcessFields; variables?: ProcessFields; kept: ProcessFields }
+    >()
     const steps: InspectedStep[] = []
     for (const step of this.all) {
       const state = states.get(step.event.node!) ?? { kept: {} }
@@ -92,8 +95,8 @@ class Inspection {
     let call = 0
     let snapshot = 0
     let write = 0
-    const catchUp = (position: number): Call['stack'] => {
-      let ofEvent: Call['stack']
+    const catchUp = (position: number): HandlerCall['stack'] => {
+      let ofEvent: HandlerCall['stack']
       for (; calls[call]?.position <= position; call++) {
         const { node, text, stack } = calls[call]
         if (text === undefined) ofEvent = stack
@@ -118,17 +121,17 @@ class Inspection {
         this.add(one, undefined, () => this.sending(one, message))
   }
 
-  private add(step: Step | undefined, stack: Call['stack'], effectOf: () => Effect | undefined): void {
+  private add(step: Step | undefined, stack: HandlerCall['stack'], effectOf: () => Effect | undefined): void {
     const effects = step && this.effects.get(step)
-    if (effects === undefined || effects.length > MOST_EFFECTS) return
-    const effect = effects.length === MOST_EFFECTS ? { text: 'further effects are left out' } : effectOf()
+    if (effects === undefined || effects.length > MAX_EFFECTS) return
+    const effect = effects.length === MAX_EFFECTS ? { text: 'further effects are left out' } : effectOf()
     if (effect) effects.push({ ...effect, places: stack && this.sources.placesOf(stack) })
   }
 
   private addAssignment(step: Step | undefined, { field, stack }: FieldWrite): void {
     if (step === undefined || !this.indexes.has(step)) return
     const own = this.assignments.get(step) ?? []
-    const place = own.length < MOST_EFFECTS && this.sources.placesOf(stack).at(0)
+    const place = own.length < MAX_EFFECTS && this.sources.placesOf(stack).at(0)
     if (place) this.assignments.set(step, [...own, [...place, field]])
   }
 
@@ -167,7 +170,12 @@ class Inspection {
     }
   }
 
-  private stepOf(step: Step, kept: Fields, before: Fields, after: Fields): InspectedStep {
+  private stepOf(
+    step: Step,
+    kept: ProcessFields,
+    before: ProcessFields,
+    after: ProcessFields,
+  ): InspectedStep {
     const { event, received, cause } = step
     const { id, at, kind, node = '' } = event
     const indexed = (found: ReturnType<typeof differences>): StateChange[] =>

@@ -1,7 +1,7 @@
 /** Finds the user's lines for the steps of a page. */
-import { frameOf } from '../../../engine/input/index.js'
-import { usersFrames } from '../../../engine/kernel/guard/calling-line.js'
-import { builtinModule } from '../../../engine/kernel/guard/index.js'
+import { parseStackFrame } from '../../../engine/input/index.js'
+import { getUserFrames } from '../../../engine/kernel/guard/calling-line.js'
+import { loadBuiltinModule } from '../../../engine/kernel/guard/index.js'
 import type { Inspected, Place } from './inspected-data.js'
 
 /** Gives access to the user's code. */
@@ -18,13 +18,13 @@ const LARGEST = 300_000
 /** Returns the code on the disk of this machine. */
 export const codeOnDisk = (hasSource: boolean): Code => ({
   linesIn: (stack) =>
-    usersFrames(stack)
-      .flatMap((text) => frameOf(text) ?? [])
+    getUserFrames(stack)
+      .flatMap((text) => parseStackFrame(text) ?? [])
       .map(({ path, line }) => [path, Number(line)]),
   read(path) {
     if (!hasSource) return undefined
     try {
-      const files = builtinModule<{ readFileSync(path: string, encoding: 'utf8'): string }>('node:fs')
+      const files = loadBuiltinModule<{ readFileSync(path: string, encoding: 'utf8'): string }>('node:fs')
       const text = files?.readFileSync(path, 'utf8')
       return text !== undefined && text.length <= LARGEST ? text : undefined
     } catch {
@@ -35,7 +35,7 @@ export const codeOnDisk = (hasSource: boolean): Code => ({
 })
 
 /** The maximum number of stack frames that are kept for one call. */
-const MOST_PLACES = 4
+const MAX_PLACES = 4
 
 /** The user's files that occur in the stacks of a run. */
 export class Sources {
@@ -45,7 +45,7 @@ export class Sources {
   constructor(private readonly code: Code) {}
 
   placesOf(stack: Error): Place[] {
-    const frames = this.code.linesIn(stack).slice(0, MOST_PLACES)
+    const frames = this.code.linesIn(stack).slice(0, MAX_PLACES)
     return frames.map(([path, line]) => [this.indexOf(path), line])
   }
 

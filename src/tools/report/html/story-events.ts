@@ -154,8 +154,8 @@ export type MessageLine = readonly [
 export type MessageText = string | readonly [text: string, length: number]
 
 /** The largest numbers of characters in a page: in one message, in all messages near the shown time, and in each other message. */
-const MOST_IN_MESSAGE = 10_000
-const MOST_CHARACTERS = 1_500_000
+const MAX_IN_MESSAGE = 10_000
+const MAX_CHARACTERS = 1_500_000
 const SHORT = 140
 
 /** Returns the messages that arrived or were lost. Those nearest to a time have their full text. */
@@ -219,7 +219,7 @@ class Texts {
   readonly all: MessageText[] = []
   private readonly known = new Map<string, number>()
   private readonly indexByPayload = new Map<unknown, number>()
-  private charactersLeft = MOST_CHARACTERS
+  private charactersLeft = MAX_CHARACTERS
 
   /** Adds a text. @returns its index */
   add(payload: unknown): number {
@@ -227,7 +227,7 @@ class Texts {
     if (before !== undefined) return before
     const content = messageContent(payload)
     const whole = typeof content === 'string' ? content : (JSON.stringify(content) ?? '')
-    const most = this.charactersLeft > 0 ? MOST_IN_MESSAGE : SHORT
+    const most = this.charactersLeft > 0 ? MAX_IN_MESSAGE : SHORT
     const text = whole.slice(0, most)
     const key = `${whole.length} ${text}`
     let number = this.known.get(key)

@@ -29,9 +29,9 @@ export function explained(result: RunResult): Explained | undefined {
 }
 
 /** The largest number of numbered steps on the chain, and of other numbered steps. More numbers would hide the arrows. */
-const MOST_NUMBERED = 10
+const MAX_NUMBERED = 10
 /** The largest number of links to draw. The chain of a token that circles is as long as the run. */
-const MOST_LINKS = 1_000
+const MAX_LINKS = 1_000
 
 /**
  * Returns the rows of an explanation and its causal chain, placed on the lanes and messages of the picture.
@@ -49,17 +49,17 @@ function explainedSteps(
   const onLanes = rows.flatMap(({ step }) => (step?.event.node === undefined ? [] : step))
   const others = onLanes.filter((step) => !onChain.has(step))
   const numbered = new Set([
-    ...onLanes.filter((step) => onChain.has(step)).slice(-MOST_NUMBERED),
+    ...onLanes.filter((step) => onChain.has(step)).slice(-MAX_NUMBERED),
     ...others
-      .filter((step) => onLanes.length <= MOST_NUMBERED || isLandmark(step, explanation))
-      .slice(-MOST_NUMBERED),
+      .filter((step) => onLanes.length <= MAX_NUMBERED || isLandmark(step, explanation))
+      .slice(-MAX_NUMBERED),
   ])
   const numbers = onLanes.filter((step) => numbered.has(step))
   const steps = rows.map((row) => ({
     ...toTableRow(row, shown, onChain),
     ...(numbered.has(row.step!) && { number: numbers.indexOf(row.step!) + 1 }),
   }))
-  const chain = [...onChain].sort((a, b) => a.event.id - b.event.id).slice(-MOST_LINKS)
+  const chain = [...onChain].sort((a, b) => a.event.id - b.event.id).slice(-MAX_LINKS)
   const arrivals = [
     ...[...chain, ...numbers].map(({ received }) => received?.arrival),
     ...numbers.flatMap(lossesOf),

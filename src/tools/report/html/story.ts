@@ -53,7 +53,7 @@ function missingOperations(
   return stretches.map(({ from, to, count }) => ({ from, to, what: counted(count, 'operation') }))
 }
 
-const MOST_LINES = 2_000
+const MAX_LINES = 2_000
 
 /** Returns notes and log lines in order. If there are very many, only those nearest to a time are returned. */
 function linesOf(
@@ -67,18 +67,18 @@ function linesOf(
     const { kind: name, data } = payload as { kind: string; data?: unknown }
     return [[at, nodes.indexOf(node), `${name}${data === undefined ? '' : ` ${brief(data, 300)}`}`]]
   })
-  if (all.length <= MOST_LINES) return { lines: all, left: 0 }
+  if (all.length <= MAX_LINES) return { lines: all, left: 0 }
   const after = all.findIndex(([at]) => at > moment)
-  const last = Math.min(all.length, Math.max(MOST_LINES, (after < 0 ? all.length : after) + MOST_LINES / 4))
-  return { lines: all.slice(last - MOST_LINES, last), left: all.length - MOST_LINES }
+  const last = Math.min(all.length, Math.max(MAX_LINES, (after < 0 ? all.length : after) + MAX_LINES / 4))
+  return { lines: all.slice(last - MAX_LINES, last), left: all.length - MAX_LINES }
 }
 
 /** The largest number of events to draw. A longer run is reduced to an excerpt. */
-const MOST_EVENTS = 24_000
+const MAX_EVENTS = 24_000
 
-const MOST_OPERATIONS = 2_000
+const MAX_OPERATIONS = 2_000
 
-const MOST_SPANS = 2_000
+const MAX_SPANS = 2_000
 
 /**
  * Returns the data for the picture of a run that has a trace.
@@ -89,7 +89,7 @@ export function storyOf(result: RunResult, bad: Explained | undefined, around?: 
   const { trace, virtualMs: end, violations, states } = result
   if (trace === null)
     throw new RangeError('the report of a run needs its trace: run(scenario, { seed, trace: true })')
-  const held = trace.length > MOST_EVENTS ? Excerpt.of(trace, momentsOf(result, around)) : trace
+  const held = trace.length > MAX_EVENTS ? Excerpt.of(trace, momentsOf(result, around)) : trace
   const { grader } = trace.processes
   const history = grader.length > 0 ? [] : result.history
   const all = [...held]
@@ -108,7 +108,7 @@ export function storyOf(result: RunResult, bad: Explained | undefined, around?: 
   const noted = linesOf(events, nodes, moment)
   const linesInGaps = held.gaps.reduce((sum, { lines }) => sum + lines, 0)
   const named = new Set(namedOperations(history, violation))
-  const asked = nearest(history, MOST_OPERATIONS, (operation) =>
+  const asked = nearest(history, MAX_OPERATIONS, (operation) =>
     named.has(operation) ? -1 : distance(operation.invoked, operation.completed),
   )
   const operations = operationsOf(result, asked, nodes)
@@ -120,7 +120,7 @@ export function storyOf(result: RunResult, bad: Explained | undefined, around?: 
     numbers: messageLines.numbers,
     texts: messageLines.texts,
     types: messageLines.types,
-    spans: nearest(spansOf(events, nodes, end, states?.roles), MOST_SPANS, (span) =>
+    spans: nearest(spansOf(events, nodes, end, states?.roles), MAX_SPANS, (span) =>
       distance(span.from, span.to),
     ),
     marks: marksOf(events, nodes),

@@ -1,5 +1,5 @@
 import type { RunResult } from '../../../runs/run/index.js'
-import { successesOverTime } from '../../../runs/run/successes-over-time.js'
+import { countSuccessesOverTime } from '../../../runs/run/successes-over-time.js'
 import { time } from './page.js'
 
 /** The number of bars before and after the end of the faults, and the size of the plot in its own units. */
@@ -14,8 +14,8 @@ export function successesCard({ violations, history, plan }: RunResult): string 
   const from = faultsEnded ?? begun
   if (from === undefined || until === undefined || until <= from || history.length === 0) return ''
   const spans = [
-    ...successesOverTime(history, 0, from, BARS),
-    ...successesOverTime(history, from, until, BARS),
+    ...countSuccessesOverTime(history, 0, from, BARS),
+    ...countSuccessesOverTime(history, from, until, BARS),
   ]
   const step = WIDTH / spans.length
   const bars = spans.map((span, i) => {

@@ -2,11 +2,11 @@ import type { Fault } from '../../../engine/faults/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { callsOf, type Instant, NODE_DOWN } from '../calls.js'
-import { kindOf } from '../../../engine/faults/fault.js'
+import { getFaultKind } from '../../../engine/faults/fault.js'
 import { strikesOnce } from '../html/story-events.js'
 import { messageName } from '../messages.js'
 import { verbOf } from '../values.js'
-import { wholeTrace } from '../../../engine/trace/whole-trace.js'
+import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { FewNames, MetricFamily, type MetricLabels, unixSeconds } from './metric-family.js'
 
 /** The metrics of measured runs, because the text and the dashboard need the same. */
@@ -16,7 +16,7 @@ const known = new WeakMap<RunResult, readonly MetricFamily[]>()
 export function measureRun(result: RunResult): readonly MetricFamily[] {
   let measured = known.get(result)
   if (measured === undefined) {
-    const trace = wholeTrace(result)
+    const trace = requireFullTrace(result)
     const all = [
       ...messages(trace),
       ...operations(result),
@@ -122,8 +122,8 @@ function nodes(trace: Trace): MetricFamily[] {
 
 function countFault(faults: MetricFamily, { at, payload }: TraceEvent): void {
   const fault = payload as Fault & { readonly ended?: Fault }
-  if (fault.ended !== undefined) faults.add({ fault: kindOf(fault.ended) }, at, -1)
-  else if (!strikesOnce(fault)) faults.add({ fault: kindOf(fault) }, at)
+  if (fault.ended !== undefined) faults.add({ fault: getFaultKind(fault.ended) }, at, -1)
+  else if (!strikesOnce(fault)) faults.add({ fault: getFaultKind(fault) }, at)
 }
 
 function services(trace: Trace): MetricFamily[] {
@@ -185,16 +185,16 @@ function violations({ violations: found, virtualMs }: RunResult): MetricFamily {
 const steps = [125, 250, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000]
 
 /** The largest number of samples for which a short run gets smaller steps. */
-const MOST_SAMPLES_OF_SHORT_RUN = 150
+const MAX_SAMPLES_OF_SHORT_RUN = 150
 
-const MOST_LINES = 1_000_000
+const MAX_LINES = 1_000_000
 
 /** Returns the virtual time between two samples, ms: a second, less for a short run, and more if the text would have a million lines. */
 export function stepFor(virtualMs: number, families: readonly MetricFamily[]): number {
   const lines = families.reduce((sum, { lines }) => sum + lines, 0)
   const suits = (step: number): boolean => {
     const samples = samplesIn(virtualMs, step)
-    return (step >= 1_000 || samples <= MOST_SAMPLES_OF_SHORT_RUN) && samples * lines <= MOST_LINES
+    return (step >= 1_000 || samples <= MAX_SAMPLES_OF_SHORT_RUN) && samples * lines <= MAX_LINES
   }
   return steps.find(suits) ?? steps.at(-1)!
 }

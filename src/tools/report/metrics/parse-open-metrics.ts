@@ -1,4 +1,4 @@
-import { InputError, shown, unknownWord } from '../../../engine/input/index.js'
+import { InputError, formatValue, unknownWord } from '../../../engine/input/index.js'
 import { checkSeries } from './check-series.js'
 import { type MetricSample, number, numberOf } from './parse-sample.js'
 
@@ -13,7 +13,7 @@ function parseSample(text: string, line: number): MetricSample {
   if (name === undefined)
     throw new InputError(
       place,
-      `${shown(text)} does not begin with the name of a metric (letters, digits, "_" and ":")`,
+      `${formatValue(text)} does not begin with the name of a metric (letters, digits, "_" and ":")`,
     )
   const [labels, end] = labelsAt(text, name.length, place)
   const [sample, exemplar, ...more] = text.slice(end).split(' # ')
@@ -22,7 +22,7 @@ function parseSample(text: string, line: number): MetricSample {
     const [, after] = labelsAt(exemplar, 0, place)
     valueAndTime(exemplar.slice(after), place)
   }
-  if (more.length > 0) throw new InputError(place, `${shown(more[0])} follows the exemplar`)
+  if (more.length > 0) throw new InputError(place, `${formatValue(more[0])} follows the exemplar`)
   return { name, labels, value, ...(timestamp !== undefined && { timestamp }), line }
 }
 
@@ -35,7 +35,10 @@ function labelsAt(text: string, start: number, place: string): [Record<string, s
     label.lastIndex = at
     const [whole, name, value] = label.exec(text) ?? []
     if (whole === undefined)
-      throw new InputError(place, `${shown(text.slice(at))} does not begin with a label, such as node="n1"`)
+      throw new InputError(
+        place,
+        `${formatValue(text.slice(at))} does not begin with a label, such as node="n1"`,
+      )
     if (labels.has(name)) throw new InputError(place, `the label "${name}" is there twice`)
     labels.set(name, unescaped(value))
     at += whole.length
@@ -43,7 +46,7 @@ function labelsAt(text: string, start: number, place: string): [Record<string, s
     else if (text[at] !== '}')
       throw new InputError(
         place,
-        `the label "${name}" is followed by ${shown(text.slice(at))}, not by "," or "}"`,
+        `the label "${name}" is followed by ${formatValue(text.slice(at))}, not by "," or "}"`,
       )
   }
   return [Object.fromEntries(labels), at + 1]
@@ -55,9 +58,12 @@ const unescaped = (text: string): string =>
 function valueAndTime(text: string, place: string): [number, number | undefined] {
   const [before, value, time, ...more] = text.split(' ')
   if (before !== '' || !value || more.length > 0)
-    throw new InputError(place, `${shown(text)} is not a space and a value, with perhaps a space and a time`)
+    throw new InputError(
+      place,
+      `${formatValue(text)} is not a space and a value, with perhaps a space and a time`,
+    )
   if (time !== undefined && !number.test(time))
-    throw new InputError(place, `${shown(time)} is not a time in seconds`)
+    throw new InputError(place, `${formatValue(time)} is not a time in seconds`)
   return [numberOf(value, place), time === undefined ? undefined : Number(time)]
 }
 
@@ -101,7 +107,10 @@ export function parseOpenMetrics(text: string): ParsedMetric[] {
   if (lines.at(-1) === '') lines.pop()
   const last = lines.pop()
   if (last !== '# EOF')
-    throw new InputError(`line ${lines.length + 1}`, `the text ends with ${shown(last)}, not with "# EOF"`)
+    throw new InputError(
+      `line ${lines.length + 1}`,
+      `the text ends with ${formatValue(last)}, not with "# EOF"`,
+    )
   const reader = new Reader()
   lines.forEach((line, i) => reader.read(line, i + 1))
   return reader.end()
@@ -140,7 +149,7 @@ class Reader {
     if (what === undefined)
       throw new InputError(
         place,
-        `${shown(text)} is not "# TYPE", "# UNIT" or "# HELP" and the name of a metric`,
+        `${formatValue(text)} is not "# TYPE", "# UNIT" or "# HELP" and the name of a metric`,
       )
     const metric = this.metricNamed(name, place)
     const field = what.toLowerCase() as 'type' | 'unit' | 'help'

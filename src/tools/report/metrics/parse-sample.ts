@@ -1,4 +1,4 @@
-import { InputError, shown } from '../../../engine/input/index.js'
+import { InputError, formatValue } from '../../../engine/input/index.js'
 
 export const number = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 
@@ -20,5 +20,5 @@ export function numberOf(text: string, place: string): number {
   if (text === '-Inf') return -Infinity
   if (text === 'NaN') return NaN
   if (number.test(text)) return Number(text)
-  throw new InputError(place, `${shown(text)} is not a value (allowed: a number, +Inf, -Inf, NaN)`)
+  throw new InputError(place, `${formatValue(text)} is not a value (allowed: a number, +Inf, -Inf, NaN)`)
 }

@@ -1,6 +1,6 @@
 import type { RunResult } from '../../../runs/run/index.js'
 import { callsOf, NODE_DOWN, type ServedRequest } from '../calls.js'
-import { wholeTrace } from '../../../engine/trace/whole-trace.js'
+import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 
 /** A mean number of requests: as predicted by a law of queues, and as measured. @public */
 export interface LawAndMeasure {
@@ -49,7 +49,7 @@ export interface ServiceLaws {
  */
 export function serviceLaws(result: RunResult): ServiceLaws[] {
   const byNode = new Map<string, ServedRequest[]>()
-  for (const { requests } of callsOf(wholeTrace(result))) {
+  for (const { requests } of callsOf(requireFullTrace(result))) {
     for (const request of requests) {
       const { node } = request
       byNode.set(node, byNode.get(node) ?? [])

@@ -9,7 +9,7 @@ interface Held {
 }
 
 /** The largest number of lines of a message that is shown unfolded. A longer one would push the effects out of sight. */
-const MOST_LINES = 3
+const MAX_LINES = 3
 
 /** Shows one step: its message, its effects, the state of its node before and after, and the user's code. Reports and labs use it. */
 export class Inspector {
@@ -125,7 +125,7 @@ export class Inspector {
         this.link(heading, `${isMessage ? 'sent by ' : ''}${node} at ${ms(at)}`, cause)
       } else if (isMessage) heading.append(`sent at ${ms(sentAt)}, by a step that is not in this page`)
       const text = value === undefined ? undefined : data.texts[value]
-      if (text !== undefined && text.split('\n').length > MOST_LINES) addValue(events, text)
+      if (text !== undefined && text.split('\n').length > MAX_LINES) addValue(events, text)
       else if (text !== undefined) html(events, 'div', 'value', text)
     }
     html(events, 'h3', '', effects.length === 0 ? 'No effects' : 'Effects')

@@ -1,5 +1,5 @@
-import { frameOf } from '../../../engine/input/index.js'
-import { STDERR, withoutColours } from '../../../engine/trace/log-level.js'
+import { parseStackFrame } from '../../../engine/input/index.js'
+import { STDERR_PREFIX, stripColours } from '../../../engine/trace/log-level.js'
 import { brief } from '../values.js'
 
 /** Formats the arguments of `env.log` on one line. */
@@ -25,10 +25,10 @@ const LEVEL_NAMES: Fields = { 10: 'trace', 20: 'debug', 30: 'info', 40: 'warn', 
  * fields: `error: request failed: connect ECONNREFUSED 10.0.0.2:5432 {"order":7}`. Other lines only lose their colours.
  */
 export function logSummary(line: string): string {
-  const prefix = line.startsWith(STDERR) ? STDERR : ''
+  const prefix = line.startsWith(STDERR_PREFIX) ? STDERR_PREFIX : ''
   const fields = jsonIn(line.slice(prefix.length))
   const level = LEVELS.find((name) => ['string', 'number'].includes(typeof fields?.[name]))
-  if (fields === undefined || level === undefined) return withoutColours(line)
+  if (fields === undefined || level === undefined) return stripColours(line)
   const message = MESSAGES.find((name) => typeof fields[name] === 'string')
   const error = ERRORS.find((name) => errorIn(fields[name]) !== '')
   const messageText = message === undefined ? '' : String(fields[message])
@@ -44,7 +44,7 @@ export function logSummary(line: string): string {
   const rest = Object.fromEntries(others.map(([name, value]) => [name, withoutHeaders(name, value)]))
   const name = String(LEVEL_NAMES[String(fields[level])] ?? fields[level]).toLowerCase()
   const parts = [`${prefix}${name}:`, texts.join(': '), place, others.length > 0 && JSON.stringify(rest)]
-  return withoutColours(parts.filter(Boolean).join(' '))
+  return stripColours(parts.filter(Boolean).join(' '))
 }
 
 function jsonIn(text: string): Fields | undefined {
@@ -79,7 +79,7 @@ function withoutHeaders(name: string, value: unknown): unknown {
 /** Returns the first frame of a stack in the program's own code, as in `(at app.js:12)`; undefined if there is none. */
 export function placeIn(stack: string): string | undefined {
   // Node prints the fields of an error in braces after its last frame.
-  const frames = stack.split('\n').flatMap((line) => frameOf(line.replace(/ \{$/, '')) ?? [])
+  const frames = stack.split('\n').flatMap((line) => parseStackFrame(line.replace(/ \{$/, '')) ?? [])
   const own = frames.find(({ path }) => !/node_modules|^node:/.test(path))
   return own && `(at ${own.path}:${own.line})`
 }

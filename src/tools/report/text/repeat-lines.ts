@@ -1,7 +1,7 @@
-import { isCallMessage, requestIdOf } from '../../../engine/kernel/calls.js'
-import { sameData } from '../../../engine/trace/same-data.js'
+import { isCallMessage, getRequestId } from '../../../engine/kernel/calls.js'
+import { isSameData } from '../../../engine/trace/same-data.js'
 import type { RunResult } from '../../../runs/run/index.js'
-import { CHECKS_OF_ALL_RUNS } from '../../../runs/run/violations.js'
+import { IMPLICIT_CHECKS } from '../../../runs/run/violations.js'
 import { explain } from '../causes/explanation.js'
 import type { Step } from '../causes/steps.js'
 
@@ -10,20 +10,20 @@ export function repeatLines(result: RunResult): string[] {
   const ignoreIds = result.trace?.processes.ignoreIds
   const explanation = ignoreIds?.size ? explain(result) : undefined
   if (explanation === undefined || explanation.isStuck) return []
-  if (CHECKS_OF_ALL_RUNS.includes(explanation.violation.check)) return []
+  if (IMPLICIT_CHECKS.includes(explanation.violation.check)) return []
   const { run, past } = explanation
   const firstSteps = new Map<string, Step>()
   for (const step of run.all) {
     const { kind, node = '', peer = '', payload, at } = step.event
     if (kind !== 'deliver' || !ignoreIds!.has(node) || run.serverIds.has(peer)) continue
     if (!isCallMessage(payload) || payload.type !== 'seedbed/request') continue
-    const key = `${node} ${requestIdOf(payload, peer)}`
+    const key = `${node} ${getRequestId(payload, peer)}`
     const first = firstSteps.get(key)
     if (first === undefined) firstSteps.set(key, step)
     else if (
       past.steps.has(step) &&
       hasEffect(first) &&
-      (hasEffect(step) || !sameData(answerIn(first), answerIn(step)))
+      (hasEffect(step) || !isSameData(answerIn(first), answerIn(step)))
     )
       return [
         `${node} got a request of ${peer} at ${first.event.at.toFixed(3)} ms, and carried it out again at ${at.toFixed(3)} ms.`,

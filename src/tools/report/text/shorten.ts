@@ -5,9 +5,9 @@ const LEFT_OUT = '…'
 /** The largest number of characters of a string within a long value. */
 const LONGEST = 40
 /** The largest number of scalars of one value that are read. A message may contain a whole database. */
-const MOST_READ = 300
+const MAX_READ = 300
 /** The largest number of them that are tried for a line. */
-const MOST_TRIED = 60
+const MAX_TRIED = 60
 
 /** A scalar, or an empty object or list, within a value. */
 interface Leaf {
@@ -55,7 +55,7 @@ export class Shortener {
     )
     const type = typeLeafOf(leaves.filter(({ path }) => path.length <= this.maxTypeDepth))
     const kept = [type ?? ranked[0]]
-    for (const leaf of ranked.slice(0, MOST_TRIED))
+    for (const leaf of ranked.slice(0, MAX_TRIED))
       if (written(value, [...kept, leaf]).length <= (this.differs(leaf) ? most + extra : most))
         kept.push(leaf)
     return written(value, kept)
@@ -91,7 +91,7 @@ function leavesOf(value: unknown, path: readonly string[] = [], field = '', foun
     return found
   }
   for (const [name, part] of partsOf(value)) {
-    if (found.length >= MOST_READ) break
+    if (found.length >= MAX_READ) break
     leavesOf(part, [...path, name], Array.isArray(value) ? field : name, found)
   }
   return found

@@ -1,13 +1,13 @@
-import { VALUE_BEFORE } from '../../../engine/kernel/shown-as.js'
+import { PREVIOUS_VALUE_KEY } from '../../../engine/kernel/shown-as.js'
 import { describeCall } from '../../../checks/check/model.js'
 import { describeEffect, describeFault, type Fault } from '../../../engine/faults/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { brief } from '../values.js'
-import { isOfConnection, messageContent, messageName, sentIn, withoutMarkup } from '../messages.js'
+import { isOfConnection, messageContent, messageName, sentIn, stripHtml } from '../messages.js'
 import { keepingError, logSummary, logText } from './log-text.js'
 import { timesUpTo } from './times.js'
 import { wireOf, type Wire } from '../trace-reader.js'
-import { storageLabelOf } from '../../../engine/kernel/storage-event.js'
+import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
 /** The layout of the lines in one list. */
 interface Layout {
@@ -61,7 +61,7 @@ export function eventText(
       // No time has passed: this timer only continues a hosted program.
       return /^of 0 ms/.test(String(payload))
         ? undefined
-        : (storageLabelOf(payload) ?? `timer ${String(payload)}`)
+        : (getStorageLabel(payload) ?? `timer ${String(payload)}`)
     case 'invoke':
       return `asks: ${describeCall(payload, undefined)}`
     case 'complete': {
@@ -117,9 +117,8 @@ const LONGEST_ERROR = 120
 function outputText(outcome: string, output: unknown): string {
   const { status, body } = (output ?? {}) as { readonly status?: unknown; readonly body?: unknown }
   if (typeof status === 'number' && status >= 400 && typeof body === 'string')
-    return `status ${status}${body === '' ? '' : `, ${keepingError(withoutMarkup(body), LONGEST_ERROR)}`}`
-  if (outcome !== 'ok' && typeof output === 'string')
-    return keepingError(withoutMarkup(output), LONGEST_ERROR)
+    return `status ${status}${body === '' ? '' : `, ${keepingError(stripHtml(body), LONGEST_ERROR)}`}`
+  if (outcome !== 'ok' && typeof output === 'string') return keepingError(stripHtml(output), LONGEST_ERROR)
   return brief(output)
 }
 
@@ -146,7 +145,7 @@ interface Write {
 }
 
 function written({ operation, file, payload }: Write, show: Show): string {
-  if (Array.isArray(payload) && VALUE_BEFORE in payload)
+  if (Array.isArray(payload) && PREVIOUS_VALUE_KEY in payload)
     return `${operation} ${file} ${show([payload[0]], 120)}`
   const how = operation === 'append' ? 'wrote to' : operation
   return `${how} ${file}${payload === undefined ? '' : ` ${show(payload, 120)}`}`

@@ -4,7 +4,7 @@ import { faultsOf, spansOf } from '../html/story-events.js'
 import { messageName } from '../messages.js'
 import { eventText, messageText } from '../text/trace-lines.js'
 import { brief, wellFormed } from '../values.js'
-import { wholeTrace } from '../../../engine/trace/whole-trace.js'
+import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { operationSpans } from './operation-spans.js'
 import { wireOf } from '../trace-reader.js'
 
@@ -70,7 +70,7 @@ const LONGEST = 120
  * @public
  */
 export function toPerfetto(result: RunResult): PerfettoTrace {
-  const trace = wholeTrace(result)
+  const trace = requireFullTrace(result)
   const { scenario, seed, digest, violations, virtualMs: end } = result
   const tracks = new Tracks(trace.nodeIds())
   for (const period of periodsOf(result, trace)) tracks.addPeriod(period)

@@ -2,7 +2,7 @@ import type { RunResult } from '../../../runs/run/index.js'
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import { eventText, messageText } from '../text/trace-lines.js'
 import { brief, wellFormed } from '../values.js'
-import { wholeTrace } from '../../../engine/trace/whole-trace.js'
+import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { wireOf } from '../trace-reader.js'
 
 /** Matches a line of the log. ShiViz requires the groups `host`, `clock` and `event`. */
@@ -53,7 +53,7 @@ export function toShiViz(result: RunResult, { last = 2_000 }: ShiVizOptions = {}
 }
 
 function linesOf(result: RunResult): Line[] {
-  const trace = wholeTrace(result)
+  const trace = requireFullTrace(result)
   const wire = wireOf(trace)
   const sent = new Map<number, string>()
   for (const event of trace) {

@@ -3,10 +3,10 @@ import { messageName } from '../messages.js'
 import { type Call, callsOf, type ServedRequest } from '../calls.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { wellFormed } from '../values.js'
-import { wholeTrace } from '../../../engine/trace/whole-trace.js'
+import { requireFullTrace } from '../../../engine/trace/whole-trace.js'
 import { unixNanos } from '../metrics/metric-family.js'
 import { operationSpans, type Span } from './operation-spans.js'
-import { storageLabelOf } from '../../../engine/kernel/storage-event.js'
+import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
 /**
  * Returns spans for the messages that were sent for an operation before it ended, from their sending to their arrival. They show how a
@@ -37,7 +37,7 @@ function messageSpans(trace: Trace, owners: readonly (number | undefined)[], spa
 
 /** Returns whether a timer belongs to a hosted program. Such a timer continues earlier work; a timer of a protocol starts new work. */
 const isOfProgram = (timer: unknown): boolean =>
-  storageLabelOf(timer) !== undefined || /^of [\d.]+ ms/.test(String(timer))
+  getStorageLabel(timer) !== undefined || /^of [\d.]+ ms/.test(String(timer))
 
 /**
  * Determines from the causes of events to which span each event of a run belongs: an operation, or a request that a node handles.
@@ -70,7 +70,7 @@ function ownersOf(trace: Trace, calls: readonly Call[]): (number | undefined)[] 
 
 /** Returns spans for the operations, calls, handled requests and messages of a run, in the order in which they began. */
 function spansOf(result: RunResult): Span[] {
-  const trace = wholeTrace(result)
+  const trace = requireFullTrace(result)
   const calls = callsOf(trace)
   const owners = ownersOf(trace, calls)
   const spans = [

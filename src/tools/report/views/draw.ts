@@ -1,5 +1,12 @@
 /** Draws the views of a scene as HTML. Lessons and reports show the same ones. */
-import { isBoxes, isChoice, isLease, isQuorum, type Shown, viewText } from '../../../engine/trace/view.js'
+import {
+  isBoxes,
+  isChoice,
+  isLease,
+  isQuorum,
+  type ViewValue,
+  formatViewValue,
+} from '../../../engine/trace/view.js'
 import { escape } from '../html/escape.js'
 import { historyView } from './history.js'
 import { entryBox, isLog, logsView } from './logs.js'
@@ -14,7 +21,7 @@ interface Drawn {
 }
 
 /** The views that draw some values of a process, which the view `state` then leaves out. */
-const TAKES: Partial<Record<ViewName, (value: Shown) => boolean>> = {
+const TAKES: Partial<Record<ViewName, (value: ViewValue) => boolean>> = {
   logs: isLog,
   states: isChoice,
   clocks: isLease,
@@ -30,8 +37,8 @@ const TITLES: Record<ViewName, string> = {
   history: 'History',
 }
 
-const MOST_ENTRIES = 4
-const MOST_BOXES = 4
+const MAX_ENTRIES = 4
+const MAX_BOXES = 4
 
 /** Returns whether a scene has something for a view. */
 export function hasView({ servers, cuts, history }: Scene, name: ViewName): boolean {
@@ -49,7 +56,7 @@ export function drawViews(scene: Scene, names: readonly ViewName[]): string {
   )
   const drawers: Record<ViewName, () => Drawn> = {
     state: () => stateView(servers, names),
-    logs: () => logsView(servers, MOST_ENTRIES),
+    logs: () => logsView(servers, MAX_ENTRIES),
     quorums: () => quorumsView(servers),
     states: () => statesView(servers),
     clocks: () => clocksView(servers),
@@ -77,7 +84,8 @@ function stateView(servers: readonly Server[], names: readonly ViewName[]): Draw
       Object.entries(values)
         .filter(([name]) => onDisk.includes(name) === isOnDisk && !isElsewhere(name))
         .map(([name, value]) => {
-          const isChanged = before !== undefined && viewText(before[name] ?? '') !== viewText(value)
+          const isChanged =
+            before !== undefined && formatViewValue(before[name] ?? '') !== formatViewValue(value)
           return `<span class="item${isChanged ? ' changed' : ''}">${escape(name)} ${valueHtml(value)}</span>`
         })
         .join(' ')
@@ -88,15 +96,15 @@ function stateView(servers: readonly Server[], names: readonly ViewName[]): Draw
   return { hint: '', body: `<table>${head}${rows.join('')}</table>` }
 }
 
-const valueHtml = (value: Shown): string =>
+const valueHtml = (value: ViewValue): string =>
   isBoxes(value)
-    ? `${value.length > MOST_BOXES ? '… ' : ''}${value.slice(-MOST_BOXES).map(entryBox).join(' ')}`
-    : `<b>${escape(viewText(value))}</b>`
+    ? `${value.length > MAX_BOXES ? '… ' : ''}${value.slice(-MAX_BOXES).map(entryBox).join(' ')}`
+    : `<b>${escape(formatViewValue(value))}</b>`
 
 /** Returns a row for each value of a form, of the servers that are up. */
-function rowsOf<T extends Shown>(
+function rowsOf<T extends ViewValue>(
   servers: readonly Server[],
-  is: (value: Shown) => value is T,
+  is: (value: ViewValue) => value is T,
   cellsOf: (value: T) => string,
 ): string {
   const rows = servers.flatMap(({ id, isDown, values }) =>

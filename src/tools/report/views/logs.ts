@@ -1,23 +1,25 @@
 /** Draws the logs of servers: a column for each index, and a colour for each term. */
-import { type Box, isBoxes, type Shown } from '../../../engine/trace/view.js'
+import { type ViewBox, isBoxes, type ViewValue } from '../../../engine/trace/view.js'
 import { escape } from '../html/escape.js'
 import { progressRow } from './progress.js'
 import { leads, type Server } from './scene.js'
 
 const COLOURS = 6
 /** The characters of entries that fit side by side, next to the columns that only the indexes of a leader need. */
-const MOST_CHARACTERS = 15
+const MAX_CHARACTERS = 15
 
-export const isLog = (value: Shown): value is readonly Box[] => isBoxes(value) && value[0].index !== undefined
+export const isLog = (value: ViewValue): value is readonly ViewBox[] =>
+  isBoxes(value) && value[0].index !== undefined
 
-const entriesOf = (values: Server['values'] = {}): readonly Box[] => Object.values(values).find(isLog) ?? []
+const entriesOf = (values: Server['values'] = {}): readonly ViewBox[] =>
+  Object.values(values).find(isLog) ?? []
 
 /** Entries of one value may differ in their terms, as in Paxos. */
-const agree = (a: Box, b: Box): boolean => (a.text && b.text ? a.text === b.text : a.term === b.term)
+const agree = (a: ViewBox, b: ViewBox): boolean => (a.text && b.text ? a.text === b.text : a.term === b.term)
 
 /** Returns the first index at which the servers have committed different entries, or one has replaced a committed entry. */
 function conflictIn(servers: readonly Server[]): number | undefined {
-  const first = new Map<number | undefined, Box>()
+  const first = new Map<number | undefined, ViewBox>()
   const conflicts = servers.flatMap(({ values, committed = [] }) => {
     const entries = entriesOf(values)
     const own = new Map(committed.map((entry) => [entry.index, entry]))
@@ -51,13 +53,13 @@ export function logsView(servers: readonly Server[], most: number): { hint: stri
     conflict === undefined ? last : Math.max(conflict, Math.min(last, Math.max(most, conflict + 1)))
   const indexes = Array.from({ length: Math.min(most, right) }, (_, i) => right - i).reverse()
   const hasEarlier = progress.length > 0
-  while (hasEarlier && indexes.length > 2 && charactersAt(indexes, servers) > MOST_CHARACTERS) indexes.shift()
+  while (hasEarlier && indexes.length > 2 && charactersAt(indexes, servers) > MAX_CHARACTERS) indexes.shift()
   const rows = servers.map(({ id, role = '', isDown, values, before, committed = [] }) => {
     const entries = entriesOf(values)
     const earlier = entriesOf(before)
-    const at = (list: readonly Box[], index: number): Box | undefined =>
+    const at = (list: readonly ViewBox[], index: number): ViewBox | undefined =>
       list.find((one) => one.index === index)
-    const isSame = (a: Box | undefined, b: Box | undefined): boolean =>
+    const isSame = (a: ViewBox | undefined, b: ViewBox | undefined): boolean =>
       a?.term === b?.term && a?.text === b?.text
     const cells = indexes.map((index) => {
       const entry = at(entries, index)
@@ -97,7 +99,7 @@ export function logsView(servers: readonly Server[], most: number): { hint: stri
   }
 }
 
-export function entryBox({ text, term, isFinal }: Box): string {
+export function entryBox({ text, term, isFinal }: ViewBox): string {
   const colour = term === undefined ? '' : ` term-${Math.abs(term) % COLOURS}`
   const words = [term === undefined ? '' : `t${term}`, text && `<b>${escape(text)}</b>`, isFinal ? '✓' : '']
   return `<span class="box${colour}${isFinal ? ' final' : ''}">${words.filter(Boolean).join(' ')}</span>`

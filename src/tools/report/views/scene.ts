@@ -1,5 +1,5 @@
 /** The data of the views, which lessons and reports share. */
-import { type Box, isBoxes, type Shown } from '../../../engine/trace/view.js'
+import { type ViewBox, isBoxes, type ViewValue } from '../../../engine/trace/view.js'
 import type { HistoryShown } from './history.js'
 
 export interface Server {
@@ -7,14 +7,14 @@ export interface Server {
   readonly isDown: boolean
   readonly role?: string | undefined
   /** Of a server that is down, the views show only those of `onDisk`. */
-  readonly values: Readonly<Record<string, Shown>>
+  readonly values: Readonly<Record<string, ViewValue>>
   readonly onDisk?: readonly string[] | undefined
   /** The reading of its clock, ms. */
   readonly clock?: number | undefined
   /** The entries of its log that it has ever shown as committed. */
-  readonly committed?: readonly Box[] | undefined
+  readonly committed?: readonly ViewBox[] | undefined
   /** Its values at an earlier moment. The differences are marked. */
-  readonly before?: Readonly<Record<string, Shown>> | undefined
+  readonly before?: Readonly<Record<string, ViewValue>> | undefined
   /** The indexes that a leader keeps for its followers. At most one server of a scene has them. */
   readonly progress?: readonly Progress[] | undefined
 }
@@ -29,7 +29,7 @@ export const leads = (role = ''): boolean => /^(lead|primary)/.test(role)
 
 /** Returns the values that survive a crash. A log loses its marks, because servers keep in memory how far it is committed. */
 export function keptOnDisk(values: Server['values'], onDisk: readonly string[] = []): Server['values'] {
-  const unmarked = (box: Box): Box => (box.index === undefined ? box : { ...box, isFinal: false })
+  const unmarked = (box: ViewBox): ViewBox => (box.index === undefined ? box : { ...box, isFinal: false })
   return Object.fromEntries(
     Object.entries(values)
       .filter(([name]) => onDisk.includes(name))

@@ -254,7 +254,9 @@ describe('a ready check', () => {
       duration: 10,
       checks: [uniqueIds()],
     }
-    expect(() => scenario(parts)).toThrow('scenario "idle": checks: unique-ids checks the operations of clients')
+    expect(() => scenario(parts)).toThrow(
+      'scenario "idle": checks: unique-ids checks the operations of clients',
+    )
   })
 })
 

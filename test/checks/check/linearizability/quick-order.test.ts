@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { hasQuickOrder } from '../../../../src/checks/check/linearizability/quick-order.js'
+import { canLinearizeQuickly } from '../../../../src/checks/check/linearizability/quick-order.js'
 import { bruteForce } from '../brute-force.js'
 import { randomHistory, workloads } from '../random-history.js'
 import { Random } from '../random.js'
@@ -12,7 +12,7 @@ it.each(registers)('$name: finds an order for most linearizable histories, and f
     const history = randomHistory(new Random(seed + 1), workload, 6).filter(({ input }) => input.key !== 'y')
     return {
       isLegal: bruteForce(history, workload.model) === 'ok',
-      isFound: hasQuickOrder(history, workload.model),
+      isFound: canLinearizeQuickly(history, workload.model),
     }
   })
   const legal = verdicts.filter(({ isLegal }) => isLegal)

@@ -1,16 +1,21 @@
 import { expect, it } from 'vitest'
 import { CycleSearch } from '../../../../src/checks/check/transactions/cycle-search.js'
-import { DependencyGraph, RW, WW } from '../../../../src/checks/check/transactions/dependency-graph.js'
+import {
+  DependencyGraph,
+  RW_EDGE,
+  WW_EDGE,
+} from '../../../../src/checks/check/transactions/dependency-graph.js'
 
 /** Vertices are letters; `A>B` overwrote, `A?B` was overwritten after reading. */
 function find(...edges: string[]) {
   const graph = new DependencyGraph(5)
   const vertex = (letter: string) => letter.charCodeAt(0) - 65
-  for (const [from, how, to] of edges) graph.add(vertex(from), vertex(to), how === '>' ? WW : RW, -1)
+  for (const [from, how, to] of edges)
+    graph.add(vertex(from), vertex(to), how === '>' ? WW_EDGE : RW_EDGE, -1)
   graph.seal()
   const { edges: found, complete } = new CycleSearch(graph).find([0, 1, 2, 3, 4], {
-    mask: WW | RW,
-    first: RW,
+    mask: WW_EDGE | RW_EDGE,
+    first: RW_EDGE,
     antiDependencies: 'nonadjacent',
   })
   return { length: found?.length, complete }

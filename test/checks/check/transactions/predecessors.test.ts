@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import {
   DependencyGraph,
-  PROCESS,
-  topologicalVertices,
-  WR,
+  PROCESS_EDGE,
+  sortTopologically,
+  WR_EDGE,
 } from '../../../../src/checks/check/transactions/dependency-graph.js'
-import { predecessors } from '../../../../src/checks/check/transactions/predecessors.js'
+import { findPredecessors } from '../../../../src/checks/check/transactions/predecessors.js'
 import { Random } from '../random.js'
 
 it.each([
@@ -21,13 +21,13 @@ it.each([
     graph.add(from, to, kind, -1)
     edges.push([from, to])
   }
-  for (let i = processes; i < transactions; i++) add(i - processes, i, PROCESS)
+  for (let i = processes; i < transactions; i++) add(i - processes, i, PROCESS_EDGE)
   for (let i = 0; i < 150; i++) {
     const from = random.below(transactions - 1)
-    add(from, from + 1 + random.below(transactions - 1 - from), WR)
+    add(from, from + 1 + random.below(transactions - 1 - from), WR_EDGE)
   }
-  for (const before of [10, 20]) add(before, hub, WR)
-  add(hub, 120, WR)
+  for (const before of [10, 20]) add(before, hub, WR_EDGE)
+  add(hub, 120, WR_EDGE)
   graph.seal()
 
   const reached = Array.from({ length: transactions + 1 }, () => new Set<number>())
@@ -35,8 +35,8 @@ it.each([
     for (const [from, to] of edges.sort(([a], [b]) => (a === hub ? 119.5 : a) - (b === hub ? 119.5 : b)))
       for (const one of [from, ...reached[from]]) reached[to].add(one)
 
-  const mask = PROCESS | WR
-  const found = predecessors(graph, mask, topologicalVertices(graph, mask)!)!
+  const mask = PROCESS_EDGE | WR_EDGE
+  const found = findPredecessors(graph, mask, sortTopologically(graph, mask)!)!
   const wrong = reached
     .slice(0, transactions)
     .flatMap((before, t) =>

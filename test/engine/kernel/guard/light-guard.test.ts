@@ -6,7 +6,7 @@ import { setTimeout as sleepForReal } from 'node:timers/promises'
 import { setTimeout as timerOfNode } from 'node:timers'
 import { expect, it, vi } from 'vitest'
 import type { ClientEnv, Env } from 'seedbed'
-import { lightWatchWorks } from '../../../../src/engine/kernel/guard/index.js'
+import { canUseLightGuard } from '../../../../src/engine/kernel/guard/index.js'
 import { Lab, type Behaviour } from '../../../lab.js'
 
 const FILE = import.meta.filename
@@ -163,12 +163,12 @@ it('nobody is suspected for what the host and other worlds do meanwhile', async 
 })
 
 it('where the host numbers its promises, a light watch is of no use, and says so', async () => {
-  expect(lightWatchWorks()).toBe(true)
+  expect(canUseLightGuard()).toBe(true)
   const numbered = Number(process.versions.node.split('.')[0]) < 24
   const storage = new AsyncLocalStorage()
   await storage.run(1, async () => {
     await hops(1)
-    expect(lightWatchWorks()).toBe(!numbered)
+    expect(canUseLightGuard()).toBe(!numbered)
   })
   storage.disable()
 })

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { namedFirst } from '../../../../src/runs/search/shrink/passes/large-pieces.js'
+import { rankMentionedOperations } from '../../../../src/runs/search/shrink/passes/large-pieces.js'
 
 const operations = Array.from({ length: 20 }, (_, id) => ({
   id,
@@ -8,7 +8,7 @@ const operations = Array.from({ length: 20 }, (_, id) => ({
   input: { f: 'put', key: `k${id % 5}`, order: `order-${id}` },
 }))
 const named = (message: string, details?: unknown): number[] =>
-  namedFirst(operations, { message, details }).map(({ id }) => id)
+  rankMentionedOperations(operations, { message, details }).map(({ id }) => id)
 
 it('names the operation that a violation speaks of, before those that share a key with it', () => {
   expect(named('order-7 was charged twice: k2 is wrong')).toEqual([7, 2, 12, 17])

@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest'
-import { violationOfCheck } from '../../../../src/runs/run/violations.js'
+import { createCheckErrorViolation } from '../../../../src/runs/run/violations.js'
 import {
-  comparedParts,
-  sameViolation,
-  stillFails,
+  pickComparedFields,
+  createViolationMatcher,
+  createStoredViolationMatcher,
 } from '../../../../src/runs/search/shrink/same-violation.js'
 
 const same = (check: string, one: string, other: string): boolean =>
-  sameViolation({ check, message: one, at: 1 })({ check, message: other, at: 2 })
+  createViolationMatcher({ check, message: one, at: 1 })({ check, message: other, at: 2 })
 
 describe('two violations are the same', () => {
   it('when one check reports them in the same words, wherever and with whatever values', () => {
     expect(same('election-safety', 'n1 and n2 lead term 3', 'n2 and n3 lead term 4')).toBe(true)
-    expect(sameViolation({ check: 'a', message: '' })({ check: 'b', message: '' })).toBe(false)
+    expect(createViolationMatcher({ check: 'a', message: '' })({ check: 'b', message: '' })).toBe(false)
     expect(same('orders', '"c1-3" was charged twice', '"c1-4" and "c2-9" were charged twice')).toBe(true)
     expect(same('orders', 'order 3 was charged twice', 'order 3 was charged twice, by shop and till')).toBe(
       true,
@@ -34,7 +34,7 @@ describe('two violations are the same', () => {
 
   it('whatever values of operations their messages name', () => {
     const operations = ['alice', 'bob'].map((user, id) => ({ id, client: 'c1', at: 0, input: { user } }))
-    const isSame = sameViolation({ check: 'users', message: 'alice was charged twice' }, operations)
+    const isSame = createViolationMatcher({ check: 'users', message: 'alice was charged twice' }, operations)
     expect(isSame({ check: 'users', message: 'bob was charged twice' })).toBe(true)
     expect(isSame({ check: 'users', message: 'alice was locked out' })).toBe(false)
   })
@@ -52,7 +52,7 @@ describe('two violations are the same', () => {
         throw new Error('it takes a minute to say')
       },
     }
-    expect(sameViolation(violation)(violation)).toBe(true)
+    expect(createViolationMatcher(violation)(violation)).toBe(true)
   })
 
   it('when handlers threw the same error at the same line', () => {
@@ -62,37 +62,37 @@ describe('two violations are the same', () => {
     expect(same(check, threw('Error: no entry 5'), 'a handler of n2 threw Error: no entry 5')).toBe(true)
     expect(same(check, threw('Error: no entry 5'), threw('Error: a full disk'))).toBe(false)
     const at = (place: string) => ({ check, message: `${threw('TypeError: x')} at ${place}`, at: 1, place })
-    expect(sameViolation(at('a.ts:3'))(at('a.ts:3'))).toBe(true)
-    expect(sameViolation(at('a.ts:3'))(at('a.ts:9'))).toBe(false)
+    expect(createViolationMatcher(at('a.ts:3'))(at('a.ts:3'))).toBe(true)
+    expect(createViolationMatcher(at('a.ts:3'))(at('a.ts:9'))).toBe(false)
     // Failure files of earlier versions name no place.
-    expect(sameViolation({ check, message: threw('TypeError: x') })(at('a.ts:3'))).toBe(true)
+    expect(createViolationMatcher({ check, message: threw('TypeError: x') })(at('a.ts:3'))).toBe(true)
   })
 })
 
 it('a run still fails as its file says when another version reports it in other words, errors excepted', () => {
   const found = { check: 'orders', message: 'c1-3 was charged twice' }
-  expect(stillFails({ check: 'orders', message: 'double charge' })(found)).toBe(true)
+  expect(createStoredViolationMatcher({ check: 'orders', message: 'double charge' })(found)).toBe(true)
   const threw = (error: string) => ({
     check: 'no-uncaught-errors',
     message: `a handler of n1 threw ${error}`,
   })
-  expect(stillFails(threw('Error: a full disk'))(threw('Error: no entry'))).toBe(false)
+  expect(createStoredViolationMatcher(threw('Error: a full disk'))(threw('Error: no entry'))).toBe(false)
 })
 
 it('the error of a check is recognised by its field, and in a failure file by its words', () => {
   const check = 'no double charge'
-  const thrown = violationOfCheck(check, new TypeError('x'), undefined)
+  const thrown = createCheckErrorViolation(check, new TypeError('x'), undefined)
   const { origin: _, ...stored } = thrown
-  const reworded = comparedParts({ ...thrown, message: 'other words' })
+  const reworded = pickComparedFields({ ...thrown, message: 'other words' })
   for (const known of [thrown, stored]) {
-    expect(stillFails(known)(reworded)).toBe(true)
-    expect(stillFails(known)({ check, message: 'c1-3 was charged twice' })).toBe(false)
+    expect(createStoredViolationMatcher(known)(reworded)).toBe(true)
+    expect(createStoredViolationMatcher(known)({ check, message: 'c1-3 was charged twice' })).toBe(false)
   }
 })
 
 it('errors of connections are the same only for the same peer, also in a failure file', () => {
   const error = { check: 'no-uncaught-errors', message: 'app threw Error: read ECONNRESET' }
-  const to = (peer: string) => comparedParts({ ...error, origin: { peer } })
+  const to = (peer: string) => pickComparedFields({ ...error, origin: { peer } })
   for (const known of [to('db'), { ...error, stack: 'on a connection to db, opened by pg' }])
-    expect([to('db'), to('cache')].map(sameViolation(known))).toEqual([true, false])
+    expect([to('db'), to('cache')].map(createViolationMatcher(known))).toEqual([true, false])
 })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { always, run, scenario, type Env, type Plan, type Process } from 'seedbed'
 import { shrink } from 'seedbed/search'
-import { isLong, stretchOf } from '../../../../src/runs/search/shrink/passes/large-pieces.js'
+import { isLongPlan, slicePlan } from '../../../../src/runs/search/shrink/passes/large-pieces.js'
 
 const crash = (node: string, at: number, until?: number) =>
   ({ fault: 'crash', node, at, ...(until !== undefined && { until }) }) as const
@@ -20,7 +20,7 @@ describe('a stretch of a plan', () => {
       operations: [get(1, 1_999), get(2, 2_000), get(3, 2_999), get(4, 3_000)],
       calm: true,
     }
-    expect(stretchOf(plan, 2_000, 3_000)).toEqual({
+    expect(slicePlan(plan, 2_000, 3_000)).toEqual({
       faults: [crash('n2', 500, 1_000), crash('n3', 500), crash('n4', 700, 7_500)],
       operations: [get(2, 500), get(3, 1_499)],
       calm: true,
@@ -30,7 +30,7 @@ describe('a stretch of a plan', () => {
 
   it('keeps all times and gets a shorter duration if it begins at 0 ms', () => {
     const plan: Plan = { faults: [crash('n1', 100)], operations: [get(1, 50)] }
-    expect(stretchOf(plan, 0, 300)).toEqual({ ...plan, duration: 300 })
+    expect(slicePlan(plan, 0, 300)).toEqual({ ...plan, duration: 300 })
   })
 
   it('is looked for in plans with many events', () => {
@@ -38,7 +38,7 @@ describe('a stretch of a plan', () => {
       faults: Array.from({ length }, (_, i) => crash('n1', i)),
       operations: [],
     })
-    expect([isLong(events(29)), isLong(events(30))]).toEqual([false, true])
+    expect([isLongPlan(events(29)), isLongPlan(events(30))]).toEqual([false, true])
   })
 })
 

@@ -13,7 +13,7 @@ import {
 } from 'seedbed'
 import { type Shrunk, shrink } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
-import { keyOf } from '../../../../src/runs/search/shrink/candidate-key.js'
+import { getCandidateKey } from '../../../../src/runs/search/shrink/candidate-key.js'
 
 async function shrunk(of: Scenario): Promise<Shrunk> {
   for (let seed = 0; ; seed++) {
@@ -157,7 +157,7 @@ it('removes in its first attempts all operations and faults that have not contri
 
 it('knows a candidate again whose fields have another order, or no effect', () => {
   const key = (plan: object, seed = 7) =>
-    keyOf({ seed, parameters: {}, plan: { faults: [], operations: [], ...plan } })
+    getCandidateKey({ seed, parameters: {}, plan: { faults: [], operations: [], ...plan } })
   expect(key({ calm: true, duration: 5, delays: [], chanceOf: 7 })).toBe(key({ duration: 5, calm: true }))
   expect(new Set([{}, { chanceOf: 8 }, { splits: [] }, { calm: true }].map((plan) => key(plan))).size).toBe(4)
 })

@@ -4,11 +4,11 @@ import { configure, onlyFaults, type Plan, run, type RunResult } from 'seedbed'
 import type { Fault } from 'seedbed/faults'
 import { failureOf, shrink, type ShrinkProgress, type Shrunk } from 'seedbed/search'
 import { RandomStreams } from '../../../../src/engine/kernel/index.js'
-import { Bounds } from '../../../../src/runs/search/shrink/walk/bounds.js'
-import { definiteFaults } from '../../../../src/runs/search/shrink/walk/definite.js'
-import { isByChance } from '../../../../src/runs/search/shrink/walk/link-faults.js'
-import { withNearSeed } from '../../../../src/runs/search/shrink/walk/near-seed.js'
-import { Player, Tape } from '../../../../src/runs/search/shrink/walk/tape.js'
+import { FaultBounds } from '../../../../src/runs/search/shrink/walk/bounds.js'
+import { makeFaultsDeterministic } from '../../../../src/runs/search/shrink/walk/deterministic-faults.js'
+import { isProbabilistic } from '../../../../src/runs/search/shrink/walk/link-faults.js'
+import { replaceOverridesWithSeed } from '../../../../src/runs/search/shrink/walk/seed-search.js'
+import { RandomTapePlayer, RandomTape } from '../../../../src/runs/search/shrink/walk/tape.js'
 import { densePlan, DURATION, elections } from './elections.js'
 
 /** Returns the first dense plan that fails in the second half of its run, after many elections. */
@@ -31,7 +31,7 @@ describe('shrinking a dense plan', () => {
     const { before, after, failure } = shrunk
     expect(before.faults).toBeGreaterThan(50)
     expect(after.faults + after.decisions).toBeLessThanOrEqual(5)
-    expect(failure.plan.faults.filter(isByChance)).toEqual([])
+    expect(failure.plan.faults.filter(isProbabilistic)).toEqual([])
     expect(shrunk.minimal).toBe(true)
   })
 
@@ -71,8 +71,8 @@ describe('definite faults', () => {
         .map(({ at, node, peer, n }) => `${at} ${peer}>${node} ${n}`)
     const plan = densePlan(seed)
     const original = await run(elections, { seed, plan, trace: true })
-    const faults = definiteFaults(plan.faults, original.trace!, new RandomStreams(seed), DURATION)
-    expect(faults.filter(isByChance)).toEqual([])
+    const faults = makeFaultsDeterministic(plan.faults, original.trace!, new RandomStreams(seed), DURATION)
+    expect(faults.filter(isProbabilistic)).toEqual([])
     const definite = await run(elections, { seed, plan: { ...plan, faults }, trace: true })
     expect(arrivals(definite)).toEqual(arrivals(original))
   })
@@ -81,8 +81,12 @@ describe('definite faults', () => {
 describe('a tape', () => {
   const STREAM = 'node/n1/0/election'
   /** Draws from one stream at these times. */
-  function play(tape: Tape, times: readonly number[], stream = STREAM): { values: number[]; player: Player } {
-    const player = new Player(tape, 1_000, false)
+  function play(
+    tape: RandomTape,
+    times: readonly number[],
+    stream = STREAM,
+  ): { values: number[]; player: RandomTapePlayer } {
+    const player = new RandomTapePlayer(tape, 1_000, false)
     let now = 0
     const random = new RandomStreams(
       1,
@@ -91,7 +95,7 @@ describe('a tape', () => {
     ).get(stream)
     return { player, values: times.map((time) => ((now = time), random.next())) }
   }
-  const { values: recorded, player } = play(new Tape(), [0, 100, 200, 200])
+  const { values: recorded, player } = play(new RandomTape(), [0, 100, 200, 200])
   const tape = player.recorded
 
   it('gives the numbers of the nearest time, also to a later incarnation', () => {
@@ -134,7 +138,7 @@ describe('the search for a near seed', () => {
       return Promise.resolve(streams.slice(0, 3).every((stream) => random.get(stream).next() < 0.1))
     }
     const overrides = streams.map((stream) => ({ stream, n: 0, value: 0.05 }))
-    const plan = await withNearSeed({ faults: [], operations: [], overrides }, fails, () => false)
+    const plan = await replaceOverridesWithSeed({ faults: [], operations: [], overrides }, fails, () => false)
     expect(plan.overrides).toEqual([])
     expect(await fails(plan)).toBe(true)
     expect(runs).toBeLessThan(150)
@@ -169,11 +173,11 @@ describe('the bounds of a walk', () => {
     ['a longer pause', false, [pause('n2', 0, 150)]],
     ['more servers down at once', false, [pause('n1', 0, 100), pause('n2', 50, 100)]],
   ])('%s: %s', (_, isAllowed, faults) => {
-    expect(new Bounds(original, parts, DURATION).allows(faults, DURATION)).toBe(isAllowed)
+    expect(new FaultBounds(original, parts, DURATION).allows(faults, DURATION)).toBe(isAllowed)
   })
 
   it('allow no kind outside the fault model', () => {
     const narrow = { ...parts, faultModel: onlyFaults('pause', 'links') }
-    expect(new Bounds(original, narrow, DURATION).allows([cut], DURATION)).toBe(false)
+    expect(new FaultBounds(original, narrow, DURATION).allows([cut], DURATION)).toBe(false)
   })
 })

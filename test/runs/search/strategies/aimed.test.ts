@@ -2,9 +2,9 @@ import { at, callQuorum, nemesis, run, scenario, workloadOf } from 'seedbed'
 import { cutsOf } from 'seedbed/network'
 import { campaign, seedRunner } from 'seedbed/search'
 import { describe, expect, it } from 'vitest'
-import { usageOf } from '../../../../src/runs/run/usage-run.js'
-import { furtherSeeds } from '../../../../src/runs/search/work.js'
-import { subjectOf } from '../../../../src/runs/run/subject.js'
+import { getTrialProfile } from '../../../../src/runs/run/trial-run.js'
+import { countAdditionalSeeds } from '../../../../src/runs/search/work.js'
+import { instantiateScenario } from '../../../../src/runs/run/scenario-instance.js'
 
 /** Clients write to a majority of three stores, which send each other nothing. */
 const stores = (more: object = {}) =>
@@ -46,7 +46,7 @@ async function shareOfUsed(strategy: string, options = {}): Promise<number> {
 describe('a protocol whose clients coordinate', () => {
   it('has its links and its round trip observed', async () => {
     const network = { latency: { model: 'constant', ms: 7 } }
-    expect(await usageOf(subjectOf(stores({ network }), {}))).toMatchObject({
+    expect(await getTrialProfile(instantiateScenario(stores({ network }), {}))).toMatchObject({
       pairs: [
         [
           ['c1', 'c2'],
@@ -112,7 +112,7 @@ it('a trial run shows how long servers wait for each other, although they count 
     }
   }
   const ticks = scenario({ name: 'ticks', servers: { count: 2, process }, duration: 4000, checks: [] })
-  const { patience } = await usageOf(subjectOf(ticks, {}))
+  const { patience } = await getTrialProfile(instantiateScenario(ticks, {}))
   expect(patience).toBeGreaterThanOrEqual(290)
   expect(patience).toBeLessThanOrEqual(310)
 })
@@ -144,7 +144,7 @@ describe('the default campaign', () => {
   const sizeFor = (events: number): number => {
     let runs = 100
     for (let more = 1; more > 0; runs += more)
-      more = furtherSeeds({ runs, passed: runs, events: runs * events })
+      more = countAdditionalSeeds({ runs, passed: runs, events: runs * events })
     return runs
   }
 
@@ -153,6 +153,6 @@ describe('the default campaign', () => {
   })
 
   it('ends after a run that did not pass', () => {
-    expect(furtherSeeds({ runs: 100, passed: 99, events: 100 })).toBe(0)
+    expect(countAdditionalSeeds({ runs: 100, passed: 99, events: 100 })).toBe(0)
   })
 })

@@ -11,7 +11,7 @@ import {
 } from 'seedbed'
 import { campaign, drawPlan, strategyNamed } from 'seedbed/search'
 import promise from '../../../../bench/further/promise.js'
-import { requestKindsOf } from '../../../../src/runs/run/trial.js'
+import { profileWorkload } from '../../../../src/runs/run/trial-profile.js'
 
 const SEEDS = Array.from({ length: 12 }, (_, seed) => seed)
 const strategy = 'probing'
@@ -132,6 +132,6 @@ it('a read is the smallest request whose answers differ, whatever its name', () 
     ok({ op: 'peek' }, n),
     ok({ op: 'ping' }, 'pong'),
   ])
-  expect(requestKindsOf(history, []).read).toBe('peek op')
-  expect(requestKindsOf([ok({ op: 'add' }, 1), ok({ op: 'add' }, 2)], []).read).toBeUndefined()
+  expect(profileWorkload(history, []).read).toBe('peek op')
+  expect(profileWorkload([ok({ op: 'add' }, 1), ok({ op: 'add' }, 2)], []).read).toBeUndefined()
 })

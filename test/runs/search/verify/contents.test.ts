@@ -1,5 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { allOf, Allowance, contentsOf } from '../../../../src/runs/search/verify/contents.js'
+import {
+  takeFullSnapshot,
+  SnapshotBudget,
+  takeSnapshot,
+} from '../../../../src/runs/search/verify/object-snapshot.js'
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index)
 
@@ -24,7 +28,7 @@ const small: [name: string, object: object, change: () => void][] = (() => {
 describe('what an object holds', () => {
   it.each(small)('is compared and put back: %s', (_name, object, change) => {
     const before = structuredClone(object)
-    const contents = contentsOf(object)
+    const contents = takeSnapshot(object)
     expect(contents.isSame()).toBe(true)
     change()
     expect(contents.isSame()).toBe(false)
@@ -35,37 +39,37 @@ describe('what an object holds', () => {
 
   it('is read in part where it is large', () => {
     const map = new Map(numbers(20_000).map((key) => [key, key]))
-    const contents = contentsOf(map)
+    const contents = takeSnapshot(map)
     expect(contents.isWhole).toBe(false)
     expect(contents.entries).toHaveLength(10_000)
     map.delete(19_999)
     expect(contents.isSame()).toBe(false)
     contents.restore()
     expect(map.size).toBe(19_999)
-    const whole = allOf(map)
+    const whole = takeFullSnapshot(map)
     map.clear()
     whole.restore()
     expect(map.size).toBe(19_999)
   })
 
   it('takes an allowance that all objects share', () => {
-    const allowance = new Allowance(15_000, 1_000)
-    const read = numbers(3).map(() => contentsOf(new Set(numbers(9_000)), allowance).entries.length)
+    const allowance = new SnapshotBudget(15_000, 1_000)
+    const read = numbers(3).map(() => takeSnapshot(new Set(numbers(9_000)), allowance).entries.length)
     expect(read).toEqual([9_000, 6_000, 0])
-    contentsOf(new Uint8Array(1e6), allowance)
+    takeSnapshot(new Uint8Array(1e6), allowance)
     expect(allowance.words).toBe(0)
   })
 
   it('shows each changed byte of a megabyte', () => {
     const table = new Uint8Array(1e6)
-    const contents = contentsOf(table)
+    const contents = takeSnapshot(table)
     table[654_321] = 1
     expect(contents.isSame()).toBe(false)
   })
 
   it('is nothing once it was handed to another thread', () => {
     const table = new Uint8Array(100)
-    const contents = contentsOf(table)
+    const contents = takeSnapshot(table)
     structuredClone(null, { transfer: [table.buffer] })
     expect(contents.isSame()).toBe(false)
     expect(() => contents.restore()).not.toThrow()
@@ -79,7 +83,7 @@ it('putting back the fields of an object keeps its getters', () => {
       return 2
     },
   }
-  const contents = contentsOf(object)
+  const contents = takeSnapshot(object)
   Object.assign(object, { old: 3, added: 4 })
   contents.restore()
   expect(object).toEqual({ old: 1, computed: 2 })

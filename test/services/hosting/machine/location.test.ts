@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { frameOf } from '../../../../src/engine/input/index.js'
-import { isOwnCode, packageFolderOf } from '../../../../src/engine/kernel/own-code.js'
+import { parseStackFrame } from '../../../../src/engine/input/index.js'
+import { isOwnCode, findPackageFolder } from '../../../../src/engine/kernel/own-code.js'
 import { root } from '../../../../scripts/entries.mjs'
 import { written } from '../node/stand-ins.lab.js'
 
@@ -54,11 +54,11 @@ it.each([
   ['    at file:///home/100%/s.mjs:3:7', undefined, '/home/100%/s.mjs'],
   ['    at new Shop (C:\\Program Files (x86)\\s.cjs:3:7)', 'new Shop', 'C:/Program Files (x86)/s.cjs'],
 ])('reads the stack frame %s', (text, call, path) => {
-  expect(frameOf(text)).toEqual({ call, path, line: '3' })
+  expect(parseStackFrame(text)).toEqual({ call, path, line: '3' })
 })
 
 it('tells its own code from that of a project below a folder named src', () => {
-  const folder = packageFolderOf('/home/src/my shop/node_modules/seedbed/dist/index.js')!
+  const folder = findPackageFolder('/home/src/my shop/node_modules/seedbed/dist/index.js')!
   expect(isOwnCode('/home/src/my shop/node_modules/seedbed/dist/node/index.js', folder)).toBe(true)
   expect(isOwnCode('/home/src/my shop/src/app.js', folder)).toBe(false)
 })

@@ -73,7 +73,10 @@ describe('the defaults of Node', () => {
       { highWaterMark: '16k' },
       /nodeDefaults\.highWaterMark must be an integer number of bytes from 1 .*but got "16k"/,
     ],
-    [{ bufferPoolSize: 0 }, /nodeDefaults\.bufferPoolSize must be an integer number of bytes from 1 .*but got 0/],
+    [
+      { bufferPoolSize: 0 },
+      /nodeDefaults\.bufferPoolSize must be an integer number of bytes from 1 .*but got 0/,
+    ],
     [{ highWatermark: 1 }, /highWatermark.*highWaterMark/],
     [16_384, /nodeDefaults must be .*, but got 16384/],
   ])('are refused if they are %j', async (nodeDefaults, message) => {

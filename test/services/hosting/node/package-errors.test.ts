@@ -4,7 +4,7 @@ import path from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { run, scenario } from 'seedbed'
 import { programs } from 'seedbed/node'
-import { stillFails } from '../../../../src/runs/search/shrink/same-violation.js'
+import { createStoredViolationMatcher } from '../../../../src/runs/search/shrink/same-violation.js'
 
 const folder = mkdtempSync(path.join(tmpdir(), 'seedbed-package-errors-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -49,6 +49,6 @@ describe('an uncaught error of a program', () => {
     expect(violation.stack!.split('\n')[0]).toBe(first)
     // Earlier releases did not find the line below many calls.
     const stored = `app threw Error: no key${name === 'deep' ? '' : place}`
-    expect(stillFails({ ...violation, message: stored })(violation)).toBe(true)
+    expect(createStoredViolationMatcher({ ...violation, message: stored })(violation)).toBe(true)
   })
 })

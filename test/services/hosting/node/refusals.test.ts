@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { inProgram, written } from './stand-ins.lab.js'
-import { severityOf } from '../../../../src/engine/trace/log-level.js'
+import { getLogSeverity } from '../../../../src/engine/trace/log-level.js'
 
 const processes =
   'a simulation has no other processes. Add a Node program to the scenario instead, or load another module with the option replace'
@@ -61,7 +61,7 @@ describe('a function that is not simulated', () => {
     expect(lines[1]).toBe(
       `Error: shop called ${name.replace('global.', '')} (uses-refused.cjs:20): ${because}`,
     )
-    expect(lines.slice(0, 2).map(severityOf)).toEqual([undefined, 'error'])
+    expect(lines.slice(0, 2).map(getLogSeverity)).toEqual([undefined, 'error'])
   })
 
   it('names native code in the error, and keeps its folder and its file out of the digest', async () => {
@@ -74,7 +74,7 @@ describe('a function that is not simulated', () => {
     const linux = await requiring('linux.node', 'silently')
     expect(linux.lines).toEqual([expect.stringMatching(/^! shop called require of a native add-on \(/)])
     // The refusal alone is no error of the program, so reports do not take it for a cause.
-    expect(severityOf(linux.lines[0])).toBeUndefined()
+    expect(getLogSeverity(linux.lines[0])).toBeUndefined()
     expect(await requiring('darwin.node', 'silently')).toEqual(linux)
     expect((await requiring('linux.node', 'aloud')).lines[1]).toMatch(
       /^shop called require of .*linux\.node /,

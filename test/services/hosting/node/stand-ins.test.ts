@@ -5,7 +5,7 @@ import http from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { forbidden } from '../../../../src/engine/kernel/guard/index.js'
+import { listForbiddenFunctions } from '../../../../src/engine/kernel/guard/index.js'
 import { inProgram } from './stand-ins.lab.js'
 
 type AnyFunction = (...given: unknown[]) => any
@@ -63,7 +63,7 @@ const calls: Readonly<Record<string, (call: AnyFunction) => unknown>> = {
 }
 
 describe('the list of functions that handlers must not call', () => {
-  const places = forbidden()
+  const places = listForbiddenFunctions()
 
   it('is complete', () => {
     expect(places.map(({ call }) => call).filter((call) => !(call in calls))).toEqual([])

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { at, ensure, nemesis, scenario, type ScenarioOptions, story } from 'seedbed'
 import { judgeCampaign } from 'seedbed/campaign'
 import { cluster, type ClusterMember } from 'seedbed/node'
-import { unwrapped } from '../../../../src/engine/kernel/guard/wrappers.js'
+import { unwrapFunction } from '../../../../src/engine/kernel/guard/wrappers.js'
 
 type Start = (member: ClusterMember) => unknown
 
@@ -158,8 +158,8 @@ describe('a variable of a module', () => {
 
 describe('a function of Node that a module has saved', () => {
   const { now } = Date
-  const realNow = unwrapped(now) as typeof now
-  const realTimer = unwrapped(setTimeout) as typeof setTimeout
+  const realNow = unwrapFunction(now) as typeof now
+  const realTimer = unwrapFunction(setTimeout) as typeof setTimeout
 
   it('is simulated if it was saved after the import', async () => {
     expect(await judged(of(({ note }) => note('now', now())))).toEqual(passes)

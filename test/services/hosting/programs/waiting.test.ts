@@ -11,7 +11,7 @@ import { describe, expect, it } from 'vitest'
 import { installation as ofMysql } from '../../../../servers/mysql/test/installation.js'
 import { installation } from '../../../../servers/postgres/test/installation.js'
 import { violationLines } from '../../../../src/tools/cli/output/describe.js'
-import { failureMessage } from '../../../../src/tools/test/failure-message.js'
+import { formatFailureMessage } from '../../../../src/tools/test/failure-message.js'
 
 const FILE = 'test/services/hosting/node/programs/hangs.mjs'
 const source = readFileSync(FILE, 'utf8').split('\n')
@@ -122,7 +122,7 @@ it('shows the lines once in each report, stores them, and leaves the run as it i
   const failure = parseFailure(JSON.stringify(failureOf(result, 'hanging')))
   for (const text of [
     violationLines(failure.violation).join('\n'),
-    failureMessage({ failure, result, command: '' }),
+    formatFailureMessage({ failure, result, command: '' }),
     runReport(result),
   ])
     expect(text.split(sentAt('fetch'))).toHaveLength(2)

@@ -1,47 +1,48 @@
 import type { Violation } from '../../../../checks/check/index.js'
-import { harmOf } from '../../../../engine/faults/fault.js'
+import { getMessageImpact } from '../../../../engine/faults/fault.js'
 import type { Trace, TraceEvent } from '../../../../engine/trace/index.js'
-import type { Attempts } from '../attempts.js'
-import { beginsOf, clientOf } from '../begins.js'
-import { coreOf, type Reduction, seenAt } from '../reduction.js'
+import type { ShrinkAttempts } from '../attempts.js'
+import { getStartTimes, getClientName } from '../start-times.js'
+import { getCounterexample, type ShrinkState, getViolationTime } from '../shrink-state.js'
 
 /** Up to this many faults and operations, removing them one by one is about as fast as causal analysis. */
-const FEW = 6
+const MAX_SMALL_PLAN_SIZE = 6
 /** The maximum work of a run for causal analysis, which keeps all events in memory. */
-const MOST_FOLLOWED = 25_000
+const MAX_ANALYSED_WORK = 25_000
 /**
  * The maximum size of a candidate: this many entries, or this fraction of a long plan. A medium-sized result would skip the passes for long plans, which
  * work better for a failure that depends on random timing.
  */
-const MOST_KEPT = { parts: 4, share: 0.1 }
+const MAX_CANDIDATE_SIZE = { parts: 4, share: 0.1 }
 
 /**
  * Removes in one attempt all that has not contributed to the violation. The first attempt keeps only the operations that lead to it directly. The second
  * keeps all operations that happened before it. Both remove the faults that have met no message, and those of nodes without a chain of messages to the
  * violation. A missing message can be a cause too, so the third attempt keeps the faults of all nodes.
  */
-export async function onlyCauses(reduction: Reduction, attempts: Attempts): Promise<void> {
+export async function keepOnlyCauses(reduction: ShrinkState, attempts: ShrinkAttempts): Promise<void> {
   const { plan, current, violation, shownAt = Infinity } = reduction
   const before = [...plan.faults, ...plan.operations].filter(({ at }) => at <= shownAt).length
-  if (before <= FEW || attempts.workOfFailure > MOST_FOLLOWED || reduction.isOver) return
+  if (before <= MAX_SMALL_PLAN_SIZE || attempts.workOfFailure > MAX_ANALYSED_WORK || reduction.isOver) return
   const { result, untouched } = await attempts.observed(current)
-  const lastCauses = lastCausesOf(result.trace!, violation)
+  const lastCauses = findLastCauseTimes(result.trace!, violation)
   const reaches = (node: string, at: number): boolean => at <= (lastCauses.get(node) ?? -1)
-  const begins = beginsOf(plan, result.history)
+  const begins = getStartTimes(plan, result.history)
   const operations = plan.operations.filter(({ client }, i) => reaches(client, begins[i]))
   const effective = plan.faults.filter(
-    (fault, i) => fault.at <= shownAt && !(untouched[i] && harmOf(fault) !== undefined && !('node' in fault)),
+    (fault, i) =>
+      fault.at <= shownAt && !(untouched[i] && getMessageImpact(fault) !== undefined && !('node' in fault)),
   )
   const near = effective.filter((fault) => !('node' in fault) || reaches(fault.node, fault.at))
-  const direct = directOperations(result.trace!, violation)
+  const direct = findCausingOperations(result.trace!, violation)
   const named = plan.operations.filter(({ client }, i) => direct.has(`${client} ${begins[i]}`))
-  const most = Math.max(MOST_KEPT.parts, MOST_KEPT.share * before)
+  const most = Math.max(MAX_CANDIDATE_SIZE.parts, MAX_CANDIDATE_SIZE.share * before)
   const smaller = [
     { faults: near, operations: named },
     { faults: near, operations },
     { faults: effective, operations },
   ]
-    .map((kept) => ({ ...kept, faults: reduction.whole(kept.faults) }))
+    .map((kept) => ({ ...kept, faults: reduction.completeFaults(kept.faults) }))
     .filter((kept) => kept.faults.length + kept.operations.length <= most)
   await reduction.takeFirst(smaller)
 }
@@ -50,9 +51,9 @@ export async function onlyCauses(reduction: Reduction, attempts: Attempts): Prom
  * Returns the operations that lead to a violation directly, each as its client and its beginning: those of its counterexample, or else the one
  * from which a chain of messages and timers leads to its event.
  */
-function directOperations(trace: Trace, violation: Violation): ReadonlySet<string> {
-  const core = coreOf(violation)
-  if (core !== undefined) return new Set(core.map((one) => `${clientOf(one)} ${one?.invoked}`))
+function findCausingOperations(trace: Trace, violation: Violation): ReadonlySet<string> {
+  const core = getCounterexample(violation)
+  if (core !== undefined) return new Set(core.map((one) => `${getClientName(one)} ${one?.invoked}`))
   const { at = -1, node } = violation
   let event = [...trace].findLast((one) => one.node === node && one.at <= at)
   while (event !== undefined && event.kind !== 'invoke')
@@ -61,9 +62,9 @@ function directOperations(trace: Trace, violation: Violation): ReadonlySet<strin
 }
 
 /** Returns for each node the time of its last event that happened before a violation in Lamport's sense, ms. */
-function lastCausesOf(trace: Trace, violation: Violation): Map<string, number> {
-  const end = seenAt(violation) ?? Infinity
-  const shownOn = nodesOf(violation)
+function findLastCauseTimes(trace: Trace, violation: Violation): Map<string, number> {
+  const end = getViolationTime(violation) ?? Infinity
+  const shownOn = getViolationNodes(violation)
   const lastCauses = new Map<string, number>()
   const sendings = new Set<number | undefined>()
   const isCause = ({ id, node, at }: TraceEvent): boolean =>
@@ -79,7 +80,8 @@ function lastCausesOf(trace: Trace, violation: Violation): Map<string, number> {
 }
 
 /** Returns the nodes on which a violation has shown: its own, or the clients of its operations. Undefined stands for all. */
-function nodesOf(violation: Violation): ReadonlySet<string> | undefined {
-  const nodes = violation.node === undefined ? coreOf(violation)?.map(clientOf) : [violation.node]
+function getViolationNodes(violation: Violation): ReadonlySet<string> | undefined {
+  const nodes =
+    violation.node === undefined ? getCounterexample(violation)?.map(getClientName) : [violation.node]
   return nodes && new Set(nodes)
 }

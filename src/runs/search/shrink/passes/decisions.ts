@@ -1,24 +1,24 @@
 import type { Plan, RunResult } from '../../../run/index.js'
 import { run } from '../../../run/run.js'
-import { inOrderOfTime } from '../client-order.js'
-import { minimise, rounderTimes } from '../minimise.js'
-import type { Change, Reduction } from '../reduction.js'
-import { cutAfter } from './large-pieces.js'
+import { sortOperationsByTime } from '../client-order.js'
+import { minimise, listRounderTimes } from '../minimise.js'
+import type { PlanPatch, ShrinkState } from '../shrink-state.js'
+import { cutAfterViolation } from './large-pieces.js'
 
 /**
  * The maximum number of individual delays or overrides in a plan. With more, a schedule or the seed's random latencies are easier to read.
  */
-const MOST_DECISIONS = 6
+const MAX_DECISIONS = 6
 /** The preferred values for overridden random numbers: the minimum, two quartiles, and nearly the maximum. */
-const SIMPLE_VALUES = [0, 0.25, 0.75, 0.999]
+const SIMPLE_RANDOM_VALUES = [0, 0.25, 0.75, 0.999]
 
 /**
  * Replaces random decisions by defaults, until only the relevant ones remain: a schedule is replaced by its delays, and random latencies by
  * the medians of their models.
  */
-export async function fewerDecisions(reduction: Reduction): Promise<void> {
-  await ownChance(reduction)
-  await withoutSchedule(reduction)
+export async function reduceRandomDecisions(reduction: ShrinkState): Promise<void> {
+  await tryOriginalSeed(reduction)
+  await removeSchedule(reduction)
   await useMedianLatencies(reduction)
   await reduction.without('delays')
   await reduction.without('overrides')
@@ -29,52 +29,56 @@ export async function fewerDecisions(reduction: Reduction): Promise<void> {
  * Looks for a seed with which the failure also occurs without a schedule or without random latencies. With fewer random decisions, the
  * removal of an event affects fewer others.
  */
-export async function calmer(reduction: Reduction): Promise<void> {
+export async function removeRandomTiming(reduction: ShrinkState): Promise<void> {
   const { schedule, calm, startDate } = reduction.plan
   if (startDate !== undefined) await reduction.takePlan({ startDate: undefined })
-  if (schedule !== undefined) await reduction.takeWithSomeChance({ schedule: undefined })
-  if (calm !== true) await reduction.takeWithSomeChance({ calm: true })
+  if (schedule !== undefined) await reduction.takeWithAnySeed({ schedule: undefined })
+  if (calm !== true) await reduction.takeWithAnySeed({ calm: true })
 }
 
 /** Keeps only the split TCP writes that the failure needs. An early split lets the plan end early. */
-export async function fewerSplits(reduction: Reduction): Promise<void> {
+export async function reduceSplitWrites(reduction: ShrinkState): Promise<void> {
   if (reduction.plan.splits !== undefined || reduction.parts.network?.splitWrites === false) return
   if ((await reduction.takePlan({ splits: [] })) || reduction.isOver) return
-  const { splits = [] } = await decisionsOf(reduction)
+  const { splits = [] } = await recordDecisions(reduction)
   const last = splits.findLast(({ link }) => link.endsWith(`>${reduction.violation.node}`))
   const single = last ? [{ ...last, after: 1 + (last.after % 16) }, last] : []
   if (await reduction.takeFirst(single.map((split) => ({ splits: [split] })))) return
   if (await reduction.takePlan({ splits })) await reduction.without('splits')
 }
 
-async function ownChance(reduction: Reduction): Promise<void> {
+async function tryOriginalSeed(reduction: ShrinkState): Promise<void> {
   const { chanceOf, ...plan } = reduction.plan
   if (chanceOf !== undefined) await reduction.takeWhole(plan)
 }
 
-async function withoutSchedule(reduction: Reduction): Promise<void> {
+async function removeSchedule(reduction: ShrinkState): Promise<void> {
   const { schedule, ...plan } = reduction.plan
   if (schedule === undefined) return
   if ((await reduction.takeWhole(plan)) || reduction.isOver) return
-  const { delays } = (await decisionsOf(reduction)).decisions!
-  await takeFew(reduction, 'delays', { ...plan, delays })
+  const { delays } = (await recordDecisions(reduction)).decisions!
+  await acceptIfFewDecisions(reduction, 'delays', { ...plan, delays })
 }
 
 /** Replaces a schedule or random latencies by individual delays or overrides, if only a few of those matter. */
-async function takeFew(reduction: Reduction, list: 'delays' | 'overrides', plan: Plan): Promise<void> {
+async function acceptIfFewDecisions(
+  reduction: ShrinkState,
+  list: 'delays' | 'overrides',
+  plan: Plan,
+): Promise<void> {
   const before = reduction.checkpoint()
   if (!(await reduction.takeWhole(plan))) return
-  await reduction.without(list, {}, (pieces) => pieces <= MOST_DECISIONS)
-  if ((reduction.plan[list]?.length ?? 0) > MOST_DECISIONS) before.restore()
+  await reduction.without(list, {}, (pieces) => pieces <= MAX_DECISIONS)
+  if ((reduction.plan[list]?.length ?? 0) > MAX_DECISIONS) before.restore()
 }
 
-async function useMedianLatencies(reduction: Reduction): Promise<void> {
+async function useMedianLatencies(reduction: ShrinkState): Promise<void> {
   const { calm, overrides = [] } = reduction.plan
-  if (calm === true || (await reduction.takeWithSomeChance({ calm: true })) || reduction.isOver) return
-  const { latencies } = (await decisionsOf(reduction)).decisions!
+  if (calm === true || (await reduction.takeWithAnySeed({ calm: true })) || reduction.isOver) return
+  const { latencies } = (await recordDecisions(reduction)).decisions!
   const named = new Set(overrides.map(({ stream, n }) => `${stream} ${n}`))
   const drawn = latencies.filter(({ stream, n }) => !named.has(`${stream} ${n}`))
-  await takeFew(reduction, 'overrides', {
+  await acceptIfFewDecisions(reduction, 'overrides', {
     ...reduction.plan,
     calm: true,
     overrides: [...overrides, ...drawn],
@@ -82,57 +86,61 @@ async function useMedianLatencies(reduction: Reduction): Promise<void> {
 }
 
 /** Runs the current plan to record each message's latency and delay. */
-function decisionsOf({ scenario, current, mutant }: Reduction): Promise<RunResult> {
+function recordDecisions({ scenario, current, mutant }: ShrinkState): Promise<RunResult> {
   const kept = { outsideModel: true, decisions: true, quiet: true }
   return run(scenario, { ...current, ...kept, ...(mutant && { mutant }) })
 }
 
-async function roundDecisions(reduction: Reduction): Promise<void> {
+async function roundDecisions(reduction: ShrinkState): Promise<void> {
   for (let i = 0; i < (reduction.plan.overrides?.length ?? 0); i++) {
     const overrides = reduction.plan.overrides!
     const override = overrides[i]
-    if (SIMPLE_VALUES.includes(override.value)) continue
+    if (SIMPLE_RANDOM_VALUES.includes(override.value)) continue
     await reduction.takeFirst(
-      SIMPLE_VALUES.map((value): Change => ({ overrides: overrides.with(i, { ...override, value }) })),
+      SIMPLE_RANDOM_VALUES.map((value): PlanPatch => ({
+        overrides: overrides.with(i, { ...override, value }),
+      })),
     )
   }
   for (let i = 0; i < (reduction.plan.delays?.length ?? 0); i++) {
     const delays = reduction.plan.delays!
     const delay = delays[i]
     await reduction.takeFirst(
-      [...rounderTimes(delay.ms)].map((ms): Change => ({ delays: delays.with(i, { ...delay, ms }) })),
+      [...listRounderTimes(delay.ms)].map((ms): PlanPatch => ({ delays: delays.with(i, { ...delay, ms }) })),
     )
   }
 }
 
-type Event = { readonly at: number } & (
+type PlanEntry = { readonly at: number } & (
   | { readonly fault: Plan['faults'][number] }
   | { readonly operation: Plan['operations'][number] }
 )
 
 /** The number of seeds to try per removed chunk, for plans with more than `above` events. A shorter plan is readable as it is. */
-const ATTEMPTS = [
+const SEEDS_BY_PLAN_SIZE = [
   { seeds: 4, above: 6 },
   { seeds: 16, above: 12 },
   { seeds: 48, above: 24 },
 ]
 /** The approximate run budget for each chunk size. */
-const MOST_RUNS = 100
+const MAX_RUNS = 100
 
 /** Removes faults and operations that the violation does not need with another seed. Both are removed together, in the order of time. */
-export async function reseed(reduction: Reduction): Promise<void> {
-  for (const { seeds, above } of ATTEMPTS) {
-    if (eventsOf(reduction.plan).length <= above) return
-    await withSeeds(reduction, seeds)
-    await cutAfter(reduction)
+export async function reseed(reduction: ShrinkState): Promise<void> {
+  for (const { seeds, above } of SEEDS_BY_PLAN_SIZE) {
+    if (listPlanEntries(reduction.plan).length <= above) return
+    await minimiseAcrossSeeds(reduction, seeds)
+    await cutAfterViolation(reduction)
   }
 }
 
-async function withSeeds(reduction: Reduction, seeds: number): Promise<void> {
-  const events = eventsOf(reduction.plan)
-  const whole = (kept: readonly Event[]): readonly Event[] => {
+async function minimiseAcrossSeeds(reduction: ShrinkState, seeds: number): Promise<void> {
+  const events = listPlanEntries(reduction.plan)
+  const whole = (kept: readonly PlanEntry[]): readonly PlanEntry[] => {
     const left = new Set(kept)
-    const faults = new Set(reduction.whole(kept.flatMap((event) => ('fault' in event ? [event.fault] : []))))
+    const faults = new Set(
+      reduction.completeFaults(kept.flatMap((event) => ('fault' in event ? [event.fault] : []))),
+    )
     return events.filter((event) => ('fault' in event ? faults.has(event.fault) : left.has(event)))
   }
   await minimise(
@@ -145,15 +153,15 @@ async function withSeeds(reduction: Reduction, seeds: number): Promise<void> {
         },
         seeds,
       ),
-    (pieces) => 2 * pieces * seeds <= MOST_RUNS,
+    (pieces) => 2 * pieces * seeds <= MAX_RUNS,
     whole,
   )
 }
 
-function eventsOf({ faults, operations }: Plan): Event[] {
-  const events: Event[] = [
+function listPlanEntries({ faults, operations }: Plan): PlanEntry[] {
+  const events: PlanEntry[] = [
     ...faults.map((fault) => ({ at: fault.at, fault })),
-    ...inOrderOfTime(operations).map((operation) => ({ at: operation.at, operation })),
+    ...sortOperationsByTime(operations).map((operation) => ({ at: operation.at, operation })),
   ]
   return events.sort((a, b) => a.at - b.at)
 }

@@ -2,53 +2,53 @@
 import {
   GO_TEST,
   type GoTestDetails,
-  settingAt,
+  toDelaySettingName,
   type SettingFault,
-  shortDelay,
+  getHarmlessDelay,
 } from '../../../../engine/faults/kinds/settings.js'
-import type { Attempts } from '../attempts.js'
-import type { Reduction } from '../reduction.js'
+import type { ShrinkAttempts } from '../attempts.js'
+import type { ShrinkState } from '../shrink-state.js'
 
 /** The number of seeds per set of delayed source lines: while there are many lines, and once only a few remain. */
-const [SEEDS, LAST_SEEDS] = [24, 6]
-const FEW_LINES = 3
+const [SEEDS_FOR_MANY_LINES, SEEDS_FOR_FEW_LINES] = [24, 6]
+const MAX_READABLE_LINES = 3
 /** The number of seeds that are tried with short delays. */
-const SEEDS_OF_SHORT = 12
+const SEEDS_FOR_SHORT_DELAYS = 12
 /** The budget, as a multiple of the usual one. The only events of these runs are timers, which cost little. */
-const BUDGET = 4
+const BUDGET_FACTOR = 4
 
 /**
  * Finds the delayed source lines that the failure needs. Removing any line changes all later events, and hides a rare failure. So this pass first finds the last
  * delay that is needed, and then tries the lines of the latest delays with other seeds.
  */
-export async function fewerLinesWithDelays(
-  reduction: Reduction,
-  attempts: Attempts,
+export async function shrinkGoroutineDelays(
+  reduction: ShrinkState,
+  attempts: ShrinkAttempts,
 ): Promise<{ minimal: boolean; exhausted: boolean; stopped: boolean }> {
-  attempts.renew(BUDGET)
-  await takeWithSeeds(reduction, [[]], 1)
+  attempts.renew(BUDGET_FACTOR)
+  await tryWithSeeds(reduction, [[]], 1)
   do await endDelaysEarly(reduction)
-  while (await takeFewerLines(reduction))
-  if (await takeShortDelays(reduction)) await endDelaysEarly(reduction)
+  while (await tryFewerLines(reduction))
+  if (await tryShortDelays(reduction)) await endDelaysEarly(reduction)
   const exhausted = attempts.refused > 0
   return {
-    minimal: !exhausted && reduction.plan.faults.length <= FEW_LINES,
+    minimal: !exhausted && reduction.plan.faults.length <= MAX_READABLE_LINES,
     exhausted,
     stopped: attempts.stopped,
   }
 }
 
 /** Returns the settings of the lines that have delayed a goroutine before the failure, the latest first. */
-function usedLines({ plan, violation }: Reduction): SettingFault[] {
+function findDelayedLines({ plan, violation }: ShrinkState): SettingFault[] {
   const { delays } = violation.details as GoTestDetails
-  const names = [...new Set(delays.toReversed().map(({ place }) => settingAt(place)))]
+  const names = [...new Set(delays.toReversed().map(({ place }) => toDelaySettingName(place)))]
   return names.map(
     (name) => plan.faults.find((one) => one.fault === 'setting' && one.name === name) as SettingFault,
   )
 }
 
 /** Bisects the number of delays, which keeps the run identical up to the last delay. Then removes the source lines that had no delay. */
-async function endDelaysEarly(reduction: Reduction): Promise<void> {
+async function endDelaysEarly(reduction: ShrinkState): Promise<void> {
   const count = (): number => (reduction.violation.details as GoTestDetails).delays.length
   for (let passing = 0; passing + 1 < count();) {
     const { current } = reduction
@@ -56,33 +56,33 @@ async function endDelaysEarly(reduction: Reduction): Promise<void> {
     if (!(await reduction.take({ ...current, parameters: { ...current.parameters, delays } })))
       passing = delays
   }
-  const faults = usedLines(reduction)
+  const faults = findDelayedLines(reduction)
   if (faults.length < reduction.plan.faults.length) await reduction.takePlan({ faults })
 }
 
-function takeFewerLines(reduction: Reduction): Promise<boolean> {
-  const lines = usedLines(reduction)
-  const isFew = lines.length <= FEW_LINES
+function tryFewerLines(reduction: ShrinkState): Promise<boolean> {
+  const lines = findDelayedLines(reduction)
+  const isFew = lines.length <= MAX_READABLE_LINES
   const sets = isFew
     ? lines.map((left) => lines.filter((one) => one !== left)).toReversed()
-    : [[lines[0]], lines.slice(0, FEW_LINES), lines.slice(0, Math.ceil(lines.length / 2))]
-  return takeWithSeeds(reduction, sets, isFew ? LAST_SEEDS : SEEDS)
+    : [[lines[0]], lines.slice(0, MAX_READABLE_LINES), lines.slice(0, Math.ceil(lines.length / 2))]
+  return tryWithSeeds(reduction, sets, isFew ? SEEDS_FOR_FEW_LINES : SEEDS_FOR_MANY_LINES)
 }
 
 /** Tries short delays. A failure that they cause can also occur on a busy machine. */
-async function takeShortDelays(reduction: Reduction): Promise<boolean> {
+async function tryShortDelays(reduction: ShrinkState): Promise<boolean> {
   const value = GO_TEST.limits.findLast(
-    (ms) => ms <= shortDelay(Number(reduction.current.parameters.period)),
+    (ms) => ms <= getHarmlessDelay(Number(reduction.current.parameters.period)),
   )!
-  const lines = usedLines(reduction)
+  const lines = findDelayedLines(reduction)
   const shorter = lines.map((one) => ({ ...one, value: Math.min(value, Number(one.value)) }))
   const isLong = lines.some((one) => Number(one.value) > value)
-  return isLong && takeWithSeeds(reduction, [shorter], SEEDS_OF_SHORT)
+  return isLong && tryWithSeeds(reduction, [shorter], SEEDS_FOR_SHORT_DELAYS)
 }
 
 /** Accepts the first set of delayed source lines that fails, with the current seed or another one. */
-async function takeWithSeeds(
-  reduction: Reduction,
+async function tryWithSeeds(
+  reduction: ShrinkState,
   sets: readonly SettingFault[][],
   seeds: number,
 ): Promise<boolean> {

@@ -1,77 +1,86 @@
 import type { Operation } from '../../../../checks/history/index.js'
 import { type Override, RandomStreams } from '../../../../engine/kernel/index.js'
 import type { Plan } from '../../../run/index.js'
-import type { Attempts } from '../attempts.js'
-import type { Candidate } from '../candidate-runner.js'
+import type { ShrinkAttempts } from '../attempts.js'
+import type { ShrinkCandidate } from '../candidate-runner.js'
 import { minimise } from '../minimise.js'
 import { planSize } from '../plan-size.js'
-import type { Reduction } from '../reduction.js'
-import { lazily } from '../upcoming.js'
-import { isLatency, Player, Tape } from '../walk/tape.js'
+import type { ShrinkState } from '../shrink-state.js'
+import { mapLazily } from '../lookahead.js'
+import { isLatencyStream, RandomTapePlayer, RandomTape } from '../walk/tape.js'
 
 /** A failing plan, and the random numbers with which it fails. */
-interface Recording {
+interface RecordedFailure {
   readonly plan: Plan
-  readonly tape: Tape
+  readonly tape: RandomTape
   readonly overrides: readonly Override[]
 }
 
 /** The maximum number of runs that correct the sequence numbers of delayed and lost messages after one removal. */
-const MOST_RENUMBERINGS = 3
+const MAX_RENUMBERINGS = 3
 
 /**
  * Removes operations and faults that are needed only because they consume random numbers or message sequence numbers. Removing such an event
  * would shift all later random values. This pass replays the original values, and stores the relevant ones as overrides.
  */
-export async function withoutIdleEvents(reduction: Reduction, attempts: Attempts): Promise<void> {
+export async function removeIdleEvents(reduction: ShrinkState, attempts: ShrinkAttempts): Promise<void> {
   for (const list of ['operations', 'faults'] as const)
-    if (reduction.plan[list].length > 0 && !reduction.isOver) await withoutIdle(list, reduction, attempts)
+    if (reduction.plan[list].length > 0 && !reduction.isOver)
+      await removeIdleEntries(list, reduction, attempts)
 }
 
-async function withoutIdle(
+async function removeIdleEntries(
   list: 'operations' | 'faults',
-  reduction: Reduction,
-  attempts: Attempts,
+  reduction: ShrinkState,
+  attempts: ShrinkAttempts,
 ): Promise<void> {
   const { current, plan, duration } = reduction
-  const player = new Player(new Tape(), duration, false)
+  const player = new RandomTapePlayer(new RandomTape(), duration, false)
   const { history } = await attempts.recorded({ candidate: current, player })
-  if (!dependsOnCounts(plan, player.recorded)) return
-  const operations = list === 'operations' ? asInvoked(plan.operations, history) : plan.operations
-  let best: Recording = { plan: { ...plan, operations }, tape: player.recorded, overrides: player.overrides }
+  if (!canRemovalShiftDraws(plan, player.recorded)) return
+  const operations = list === 'operations' ? withActualStartTimes(plan.operations, history) : plan.operations
+  let best: RecordedFailure = {
+    plan: { ...plan, operations },
+    tape: player.recorded,
+    overrides: player.overrides,
+  }
   const items: readonly unknown[] = best.plan[list]
   // Remove events one by one: removing larger chunks has already failed, and few of the remaining events are irrelevant.
   for (const item of items.toReversed()) {
     const rest = (best.plan[list] as readonly unknown[]).filter((other) => other !== item)
-    const kept = list === 'faults' ? reduction.whole(rest as Plan['faults']) : rest
+    const kept = list === 'faults' ? reduction.completeFaults(rest as Plan['faults']) : rest
     if (kept.length < best.plan[list].length)
-      best = (await played({ ...best.plan, [list]: kept }, best, reduction, attempts)) ?? best
+      best = (await runWithRecording({ ...best.plan, [list]: kept }, best, reduction, attempts)) ?? best
   }
   const removed = items.length - best.plan[list].length
   if (removed === 0) return
   // An override is easier to read than an irrelevant operation, so allow one override per operation, but only one per removed fault.
   const most = (plan.overrides?.length ?? 0) + (list === 'operations' ? items.length : removed)
   const smaller = { ...current, plan: best.plan }
-  const keeping = (kept: readonly Override[]): Candidate => ({
+  const keeping = (kept: readonly Override[]): ShrinkCandidate => ({
     ...current,
     plan: { ...best.plan, overrides: kept },
   })
   const overrides = await minimise(
-    unlikeSeed(best.overrides, smaller),
-    async (kept, upcoming) => (await attempts.violationOf(keeping(kept), lazily(upcoming, keeping))) !== null,
+    dropRedundantOverrides(best.overrides, smaller),
+    async (kept, upcoming) =>
+      (await attempts.violationOf(keeping(kept), mapLazily(upcoming, keeping))) !== null,
     (pieces) => pieces <= 2 * most,
   )
   if (overrides.length <= most) await reduction.takePlan({ ...best.plan, overrides })
 }
 
 /** Returns whether a removal can shift later random values: a node draws random numbers after its start, or a link treats its messages differently. */
-function dependsOnCounts(plan: Plan, { tracks }: Tape): boolean {
+function canRemovalShiftDraws(plan: Plan, { tracks }: RandomTape): boolean {
   if (plan.calm !== true || planSize(plan).decisions > 0) return tracks.size > 0
   return [...tracks].some(([name, { times }]) => name.startsWith('node/') && times.at(-1)! > 0)
 }
 
 /** Sets each operation's time to its actual start. An operation that waited for an earlier one then keeps its time when that one is removed. */
-function asInvoked(operations: Plan['operations'], history: readonly Operation[]): Plan['operations'] {
+function withActualStartTimes(
+  operations: Plan['operations'],
+  history: readonly Operation[],
+): Plan['operations'] {
   const waiting = [...history]
   const latest = new Map<string, number>()
   const timed = operations.map((operation) => {
@@ -84,16 +93,16 @@ function asInvoked(operations: Plan['operations'], history: readonly Operation[]
 }
 
 /** Runs a smaller plan with recorded random numbers. Returns undefined unless it fails in the same way. */
-async function played(
+async function runWithRecording(
   smaller: Plan,
-  before: Recording,
-  { current, duration, shownAt }: Reduction,
-  attempts: Attempts,
-): Promise<Recording | undefined> {
+  before: RecordedFailure,
+  { current, duration, shownAt }: ShrinkState,
+  attempts: ShrinkAttempts,
+): Promise<RecordedFailure | undefined> {
   let latest = before.tape
-  const attempt = async (plan: Plan, tape: Tape): Promise<Recording | undefined> => {
-    if (!attempts.left) return void attempts.refuse()
-    const player = new Player(tape, duration, false)
+  const attempt = async (plan: Plan, tape: RandomTape): Promise<RecordedFailure | undefined> => {
+    if (!attempts.hasBudget) return void attempts.refuse()
+    const player = new RandomTapePlayer(tape, duration, false)
     const failed = await attempts.steered({ candidate: { ...current, plan }, player }, shownAt !== undefined)
     latest = player.recorded
     return failed === null ? undefined : { plan, tape: latest, overrides: player.overrides }
@@ -101,18 +110,19 @@ async function played(
   let plan = smaller
   let found = await attempt(plan, before.tape)
   // A message's sequence number is known only when all earlier delays and losses are correct.
-  for (let turn = 0; found === undefined && turn < MOST_RENUMBERINGS; turn++) {
-    const next = renumbered(smaller, before.tape, latest)
+  for (let turn = 0; found === undefined && turn < MAX_RENUMBERINGS; turn++) {
+    const next = renumberMessages(smaller, before.tape, latest)
     if (JSON.stringify(next) === JSON.stringify(plan)) break
     plan = next
     found = await attempt(plan, before.tape)
   }
-  if (found === undefined) for (const tape of untied(before.tape, latest)) found ??= await attempt(plan, tape)
+  if (found === undefined)
+    for (const tape of listTieVariants(before.tape, latest)) found ??= await attempt(plan, tape)
   return found
 }
 
 /** Returns a plan whose delays and losses name the messages that another run sent at the same times. */
-function renumbered(plan: Plan, before: Tape, after: Tape): Plan {
+function renumberMessages(plan: Plan, before: RandomTape, after: RandomTape): Plan {
   const moved = <T extends { readonly link: string; readonly n: number }>(decision: T): T => {
     const [old, now] = [before, after].map(
       ({ tracks }) => tracks.get(`link/${decision.link}/latency`)?.times ?? [],
@@ -133,13 +143,13 @@ function renumbered(plan: Plan, before: Tape, after: Tape): Plan {
 }
 
 /** The maximum number of recording variants to try when several random numbers were drawn at the same time. */
-const MOST_TIES = 4
+const MAX_TIE_VARIANTS = 4
 
 /**
  * Returns recording variants for the first time at which a random stream gave fewer values than before, but not none. The time does not show which
  * values belonged to the removed event, so each variant omits different ones.
  */
-function untied(before: Tape, after: Tape): Tape[] {
+function listTieVariants(before: RandomTape, after: RandomTape): RandomTape[] {
   const ties = [...before.tracks].flatMap(([name, { times, values }]) => {
     const now = after.tracks.get(name)?.times ?? []
     const first = times.findIndex((time, i) => time !== now[i])
@@ -152,17 +162,17 @@ function untied(before: Tape, after: Tape): Tape[] {
   const tie = ties.sort((a, b) => a.times[a.start] - b.times[b.start]).at(0)
   if (tie === undefined) return []
   const { name, times, values, start, left, missing } = tie
-  return Array.from({ length: Math.min(left, MOST_TIES) }, (_, i) => {
+  return Array.from({ length: Math.min(left, MAX_TIE_VARIANTS) }, (_, i) => {
     const track = { times: times.toSpliced(start + i, missing), values: values.toSpliced(start + i, missing) }
-    return new Tape(new Map(before.tracks).set(name, track))
+    return new RandomTape(new Map(before.tracks).set(name, track))
   })
 }
 
 /** Returns the overrides that differ from the values of the candidate's seed. */
-function unlikeSeed(overrides: readonly Override[], { seed, plan }: Candidate): Override[] {
+function dropRedundantOverrides(overrides: readonly Override[], { seed, plan }: ShrinkCandidate): Override[] {
   const streams = new RandomStreams(plan.chanceOf ?? seed)
   return overrides.filter(({ stream, n, value }) => {
-    const own = plan.calm === true && isLatency(stream) ? streams.middle(stream) : streams.get(stream)
+    const own = plan.calm === true && isLatencyStream(stream) ? streams.middle(stream) : streams.get(stream)
     return value !== own.nth(n)
   })
 }

@@ -1,22 +1,22 @@
 import type { Fault } from '../../../../engine/faults/index.js'
 import type { Plan } from '../../../run/index.js'
-import { isCommand, withCompanions } from '../companions.js'
+import { isCommand, dropIncompleteTasks } from '../operator-tasks.js'
 import type { Violation } from '../../../../checks/check/index.js'
 import { minimise } from '../minimise.js'
-import { type Change, LISTS, type Reduction } from '../reduction.js'
+import { type PlanPatch, SHRINKABLE_ARRAYS, type ShrinkState } from '../shrink-state.js'
 
 /** The time for a cluster to start before the selected part of the plan begins, ms. */
-const LEAD = 500
+const STARTUP_TIME_MS = 500
 /** The minimum number of faults and operations in a plan that counts as long. */
-const MANY_EVENTS = 30
+const MIN_LONG_PLAN_EVENTS = 30
 
 /** Returns whether a plan has so many events that it is worth searching for a part that fails by itself. */
-export function isLong(plan: Plan): boolean {
-  return eventsOf(plan) >= MANY_EVENTS
+export function isLongPlan(plan: Plan): boolean {
+  return countPlanEvents(plan) >= MIN_LONG_PLAN_EVENTS
 }
 
 /** Counts faults and operations. */
-function eventsOf({ faults, operations }: Plan): number {
+function countPlanEvents({ faults, operations }: Plan): number {
   return faults.length + operations.length
 }
 
@@ -25,8 +25,8 @@ function eventsOf({ faults, operations }: Plan): number {
  *
  * @param seen - when the violation was seen, ms; undefined if only the end of the run shows it
  */
-export function stretchOf(plan: Plan, from: number, to: number, seen?: number): Plan {
-  const by = Math.max(0, from - (plan.storyEnd ?? LEAD))
+export function slicePlan(plan: Plan, from: number, to: number, seen?: number): Plan {
+  const by = Math.max(0, from - (plan.storyEnd ?? STARTUP_TIME_MS))
   const until = Math.ceil(to)
   const lasting = plan.faults.filter(
     (fault) => fault.at < until && (fault.until === undefined || fault.until > from),
@@ -35,7 +35,7 @@ export function stretchOf(plan: Plan, from: number, to: number, seen?: number): 
   const earlier: readonly Fault[] = lasting.filter((fault) => isCommand(fault) && fault.at < from)
   return {
     ...plan,
-    faults: withCompanions(plan.faults, lasting, seen).map((fault) => ({
+    faults: dropIncompleteTasks(plan.faults, lasting, seen).map((fault) => ({
       ...fault,
       at: Math.max(from + Math.max(0, earlier.indexOf(fault)), fault.at) - by,
       ...(fault.until !== undefined && { until: fault.until - by }),
@@ -48,31 +48,33 @@ export function stretchOf(plan: Plan, from: number, to: number, seen?: number): 
 }
 
 /** The numbers of operations to keep, in order of the attempts. */
-const KEPT = [2, 8]
+const KEPT_OPERATION_COUNTS = [2, 8]
 
 /**
  * Keeps only the operations that share words with the violation, such as the order that was charged twice, or the key that was read. All
  * other operations are removed in one attempt.
  */
-async function byEvidence(reduction: Reduction): Promise<void> {
+async function keepMentionedOperations(reduction: ShrinkState): Promise<void> {
   if (reduction.isOver) return
   const { operations } = reduction.plan
-  const named = namedFirst(operations, reduction.violation)
+  const named = rankMentionedOperations(operations, reduction.violation)
   await reduction.takeFirst(
-    KEPT.filter((_, i) => named.length > (KEPT[i - 1] ?? 0)).map((count) => {
-      const kept = new Set(named.slice(0, count))
-      return { operations: operations.filter((operation) => kept.has(operation)) }
-    }),
+    KEPT_OPERATION_COUNTS.filter((_, i) => named.length > (KEPT_OPERATION_COUNTS[i - 1] ?? 0)).map(
+      (count) => {
+        const kept = new Set(named.slice(0, count))
+        return { operations: operations.filter((operation) => kept.has(operation)) }
+      },
+    ),
   )
 }
 
 /** Returns the operations that share words with the violation. Those with the rarest words come first. */
-export function namedFirst(
+export function rankMentionedOperations(
   operations: Plan['operations'],
   { message, details }: Pick<Violation, 'message' | 'details'>,
 ): Plan['operations'] {
-  const violationWords = wordsOf(`${message} ${JSON.stringify(details)}`)
-  const words = operations.map((operation) => [...wordsOf(JSON.stringify(operation.input))])
+  const violationWords = extractWords(`${message} ${JSON.stringify(details)}`)
+  const words = operations.map((operation) => [...extractWords(JSON.stringify(operation.input))])
   const times = new Map<string, number>()
   for (const word of words.flat()) times.set(word, (times.get(word) ?? 0) + 1)
   return operations
@@ -87,32 +89,32 @@ export function namedFirst(
     .map(({ operation }) => operation)
 }
 
-function wordsOf(text: string): Set<string> {
+function extractWords(text: string): Set<string> {
   return new Set(text.match(/[\w.-]*\w/g))
 }
 
 /** The fractions of the duration to try if the violation shows only at the end of the run. */
-const PARTS = [1 / 16, 1 / 8, 1 / 4, 1 / 2, 3 / 4, 7 / 8, 15 / 16]
+const DURATION_FRACTIONS = [1 / 16, 1 / 8, 1 / 4, 1 / 2, 3 / 4, 7 / 8, 15 / 16]
 
 /** Ends the run when the violation occurs, and removes all later events. */
-export async function cutAfter(reduction: Reduction): Promise<void> {
+export async function cutAfterViolation(reduction: ShrinkState): Promise<void> {
   const { duration, shownAt: at } = reduction
   const ends =
     at !== undefined
-      ? [upTo(at + 1, 10), upTo(at + 1, 100)]
-      : PARTS.map((part) => upTo(duration * part, duration > 2_000 ? 100 : 10))
+      ? [roundUp(at + 1, 10), roundUp(at + 1, 100)]
+      : DURATION_FRACTIONS.map((part) => roundUp(duration * part, duration > 2_000 ? 100 : 10))
   await reduction.takeFirst(
-    ends.filter((end) => end > 0 && end < duration).map((end) => endingAt(reduction, end)),
+    ends.filter((end) => end > 0 && end < duration).map((end) => truncatePlan(reduction, end)),
   )
 }
 
 /** Ends the plan at a time. Operations and faults at exactly that time are removed too, because their effects are not visible. */
-function endingAt(reduction: Reduction, end: number): Change {
+function truncatePlan(reduction: ShrinkState, end: number): PlanPatch {
   const { plan, duration } = reduction
   const { faults, operations, schedule } = plan
   return {
     ...plan,
-    faults: reduction.whole(faults.filter(({ at }) => at < end)),
+    faults: reduction.completeFaults(faults.filter(({ at }) => at < end)),
     operations: operations.filter(({ at }) => at < end),
     duration: end,
     // The times of the schedule depend on its duration, so the original duration is kept for them.
@@ -120,12 +122,12 @@ function endingAt(reduction: Reduction, end: number): Change {
   }
 }
 
-function upTo(time: number, step: number): number {
+function roundUp(time: number, step: number): number {
   return Math.ceil(time / step) * step
 }
 
 /** The time window lengths, ms, and the number of seeds for each per round. Long windows get fewer seeds, because their runs take longer. */
-const STRETCHES = [
+const FINAL_TIME_WINDOWS = [
   { length: 250, seeds: 3 },
   { length: 500, seeds: 2 },
   { length: 1_000, seeds: 2 },
@@ -138,45 +140,45 @@ const STRETCHES = [
  * chance, it is about as likely in the last second as in the whole run. A second takes a fraction of the time and has fewer events, so this
  * is faster than removing events one by one.
  */
-async function lastStretch(reduction: Reduction, turns: number): Promise<void> {
-  while (isLong(reduction.plan) && (await reduction.takeFirst(lastStretches(reduction, turns))));
+async function tryFinalWindows(reduction: ShrinkState, turns: number): Promise<void> {
+  while (isLongPlan(reduction.plan) && (await reduction.takeFirst(listFinalWindows(reduction, turns))));
 }
 
-function* lastStretches({ plan, duration, shownAt: at }: Reduction, turns: number): Iterable<Plan> {
+function* listFinalWindows({ plan, duration, shownAt: at }: ShrinkState, turns: number): Iterable<Plan> {
   if (at === undefined) return
-  const fitting = STRETCHES.filter(({ length }) => length + LEAD < at * 0.75)
+  const fitting = FINAL_TIME_WINDOWS.filter(({ length }) => length + STARTUP_TIME_MS < at * 0.75)
   for (let turn = 0; turn < turns; turn++)
     for (const { length, seeds } of fitting) {
-      const stretch = stretchOf(plan, Math.floor(at) - length, Math.min(at + length / 4, duration), at)
+      const stretch = slicePlan(plan, Math.floor(at) - length, Math.min(at + length / 4, duration), at)
       for (let seed = turn * seeds; seed < (turn + 1) * seeds; seed++) yield { ...stretch, chanceOf: seed }
     }
 }
 
-const LENGTHS = [500, 1_000, 2_000, 4_000]
+const WINDOW_LENGTHS_MS = [500, 1_000, 2_000, 4_000]
 
 /**
  * Yields the short parts of a long plan, each with several seeds. This is for violations that are found
  * only at the end of the run.
  */
-function* shortStretches({ plan, duration, shownAt }: Reduction, seeds: number): Iterable<Plan> {
-  if (!isLong(plan) || shownAt !== undefined) return
+function* listShortWindows({ plan, duration, shownAt }: ShrinkState, seeds: number): Iterable<Plan> {
+  if (!isLongPlan(plan) || shownAt !== undefined) return
   for (let seed = 0; seed < seeds; seed++)
-    for (const length of LENGTHS.filter((length) => length + LEAD <= duration / 2))
+    for (const length of WINDOW_LENGTHS_MS.filter((length) => length + STARTUP_TIME_MS <= duration / 2))
       for (let end = duration; end > 0; end -= length) {
-        const stretch = stretchOf(plan, Math.max(0, end - length), end)
+        const stretch = slicePlan(plan, Math.max(0, end - length), end)
         yield { ...stretch, chanceOf: seed }
       }
 }
 
 /** Shortens a long plan. The passes that need few runs come first. */
-export async function largePieces(reduction: Reduction): Promise<void> {
-  if (!isLong(reduction.plan)) return
-  await cutAfter(reduction)
-  await byEvidence(reduction)
-  await lastStretch(reduction, 2)
-  await takeOutPieces(reduction, 4)
-  await lastStretch(reduction, 30)
-  await reduction.takeFirst(shortStretches(reduction, 8))
+export async function shortenLongPlan(reduction: ShrinkState): Promise<void> {
+  if (!isLongPlan(reduction.plan)) return
+  await cutAfterViolation(reduction)
+  await keepMentionedOperations(reduction)
+  await tryFinalWindows(reduction, 2)
+  await removeChunks(reduction, 4)
+  await tryFinalWindows(reduction, 30)
+  await reduction.takeFirst(listShortWindows(reduction, 8))
   reduction.backToSmallest()
 }
 
@@ -184,29 +186,29 @@ export async function largePieces(reduction: Reduction): Promise<void> {
  * Removes pieces of the plan under the same seed, until more than `most` pieces cannot be removed. If more than half of the
  * plan remains, the failure depends on chance, and the next passes begin with the whole plan again.
  */
-async function takeOutPieces(reduction: Reduction, most: number): Promise<void> {
+async function removeChunks(reduction: ShrinkState, most: number): Promise<void> {
   const before = reduction.checkpoint()
-  const half = eventsOf(reduction.plan) / 2
+  const half = countPlanEvents(reduction.plan) / 2
   for (const list of ['operations', 'faults'] as const)
-    if (isLong(reduction.plan)) await reduction.without(list, undefined, (pieces) => pieces <= most)
-  if (isLong(reduction.plan) && eventsOf(reduction.plan) > half) before.restart()
+    if (isLongPlan(reduction.plan)) await reduction.without(list, undefined, (pieces) => pieces <= most)
+  if (isLongPlan(reduction.plan) && countPlanEvents(reduction.plan) > half) before.restart()
 }
 
 /**
  * Shortens the plan of programs with few runs, because each may take seconds. Faults go first: restarts are the most expensive part of a run,
  * and the removal of a fault rarely changes when requests arrive.
  */
-export async function largePiecesOfPrograms(reduction: Reduction): Promise<void> {
+export async function shortenProgramPlan(reduction: ShrinkState): Promise<void> {
   const isWorthTrying = (pieces: number): boolean => pieces <= 4
-  if (reduction.shownAt !== undefined) await cutAfter(reduction)
+  if (reduction.shownAt !== undefined) await cutAfterViolation(reduction)
   await reduction.without('faults', undefined, isWorthTrying)
-  await byEvidence(reduction)
-  await wholeClients(reduction)
+  await keepMentionedOperations(reduction)
+  await removeUnneededClients(reduction)
   await reduction.without('operations', undefined, isWorthTrying)
 }
 
 /** Removes all operations of the clients that the violation does not need. */
-async function wholeClients(reduction: Reduction): Promise<void> {
+async function removeUnneededClients(reduction: ShrinkState): Promise<void> {
   const { operations } = reduction.plan
   const clients = [...new Set(operations.map(({ client }) => client))]
   if (clients.length === operations.length) return
@@ -218,11 +220,11 @@ async function wholeClients(reduction: Reduction): Promise<void> {
 }
 
 /**
- * Tries to remove each part of a short plan from a longer run. After `cutAfter`, a part may be needed only because the violation would otherwise
+ * Tries to remove each part of a short plan from a longer run. After `cutAfterViolation`, a part may be needed only because the violation would otherwise
  * come after the end.
  */
-export async function withMoreTime(reduction: Reduction): Promise<void> {
-  const duration = Math.min(reduction.longest, 2 * reduction.duration + LEAD)
-  if (duration <= reduction.duration || isLong(reduction.plan)) return
-  for (const list of LISTS) await reduction.without(list, { duration })
+export async function retryWithLongerRun(reduction: ShrinkState): Promise<void> {
+  const duration = Math.min(reduction.longest, 2 * reduction.duration + STARTUP_TIME_MS)
+  if (duration <= reduction.duration || isLongPlan(reduction.plan)) return
+  for (const list of SHRINKABLE_ARRAYS) await reduction.without(list, { duration })
 }

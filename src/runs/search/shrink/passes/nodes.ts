@@ -1,15 +1,15 @@
 import type { Fault } from '../../../../engine/faults/index.js'
 import type { Plan } from '../../../run/index.js'
 import { clientIds, serverIds } from '../../../scenario/index.js'
-import { withCrowd } from '../../../scenario/node-ids.js'
-import type { Candidate } from '../candidate-runner.js'
-import type { Reduction } from '../reduction.js'
+import { addExtraClients } from '../../../scenario/node-ids.js'
+import type { ShrinkCandidate } from '../candidate-runner.js'
+import type { ShrinkState } from '../shrink-state.js'
 
 /** Returns the new name of a node, if it has one. */
-type Rename = (id: string) => string | undefined
+type NodeRenamer = (id: string) => string | undefined
 
 /** Returns a plan with other names for its nodes. Faults and operations of nodes without a new name are omitted. */
-function renamed(plan: Plan, rename: Rename): Plan {
+function renameNodes(plan: Plan, rename: NodeRenamer): Plan {
   const link = (name: string): string | undefined => {
     const [from, to] = name.split('>').map((id) => rename(id))
     return from !== undefined && to !== undefined ? `${from}>${to}` : undefined
@@ -22,7 +22,7 @@ function renamed(plan: Plan, rename: Rename): Plan {
     })
   return {
     ...plan,
-    faults: faults.flatMap((fault) => renamedFault(fault, rename) ?? []),
+    faults: faults.flatMap((fault) => renameFaultNodes(fault, rename) ?? []),
     operations: operations.flatMap(({ server: asked, ...operation }) => {
       const client = rename(operation.client)
       const server = asked && rename(asked)
@@ -42,7 +42,7 @@ function renamed(plan: Plan, rename: Rename): Plan {
 }
 
 /** Returns a fault with other names for its nodes, or undefined if none of them has a new name. */
-function renamedFault(fault: Fault, rename: Rename): Fault | undefined {
+function renameFaultNodes(fault: Fault, rename: NodeRenamer): Fault | undefined {
   const all = (ids: readonly string[]): string[] => ids.flatMap((id) => rename(id) ?? [])
   if ('node' in fault) {
     const node = rename(fault.node)
@@ -68,50 +68,53 @@ function renamedFault(fault: Fault, rename: Rename): Fault | undefined {
 }
 
 /** Minimises the number of extra clients (`plan.crowd`) by bisection. They are interchangeable, and make every run expensive. */
-export async function bisectCrowd(reduction: Reduction): Promise<void> {
+export async function bisectExtraClients(reduction: ShrinkState): Promise<void> {
   const { parts } = reduction
   for (let least = 0; least < (reduction.plan.crowd ?? 0);) {
     const crowd = Math.floor((least + reduction.plan.crowd!) / 2)
-    const left = [...serverIds(parts), ...clientIds(withCrowd(parts, crowd))]
-    const smaller = renamed(reduction.plan, (id) => (left.includes(id) ? id : undefined))
+    const left = [...serverIds(parts), ...clientIds(addExtraClients(parts, crowd))]
+    const smaller = renameNodes(reduction.plan, (id) => (left.includes(id) ? id : undefined))
     if (!(await reduction.takePlan({ ...smaller, crowd: crowd || undefined }))) least = crowd + 1
   }
 }
 
 /** Removes the extra clients (`plan.crowd`) that have no operation left. */
-export async function smallerCrowd(reduction: Reduction): Promise<void> {
+export async function removeIdleExtraClients(reduction: ShrinkState): Promise<void> {
   const { plan, parts } = reduction
   if (plan.crowd === undefined) return
-  const ids = clientIds(withCrowd(parts, plan.crowd)).slice(clientIds(parts).length)
+  const ids = clientIds(addExtraClients(parts, plan.crowd)).slice(clientIds(parts).length)
   const used = ids.filter((id) => plan.operations.some(({ client }) => client === id))
   if (used.length === ids.length) return
-  const smaller = renamed(plan, (id) => (ids.includes(id) ? ids[used.indexOf(id)] : id))
+  const smaller = renameNodes(plan, (id) => (ids.includes(id) ? ids[used.indexOf(id)] : id))
   await reduction.takePlan({ ...smaller, crowd: used.length || undefined })
 }
 
 /** Reduces the numbers of servers and clients, if the scenario allows smaller numbers. */
-export async function fewerNodes(reduction: Reduction): Promise<void> {
+export async function reduceNodeCounts(reduction: ShrinkState): Promise<void> {
   for (const [key, least] of Object.entries(reduction.scenario.shrinks ?? {})) {
     const { parameters } = reduction.current
     for (let value = least; value < (parameters[key] as number); value++)
-      if (await takeSmaller(reduction, { ...parameters, [key]: value })) break
+      if (await tryFewerNodes(reduction, { ...parameters, [key]: value })) break
   }
 }
 
 /** Tries a plan with fewer nodes: first by dropping the surplus nodes, then by keeping and renaming the nodes that the plan mentions most. */
-async function takeSmaller(reduction: Reduction, parameters: Candidate['parameters']): Promise<boolean> {
+async function tryFewerNodes(
+  reduction: ShrinkState,
+  parameters: ShrinkCandidate['parameters'],
+): Promise<boolean> {
   const before = reduction.parts
   const after = reduction.partsWith(parameters)
   const left = new Set([...serverIds(after), ...clientIds(after)])
-  const staying: Rename = (id) => (left.has(id) ? id : undefined)
+  const staying: NodeRenamer = (id) => (left.has(id) ? id : undefined)
   const { plan, current } = reduction
-  const renamedPlan = (rename: Rename): Plan => {
-    const left = plan.faults.filter((fault) => renamedFault(fault, rename) !== undefined)
-    return renamed({ ...plan, faults: reduction.whole(left) }, rename)
+  const renamedPlan = (rename: NodeRenamer): Plan => {
+    const left = plan.faults.filter((fault) => renameFaultNodes(fault, rename) !== undefined)
+    return renameNodes({ ...plan, faults: reduction.completeFaults(left) }, rename)
   }
   const chosen = new Map([
-    ...mostNamed(plan, serverIds(before), serverIds(after)),
-    ...mostNamed(plan, clientIds(before), clientIds(after)),
+    ...mapMostMentionedNodes(plan, serverIds(before), serverIds(after)),
+    ...mapMostMentionedNodes(plan, clientIds(before), clientIds(after)),
   ])
   const { faults } = before
   // If the nemesis targets specific nodes, its faults must not move to other nodes.
@@ -123,7 +126,11 @@ async function takeSmaller(reduction: Reduction, parameters: Candidate['paramete
 }
 
 /** Pairs the nodes that a plan mentions most with the available names, both in their order. */
-function mostNamed(plan: Plan, ids: readonly string[], left: readonly string[]): [string, string][] {
+function mapMostMentionedNodes(
+  plan: Plan,
+  ids: readonly string[],
+  left: readonly string[],
+): [string, string][] {
   const text = JSON.stringify([plan.faults, plan.operations.map(({ client }) => client)])
   const named = (id: string): number => text.split(`"${id}"`).length - 1
   const kept = [...ids].sort((a, b) => named(b) - named(a)).slice(0, left.length)
@@ -134,20 +141,20 @@ function mostNamed(plan: Plan, ids: readonly string[], left: readonly string[]):
  * Renames the nodes of a plan to n1, n2… and its clients to c1, c2…, in the order in which the plan mentions them, and numbers its
  * operations from 1. Names are kept if operations contain them, such as an order with the name of its client.
  */
-export async function plainNames(reduction: Reduction): Promise<void> {
+export async function normaliseNames(reduction: ShrinkState): Promise<void> {
   const { plan, parts } = reduction
   const operations = plan.operations.map((operation, i) => ({ ...operation, id: i + 1 }))
   await reduction.takePlan({ operations })
-  const asked = new Set(wordsOf(plan.operations.map(({ input }) => input)))
-  for (const ids of [clientIds(parts), ...(areServersAlike(reduction) ? [serverIds(parts)] : [])]) {
+  const asked = new Set(extractWords(plan.operations.map(({ input }) => input)))
+  for (const ids of [clientIds(parts), ...(hasInterchangeableServers(reduction) ? [serverIds(parts)] : [])]) {
     if (ids.some((id) => asked.has(id))) continue
-    const names = inOrderOfMention(reduction, ids)
-    await reduction.takeWhole(renamed(reduction.plan, (id) => names.get(id) ?? id))
+    const names = mapNamesByFirstMention(reduction, ids)
+    await reduction.takeWhole(renameNodes(reduction.plan, (id) => names.get(id) ?? id))
   }
 }
 
 /** Returns whether servers are interchangeable, which is assumed if their count can shrink. Otherwise a server may have a special role. */
-function areServersAlike({ scenario, parts }: Reduction): boolean {
+function hasInterchangeableServers({ scenario, parts }: ShrinkState): boolean {
   const { shrinks = {}, parameters } = scenario
   const { servers, faults } = parts
   if (servers.groups !== undefined || (typeof faults === 'function' && faults.choosesNodes === true))
@@ -157,14 +164,18 @@ function areServersAlike({ scenario, parts }: Reduction): boolean {
   return Object.entries(shrinks).some(([key, least]) => countOf({ ...parameters, [key]: least }) < most)
 }
 
-function inOrderOfMention({ plan }: Reduction, ids: readonly string[]): ReadonlyMap<string, string> {
+function mapNamesByFirstMention({ plan }: ShrinkState, ids: readonly string[]): ReadonlyMap<string, string> {
   const { faults, operations, delays, losses = [], overrides } = plan
-  const named = wordsOf([faults, operations.map(({ client }) => client), delays, losses, overrides]).filter(
-    (word) => ids.includes(word),
-  )
+  const named = extractWords([
+    faults,
+    operations.map(({ client }) => client),
+    delays,
+    losses,
+    overrides,
+  ]).filter((word) => ids.includes(word))
   return new Map([...new Set([...named, ...ids])].map((id, i) => [id, ids[i]]))
 }
 
-function wordsOf(data: unknown): readonly string[] {
+function extractWords(data: unknown): readonly string[] {
   return JSON.stringify(data).match(/\w+/g) ?? []
 }

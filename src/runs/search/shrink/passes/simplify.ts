@@ -1,22 +1,25 @@
-import { withSimplerFields } from '../../../../engine/faults/custom/custom-fault.js'
+import { shrinkCustomFields } from '../../../../engine/faults/custom/custom-fault.js'
 import type { Fault, FaultDefinition } from '../../../../engine/faults/index.js'
-import { kindOf, recordOf } from '../../../../engine/faults/fault.js'
-import { rate, rounderNumbers, without } from '../../../../engine/faults/kinds/kind.js'
-import type { Reduction } from '../reduction.js'
+import { getFaultKind, getFaultSpec } from '../../../../engine/faults/fault.js'
+import { rateSchema, shrinkDigits, omitField } from '../../../../engine/faults/kinds/kind.js'
+import type { ShrinkState } from '../shrink-state.js'
 
 /**
  * Returns simpler faults that can replace this one: without an end, of another kind that acts only once, with fewer nodes, or with round
  * numbers; the simplest first. Times are not changed, because they are rounded together with all other times.
  */
-export function* simplerFaults(fault: Fault, customFaults: readonly FaultDefinition[] = []): Iterable<Fault> {
-  if (fault.until !== undefined) yield without(fault, 'until')
-  if (fault.fault === 'custom') yield* withSimplerFields(fault, customFaults)
-  yield* recordOf(fault.fault).simpler?.(fault) ?? []
-  yield* onFewerLinks(fault)
-  yield* inRoundNumbers(fault)
+export function* listSimplerFaults(
+  fault: Fault,
+  customFaults: readonly FaultDefinition[] = [],
+): Iterable<Fault> {
+  if (fault.until !== undefined) yield omitField(fault, 'until')
+  if (fault.fault === 'custom') yield* shrinkCustomFields(fault, customFaults)
+  yield* getFaultSpec(fault.fault).simpler?.(fault) ?? []
+  yield* withFewerLinks(fault)
+  yield* withRoundNumbers(fault)
 }
 
-function* onFewerLinks(fault: Fault): Iterable<Fault> {
+function* withFewerLinks(fault: Fault): Iterable<Fault> {
   for (const side of ['from', 'to'] as const) {
     const ids = (fault as { from?: readonly string[]; to?: readonly string[] })[side]
     if (ids === undefined || ids.length === 1) continue
@@ -24,32 +27,32 @@ function* onFewerLinks(fault: Fault): Iterable<Fault> {
   }
 }
 
-function* inRoundNumbers(fault: Fault): Iterable<Fault> {
-  const { fields, amounts = [] } = recordOf(fault.fault)
+function* withRoundNumbers(fault: Fault): Iterable<Fault> {
+  const { fields, amounts = [] } = getFaultSpec(fault.fault)
   for (const field of amounts) {
     const value: unknown = fault[field]
     if (typeof value !== 'number') continue
-    if (fields[field] === rate && value < 1) yield { ...fault, [field]: 1 }
-    for (const rounder of rounderNumbers(value)) yield { ...fault, [field]: rounder }
+    if (fields[field] === rateSchema && value < 1) yield { ...fault, [field]: 1 }
+    for (const rounder of shrinkDigits(value)) yield { ...fault, [field]: rounder }
   }
 }
 
 /** Replaces each fault by simpler ones, as long as the failure remains. */
-export async function simplifyFaults(reduction: Reduction): Promise<void> {
+export async function simplifyFaults(reduction: ShrinkState): Promise<void> {
   const { customFaults } = reduction.parts
   for (let i = 0; i < reduction.plan.faults.length; i++) {
     let simpler = true
     while (simpler) {
       const { faults } = reduction.plan
       simpler = await reduction.takeFirst(
-        [...simplerFaults(faults[i], customFaults)].map((fault) => ({ faults: faults.with(i, fault) })),
+        [...listSimplerFaults(faults[i], customFaults)].map((fault) => ({ faults: faults.with(i, fault) })),
       )
     }
   }
 }
 
 /** Lets clients choose their servers themselves, and replaces operations by the simpler ones that the workload suggests. */
-export async function simplifyOperations(reduction: Reduction): Promise<void> {
+export async function simplifyOperations(reduction: ShrinkState): Promise<void> {
   for (const [i, { server, ...plain }] of reduction.plan.operations.entries())
     if (server !== undefined)
       await reduction.takePlan({ operations: reduction.plan.operations.with(i, plain) })
@@ -65,19 +68,19 @@ export async function simplifyOperations(reduction: Reduction): Promise<void> {
 }
 
 /** Replaces two faults of the same kind by one that lasts from the beginning of the first to the end of the last. */
-export async function joinFaults(reduction: Reduction): Promise<void> {
+export async function joinFaults(reduction: ShrinkState): Promise<void> {
   let joined = true
   while (joined) {
     const { faults } = reduction.plan
-    joined = await reduction.takeFirst(pairs(faults))
+    joined = await reduction.takeFirst(listMergedFaultPairs(faults))
   }
 }
 
-function* pairs(faults: readonly Fault[]): Iterable<{ faults: Fault[] }> {
+function* listMergedFaultPairs(faults: readonly Fault[]): Iterable<{ faults: Fault[] }> {
   for (const [i, first] of faults.entries())
     for (const second of faults.slice(i + 1)) {
       if (
-        kindOf(second) !== kindOf(first) ||
+        getFaultKind(second) !== getFaultKind(first) ||
         first.fault === 'operate' ||
         first.until === undefined ||
         second.until === undefined

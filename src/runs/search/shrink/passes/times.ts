@@ -1,33 +1,35 @@
 import type { Plan } from '../../../run/index.js'
-import { countOfEarly, inOrderOfTime } from '../client-order.js'
-import type { Reduction } from '../reduction.js'
-import { rounderTimes } from '../minimise.js'
-import { lazily } from '../upcoming.js'
+import { countOutOfOrder, sortOperationsByTime } from '../client-order.js'
+import type { ShrinkState } from '../shrink-state.js'
+import { listRounderTimes } from '../minimise.js'
+import { mapLazily } from '../lookahead.js'
 
 /** Returns all times at which faults or operations of a plan begin or end, ms, in ascending order. */
-function timesOf({ faults, operations }: Plan): number[] {
+function listEventTimes({ faults, operations }: Plan): number[] {
   const ends = faults.flatMap(({ until }) => (until === undefined ? [] : [until]))
   const times = new Set([...faults.map(({ at }) => at), ...ends, ...operations.map(({ at }) => at)])
   return [...times].sort((a, b) => a - b)
 }
 
 /** The gaps to try between two consecutive events, ms. */
-const GAPS = [0, 10, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 40_000, 60_000, 120_000]
+const CANDIDATE_GAPS_MS = [
+  0, 10, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 40_000, 60_000, 120_000,
+]
 
 /** Shortens periods without planned events, by moving all later events earlier. */
-export async function moveCloser(reduction: Reduction): Promise<void> {
+export async function shortenGaps(reduction: ShrinkState): Promise<void> {
   for (let index = 0; !reduction.isOver; index++) {
-    const times = timesOf(reduction.plan)
+    const times = listEventTimes(reduction.plan)
     if (index >= times.length) return
     const time = times[index]
     const before = Math.max(times[index - 1] ?? 0, reduction.plan.storyEnd ?? 0)
-    const gaps = GAPS.filter((gap) => gap < time - before && before + gap > 0)
-    await reduction.takeFirst(lazily(gaps, (gap) => earlier(reduction, time, time - before - gap)))
+    const gaps = CANDIDATE_GAPS_MS.filter((gap) => gap < time - before && before + gap > 0)
+    await reduction.takeFirst(mapLazily(gaps, (gap) => shiftEarlier(reduction, time, time - before - gap)))
   }
 }
 
-function earlier({ plan, duration }: Reduction, from: number, by: number): Plan {
-  const moved = (time: number): number => (time >= from ? tidy(time - by) : time)
+function shiftEarlier({ plan, duration }: ShrinkState, from: number, by: number): Plan {
+  const moved = (time: number): number => (time >= from ? roundToMicroseconds(time - by) : time)
   const faults = plan.faults.map((fault) => ({
     ...fault,
     at: moved(fault.at),
@@ -37,30 +39,31 @@ function earlier({ plan, duration }: Reduction, from: number, by: number): Plan 
   return {
     ...plan,
     faults: faults.sort((a, b) => a.at - b.at),
-    operations: inOrderOfTime(operations),
-    duration: tidy(duration - by),
+    operations: sortOperationsByTime(operations),
+    duration: roundToMicroseconds(duration - by),
   }
 }
 
 /** Removes the rounding errors of a subtraction. */
-function tidy(time: number): number {
+function roundToMicroseconds(time: number): number {
   return Math.round(time * 1000) / 1000
 }
 
 /** Rounds times. Events at the same time stay at the same time, and no request passes another one of its client. */
-export async function roundTimes(reduction: Reduction): Promise<void> {
-  for (const time of timesOf(reduction.plan)) await reduction.takeFirst(rounderPlans(reduction, time))
+export async function roundTimes(reduction: ShrinkState): Promise<void> {
+  for (const time of listEventTimes(reduction.plan))
+    await reduction.takeFirst(listRounderPlans(reduction, time))
 }
 
-function* rounderPlans({ plan, duration }: Reduction, time: number): Iterable<Plan> {
-  for (const rounder of rounderTimes(time)) {
-    const rounded = moved(plan, time, rounder)
-    const keepsOrder = countOfEarly(rounded.operations) <= countOfEarly(plan.operations)
-    if (keepsOrder && isInOrder(rounded, duration)) yield rounded
+function* listRounderPlans({ plan, duration }: ShrinkState, time: number): Iterable<Plan> {
+  for (const rounder of listRounderTimes(time)) {
+    const rounded = replaceTime(plan, time, rounder)
+    const keepsOrder = countOutOfOrder(rounded.operations) <= countOutOfOrder(plan.operations)
+    if (keepsOrder && hasValidFaultTimes(rounded, duration)) yield rounded
   }
 }
 
-function moved(plan: Plan, from: number, to: number): Plan {
+function replaceTime(plan: Plan, from: number, to: number): Plan {
   const time = (at: number): number => (at === from ? to : at)
   return {
     ...plan,
@@ -73,6 +76,6 @@ function moved(plan: Plan, from: number, to: number): Plan {
   }
 }
 
-function isInOrder({ faults }: Plan, duration: number): boolean {
+function hasValidFaultTimes({ faults }: Plan, duration: number): boolean {
   return faults.every(({ at, until = duration }) => at < until)
 }

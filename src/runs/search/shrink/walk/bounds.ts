@@ -1,15 +1,15 @@
 import { defaultFaultModel, type Fault } from '../../../../engine/faults/index.js'
-import { harmOf, kindOf } from '../../../../engine/faults/fault.js'
-import { tooManyDown } from '../../../../engine/faults/most-down.js'
+import { getMessageImpact, getFaultKind } from '../../../../engine/faults/fault.js'
+import { findTooManyDown } from '../../../../engine/faults/most-down.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../../scenario/index.js'
-import { linksOf, nameOf } from './link-faults.js'
+import { getAffectedLinks, formatLink } from './link-faults.js'
 
 /**
  * The limits within which the faults of a plan may change. A scenario may spare some nodes, or rely on short pauses and delays. So a changed plan
  * loses or delays messages only on links where the original one does. It has no longer delays, no longer faults of nodes, and no more servers
  * down at once.
  */
-export class Bounds {
+export class FaultBounds {
   readonly nodes: readonly string[]
   /** The kinds of faults that the protocol claims to survive, and those of the original plan. */
   readonly kinds: readonly string[]
@@ -30,11 +30,11 @@ export class Bounds {
     ]
     this.harms = new Set(faults.flatMap((fault) => this.harmsOf(fault)))
     for (const fault of faults) {
-      const key = harmOf(fault)?.messages ?? kindOf(fault)
-      this.longest.set(key, Math.max(this.longest.get(key) ?? 0, lengthOf(fault, duration)))
+      const key = getMessageImpact(fault)?.messages ?? getFaultKind(fault)
+      this.longest.set(key, Math.max(this.longest.get(key) ?? 0, getFaultDuration(fault, duration)))
     }
     let mostDown = 0
-    while (tooManyDown(faults, mostDown, this.servers) !== undefined) mostDown++
+    while (findTooManyDown(faults, mostDown, this.servers) !== undefined) mostDown++
     this.mostDown = mostDown
   }
 
@@ -42,8 +42,9 @@ export class Bounds {
     const fits = (fault: Fault): boolean =>
       this.hasKnownHarms(fault) &&
       // Times are rounded when a fault moves.
-      lengthOf(fault, duration) <= (this.longest.get(harmOf(fault)?.messages ?? kindOf(fault)) ?? 0) + 1
-    return faults.every(fits) && tooManyDown(faults, this.mostDown, this.servers) === undefined
+      getFaultDuration(fault, duration) <=
+        (this.longest.get(getMessageImpact(fault)?.messages ?? getFaultKind(fault)) ?? 0) + 1
+    return faults.every(fits) && findTooManyDown(faults, this.mostDown, this.servers) === undefined
   }
 
   private hasKnownHarms(fault: Fault): boolean {
@@ -55,13 +56,15 @@ export class Bounds {
   }
 
   private harmsOf(fault: Fault): string[] {
-    return linksOf(fault, this.nodes).map((link) => `${harmOf(fault)?.messages} ${nameOf(link)}`)
+    return getAffectedLinks(fault, this.nodes).map(
+      (link) => `${getMessageImpact(fault)?.messages} ${formatLink(link)}`,
+    )
   }
 }
 
 /** Returns for how long a fault may delay a message or affect a node, ms. Message loss counts as 0, because its duration is not limited. */
-function lengthOf(fault: Fault, duration: number): number {
-  const harm = harmOf(fault)
+function getFaultDuration(fault: Fault, duration: number): number {
+  const harm = getMessageImpact(fault)
   if (harm?.messages === 'lost') return 0
   if (harm?.longestDelay !== undefined) return harm.longestDelay()
   return fault.until === undefined ? Infinity : Math.min(fault.until, duration) - fault.at

@@ -1,34 +1,34 @@
 import type { Fault } from '../../../../engine/faults/index.js'
 import type { Operation } from '../../../../checks/history/index.js'
 import type { Plan } from '../../../run/index.js'
-import { beginsOf } from '../begins.js'
-import { isCommand, withCompanions } from '../companions.js'
-import type { Tape } from './tape.js'
+import { getStartTimes } from '../start-times.js'
+import { isCommand, dropIncompleteTasks } from '../operator-tasks.js'
+import type { RandomTape } from './tape.js'
 
 /** A plan whose random numbers come from a recording (`tape`) instead of a seed. */
-export interface Draft extends Plan {
+export interface DraftPlan extends Plan {
   readonly duration: number
-  readonly tape: Tape
+  readonly tape: RandomTape
   /** Whether the violation occurs before the faults end. The plan then ends at the violation. */
   readonly isTimed: boolean
 }
 
 /** Returns the plan with only these faults, and without the operator commands of incomplete tasks. */
-export function keeping(draft: Draft, kept: readonly Fault[]): Draft {
+export function keepFaults(draft: DraftPlan, kept: readonly Fault[]): DraftPlan {
   const { faults, isTimed, duration } = draft
   if (!faults.some(isCommand)) return { ...draft, faults: kept }
-  return { ...draft, faults: withCompanions(faults, kept, isTimed ? duration : undefined) }
+  return { ...draft, faults: dropIncompleteTasks(faults, kept, isTimed ? duration : undefined) }
 }
 
 /** Truncates a plan at a time, ms. */
-export function endingAt(draft: Draft, duration: number): Draft {
+export function truncateDraft(draft: DraftPlan, duration: number): DraftPlan {
   const isBefore = ({ at }: { readonly at: number }): boolean => at < duration
   const operations = draft.operations.filter(isBefore)
-  return keeping({ ...draft, duration, operations }, draft.faults.filter(isBefore))
+  return keepFaults({ ...draft, duration, operations }, draft.faults.filter(isBefore))
 }
 
 /** Maps all times of a plan and its recording. A fault whose duration becomes 0 is removed. */
-export function retimed(draft: Draft, moved: (time: number) => number): Draft {
+export function mapDraftTimes(draft: DraftPlan, moved: (time: number) => number): DraftPlan {
   const tidy = (time: number): number => Math.round(moved(time) * 1000) / 1000
   const faults = draft.faults.map((fault) => ({
     ...fault,
@@ -45,7 +45,7 @@ export function retimed(draft: Draft, moved: (time: number) => number): Draft {
 }
 
 /** Sorts a plan's faults and operations by time. */
-export function inOrder(draft: Draft): Draft {
+export function sortByTime(draft: DraftPlan): DraftPlan {
   const byTime = (a: { readonly at: number }, b: { readonly at: number }): number => a.at - b.at
   return { ...draft, faults: draft.faults.toSorted(byTime), operations: draft.operations.toSorted(byTime) }
 }
@@ -54,10 +54,10 @@ export function inOrder(draft: Draft): Draft {
  * Keeps only the operations that began in the plan's run, at their actual start times. An operation may have waited for an earlier
  * operation. It then keeps its time when the earlier operation is removed.
  */
-export function asInvoked(draft: Draft, history: readonly Operation[]): Draft {
-  const begins = beginsOf(draft, history)
+export function withActualStartTimes(draft: DraftPlan, history: readonly Operation[]): DraftPlan {
+  const begins = getStartTimes(draft, history)
   const operations = draft.operations.flatMap((operation, i) =>
     begins[i] < draft.duration ? [{ ...operation, at: begins[i] }] : [],
   )
-  return inOrder({ ...draft, operations })
+  return sortByTime({ ...draft, operations })
 }

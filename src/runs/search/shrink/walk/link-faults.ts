@@ -1,38 +1,38 @@
-import { harmOf } from '../../../../engine/faults/fault.js'
+import { getMessageImpact } from '../../../../engine/faults/fault.js'
 import type { Fault } from '../../../../engine/faults/index.js'
 import { type Cut, cutsOf } from '../../../../engine/network/index.js'
 
 /** Returns whether random numbers decide which messages a fault loses, or how late they are. */
-export function isByChance(fault: Fault): boolean {
-  return harmOf(fault)?.byChance !== undefined
+export function isProbabilistic(fault: Fault): boolean {
+  return getMessageImpact(fault)?.byChance !== undefined
 }
 
 /** Returns the links on which a fault loses or delays messages. */
-export function linksOf(fault: Fault, nodes: readonly string[]): readonly Cut[] {
-  if (harmOf(fault) === undefined || 'node' in fault) return []
+export function getAffectedLinks(fault: Fault, nodes: readonly string[]): readonly Cut[] {
+  if (getMessageImpact(fault) === undefined || 'node' in fault) return []
   if ('groups' in fault) return cutsOf(fault.groups, fault.oneWay)
-  if (!('rule' in fault)) return between(fault.from ?? nodes, fault.to ?? nodes)
+  if (!('rule' in fault)) return listLinksBetween(fault.from ?? nodes, fault.to ?? nodes)
   const { from, to } = fault.rule
-  return between(from === undefined ? nodes : [from], to === undefined ? nodes : [to])
+  return listLinksBetween(from === undefined ? nodes : [from], to === undefined ? nodes : [to])
 }
 
-function between(senders: readonly string[], receivers: readonly string[]): Cut[] {
+function listLinksBetween(senders: readonly string[], receivers: readonly string[]): Cut[] {
   return senders.flatMap((from) => receivers.filter((to) => to !== from).map((to): Cut => [from, to]))
 }
 
 /** Returns the name of a link, such as `n1>n2`. */
-export function nameOf([from, to]: Cut): string {
+export function formatLink([from, to]: Cut): string {
   return `${from}>${to}`
 }
 
 /** The beginning and the end of a fault, ms. */
-export interface Span {
+export interface FaultPeriod {
   readonly at: number
   readonly until: number
 }
 
 /** Returns the senders and the receivers of links, each in alphabetical order. */
-export function endsOf(links: readonly Cut[]): { readonly from: string[]; readonly to: string[] } {
+export function getLinkEndpoints(links: readonly Cut[]): { readonly from: string[]; readonly to: string[] } {
   const [from, to] = [0, 1].map((side) => [...new Set(links.map((link) => link[side]))].sort())
   return { from, to }
 }
@@ -42,8 +42,8 @@ export function endsOf(links: readonly Cut[]): { readonly from: string[]; readon
  *
  * @param kinds - the kinds of faults that the protocol claims to survive
  */
-export function cutOf(links: readonly Cut[], span: Span, kinds: readonly string[]): Fault {
-  const { from, to } = endsOf(links)
+export function createLinkCut(links: readonly Cut[], span: FaultPeriod, kinds: readonly string[]): Fault {
+  const { from, to } = getLinkEndpoints(links)
   const all = [...new Set([...from, ...to])].sort()
   const isOneWay = all.length === from.length + to.length
   const centre = all.find((id) => links.every((link) => link.includes(id)))

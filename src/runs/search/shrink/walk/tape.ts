@@ -1,51 +1,51 @@
 import type { Override, RandomStream, Steer } from '../../../../engine/kernel/index.js'
-import { fewer } from './chance.js'
+import { removeRandomItems } from './random-choices.js'
 
 /** The values of one random stream, and the times at which they were drawn, ms, in ascending order. */
-interface Track {
+interface RecordedStream {
   readonly times: number[]
   readonly values: number[]
 }
 
 /** Returns whether a stream decides the latencies of a link. */
-export function isLatency(stream: string): boolean {
+export function isLatencyStream(stream: string): boolean {
   return stream.startsWith('link/') && stream.endsWith('/latency')
 }
 
 /** Returns whether a random stream is recorded. These are the streams of nodes, disks and link latencies, and the choice of recovering servers. */
-export function isRecorded(stream: string): boolean {
-  return /^(node|disk)\//.test(stream) || stream === 'plan/core' || isLatency(stream)
+export function isRecordedStream(stream: string): boolean {
+  return /^(node|disk)\//.test(stream) || stream === 'plan/core' || isLatencyStream(stream)
 }
 
 /** A reused random value varies by up to this fraction. A timeout then stays the same, but a random identifier does not. */
-const BLUR = 1e-5
+const REUSED_VALUE_JITTER = 1e-5
 
 /** A random stream with at most this many values is assumed to be used only at process start. */
-const MOST_START_DRAWS = 4
+const MAX_START_DRAWS = 4
 
 /**
  * A recording of a run's random numbers, indexed by time. A seed indexes a stream's values by position, so one more
  * heartbeat changes all later timeouts of a node. A replay gets the value that the recorded run drew at the nearest time, so
  * a plan change does not disturb unrelated random values.
  */
-export class Tape {
+export class RandomTape {
   /** @param tracks - by the name of their stream. All incarnations of a node share their tracks */
-  constructor(readonly tracks: ReadonlyMap<string, Track> = new Map()) {}
+  constructor(readonly tracks: ReadonlyMap<string, RecordedStream> = new Map()) {}
 
   /** The names of the recorded link latency streams. */
   get links(): readonly string[] {
-    return [...this.tracks.keys()].filter(isLatency)
+    return [...this.tracks.keys()].filter(isLatencyStream)
   }
 
   /** Returns whether another recording contains all streams of this recording unchanged. */
-  isPartOf(other: Tape): boolean {
+  isPartOf(other: RandomTape): boolean {
     return [...this.tracks].every(([name, track]) => other.tracks.get(name) === track)
   }
 
   /** Maps the recording's times. If several times collapse into one, only the values of the latest are kept. */
-  retimed(moved: (time: number) => number): Tape {
-    const tracks = [...this.tracks].map(([name, track]): [string, Track] => {
-      const { times, values }: Track = { times: [], values: [] }
+  retimed(moved: (time: number) => number): RandomTape {
+    const tracks = [...this.tracks].map(([name, track]): [string, RecordedStream] => {
+      const { times, values }: RecordedStream = { times: [], values: [] }
       track.times.forEach((time, i) => {
         const at = moved(time)
         if (time !== track.times[i - 1]) while (times.at(-1) === at) times.pop()
@@ -55,11 +55,11 @@ export class Tape {
       })
       return [name, { times, values }]
     })
-    return new Tape(new Map(tracks))
+    return new RandomTape(new Map(tracks))
   }
 
   /** Redraws a range of values in one of a node's random streams. Small values are preferred, because they often mean small sizes. */
-  redrawn(random: RandomStream): Tape {
+  redrawn(random: RandomStream): RandomTape {
     const names = [...this.tracks.keys()].filter((name) => name.startsWith('node/'))
     if (names.length === 0) return this
     const name = random.pick(names)
@@ -70,44 +70,48 @@ export class Tape {
     const changed = values.map((value, i) =>
       i < first || i >= end ? value : random.next() * (isSmaller ? value : 1),
     )
-    return new Tape(new Map(this.tracks).set(name, { times, values: changed }))
+    return new RandomTape(new Map(this.tracks).set(name, { times, values: changed }))
   }
 
   /** Scales down one of the node streams with few values, which are often sizes or limits; undefined if there is no such stream. */
-  scaled(random: RandomStream, factor: number): Tape | undefined {
+  scaled(random: RandomStream, factor: number): RandomTape | undefined {
     const rare = [...this.tracks].filter(
-      ([name, { values }]) => name.startsWith('node/') && values.length <= MOST_START_DRAWS,
+      ([name, { values }]) => name.startsWith('node/') && values.length <= MAX_START_DRAWS,
     )
     if (rare.length === 0) return undefined
     const [name, { times, values }] = random.pick(rare)
-    return new Tape(new Map(this.tracks).set(name, { times, values: values.map((value) => value * factor) }))
+    return new RandomTape(
+      new Map(this.tracks).set(name, { times, values: values.map((value) => value * factor) }),
+    )
   }
 
   /** Returns the recording without the latencies of one or more links. */
-  calmer(random: RandomStream): Tape {
-    const kept = new Set(fewer(this.links, random))
-    return new Tape(new Map([...this.tracks].filter(([name]) => !isLatency(name) || kept.has(name))))
+  calmer(random: RandomStream): RandomTape {
+    const kept = new Set(removeRandomItems(this.links, random))
+    return new RandomTape(
+      new Map([...this.tracks].filter(([name]) => !isLatencyStream(name) || kept.has(name))),
+    )
   }
 }
 
 /** Replays recorded random numbers in one run, and records the numbers that this run uses. */
-export class Player {
+export class RandomTapePlayer {
   /** All recorded numbers, as plan overrides that reproduce the run without the recording. */
   overrides: Override[] = []
-  private tracks = new Map<string, Track>()
+  private tracks = new Map<string, RecordedStream>()
 
   /**
    * @param duration - the end of the faults, ms. After it, no number is used twice: equal time-outs could keep a correct protocol from recovering
    * @param isCalm - whether links without a track have no random latencies
    */
   constructor(
-    private readonly tape: Tape,
+    private readonly tape: RandomTape,
     private readonly duration: number,
     private readonly isCalm: boolean,
   ) {}
 
-  get recorded(): Tape {
-    return new Tape(this.tracks)
+  get recorded(): RandomTape {
+    return new RandomTape(this.tracks)
   }
 
   /** Starts replaying for a new simulation. A run may consist of two simulations, and only the last one is recorded. */
@@ -117,7 +121,8 @@ export class Player {
     return (stream, source) => {
       const name = stream.replace(/^(node\/[^/]+)\/\d+/, '$1')
       const played = this.tape.tracks.get(name)
-      if (!isRecorded(stream) || (played === undefined && this.isCalm && isLatency(stream))) return source
+      if (!isRecordedStream(stream) || (played === undefined && this.isCalm && isLatencyStream(stream)))
+        return source
       const track = this.tracks.get(name) ?? { times: [], values: [] }
       this.tracks.set(name, track)
       const next = played === undefined ? source : this.playing(played, track, source, now)
@@ -133,24 +138,30 @@ export class Player {
   }
 
   /** Returns a random source that replays a recorded stream. Several draws at the same time get consecutive recorded values. */
-  private playing(played: Track, recorded: Track, source: () => number, now: () => number): () => number {
+  private playing(
+    played: RecordedStream,
+    recorded: RecordedStream,
+    source: () => number,
+    now: () => number,
+  ): () => number {
     let last = -1
     return () => {
       const at = now()
       const own = source()
-      const position = last >= 0 && at === recorded.times.at(-1) ? last + 1 : nearest(played.times, at)
+      const position =
+        last >= 0 && at === recorded.times.at(-1) ? last + 1 : findNearestIndex(played.times, at)
       const value = played.values[position] ?? own
       // An earlier incarnation may have used the number.
       const isUsed = last < 0 ? recorded.values.includes(value) : position <= last
       last = position
       if (!isUsed) return value
-      return at < this.duration ? value * (1 - BLUR * own) : own
+      return at < this.duration ? value * (1 - REUSED_VALUE_JITTER * own) : own
     }
   }
 }
 
 /** Returns the index of the first time that is nearest to `at`. */
-function nearest(times: readonly number[], at: number): number {
+function findNearestIndex(times: readonly number[], at: number): number {
   let low = 0
   let high = times.length - 1
   while (low < high) {

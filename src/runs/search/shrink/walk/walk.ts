@@ -1,44 +1,47 @@
 import type { Violation } from '../../../../checks/check/index.js'
 import { RandomStreams } from '../../../../engine/kernel/index.js'
 import type { Plan } from '../../../run/index.js'
-import { MOST_WORK } from '../../../run/work.js'
-import { withSettings } from '../../../scenario/fixed-settings.js'
-import type { Attempts } from '../attempts.js'
-import { countOfFaults, disorderOf } from '../companions.js'
-import type { Candidate } from '../candidate-runner.js'
-import { lazily, type Test } from '../upcoming.js'
+import { MAX_WORK } from '../../../run/work.js'
+import { applyFixedSettings } from '../../../scenario/fixed-settings.js'
+import type { ShrinkAttempts } from '../attempts.js'
+import { countFaults, countUnorderedCommands } from '../operator-tasks.js'
+import type { ShrinkCandidate } from '../candidate-runner.js'
+import { mapLazily, type LookaheadPredicate } from '../lookahead.js'
 import { planSize } from '../plan-size.js'
-import { type Reduction, seenAt } from '../reduction.js'
-import { Arms } from './arms.js'
-import { Bounds } from './bounds.js'
-import { withDefiniteFaults } from './definite.js'
-import { asInvoked, type Draft, endingAt, inOrder } from './draft.js'
-import { type Move, REDUCING, perturb } from './moves.js'
-import { withNearSeed } from './near-seed.js'
-import { isRecorded, Player, Tape } from './tape.js'
+import { type ShrinkState, getViolationTime } from '../shrink-state.js'
+import { MutationBandit } from './bandit.js'
+import { FaultBounds } from './bounds.js'
+import { withDeterministicFaults } from './deterministic-faults.js'
+import { withActualStartTimes, type DraftPlan, truncateDraft, sortByTime } from './draft.js'
+import { type DraftMutation, REDUCING_MUTATIONS, perturb } from './mutations.js'
+import { replaceOverridesWithSeed } from './seed-search.js'
+import { isRecordedStream, RandomTapePlayer, RandomTape } from './tape.js'
 
 /** The size up to which a plan is easy to read. Individual delays, losses and overrides count as faults. */
-const READABLE = { faults: 10, operations: 5 }
+const MAX_READABLE_SIZE = { faults: 10, operations: 5 }
 /** The work without improvement after which the random walk ends, per entry of an already readable plan. */
-const MOST_WORK_WITHOUT_GAIN = MOST_WORK / 20
+const MAX_WORK_WITHOUT_GAIN = MAX_WORK / 20
 /** A step may increase a plan's weight (its size score) by up to this factor, so that the random walk can leave a local minimum. */
-const HEAT = 1.15
+const MAX_WEIGHT_GROWTH = 1.15
 /** A mutated plan runs longer by this factor, because its violation may come later. */
-const SLACK = 1.15
+const DURATION_SLACK_FACTOR = 1.15
 /** The fractions of the remaining budget for the random walk, and then for the seed search. */
-const SHARES = { steps: 0.75, seed: 0.95 }
+const BUDGET_SHARES = { steps: 0.75, seed: 0.95 }
 /** The maximum number of consecutive mutations that produce no plan worth running. */
-const MOST_IDLE = 1_000
+const MAX_SKIPPED_MUTATIONS = 1_000
 
 /** Returns whether a plan is so small that it is easy to read. */
 export function isReadable(plan: Plan): boolean {
   const { operations, decisions } = planSize(plan)
-  return countOfFaults(plan.faults) + decisions <= READABLE.faults && operations <= READABLE.operations
+  return (
+    countFaults(plan.faults) + decisions <= MAX_READABLE_SIZE.faults &&
+    operations <= MAX_READABLE_SIZE.operations
+  )
 }
 
 /** A failing plan with recorded random numbers (`draft`), and an equivalent plan that uses overrides instead. */
-interface Step {
-  readonly draft: Draft
+interface ShrinkWalkStep {
+  readonly draft: DraftPlan
   readonly plan: Plan
   readonly violation: Violation
 }
@@ -47,7 +50,7 @@ interface Step {
  * Shrinks a plan in which the removal of nearly any part changes the rest of the run. It takes random steps from one failing plan to another,
  * and prefers smaller ones. A recording keeps the run's random numbers stable, and a seed replaces it at the end. The walk is deterministic.
  */
-export class Walk {
+export class RandomWalkShrinker {
   private readonly random = new RandomStreams(0).get('walk')
   /** The duration of the scenario, ms. */
   private readonly longest: number
@@ -59,8 +62,8 @@ export class Walk {
    * @param mostWorkWithoutGain - the minimum work without improvement after which the walk ends, if its plan is still large
    */
   constructor(
-    private readonly reduction: Reduction,
-    private readonly attempts: Attempts,
+    private readonly reduction: ShrinkState,
+    private readonly attempts: ShrinkAttempts,
     private readonly original: Plan,
     private readonly mostWorkWithoutGain: number,
   ) {
@@ -70,17 +73,20 @@ export class Walk {
   /** Replaces the current plan if the walk finds a smaller one. */
   async run(): Promise<void> {
     const { reduction, attempts } = this
-    attempts.grant(SHARES.steps)
+    attempts.grant(BUDGET_SHARES.steps)
     if (reduction.shownAt === undefined) await reduction.excludeProbes()
     await attempts.screenIfUseful(reduction.current)
     const { smallest } = reduction
-    const first = attempts.left ? await this.firstStep() : undefined
+    const first = attempts.hasBudget ? await this.firstStep() : undefined
     const last = first && (await this.descend(first))
-    const plan = last && partsOf(last.draft) < partsOf(first.draft) ? await this.seeded(last.plan) : undefined
+    const plan =
+      last && countPlanEntries(last.draft) < countPlanEntries(first.draft)
+        ? await this.seeded(last.plan)
+        : undefined
     attempts.grant(1)
     if (reduction.isOver) return
     reduction.smallest = smallest
-    if (plan !== undefined && (isReadable(plan) || partsOf(plan) < partsOf(reduction.plan)))
+    if (plan !== undefined && (isReadable(plan) || countPlanEntries(plan) < countPlanEntries(reduction.plan)))
       await reduction.takePlan({ schedule: undefined, ...plan })
   }
 
@@ -88,54 +94,57 @@ export class Walk {
   private async seeded(plan: Plan): Promise<Plan> {
     const { attempts } = this
     const { current } = this.reduction
-    attempts.grant(SHARES.seed)
+    attempts.grant(BUDGET_SHARES.seed)
     await attempts.screenIfUseful({ ...current, plan })
-    const candidateOf = (other: Plan): Candidate => ({ ...current, plan: other })
-    const fails: Test<Plan> = async (other, upcoming) =>
-      (await attempts.violationOf(candidateOf(other), lazily(upcoming, candidateOf))) !== null
-    return withNearSeed(plan, fails, () => !attempts.left)
+    const candidateOf = (other: Plan): ShrinkCandidate => ({ ...current, plan: other })
+    const fails: LookaheadPredicate<Plan> = async (other, upcoming) =>
+      (await attempts.violationOf(candidateOf(other), mapLazily(upcoming, candidateOf))) !== null
+    return replaceOverridesWithSeed(plan, fails, () => !attempts.hasBudget)
   }
 
   /** Records the current plan's random numbers, if possible with deterministic faults in place of probabilistic ones. */
-  private async firstStep(): Promise<Step | undefined> {
+  private async firstStep(): Promise<ShrinkWalkStep | undefined> {
     const { plan, duration } = this.reduction
-    const recorded = (one: Plan): Promise<Step | undefined> =>
-      this.attempt({ ...one, duration, tape: new Tape(), isTimed: false })
-    const definite = await withDefiniteFaults(this.reduction, this.attempts)
+    const recorded = (one: Plan): Promise<ShrinkWalkStep | undefined> =>
+      this.attempt({ ...one, duration, tape: new RandomTape(), isTimed: false })
+    const definite = await withDeterministicFaults(this.reduction, this.attempts)
     const step = (await recorded(definite)) ?? (definite === plan ? undefined : await recorded(plan))
     // The recording now contains the latencies and the overrides of all recorded streams.
-    const overrides = (plan.overrides ?? []).filter(({ stream }) => !isRecorded(stream))
+    const overrides = (plan.overrides ?? []).filter(({ stream }) => !isRecordedStream(stream))
     return step && { ...step, draft: { ...step.draft, calm: true, overrides } }
   }
 
   /** Walks until it has found nothing smaller for a while, and returns the best step. */
-  private async descend(first: Step): Promise<Step> {
+  private async descend(first: ShrinkWalkStep): Promise<ShrinkWalkStep> {
     const { reduction, attempts, random } = this
-    const arms = new Arms([[perturb], ...REDUCING.flatMap((move) => [[move], [move, perturb]])])
+    const arms = new MutationBandit([
+      [perturb],
+      ...REDUCING_MUTATIONS.flatMap((move) => [[move], [move, perturb]]),
+    ])
     const { faults, duration = this.longest } = this.original
-    const bounds = new Bounds([...faults, ...first.draft.faults], reduction.parts, duration)
+    const bounds = new FaultBounds([...faults, ...first.draft.faults], reduction.parts, duration)
     const begin = attempts.work
     let here = first
     let best = first
     let lastGain = begin
-    for (let idle = 0; attempts.left && idle < MOST_IDLE; idle++) {
+    for (let idle = 0; attempts.hasBudget && idle < MAX_SKIPPED_MUTATIONS; idle++) {
       const mostWorkWithoutGain = isReadable(best.draft)
-        ? Math.min(this.mostWorkWithoutGain, MOST_WORK_WITHOUT_GAIN * partsOf(best.draft))
+        ? Math.min(this.mostWorkWithoutGain, MAX_WORK_WITHOUT_GAIN * countPlanEntries(best.draft))
         : Math.max(this.mostWorkWithoutGain, lastGain - begin)
       if (attempts.work - lastGain > mostWorkWithoutGain) break
       const arm = arms.pick(random)
-      const weight = weightOf(here.draft)
+      const weight = computeWeight(here.draft)
       const next = this.moved(here.draft, arm.moves, bounds)
-      if (next === undefined || weightOf(next) > weight * random.between(1, HEAT)) continue
+      if (next === undefined || computeWeight(next) > weight * random.between(1, MAX_WEIGHT_GROWTH)) continue
       idle = 0
       const { work } = attempts
       const step = await this.attemptOnce(this.withSlack(next), here.draft)
-      arms.reward(arm, step === undefined ? 0 : 1 - weightOf(step.draft) / weight, attempts.work - work)
+      arms.reward(arm, step === undefined ? 0 : 1 - computeWeight(step.draft) / weight, attempts.work - work)
       if (step === undefined) continue
       here = step
       this.passed.clear()
       if (!isBetter(step.draft, best.draft)) continue
-      if (countOf(step.draft) < countOf(best.draft)) lastGain = attempts.work
+      if (countEntriesAndLinks(step.draft) < countEntriesAndLinks(best.draft)) lastGain = attempts.work
       best = step
       // If shrinking is stopped now, a short run with many overrides explains more than a dense plan.
       if (isReadable(step.draft))
@@ -145,23 +154,27 @@ export class Walk {
   }
 
   /** Applies mutations to a plan; undefined if one does not apply, or if the result is not allowed. */
-  private moved(draft: Draft, moves: readonly Move[], bounds: Bounds): Draft | undefined {
-    let next: Draft | undefined = draft
+  private moved(
+    draft: DraftPlan,
+    moves: readonly DraftMutation[],
+    bounds: FaultBounds,
+  ): DraftPlan | undefined {
+    let next: DraftPlan | undefined = draft
     for (const move of moves) next &&= move(next, this.random, bounds)
     if (next === undefined || next === draft || next.duration <= 0) return undefined
-    next = endingAt(next, Math.min(this.longest, next.duration))
-    next = inOrder(withSettings(next, this.reduction.fixed))
-    const keepsOrder = disorderOf(next.faults) <= disorderOf(draft.faults)
+    next = truncateDraft(next, Math.min(this.longest, next.duration))
+    next = sortByTime(applyFixedSettings(next, this.reduction.fixed))
+    const keepsOrder = countUnorderedCommands(next.faults) <= countUnorderedCommands(draft.faults)
     return keepsOrder && bounds.allows(next.faults, this.withSlack(next).duration) ? next : undefined
   }
 
-  private withSlack(draft: Draft): Draft {
+  private withSlack(draft: DraftPlan): DraftPlan {
     if (!draft.isTimed) return draft
-    return { ...draft, duration: Math.min(this.longest, Math.ceil(draft.duration * SLACK)) }
+    return { ...draft, duration: Math.min(this.longest, Math.ceil(draft.duration * DURATION_SLACK_FACTOR)) }
   }
 
   /** Runs a plan unless it is known to pass. A cache hit still counts as work, so that a walk with nothing new to try ends. */
-  private async attemptOnce(draft: Draft, from: Draft): Promise<Step | undefined> {
+  private async attemptOnce(draft: DraftPlan, from: DraftPlan): Promise<ShrinkWalkStep | undefined> {
     if (!draft.tape.isPartOf(from.tape)) return this.attempt(draft)
     const { attempts, passed } = this
     const { work } = attempts
@@ -174,23 +187,23 @@ export class Walk {
   }
 
   /** Runs a plan. If it fails in the same way, returns the plan truncated at the violation, with this run's random numbers. */
-  private async attempt(draft: Draft): Promise<Step | undefined> {
+  private async attempt(draft: DraftPlan): Promise<ShrinkWalkStep | undefined> {
     const { tape, isTimed, ...plan } = draft
-    const player = new Player(tape, draft.duration, draft.calm === true)
+    const player = new RandomTapePlayer(tape, draft.duration, draft.calm === true)
     const failed = await this.attempts.steered(
       { candidate: { ...this.reduction.current, plan }, player },
       isTimed,
     )
     if (failed === null) return undefined
-    const end = Math.floor((seenAt(failed.violation) ?? Infinity) + 1)
+    const end = Math.floor((getViolationTime(failed.violation) ?? Infinity) + 1)
     const played = {
-      ...asInvoked(draft, failed.history),
+      ...withActualStartTimes(draft, failed.history),
       tape: player.recorded,
       isTimed: end <= draft.duration,
     }
-    const others = (plan.overrides ?? []).filter(({ stream }) => !isRecorded(stream))
+    const others = (plan.overrides ?? []).filter(({ stream }) => !isRecordedStream(stream))
     return {
-      draft: endingAt(played, Math.min(end, draft.duration)),
+      draft: truncateDraft(played, Math.min(end, draft.duration)),
       plan: { ...plan, overrides: [...others, ...player.overrides] },
       violation: failed.violation,
     }
@@ -198,26 +211,28 @@ export class Walk {
 }
 
 /** Counts faults, operations and single decisions. */
-function partsOf(plan: Plan): number {
+function countPlanEntries(plan: Plan): number {
   const { faults, operations, decisions } = planSize(plan)
   return faults + operations + decisions
 }
 
 /** Counts a plan's entries plus its links with random latencies. */
-function countOf(draft: Draft): number {
-  return partsOf(draft) + draft.tape.links.length
+function countEntriesAndLinks(draft: DraftPlan): number {
+  return countPlanEntries(draft) + draft.tape.links.length
 }
 
-function isBetter(draft: Draft, other: Draft): boolean {
-  return isReadable(draft) === isReadable(other) ? weightOf(draft) < weightOf(other) : isReadable(draft)
+function isBetter(draft: DraftPlan, other: DraftPlan): boolean {
+  return isReadable(draft) === isReadable(other)
+    ? computeWeight(draft) < computeWeight(other)
+    : isReadable(draft)
 }
 
 /**
  * Returns the size score that the random walk minimises. Duration counts, because a short run is cheap and a change has fewer consequences in it. Links with
  * random latencies count, because their latencies may become overrides in the plan.
  */
-function weightOf(draft: Draft): number {
+function computeWeight(draft: DraftPlan): number {
   const { operations, decisions } = planSize(draft)
-  const troubles = countOfFaults(draft.faults) + decisions + draft.tape.links.length / 2
+  const troubles = countFaults(draft.faults) + decisions + draft.tape.links.length / 2
   return (troubles + 3) * (operations + 2) * Math.sqrt(draft.duration)
 }

@@ -1,0 +1,147 @@
+import { assertHistory } from '../assert-history.js'
+import { bisectFirst } from '../../history/bisect.js'
+import type { Operation } from '../../history/operation.js'
+import type { Check } from '../check.js'
+import { formatRecorded, structureKey } from '../values.js'
+import {
+  assertOperationNames,
+  createDomainResult,
+  type DomainResult,
+  hasOutput,
+  createHistoryCheck,
+  type HistoryCheckOptions,
+  parseCheckOptions,
+  type Problem,
+} from './history-check.js'
+
+const READ_OPERATIONS: readonly string[] = ['read', 'get']
+const WRITE_OPERATIONS: readonly string[] = ['write', 'put', 'delete', 'cas']
+const KNOWN_OPERATIONS: readonly string[] = [...READ_OPERATIONS, ...WRITE_OPERATIONS]
+
+type RegisterRequest = { f: string; key?: unknown; value?: unknown; to?: unknown }
+
+interface WrittenValue {
+  readonly operation: Operation
+  /** A key that identifies the value. */
+  readonly value: string
+  /** The time by which the write has taken effect; Infinity if that is unknown. */
+  readonly ended: number
+}
+
+/**
+ * Finds stale reads: the returned value was overwritten before the read began. For each of them there is a write that began after every
+ * write of the returned value had ended, and that ended before the read began. This takes O(n log n), and is weaker than linearizability.
+ * Each reported read is an error, independent of the rest of the history. Writes that began after the read had ended do not count, and a
+ * value without any other write is taken for the initial value.
+ *
+ * Reads are `{ f: 'read' | 'get', key? }`, writes `{ f: 'write' | 'put', key?, value }`, `{ f: 'delete', key }`, `{ f: 'cas', key?, from,
+ * to }`, which returns `true` or `false`. A key that was never written reads `null`.
+ *
+ * @example
+ * ```ts
+ * import { checkStaleReads } from 'seedbed/check'
+ * const done = (id, input, output) => ({ id, process: 'c1', input, output, outcome: 'ok', invoked: 2 * id, completed: 2 * id + 1 })
+ * const history = [done(0, { f: 'write', value: 1 }), done(1, { f: 'write', value: 2 }), done(2, { f: 'read' }, 1)]
+ * checkStaleReads(history).problems[0].description // => 'stale: operation 2 read 1, which operation 1 (write 2) had overwritten'
+ * ```
+ * @public
+ */
+export function checkStaleReads(history: readonly Operation[]): DomainResult<'stale'> {
+  assertHistory(history)
+  assertOperationNames('no-stale-read', history, KNOWN_OPERATIONS)
+  const keys = new Map<string, { written: WrittenValue[]; read: Operation[] }>()
+  let observed = false
+  for (const operation of history) {
+    const { f, key, value, to } = operation.input as RegisterRequest
+    const name = structureKey(key)
+    let of = keys.get(name)
+    if (of === undefined) keys.set(name, (of = { written: [], read: [] }))
+    if (READ_OPERATIONS.includes(f)) {
+      if (operation.outcome !== 'ok') continue
+      of.read.push(operation)
+      observed = true
+    } else if (mayHaveWritten(operation)) {
+      const content = f === 'delete' ? null : f === 'cas' ? to : value
+      const isCertain = operation.outcome === 'ok' && (f !== 'cas' || operation.output !== undefined)
+      const ended = isCertain ? operation.completed! : Infinity
+      of.written.push({ operation, value: structureKey(content ?? null), ended })
+    }
+  }
+  const problems = [...keys.values()].flatMap(({ written, read }) => findStaleReads(read, written))
+  return createDomainResult(problems, observed)
+}
+
+function mayHaveWritten({ input, outcome, output }: Operation): boolean {
+  const isRefused =
+    (input as RegisterRequest).f === 'cas' && outcome === 'ok' && output !== undefined && !output
+  return outcome !== 'fail' && !isRefused
+}
+
+/** Returns a lookup: the latest completion time among the writes of `value` invoked by time `by`, or undefined if there are none. */
+function indexWriteCompletions(
+  written: readonly WrittenValue[],
+): (value: unknown, by: number) => number | undefined {
+  const lists = new Map<string, { invoked: number; ended: number }[]>()
+  for (const { operation, value, ended } of [...written].sort(
+    (a, b) => a.operation.invoked - b.operation.invoked,
+  )) {
+    const list = lists.get(value) ?? []
+    lists.set(value, list)
+    list.push({ invoked: operation.invoked, ended: Math.max(ended, list.at(-1)?.ended ?? -Infinity) })
+  }
+  return (value, by) => {
+    const list = lists.get(structureKey(value ?? null)) ?? []
+    return list[bisectFirst(list, ({ invoked }) => invoked > by) - 1]?.ended
+  }
+}
+
+function findStaleReads(read: readonly Operation[], written: readonly WrittenValue[]): Problem<'stale'>[] {
+  const settled = indexWriteCompletions(written)
+  // Sweeps the writes in completion order, to track the last one invoked among those that completed before each read.
+  const inOrder = written
+    .filter(({ ended }) => ended < Infinity)
+    .map(({ operation }) => operation)
+    .sort((a, b) => a.completed! - b.completed!)
+  const problems: Problem<'stale'>[] = []
+  let next = 0
+  let latest: Operation | undefined
+  for (const operation of [...read].sort((a, b) => a.invoked - b.invoked)) {
+    for (; next < inOrder.length && inOrder[next].completed! < operation.invoked; next++)
+      if (latest === undefined || inOrder[next].invoked > latest.invoked) latest = inOrder[next]
+    const own = settled(operation.output, operation.completed!)
+    // A delete restores the initial value.
+    const since = own ?? settled(null, operation.completed!) ?? -Infinity
+    if (latest === undefined || latest.invoked <= since) continue
+    const remark =
+      own === undefined && hasOutput(operation)
+        ? ' if it was the initial value; no operation had written it'
+        : ''
+    const { f, value, to } = latest.input as RegisterRequest
+    const by = f === 'delete' ? f : `${f} ${formatRecorded(f === 'cas' ? to : value)}`
+    problems.push({
+      kind: 'stale',
+      operations: [latest, operation],
+      description: `stale: operation ${operation.id} read ${formatRecorded(operation.output)}, which operation ${latest.id} (${by}) had overwritten${remark}`,
+    })
+  }
+  return problems
+}
+
+/**
+ * Checks that no client reads a value that was overwritten before the read began; see `checkStaleReads` for the operations. It is fast for
+ * long histories, for which `linearizable` may run out of steps.
+ *
+ * @example
+ * ```ts
+ * import { noStaleRead } from 'seedbed/check'
+ * noStaleRead().name // => 'no-stale-read'
+ * ```
+ * @public
+ */
+export function noStaleRead(options: HistoryCheckOptions = {}): Check {
+  parseCheckOptions('noStaleRead', options)
+  return createHistoryCheck(
+    { name: 'no-stale-read', judge: checkStaleReads, telling: READ_OPERATIONS },
+    options,
+  )
+}

@@ -1,0 +1,348 @@
+import { isObjectPrototype } from '../../../engine/input/any-realm.js'
+import type { Operation } from '../../history/operation.js'
+import { structureKey, toMapKey } from '../values.js'
+import type { Model, RegisterView } from '../model.js'
+
+/**
+ * One partition of a history in flat arrays, for the search.
+ *
+ * Completed operations are numbered in order of invocation. The search advances a *frontier* `k`: every operation among the first `k` to
+ * return has been placed. An operation may be placed only if it was invoked no later than the frontier's return. Operations placed beyond
+ * the frontier are therefore a subset of those open at that time. The number of bits for them is the largest number of concurrent
+ * operations, for a history of any length.
+ */
+export interface SearchProblem {
+  readonly model: Model
+  readonly completed: readonly Operation[]
+  /** The class of each completed operation. Operations with equal inputs and outputs share a class. */
+  readonly classOf: Int32Array
+  /** The completed operations in the order of their return, and the inverse. */
+  readonly returned: Int32Array
+  readonly returnRank: Int32Array
+  /** For each return position k, the number of operations invoked by then. With equal timestamps, invocations come first. */
+  readonly invokedBy: Int32Array
+  /** For each completed operation, the previous one to return with the same input and output, or -1. */
+  readonly twinBefore: Int32Array
+  /** For each completed operation, its index in the search's bit mask. Concurrent operations have different indexes. */
+  readonly slot: Int32Array
+  readonly slots: number
+  readonly classes: readonly OperationClass[]
+  /** The numeric encoding of the operations, if the model is a register. */
+  readonly register?: RegisterClassifier
+  /** Operations with unknown outcome, grouped by class. It makes no difference which of two equal ones took effect. */
+  readonly crashed: readonly UnknownOutcomeGroup[]
+}
+
+interface UnknownOutcomeGroup {
+  readonly classId: number
+  /** The operations in order of invocation. The earliest is always used first, because it can take effect whenever a later one can. */
+  readonly operations: readonly Operation[]
+  /** For each operation, the first return position at which it had been invoked. */
+  readonly availableFrom: Int32Array
+}
+
+/**
+ * Converts the operations of one partition to flat arrays.
+ *
+ * @param register the classes, if the operations are those of a register
+ * @throws Error if an operation completes before its invocation
+ */
+export function buildSearchProblem(
+  operations: readonly Operation[],
+  model: Model,
+  register?: RegisterClassifier,
+): SearchProblem {
+  const completed: Operation[] = []
+  const open: Operation[] = []
+  for (const operation of operations) {
+    if (operation.outcome === 'ok') completed.push(operation)
+    // Failed operations did not take effect. Open operations without any effect can be ignored.
+    else if (operation.outcome !== 'fail' && !model.pure?.(operation.input, undefined)) open.push(operation)
+  }
+  sortByInvocation(completed)
+  sortByInvocation(open)
+
+  const classes: OperationClassifier = register ?? new StructuralClassifier(model)
+  const n = completed.length
+  const classOf = new Int32Array(n)
+  for (let i = 0; i < n; i++) classOf[i] = classes.classify(completed[i].input, completed[i].output)
+
+  const invokedAt = new Float64Array(n)
+  const completedAt = new Float64Array(n)
+  for (let i = 0; i < n; i++) {
+    const operation = completed[i]
+    invokedAt[i] = operation.invoked
+    completedAt[i] = operation.completed!
+  }
+  const returned = sortIndexesByTime(completedAt)
+  const returnRank = new Int32Array(n)
+  const invokedBy = new Int32Array(n)
+  const slot = new Int32Array(n)
+  const twinBefore = new Int32Array(n)
+  const lastOfClass = new Int32Array(classes.list.length).fill(-1)
+  const free: number[] = []
+  let slots = 0
+  let invoked = 0
+  for (let k = 0; k < n; k++) {
+    const operation = returned[k]
+    const at = completedAt[operation]
+    while (invoked < n && invokedAt[invoked] <= at) slot[invoked++] = free.pop() ?? slots++
+    returnRank[operation] = k
+    const classId = classOf[operation]
+    twinBefore[operation] = lastOfClass[classId]
+    lastOfClass[classId] = operation
+    invokedBy[k] = invoked
+    free.push(slot[operation])
+  }
+
+  return {
+    model,
+    completed,
+    classOf,
+    returned,
+    returnRank,
+    invokedBy,
+    twinBefore,
+    slot,
+    slots,
+    classes: classes.list,
+    ...(register && { register }),
+    crashed: groupCrashed(),
+  }
+
+  function groupCrashed(): UnknownOutcomeGroup[] {
+    const byClass = new Map<number, Operation[]>()
+    for (const operation of open) {
+      const id = classes.classify(operation.input, undefined)
+      const members = byClass.get(id)
+      if (members) members.push(operation)
+      else byClass.set(id, [operation])
+    }
+    return [...byClass].map(([classId, members]) => {
+      const availableFrom = new Int32Array(members.length)
+      let k = 0
+      for (let m = 0; m < members.length; m++) {
+        while (k < n && completedAt[returned[k]] < members[m].invoked) k++
+        availableFrom[m] = k
+      }
+      return { classId, operations: members, availableFrom }
+    })
+  }
+}
+
+class StructuralClassifier implements OperationClassifier {
+  readonly list: OperationClass[] = []
+  private readonly ids = new Map<string, number>()
+  private readonly answers = new Map<unknown, number>()
+
+  constructor(private readonly model: Model) {}
+
+  classify(input: unknown, output: unknown): number {
+    const key = `${this.answer(output)}→${computeClassKey(input)}`
+    let id = this.ids.get(key)
+    if (id === undefined) {
+      id = this.list.length
+      this.ids.set(key, id)
+      this.list.push({ input, output, pure: this.model.pure?.(input, output) ?? false })
+    }
+    return id
+  }
+
+  /** Returns a numeric id for an output. Outputs may be long strings, so the class key contains the id instead. */
+  private answer(output: unknown): number {
+    const key = toMapKey(output)
+    let number = this.answers.get(key)
+    if (number === undefined) this.answers.set(key, (number = this.answers.size))
+    return number
+  }
+}
+
+function sortByInvocation(operations: Operation[]): void {
+  let sorted = true
+  let last = -Infinity
+  for (let i = 0; i < operations.length; i++) {
+    const { id, invoked, completed } = operations[i]
+    if (completed !== undefined && completed < invoked) {
+      throw new Error(`operation ${id} completed at ${completed}, before it was invoked at ${invoked}`)
+    }
+    if (invoked < last) sorted = false
+    last = invoked
+  }
+  // Most histories are already sorted.
+  if (!sorted) operations.sort((a, b) => a.invoked - b.invoked || a.id - b.id)
+}
+
+/**
+ * Sorts positions by time. Positions with equal times keep their order. Operations return nearly in the order of their invocation, so an
+ * insertion sort is fast. If elements have to move far, a general sort is used.
+ */
+function sortIndexesByTime(times: Float64Array): Int32Array {
+  const n = times.length
+  const sorted = new Int32Array(n)
+  let moves = 16 * n
+  for (let i = 0; i < n; i++) {
+    let at = i
+    for (; at > 0 && times[sorted[at - 1]] > times[i]; at--) sorted[at] = sorted[at - 1]
+    sorted[at] = i
+    moves -= i - at
+    if (moves < 0) return Int32Array.from(times.keys()).sort((a, b) => times[a] - times[b] || a - b)
+  }
+  return sorted
+}
+
+/**
+ * Returns a key for the class of an operation. Unlike `structureKey`, it may differ for equal inputs whose properties have another order.
+ * This only adds a class, and is rare, because usually the same line of code creates all inputs.
+ */
+function computeClassKey(value: unknown): string {
+  if (typeof value === 'number') return `n${value};`
+  if (typeof value !== 'object' || value === null || !isObjectPrototype(Object.getPrototypeOf(value)))
+    return structureKey(value)
+  let key = '{'
+  for (const name in value) {
+    const field = (value as Record<string, unknown>)[name]
+    key +=
+      typeof field === 'string'
+        ? `${name.length}:${name}s${field.length}:${field}`
+        : `${name.length}:${name}${typeof field === 'number' ? `n${field};` : structureKey(field)}`
+  }
+  return key + '}'
+}
+
+/** The id shared by all register values that are never read or compared. No operation can distinguish them. */
+export const UNOBSERVED_VALUE = 0
+
+/** The effect of an operation on a register. `Refused` is a failed compare-and-set, which requires another value than the expected one. */
+export const enum RegisterEffect {
+  Nothing,
+  Read,
+  Write,
+  Swapped,
+  Refused,
+  PerhapsSwapped,
+}
+
+/**
+ * Classes of operations on a register with reads, writes and compare-and-set. Values are represented by small numbers, so that a search
+ * needs neither the model nor its states.
+ */
+export class RegisterClassifier implements OperationClassifier {
+  readonly list: OperationClass[] = []
+  readonly effects: RegisterEffect[] = []
+  /** For each class, the value with which its operations compare the register, or {@link UNOBSERVED_VALUE}. */
+  readonly compared: number[] = []
+  /** For each class, the value that its operations write, or {@link UNOBSERVED_VALUE}. */
+  readonly left: number[] = []
+  /** The value before the first operation. */
+  readonly initial: number
+  private readonly numbers = new Map<unknown, number>()
+  private readonly ids = new Map<number, number>()
+
+  private constructor(
+    private readonly view: RegisterView,
+    operations: readonly Operation[],
+    initial: unknown,
+  ) {
+    for (const { input, output, outcome } of operations) {
+      if (outcome === 'fail') continue
+      const kind = view.kind(input)
+      if (kind === 'read' && outcome === 'ok' && output !== undefined) this.mention(output)
+      if (kind !== 'other') continue
+      const change = view.change!(input)!
+      if ('from' in change) this.mention(change.from)
+    }
+    this.initial = this.number(initial)
+  }
+
+  /** Encodes a register history. Returns `undefined` if it contains other operations. */
+  static of(operations: readonly Operation[], model: Model): RegisterClassifier | undefined {
+    const view = model.register
+    if (!view) return undefined
+    for (const { input, output, outcome } of operations) {
+      if (outcome === 'fail' || view.kind(input) !== 'other') continue
+      const change = view.change?.(input)
+      if (!change) return undefined
+      if ('from' in change && outcome === 'ok' && output !== undefined && typeof output !== 'boolean')
+        return undefined
+    }
+    return new RegisterClassifier(view, operations, view.initial(model.init()))
+  }
+
+  /** The number of distinct value ids. */
+  get values(): number {
+    return this.numbers.size + 1
+  }
+
+  classify(input: unknown, output: unknown): number {
+    const kind = this.view.kind(input)
+    if (kind === 'read')
+      return output === undefined
+        ? this.id(RegisterEffect.Nothing, UNOBSERVED_VALUE, UNOBSERVED_VALUE, input, output)
+        : this.id(RegisterEffect.Read, this.number(output), UNOBSERVED_VALUE, input, output)
+    if (kind === 'write')
+      return this.id(
+        RegisterEffect.Write,
+        UNOBSERVED_VALUE,
+        this.number(this.view.value(input, output)),
+        input,
+        output,
+      )
+    const change = this.view.change!(input)!
+    const to = this.number(change.to)
+    if (!('from' in change)) return this.id(RegisterEffect.Write, UNOBSERVED_VALUE, to, input, output)
+    const from = this.number(change.from)
+    if (output === false) return this.id(RegisterEffect.Refused, from, UNOBSERVED_VALUE, input, output)
+    return this.id(
+      output === undefined ? RegisterEffect.PerhapsSwapped : RegisterEffect.Swapped,
+      from,
+      to,
+      input,
+      output,
+    )
+  }
+
+  private id(
+    effect: RegisterEffect,
+    compared: number,
+    left: number,
+    input: unknown,
+    output: unknown,
+  ): number {
+    const key = (compared * this.values + left) * 6 + effect
+    let id = this.ids.get(key)
+    if (id === undefined) {
+      id = this.list.length
+      this.ids.set(key, id)
+      const pure =
+        effect === RegisterEffect.Nothing ||
+        effect === RegisterEffect.Read ||
+        effect === RegisterEffect.Refused
+      this.list.push({ input, output, pure })
+      this.effects.push(effect)
+      this.compared.push(compared)
+      this.left.push(left)
+    }
+    return id
+  }
+
+  private mention(value: unknown): void {
+    const key = toMapKey(value)
+    if (!this.numbers.has(key)) this.numbers.set(key, this.numbers.size + 1)
+  }
+
+  private number(value: unknown): number {
+    return this.numbers.get(toMapKey(value)) ?? UNOBSERVED_VALUE
+  }
+}
+
+export interface OperationClass {
+  readonly input: unknown
+  readonly output: unknown
+  readonly pure: boolean
+}
+
+/** Assigns the same number to operations with equal inputs and outputs. */
+interface OperationClassifier {
+  readonly list: readonly OperationClass[]
+  classify(input: unknown, output: unknown): number
+}

@@ -1,0 +1,30 @@
+import { sameValue, formatRecorded } from './values.js'
+
+type RawTransactionStep = readonly unknown[]
+
+/** Returns whether a value is an array of transaction steps, such as `[['r', 'x', 1]]`. */
+export function isStepArray(value: unknown): value is readonly RawTransactionStep[] {
+  return Array.isArray(value) && value.every((step) => Array.isArray(step) && typeof step[0] === 'string')
+}
+
+/** Returns whether a response step repeats its request step. A read also carries the value read. */
+function isMatchingStep([f, key, value]: RawTransactionStep, answer: RawTransactionStep): boolean {
+  return (
+    answer[0] === f &&
+    sameValue(answer[1], key) &&
+    (f === 'r' ? answer.length > 2 : sameValue(answer[2], value))
+  )
+}
+
+/** Describes how a transaction's response differs from its request, to follow the words `operation 3`. Returns undefined if they match. */
+export function describeStepMismatch(
+  asked: readonly RawTransactionStep[],
+  answer: unknown,
+  fits: (asked: RawTransactionStep, answer: RawTransactionStep) => boolean = isMatchingStep,
+): string | undefined {
+  if (!isStepArray(answer) || answer.length !== asked.length)
+    return `asked ${formatRecorded(asked)} and was answered ${formatRecorded(answer)}; expected one step for each step of the request`
+  const at = asked.findIndex((step, i) => !fits(step, answer[i]))
+  if (at === -1) return undefined
+  return `asked ${formatRecorded(asked[at])} in step ${at + 1} and was answered ${formatRecorded(answer[at])}; expected the same step, with its result if it has one`
+}

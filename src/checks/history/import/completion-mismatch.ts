@@ -1,0 +1,34 @@
+/** Checks that a completion event in an imported history repeats the value of its invocation. */
+import { sameValue } from '../same-value.js'
+
+/** Operations of the built-in models whose completion repeats the value of the request. */
+const ECHOING_OPERATIONS: ReadonlySet<string> = new Set([
+  'write',
+  'put',
+  'append',
+  'add',
+  'remove',
+  'insert',
+  'enqueue',
+  'push',
+])
+
+const ACKNOWLEDGEMENT = /^(ok|done|success)?$/i
+
+/** Returns whether a write's completion has a different value than its invocation. Ids, offsets and values of another type, such as `true` or a revision, count as responses. */
+export function isWrittenValueMismatch(
+  f: string,
+  written: unknown,
+  completed: unknown,
+  model?: string,
+): boolean {
+  if (!ECHOING_OPERATIONS.has(f) || written === null || completed === null) return false
+  if (model === 'unique-ids' || (model === 'append-log' && typeof completed === 'number')) return false
+  if (typeof written !== typeof completed || typeof completed === 'boolean') return false
+  if (typeof completed === 'string') {
+    // An append may return the whole resulting string.
+    if (ACKNOWLEDGEMENT.test(completed) || (f === 'append' && completed.endsWith(written as string)))
+      return false
+  }
+  return !sameValue(written, completed)
+}

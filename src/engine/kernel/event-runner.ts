@@ -1,0 +1,292 @@
+import { getErrorMessage } from './error-message.js'
+import { isCallMessage, type CallHandler } from './calls.js'
+import { CRASH_SIGNAL, type HostHooks } from './host-env.js'
+import { DiskError } from './disk.js'
+import type { NodeId } from './env.js'
+import { NondeterminismError, outsideHandlers, type WorldGuard } from './guard/index.js'
+import type { Lifecycle } from './lifecycle.js'
+import { LimitError } from './limits.js'
+import { canIgnoreMessages, isServeOnlyNode, MissingHandlerError } from './missing-handler.js'
+import { EventKind, NONE } from './observer.js'
+import type { ClientProcess, Process } from './process.js'
+import type { NodeRegistry } from './node-registry.js'
+import { QueuedKind, type Scheduler } from './scheduler.js'
+import { copyIfHasBytes, seal } from './seal.js'
+import type {
+  Invocation,
+  OperatorCommand,
+  SimNode,
+  NodeTimer,
+  WakeCallback,
+  WorldListener,
+} from './sim-node.js'
+import type { Turn } from './turn.js'
+
+/** The parts of a world that `EventRunner` uses. */
+export interface EventRunnerParts {
+  readonly turn: Turn
+  readonly scheduler: Scheduler
+  readonly roster: NodeRegistry
+  readonly calls: CallHandler
+  readonly lifecycle: Lifecycle
+  readonly listener: WorldListener
+  readonly guard: WorldGuard
+}
+
+/** The command by which a process is asked to end. */
+export const SIGTERM_COMMAND: OperatorCommand = Object.freeze({ command: 'SIGTERM', given: undefined })
+
+/** Lets a node handle an event, from its beginning to its end, including errors and returned promises. */
+export class EventRunner {
+  /** Called when a timer has expired. `name` is undefined for a sleep or a call timeout. */
+  onTimer: ((node: SimNode, name?: string) => void) | undefined
+
+  constructor(private readonly parts: EventRunnerParts) {}
+
+  /** Handles an incoming message. */
+  deliverMessage(node: SimNode, from: number, cause: number, sent: unknown): void {
+    const payload = copyIfHasBytes(sent)
+    const { turn, listener } = this.parts
+    // The id of the send event serves as the message's hash, so the digest shows which of two messages came first.
+    turn.begin(EventKind.deliver, node.index, from, cause, cause, payload)
+    this.begin(node)
+    if (listener.received !== undefined) this.notifyReceived(from, node, payload)
+    try {
+      const result = this.receiveOrServe(node, this.parts.roster.nodes[from].name, payload)
+      if (result !== undefined) this.watchPromise(node, result)
+    } catch (error) {
+      this.caught(node, error)
+    }
+    this.leave(node)
+  }
+
+  /**
+   * Reports a received message. This is separate from `deliverMessage`, which would otherwise allocate the closure's variables for each message.
+   */
+  private notifyReceived(from: number, node: SimNode, payload: unknown): void {
+    outsideHandlers(() => this.parts.listener.received!(from, node.index, payload))
+  }
+
+  private receiveOrServe(node: SimNode, from: NodeId, payload: unknown): unknown {
+    const { calls } = this.parts
+    if (calls.hasCalls && isCallMessage(payload)) return calls.receive(node, from, payload)
+    const process = node.process!
+    if (process.receive !== undefined) return process.receive(payload, from)
+    if (canIgnoreMessages(process, node.role) || isServeOnlyNode(process, this.parts.roster.nodes))
+      return undefined
+    throw MissingHandlerError.ofMessage(node, from)
+  }
+
+  /** Handles a timer that has expired. */
+  fire(node: SimNode, timer: NodeTimer): void {
+    const { turn } = this.parts
+    timer.armed = false
+    turn.begin(
+      EventKind.timeout,
+      node.index,
+      NONE,
+      timer.cause,
+      timer.hash,
+      node.env?.host?.$labelOfTimer?.(timer.name) ?? timer.name,
+    )
+    this.onTimer?.(node, timer.name)
+    const process = this.begin(node)
+    try {
+      if (process.timeout === undefined) throw MissingHandlerError.ofTimer(node, timer.name)
+      this.watch(node, process.timeout(timer.name))
+    } catch (error) {
+      this.caught(node, error)
+    }
+    this.leave(node)
+  }
+
+  /** Resumes the code that has waited for this event. */
+  awaken(node: SimNode, cause: number, action: WakeCallback): void {
+    const { turn } = this.parts
+    turn.begin(EventKind.wake, node.index, NONE, cause, 0, null)
+    this.begin(node)
+    if (!action()) return this.end(node)
+    turn.unsettled = true
+    turn.progress++
+    this.onTimer?.(node)
+  }
+
+  /** Starts an operation of a client. */
+  invoke(node: SimNode, cause: number, { input, id }: Invocation): void {
+    const { turn } = this.parts
+    turn.begin(EventKind.invoke, node.index, NONE, cause, seal(input), input)
+    const process = this.begin(node) as ClientProcess
+    try {
+      if (typeof process.invoke !== 'function') throw MissingHandlerError.ofOperation(node)
+      node.ignoredResult = false
+      const result: unknown = process.invoke(copyIfHasBytes(input), id)
+      const returned = (value: unknown): void => {
+        node.ignoredResult = value !== undefined || (process.receive ?? process.timeout) === undefined
+      }
+      // A hosted program's operation continues after `invoke` has returned.
+      if (node.lastEnv?.host) this.watch(node, result)
+      else if (!this.watchPromise(node, result, returned)) returned(result)
+    } catch (error) {
+      this.caught(node, error)
+    }
+    this.leave(node)
+  }
+
+  /** Passes an operator's command to the process, or lets a custom fault act on it. */
+  operate(node: SimNode, cause: number, asked: OperatorCommand): void {
+    const { turn } = this.parts
+    const { run, ...command } = asked
+    turn.begin(EventKind.operate, node.index, NONE, cause, seal(command), command)
+    const process = this.begin(node)
+    try {
+      if (run !== undefined) this.watch(node, run(process))
+      else if (asked === SIGTERM_COMMAND) this.watch(node, process.sigterm?.())
+      else this.watch(node, process.operate?.(command.command, command.given))
+    } catch (error) {
+      this.caught(node, error)
+    }
+    this.leave(node)
+  }
+
+  /** Lets the simulated operating system handle an event while the process is paused. Returns false if the event has to wait for the process. */
+  handleWhilePaused(node: SimNode, kind: number, peer: number, cause: number, payload: unknown): boolean {
+    const { turn, roster } = this.parts
+    const host = node.lastEnv?.host
+    if (host?.whilePaused === undefined) return false
+    if (kind === QueuedKind.delivery) {
+      const message = copyIfHasBytes(payload)
+      const act = host.whilePaused({ message, from: roster.nodes[peer].name })
+      if (act === undefined) return false
+      turn.begin(EventKind.deliver, node.index, peer, cause, cause, message)
+      this.actInBackground(node, act)
+      return true
+    }
+    if (kind !== QueuedKind.timer) return false
+    const timer = payload as NodeTimer
+    const act = host.whilePaused({ timer: timer.name })
+    if (act === undefined) return false
+    timer.armed = false
+    turn.begin(EventKind.timeout, node.index, NONE, timer.cause, timer.hash, timer.name)
+    this.actInBackground(node, act)
+    return true
+  }
+
+  /** Runs code of a node's simulated operating system. This is not an event of the node's process. */
+  actInBackground(node: SimNode, act: () => void): void {
+    const { turn } = this.parts
+    turn.node = node
+    turn.steps.begin()
+    try {
+      act()
+    } catch (error) {
+      this.caught(node, error)
+    }
+    turn.end()
+  }
+
+  /** Creates and starts the process of a node that has just come up. */
+  startProcess(node: SimNode, create: () => unknown): void {
+    this.begin(node)
+    try {
+      this.watch(node, create())
+    } catch (error) {
+      this.caught(node, error)
+    }
+    this.leave(node)
+  }
+
+  /** Ends an event whose promises have settled. */
+  settle(): void {
+    const { turn } = this.parts
+    turn.unsettled = false
+    if (turn.node !== null) this.end(turn.node)
+  }
+
+  /**
+   * Handles an error of a handler. Errors thrown after a crash are ignored, because the crash may have interrupted any code.
+   *
+   * @param who - the code that threw the error, if it was not a handler
+   */
+  caught(node: SimNode, error: unknown, who?: string): void {
+    const { turn, lifecycle, listener } = this.parts
+    if (!node.up || error === CRASH_SIGNAL || error instanceof LimitError) return
+    if (error instanceof DiskError) return lifecycle.exit(node, error.message)
+    const isReported = error instanceof NondeterminismError || error === turn.reported
+    if (!isReported) listener.uncaught?.(node, error, who)
+    lifecycle.exit(node, getErrorMessage(error))
+  }
+
+  private begin(node: SimNode): Process {
+    const { turn } = this.parts
+    turn.node = node
+    turn.steps.begin()
+    node.elapsed = node.slowness
+    return node.process!
+  }
+
+  /** Ends the event, unless promises have to settle first: this handler may have resolved a promise that an earlier handler awaits. */
+  private leave(node: SimNode): void {
+    const { turn, guard } = this.parts
+    if (node.waiting > 0 || guard.settlesEach) turn.unsettled = true
+    if (!turn.unsettled) this.end(node)
+  }
+
+  private end(node: SimNode): void {
+    const { turn, lifecycle, listener } = this.parts
+    const host = node.lastEnv?.host
+    if (host?.atRest !== undefined) this.rest(node, host)
+    const { cause } = turn
+    turn.end()
+    if (node.elapsed > 0) return this.endLater(node, cause)
+    if (node.hindered) lifecycle.goOnLater(node)
+    listener.handled?.(node)
+  }
+
+  /** Calls the hook `atRest` of a program's host at the end of an event. */
+  private rest(node: SimNode, host: HostHooks): void {
+    try {
+      host.atRest!()
+    } catch (error) {
+      this.caught(node, error)
+    }
+  }
+
+  /**
+   * Ends the event after the time that it takes. If the node crashes before then, the event never took place, so checks do not see it
+   * earlier.
+   */
+  private endLater(node: SimNode, event: number): void {
+    const { scheduler, lifecycle } = this.parts
+    node.hindered = true
+    node.busyWith = event
+    node.busyUntil = scheduler.now + node.elapsed
+    node.elapsed = 0
+    scheduler.add(node.busyUntil, QueuedKind.handled, node.index, NONE, node.incarnation, NONE, null)
+    lifecycle.goOnLater(node)
+  }
+
+  private watch(node: SimNode, result: unknown): void {
+    if (result !== undefined) this.watchPromise(node, result)
+  }
+
+  /** Tracks a promise that a handler has returned. Returns false if the return value is not a promise. */
+  private watchPromise(node: SimNode, result: unknown, fulfilled?: (value: unknown) => void): boolean {
+    if (typeof (result as Promise<unknown> | null)?.then !== 'function') return false
+    const { turn, guard } = this.parts
+    turn.unsettled = true
+    guard.handlerWaits()
+    const { incarnation } = node
+    node.waiting++
+    ;(result as Promise<unknown>).then(
+      (value) => {
+        node.settled(incarnation)
+        fulfilled?.(value)
+      },
+      (error: unknown) => {
+        node.settled(incarnation)
+        if (node.incarnation === incarnation) this.caught(node, error)
+      },
+    )
+    return true
+  }
+}

@@ -1,0 +1,114 @@
+import { formatLineClause } from './calling-line.js'
+import type { GuardedEvent, LightGuardHooks } from './guard-hooks.js'
+import { loadBuiltinModule } from './host.js'
+import { actingHost } from '../active-turn.js'
+
+/** A constructor that returns its argument, so that a subclass can add private fields to any object. */
+class PrivateFieldBase {
+  constructor(object: object) {
+    return object
+  }
+}
+
+/** Marks promises with the world that owns them. This private field is the light guard's only overhead, and other code cannot see it. */
+export class PromiseOwnerMark extends PrivateFieldBase {
+  #whose: object
+
+  private constructor(promise: object, owner: object) {
+    super(promise)
+    this.#whose = owner
+  }
+
+  /** Marks a promise. Call it once for each promise, when the promise is created. */
+  static mark(promise: object, owner: object): void {
+    new PromiseOwnerMark(promise, owner)
+  }
+
+  static owner(promise: object): object | undefined {
+    return #whose in promise ? promise.#whose : undefined
+  }
+}
+
+/**
+ * Records which event started a promise or another async resource. Under a close guard, each promise has this private field, which other
+ * code cannot see. It costs a third as much as a WeakMap entry (`npm run bench -- services`).
+ */
+export class ResourceOriginMark extends PrivateFieldBase {
+  #site: GuardedEvent
+
+  private constructor(object: object, site: GuardedEvent) {
+    super(object)
+    this.#site = site
+  }
+
+  static mark(object: object, site: GuardedEvent): void {
+    if (#site in object) object.#site = site
+    else new ResourceOriginMark(object, site)
+  }
+
+  static where(object: object): GuardedEvent | undefined {
+    return #site in object ? object.#site : undefined
+  }
+}
+
+/** The part of Node's `v8` that reports which promise another promise waits for. */
+interface PromiseHooks {
+  readonly promiseHooks: { onInit(listener: (promise: object, awaited?: object) => void): () => void }
+}
+
+interface NodeUtil {
+  inspect(value: unknown, options: { depth: number; customInspect: boolean }): string
+}
+
+const v8 = loadBuiltinModule<PromiseHooks>('node:v8')
+const util = loadBuiltinModule<NodeUtil>('node:util')
+
+/**
+ * Reports a handler that waits for an unsettled promise that its run did not start: the seed does not decide when such a handler continues.
+ * A settled promise is harmless, such as a constant of a module.
+ *
+ * @param origin - returns the event whose code is running
+ * @param line - returns the line that is running
+ * @returns a function that stops the watch
+ */
+export function watchAwaits(origin: () => GuardedEvent | null, line: () => string | undefined): () => void {
+  if (v8 === undefined || util === undefined) return () => {}
+  return v8.promiseHooks.onInit((_promise, awaited) => {
+    if (awaited === undefined) return
+    const started = ResourceOriginMark.where(awaited)
+    if (started !== undefined && !started.world.over) return
+    const site = origin()
+    if (site === null || !isPending(awaited)) return
+    const another = started !== undefined || PromiseOwnerMark.owner(awaited) !== undefined
+    const owner = another ? 'another run has started' : 'nothing in the simulation has started'
+    site.world.nondeterministic(
+      site,
+      `${site.node} waits for a promise that ${owner} (${site.during}): the seed decides only what handlers start themselves, such as env.sleep and env.call${formatLineClause(line())}${actingHost()?.sharesModules ? '; import() works only in code that loadModule has loaded' : ''}`,
+    )
+  })
+}
+
+/**
+ * Makes a light guard suspect nondeterminism when a handler awaits a pending promise that its run did not create.
+ *
+ * @param watched - returns the world whose code is running
+ * @param other - receives the promises of all other code
+ * @returns a function that stops the watch
+ */
+export function watchAwaitsLightly(
+  watched: () => LightGuardHooks | null,
+  other: (promise: object) => void,
+): () => void {
+  if (v8 === undefined || util === undefined) return () => {}
+  return v8.promiseHooks.onInit((promise, awaited) => {
+    const guard = watched()
+    if (guard === null) return other(promise)
+    PromiseOwnerMark.mark(promise, guard)
+    if (awaited === undefined || PromiseOwnerMark.owner(awaited) === guard) return
+    if (guard.handles && isPending(awaited)) guard.suspect()
+  })
+}
+
+function isPending(promise: object): boolean {
+  return /^[^{]*\{\s*<pending>/.test(util!.inspect(promise, { depth: 0, customInspect: false }))
+}

@@ -1,0 +1,120 @@
+import { isCallMessage } from './calls.js'
+import { outsideHandlers } from './guard/index.js'
+import { hashString } from './hash.js'
+import { EventKind, NONE } from './observer.js'
+import type { NodeRegistry } from './node-registry.js'
+import { QueuedKind, type QueuedEvent, type Scheduler } from './scheduler.js'
+import type { SimNode, WorldListener } from './sim-node.js'
+import type { Micros } from './time.js'
+import { DROPPED, type Carrier, type Transport } from './transport.js'
+import type { Turn } from './turn.js'
+import { TwinRouter } from './twins.js'
+
+/** An outgoing message that is delayed, because the sender's current event takes virtual time. */
+export interface DelayedSend {
+  readonly message: unknown
+  readonly hash: number
+}
+
+/** Carries messages from a node to the transport, and from there to the queue. */
+export class MessageRouter implements Carrier {
+  readonly twins = new TwinRouter()
+  /** Sees each message that is about to arrive. If it returns true, the message does not arrive. */
+  intercept: ((delivery: QueuedEvent) => boolean) | undefined
+
+  constructor(
+    private readonly turn: Turn,
+    private readonly scheduler: Scheduler,
+    private readonly roster: NodeRegistry,
+    readonly transport: Transport,
+    private readonly listener: WorldListener,
+  ) {}
+
+  get now(): Micros {
+    return this.scheduler.now
+  }
+
+  get nodeIds(): readonly string[] {
+    return this.roster.ids
+  }
+
+  send(node: SimNode, to: number, message: unknown, hash: number): void {
+    node.contacted = to
+    if (node.elapsed === 0) return this.transmit(node.index, to, message, hash)
+    const departure: DelayedSend = { message, hash }
+    const { scheduler, turn } = this
+    scheduler.add(
+      scheduler.now + node.elapsed,
+      QueuedKind.departure,
+      node.index,
+      to,
+      node.incarnation,
+      turn.cause,
+      departure,
+    )
+  }
+
+  /** Reports a sent message. This is separate from `transmit`, which would otherwise allocate the closure's variables for each message. */
+  private notifySent(from: number, to: number, message: unknown): void {
+    outsideHandlers(() => this.listener.sent!(from, to, message))
+  }
+
+  transmit(from: number, to: number, message: unknown, hash: number): void {
+    if (this.twins.exist) return this.transmitToInstances(from, to, message, hash)
+    const sent = this.turn.record(EventKind.send, from, to, hash, message)
+    if (this.listener.sent !== undefined) this.notifySent(from, to, message)
+    this.route(from, to, message, sent)
+  }
+
+  private route(from: number, to: number, message: unknown, sent: number): void {
+    const { scheduler, transport } = this
+    const isLate = from === to && this.roster.nodes[from].env?.host?.isLateToItself?.(message) === true
+    const due =
+      (isLate ? transport.$routeToItself?.(from, scheduler.now) : undefined) ??
+      transport.route(from, to, message, scheduler.now, sent)
+    if (due >= 0) scheduler.pushDelivery(due, to, from, sent, message)
+    else if (due === DROPPED) this.drop(from, to, sent, transport.reason)
+  }
+
+  /** Sends a message while some nodes have twins: to one instance of the receiver, to both, or to none. */
+  private transmitToInstances(from: number, to: number, message: unknown, hash: number): void {
+    const { nodes } = this.roster
+    const sender = nodes[from]
+    const receiver = nodes[to]
+    const receivers = this.twins.receivers(sender, receiver)
+    // Consume the link's random number even if only the twin gets the message, so that the latencies of later messages do not change.
+    if (!receivers.includes(receiver) && from !== to) this.transport.skip?.(from, to)
+    if (this.listener.sent !== undefined) this.notifySent(from, to, message)
+    for (const { index } of receivers)
+      this.route(from, index, message, this.turn.record(EventKind.send, from, index, hash, message))
+    if (receivers.length > 0) return
+    const sent = this.turn.record(EventKind.send, from, to, hash, message)
+    this.drop(from, to, sent, `${receiver.id} communicates with the other instance of ${sender.name}`)
+  }
+
+  deliver(from: number, to: number, message: unknown, at: Micros, cause: number): void {
+    this.scheduler.pushDelivery(at, to, from, cause, message)
+  }
+
+  copied(from: number, message: unknown): void {
+    const isRequest = isCallMessage(message) && message.type === 'seedbed/request'
+    const open = isRequest ? this.roster.nodes[from].env?.calls.get(message.id) : undefined
+    if (open !== undefined) open.isCopied = true
+  }
+
+  reschedule(arrivalOf: (from: number, to: number, arrival: Micros) => Micros): void {
+    this.scheduler.reschedule(({ kind, node, peer, time }) =>
+      kind === QueuedKind.delivery ? arrivalOf(peer, node, time) : time,
+    )
+  }
+
+  drop(from: number, to: number, cause: number, reason: string): void {
+    this.roster.nodes[from].troubles++
+    this.roster.nodes[to].troubles++
+    this.turn.recordOf(cause, EventKind.drop, to, from, hashString(reason), reason)
+  }
+
+  schedule(at: Micros, action: () => void): void {
+    this.scheduler.add(at, QueuedKind.action, NONE, NONE, 0, this.turn.cause, action)
+  }
+}

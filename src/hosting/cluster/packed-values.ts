@@ -1,0 +1,185 @@
+/** Serialises the messages and disk records of cluster members. The simulator transports only plain data, but user code also sends Maps, Dates and class instances. */
+import { types } from 'node:util'
+import { isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
+import { current } from '../node/incarnation.js'
+
+/** The key of the function that restores a packed object's original type. Hashes and reports ignore symbols. */
+const RESTORE_KEY = Symbol('seedbed.restore')
+
+type PackedFields = Record<string | symbol, unknown>
+type RestoreFunction = (fields: PackedFields) => object
+
+/** The nesting depth at which the simulator rejects a value as probably cyclic. */
+const MAX_DEPTH = 64
+
+/** Packs and restores a built-in type whose contents are not in its fields, such as Map. */
+interface BuiltInCodec {
+  readonly is: (value: object) => boolean
+  /** Converts the object's contents to plain fields. */
+  readonly open: (value: never) => PackedFields
+  readonly restore: RestoreFunction
+}
+
+const BUILT_IN_CODECS: readonly BuiltInCodec[] = [
+  {
+    is: types.isMap,
+    open: (map: Map<unknown, unknown>) => ({ map: [...map] }),
+    restore: ({ map }) => new Map(map as []),
+  },
+  {
+    is: types.isSet,
+    open: (set: Set<unknown>) => ({ set: [...set] }),
+    restore: ({ set }) => new Set(set as []),
+  },
+  {
+    is: types.isDate,
+    open: (date: Date) => ({ date: date.getTime() }),
+    restore: ({ date }) => new Date(date as number),
+  },
+  {
+    is: (value) => Buffer.isBuffer(value),
+    open: (bytes: Buffer) => ({ bytes: new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length) }),
+    restore: ({ bytes }) => Buffer.from(bytes as Uint8Array),
+  },
+  {
+    is: types.isNativeError,
+    open: (error: Error) => ({ ...error, name: error.name, message: error.message }),
+    restore: (fields) => Object.assign(new Error(), fields),
+  },
+]
+
+/** Detects built-in objects that would lose their contents when packed. They stay unchanged, and the simulator rejects them. */
+const isOpaque = (value: object): boolean =>
+  ArrayBuffer.isView(value) ||
+  [types.isAnyArrayBuffer, types.isPromise, types.isRegExp, types.isWeakMap, types.isWeakSet].some((is) =>
+    is(value),
+  )
+
+/**
+ * Returns a copy of a value as plain data.
+ *
+ * @param keepsClasses - whether unpacking restores class instances. Members of `cluster(file)` get plain objects
+ */
+function packValue(value: unknown, keepsClasses: boolean, depth = 0, previous?: PackedFields): unknown {
+  if (typeof value !== 'object' || value === null || depth > MAX_DEPTH) return value
+  if (Array.isArray(value)) return value.map((item) => packValue(item, keepsClasses, depth + 1))
+  const prototype = Object.getPrototypeOf(value) as object | null
+  if (prototype === Object.prototype) return packFields(value as PackedFields, keepsClasses, depth, previous)
+  return packInstance(value, prototype, keepsClasses, depth, previous)
+}
+
+/** Does the same as `packed`, but shares the unchanged parts of a previous result. Many members save their whole log after each entry. */
+export function repackValue(value: unknown, previous: unknown, keepsClasses: boolean): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (typeof previous !== 'object' || previous === null) return packValue(value, keepsClasses)
+  if (Array.isArray(value))
+    return value.map((item, i) => repackValue(item, (previous as unknown[])[i], keepsClasses))
+  if (isUnchanged(value, previous)) return previous
+  return packValue(value, keepsClasses, 0, previous as PackedFields)
+}
+
+/** The key under which a restore function stores the original prototype. Not set for built-in types such as Map. */
+const PROTOTYPE_KEY = Symbol('seedbed.prototype')
+
+function isUnchanged(value: unknown, copy: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return Object.is(value, copy)
+  if (typeof copy !== 'object' || copy === null) return false
+  if (Array.isArray(value))
+    return (
+      Array.isArray(copy) &&
+      copy.length === value.length &&
+      value.every((item, i) => isUnchanged(item, copy[i]))
+    )
+  const restore = (copy as PackedFields)[RESTORE_KEY] as PackedFields | undefined
+  if (Object.getPrototypeOf(value) !== (restore ? restore[PROTOTYPE_KEY] : Object.getPrototypeOf(copy)))
+    return false
+  const keys = Object.keys(copy)
+  let i = 0
+  for (const key in value)
+    if (key !== keys[i++] || !isUnchanged((value as PackedFields)[key], (copy as PackedFields)[key]))
+      return false
+  return i === keys.length
+}
+
+function packInstance(
+  value: object,
+  prototype: object | null,
+  keepsClasses: boolean,
+  depth: number,
+  previous?: PackedFields,
+): object {
+  // The plain objects of jest's sandbox have another prototype.
+  const isPlain = isObjectPrototype(prototype)
+  const kind = isPlain ? undefined : BUILT_IN_CODECS.find(({ is }) => is(value))
+  if (kind === undefined && isUint8Array(value)) return copyBytes(value)
+  if (kind === undefined && !isPlain && isOpaque(value)) return value
+  const copy = packFields(
+    kind?.open(value as never) ?? (value as PackedFields),
+    keepsClasses,
+    depth,
+    previous,
+  )
+  const restore = keepsClasses ? createClassRestorer(prototype, kind?.restore) : kind?.restore
+  if (restore !== undefined && kind === undefined) Object.assign(restore, { [PROTOTYPE_KEY]: prototype })
+  return restore === undefined ? copy : Object.assign(copy, { [RESTORE_KEY]: restore })
+}
+
+/** Returns a function that restores an instance. If both members have loaded their own modules, the receiver gets its own copy of the class. */
+function createClassRestorer(
+  prototype: object | null,
+  restore: RestoreFunction | undefined,
+): RestoreFunction {
+  const address = prototype && current()?.loadedClasses?.addressOf(prototype)
+  const version = current()?.effects.env.version
+  return (fields) => {
+    const classes = current()?.loadedClasses
+    const isSameVersion = current()?.effects.env.version === version
+    const own =
+      address && (isSameVersion ? classes?.prototypeAt(address) : classes?.counterpartOf(address, prototype))
+    if (own === null) return restore?.(fields) ?? fields
+    return Object.setPrototypeOf(restore?.(fields) ?? fields, own ?? prototype) as object
+  }
+}
+
+/** Copies bytes. A Buffer's own `slice` would share the memory. */
+const copyBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes)
+
+function packFields(
+  value: PackedFields,
+  keepsClasses: boolean,
+  depth: number,
+  previous?: PackedFields,
+): PackedFields {
+  // In Node 20, each frozen spread gets its own hidden class. But only a spread keeps a field with the name `__proto__`.
+  const copy = Object.hasOwn(value, '__proto__') ? { ...value } : Object.assign({}, value)
+  for (const key in copy) {
+    const field = copy[key]
+    if (typeof field === 'object')
+      copy[key] = previous
+        ? repackValue(field, previous[key], keepsClasses)
+        : packValue(field, keepsClasses, depth + 1)
+  }
+  return copy
+}
+
+/** Returns a copy of a packed value, or of the plain data of a process. The receiver may change it. */
+export function unpackValue(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return value.map(unpackValue)
+  if (isUint8Array(value)) return copyBytes(value)
+  const copy: PackedFields = { ...value }
+  for (const key in copy) {
+    const field = copy[key]
+    if (typeof field === 'object') copy[key] = unpackValue(field)
+  }
+  const restore = copy[RESTORE_KEY] as RestoreFunction | undefined
+  if (restore === undefined) return copy
+  delete copy[RESTORE_KEY]
+  return restore(copy)
+}
+
+/** Returns whether a packed value contains anything but plain data. */
+export function hasPackedInstances(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || isUint8Array(value)) return false
+  return RESTORE_KEY in value || Object.values(value).some(hasPackedInstances)
+}

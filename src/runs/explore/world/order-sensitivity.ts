@@ -1,0 +1,59 @@
+import { isMap, isSet } from '../../../engine/input/any-realm.js'
+import { RandomStream } from '../../../engine/kernel/index.js'
+import type { Snapshots } from './snapshots.js'
+
+/**
+ * Detects whether the iteration order of fields, Maps and Sets affects behaviour. States that differ only in this order count as one, which
+ * saves most states of a protocol that collects votes. So handlers and properties also get a reversed copy of each state, and must give the
+ * same results.
+ */
+export class OrderSensitivityProbe {
+  /** Whether a handler or a property has given a different result for a state with reversed iteration order. */
+  orderMatters = false
+  private readonly known = new WeakMap<object, unknown>()
+
+  constructor(private readonly snapshots: Snapshots) {}
+
+  /** Sets `orderMatters` if the reversed iteration order gives a different result. */
+  compare(result: unknown, inReverse: () => unknown): void {
+    try {
+      this.orderMatters ||= inReverse() !== result
+    } catch {
+      this.orderMatters = true
+    }
+  }
+
+  /** Like `copy`, but cached. The value must be immutable. */
+  of<T>(value: T): T {
+    if (typeof value !== 'object' || value === null) return value
+    if (!this.known.has(value)) this.known.set(value, this.copy(value))
+    return this.known.get(value) as T
+  }
+
+  /** Returns a deep copy in which fields, Map entries and Set items are in reverse order. */
+  copy<T>(value: T, seen = new Map<object, unknown>()): T {
+    const { snapshots } = this
+    if (typeof value !== 'object' || value === null) return value
+    if (snapshots.isConstant(value) || value instanceof RandomStream || ArrayBuffer.isView(value))
+      return value
+    if (seen.has(value)) return seen.get(value) as T
+    const copy = createEmptyLike(value)
+    seen.set(value, copy)
+    const part = (item: unknown): unknown => this.copy(item, seen)
+    if (isMap(copy))
+      for (const [key, item] of [...(value as unknown as typeof copy)].reverse())
+        copy.set(part(key), part(item))
+    else if (isSet(copy))
+      for (const item of [...(value as unknown as typeof copy)].reverse()) copy.add(part(item))
+    else for (const [key, item] of Object.entries(value).reverse()) Reflect.set(copy, key, part(item))
+    if (Object.isFrozen(value)) Object.freeze(copy)
+    if (snapshots.knowsImmutable(value)) snapshots.isImmutable(copy)
+    return copy as T
+  }
+}
+
+function createEmptyLike(value: object): object {
+  if (Array.isArray(value)) return Object.assign([], { length: value.length })
+  const empty = isMap(value) ? new Map() : isSet(value) ? new Set() : {}
+  return Object.setPrototypeOf(empty, Object.getPrototypeOf(value) as object | null) as object
+}

@@ -1,0 +1,102 @@
+import { isUnusableCheck, asInputError, UnusableCheck } from '../../checks/check/return-values.js'
+import { validateMonitor, REPORTING_HOOKS, describeUncalledMethods } from '../../checks/check/hooks.js'
+import type { Check, Monitor, RunView, Sometimes, SometimesMonitor } from '../../checks/check/index.js'
+import { isAmbiguousString, TRUTHY_STRING_WARNING } from '../../checks/check/predicate.js'
+import { InputError, findThrowLocation, withCode, appendLocation } from '../../engine/input/index.js'
+import { formatThrown } from './violations.js'
+import type { DefinitionSite } from '../../checks/check/definition-site.js'
+
+/** A check or a `sometimes` state, with its monitor for one run. */
+export class ActiveCheck<M extends Monitor | SometimesMonitor> {
+  readonly name: string
+  readonly monitor: M
+  /** The return value that marked a `sometimes` state as reached, if it came from the hook's first call. */
+  firstReturnValue: unknown
+  private readonly origin: DefinitionSite | undefined
+
+  /**
+   * @param field - the scenario option that lists the check or state
+   * @param listedAt - the source location of the scenario
+   * @throws InputError if `given.monitor` throws, or returns no monitor
+   */
+  constructor(
+    private readonly field: 'checks' | 'sometimes',
+    private readonly given: (Check | Sometimes) & { monitor(run: RunView): M },
+    private readonly run: RunView,
+    listedAt: DefinitionSite | undefined,
+  ) {
+    this.name = given.name
+    this.origin = given.origin ?? listedAt
+    try {
+      this.monitor = validateMonitor(given.monitor(run) as M)
+    } catch (cause) {
+      if (isUnusableCheck(cause)) throw this.toInputError(cause)
+      const problem = appendLocation(
+        `${this.name} threw before the run began: ${formatThrown(cause)}`,
+        findThrowLocation(cause),
+      )
+      throw Object.assign(new InputError(field, problem), { cause })
+    }
+  }
+
+  /** Returns the user-facing error for a check's invalid return value. */
+  toInputError(error: Error, when = ''): InputError {
+    const placed = Object.assign(new UnusableCheck(error.message + when), { stack: error.stack })
+    return asInputError(placed, this.field, `the check ${this.name}`, this.origin) as InputError
+  }
+
+  /** Returns warnings about possible mistakes in the check. */
+  warnings(): string[] {
+    return this.placed([
+      ...((this.monitor as Monitor).doubts?.() ?? []),
+      ...describeUncalledMethods(this.monitor),
+      ...(isAmbiguousString(this.firstReturnValue, this.run.nodes) ? [TRUTHY_STRING_WARNING] : []),
+    ])
+  }
+
+  /**
+   * Returns warnings that explain why the check had nothing to evaluate.
+   *
+   * @param noted - the note kinds that processes emitted in the run
+   * @param isMissing - returns whether a monitored `sometimes` state was never reached
+   */
+  idle(noted: ReadonlySet<string>, isMissing: (state: string) => boolean): string[] {
+    const monitor = this.monitor as Monitor
+    const kinds = [monitor.kinds ?? []].flat()
+    const own = monitor.idle?.()
+    const { kind, reaches, fairPhase } = this.given as Check
+    // Warn only about user-defined checks: built-in checks have `reaches`, and protocol checks have a `kind`.
+    const isUnheard =
+      (kind ?? reaches ?? own) === undefined && kinds.length > 0 && !kinds.some((one) => noted.has(one))
+    // A check without hooks is valid if its purpose is to extend the recovery phase.
+    const isEmpty = !fairPhase && !('waits' in monitor) && !REPORTING_HOOKS.some((hook) => monitor[hook])
+    return this.placed([
+      ...(isEmpty
+        ? [
+            withCode(
+              'monitor-without-hooks',
+              'has no function in its monitor, so it cannot report a violation',
+            ),
+          ]
+        : []),
+      ...(own ?? []),
+      ...(isUnheard
+        ? [withCode('check-without-notes', `received no notes: no process has noted ${kinds.join(' or ')}`)]
+        : []),
+      ...(kind === undefined ? (reaches ?? []) : []).flatMap(({ name }) =>
+        isMissing(name)
+          ? withCode('check-state-unreached', `had nothing to check: no run has reached the state "${name}"`)
+          : [],
+      ),
+    ])
+  }
+
+  private placed(found: string[]): string[] {
+    if (found.length === 0) return found
+    const place = this.origin?.place
+    const who = this.field === 'checks' ? `the check ${this.name}` : `the state "${this.name}"`
+    const location = place === undefined ? '' : `. See ${place}`
+    // The warning code stays at the end, after the source location.
+    return found.map((text) => `${who} ${text}`.replace(/( \[[a-z\d-]+\])?$/, (code) => location + code))
+  }
+}

@@ -1,0 +1,90 @@
+/** Reruns a passing story (scripted test) with additional faults injected at its steps. */
+import type { ScenarioOptions } from '../../scenario/index.js'
+import { getHosting } from '../hosting.js'
+import { PROBE_PERIOD } from '../live-clients.js'
+import type { Plan } from '../plan.js'
+import { type RunResult, isBlockingPass } from '../run-result.js'
+import { simulate, type SimulateOptions } from '../simulate.js'
+import type { ScenarioInstance } from '../scenario-instance.js'
+import { MAX_WORK, estimateWork } from '../work.js'
+import { getMovableOperations, getExtraFaultContext } from './allowed-faults.js'
+import { type FaultSearchBase, ExtraFaultSearch } from './extra-fault-search.js'
+import { surveyRun } from './survey.js'
+
+/** The work budget (estimated CPU time) per seed for runs with two additional faults. */
+const MAX_FAULT_PAIR_WORK = 2 * MAX_WORK
+
+/**
+ * Reruns a story with additional faults, and returns the first run that does not pass. If all pass, returns `passed` with the fault counts.
+ *
+ * @param passed - the result of the story alone
+ * @param options - the options for the returned run
+ */
+export async function rerunWithExtraFaults(
+  subject: () => ScenarioInstance,
+  passed: RunResult,
+  options: SimulateOptions,
+): Promise<RunResult> {
+  const centre = await createSearchBase(subject, passed)
+  const base = await surveyRun(centre, centre.plan)
+  const around = new ExtraFaultSearch(centre, base)
+  for await (const result of runFaultVariants(base.result, around, subject().parts)) {
+    if (!isBlockingPass(result)) continue
+    const again = await simulate(subject(), result.plan, passed.seed, options)
+    return again.verdict === 'pass'
+      ? { ...again, verdict: 'undecided', undecided: [NOT_REPRODUCIBLE_REASON] }
+      : again
+  }
+  if (around.tally.listed > 0) return { ...passed, tried: around.tally }
+  return { ...passed, verdict: 'undecided', undecided: [NO_ALLOWED_FAULT_REASON] }
+}
+
+async function* runFaultVariants(
+  base: RunResult,
+  around: ExtraFaultSearch,
+  parts: ScenarioOptions,
+): AsyncGenerator<RunResult> {
+  const hasPairs = parts.story!.furtherFaults === 2
+  yield base
+  yield* around.runSingles(hasPairs)
+  let work = 0
+  for await (const result of hasPairs ? around.runPairs() : []) {
+    yield result
+    if ((work += estimateWork(result, getHosting(parts).isCostly)) >= MAX_FAULT_PAIR_WORK) return
+  }
+}
+
+const NOT_REPRODUCIBLE_REASON =
+  'a run with further faults did not pass, but passed when it was repeated: the code keeps state between runs. Use --verify to find that state'
+
+const NO_ALLOWED_FAULT_REASON =
+  'the story has the option furtherFaults, but the scenario allows none at its steps. Widen its nemesis or its faultModel, or remove the option'
+
+async function createSearchBase(
+  subject: () => ScenarioInstance,
+  { seed, plan }: RunResult,
+): Promise<FaultSearchBase> {
+  const { allowed, requests, parts } = await getExtraFaultContext(subject())
+  const { software, nodeDefaults, startDate } = plan
+  const same: Partial<Plan> = {
+    ...(software && { software }),
+    ...(nodeDefaults && { nodeDefaults }),
+    ...(startDate !== undefined && { startDate }),
+  }
+  return {
+    plan: {
+      ...same,
+      faults: plan.faults.filter(({ fault }) => fault === 'setting'),
+      furtherFaults: [],
+      operations: getMovableOperations(parts, seed),
+      supply: { ...requests, from: 0 },
+      duration: Math.min(parts.duration, Math.ceil(PROBE_PERIOD * requests.timeout)),
+    },
+    longest: parts.duration,
+    timeout: requests.timeout,
+    mostSteps: { until: Infinity, after: 24 },
+    allowed,
+    subject,
+    seed,
+  }
+}

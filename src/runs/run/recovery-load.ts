@@ -1,0 +1,174 @@
+/** Keeps the clients sending requests after the faults, at their workload's rate, and counts the successes. */
+import { type Micros, RandomStreams, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
+import type { ClientDriver, ClientLoad } from './client-driver.js'
+
+/** The configuration of the client load after the faults. */
+export interface RecoveryLoadOptions {
+  /** Whether the load runs before or during the time limits of liveness checks. With `together`, all clients send simultaneously. */
+  readonly when: 'before' | 'during'
+  readonly together: boolean
+  /** The mean time between two requests of a client, ms. */
+  readonly gap: number
+  /** The time that the system has to recover, ms. */
+  readonly within: number
+  /** The success counts that indicate recovery. Without them, the load continues for the whole time. */
+  readonly goal?: SuccessCounts
+  /** The number of requests after the recovery deadline whose successes are counted. */
+  readonly judged: number
+  /** Whether the load ends with single requests, after each of which the checks must hold without traffic. */
+  readonly tapersOff?: boolean
+}
+
+/** The last line of a violation that does not occur without the load. */
+export const ADDED_REQUESTS_HINT =
+  '\nThis occurs only with the requests that seedbed adds after the faults. To switch them off, add recovers({ within, load: false }) to the checks'
+
+/** The result of a load during which the system did not recover. */
+export interface FailedRecovery {
+  /** The times at which the faults and the load have ended, ms. */
+  readonly from: number
+  readonly until: number
+  /** The successes before and after the recovery deadline. */
+  readonly early: SuccessCounts
+  readonly late: SuccessCounts
+  /** Whether the request limit was reached before the recovery deadline. */
+  readonly isCutShort: boolean
+}
+
+/** The request category that includes all requests. */
+export const ALL_REQUESTS = ''
+
+/** The maximum number of request categories to count, and of requests in a load. */
+const MAX_REQUEST_CATEGORIES = 200
+const MAX_REQUESTS = 20_000
+
+/** The number of requests per success rate sample, and the fraction of the target rate that counts as recovered. */
+const REQUESTS_PER_SAMPLE = 16
+const MIN_RECOVERED_RATIO = 0.85
+
+/** Counts requests and successes by category. Each short field value in a request defines a category, such as `f "put"` or `key "k1"`. */
+export class SuccessCounts {
+  private readonly counts = new Map<string, { ok: number; all: number }>()
+
+  add(input: unknown, isOk: boolean): void {
+    for (const kind of [ALL_REQUESTS, ...categoriseRequest(input)]) {
+      if (!this.counts.has(kind) && this.counts.size < MAX_REQUEST_CATEGORIES)
+        this.counts.set(kind, { ok: 0, all: 0 })
+      const count = this.counts.get(kind)
+      if (count === undefined) continue
+      count.all++
+      if (isOk) count.ok++
+    }
+  }
+
+  of(kind: string): { readonly ok: number; readonly all: number } {
+    return this.counts.get(kind) ?? { ok: 0, all: 0 }
+  }
+
+  share(kind = ALL_REQUESTS): number {
+    const { ok, all } = this.of(kind)
+    return all === 0 ? 0 : ok / all
+  }
+
+  /** Returns the request categories with at least `least` requests and a success rate of at least 50 %. */
+  usualKinds(least: number): string[] {
+    return [...this.counts.keys()].filter((kind) => this.of(kind).all >= least && this.share(kind) >= 0.5)
+  }
+}
+
+function categoriseRequest(input: unknown): string[] {
+  const isShort = (value: unknown): boolean =>
+    typeof value === 'string' ? value.length <= 24 : typeof value !== 'object'
+  if (typeof input !== 'object' || input === null)
+    return isShort(input) ? [JSON.stringify(input) ?? 'undefined'] : []
+  const fields = Object.entries(input).slice(0, 8)
+  return [
+    ...fields.flatMap(([name, value]) =>
+      isShort(value) ? `${name} ${typeof value === 'string' ? `"${value}"` : String(value)}` : [],
+    ),
+    `the fields ${fields.map(([name]) => name).join(', ')}`,
+  ]
+}
+
+export class RecoveryLoad {
+  private readonly from: Micros
+  private readonly early = new SuccessCounts()
+  private readonly late = new SuccessCounts()
+  private recent = new SuccessCounts()
+
+  constructor(
+    private readonly site: {
+      readonly world: World
+      readonly monitors: { readonly violations: readonly unknown[] }
+    },
+    private readonly order: RecoveryLoadOptions,
+    private readonly drivers: readonly ClientDriver[],
+  ) {
+    this.from = site.world.now
+  }
+
+  /** Returns the load of one client. The request times use a separate random stream, which shrinking does not change. */
+  of(client: string): ClientLoad {
+    const { order, from } = this
+    const random = new RandomStreams(this.site.world.streams.seed).get(`load/${order.together ? '' : client}`)
+    let next = from
+    return {
+      nextAfter(now) {
+        while (next <= now) next += 1 + toMicros(2 * order.gap * random.next())
+        return next
+      },
+      ended: (input, begun, isOk) => {
+        this.recent.add(input, isOk)
+        ;(begun < from + toMicros(order.within) ? this.early : this.late).add(input, isOk)
+      },
+    }
+  }
+
+  /** Runs until the success rate is near the target, and returns undefined. If that never happens, returns the success counts. */
+  async untilRecovered(): Promise<FailedRecovery | undefined> {
+    const { world, monitors } = this.site
+    const { early, late, order, drivers } = this
+    const { gap, within, judged } = order
+    const from = toMillis(this.from)
+    const perRequest = gap / drivers.length
+    // Clients that wait for time-outs send fewer requests.
+    const latest = from + 3 * Math.max(within, 1000) + 2 * judged * perRequest
+    let since = this.from
+    while (
+      late.of(ALL_REQUESTS).all < judged &&
+      early.of(ALL_REQUESTS).all < MAX_REQUESTS &&
+      toMillis(world.now) < latest
+    ) {
+      await world.run(
+        toMillis(world.now) +
+          Math.max((REQUESTS_PER_SAMPLE / 4) * perRequest, (toMillis(world.now) - from) / 50, 1),
+      )
+      if (monitors.violations.length > 0) return undefined
+      // Wait for stuck clients: without their requests, the success rate would be too high.
+      if (
+        this.recent.of(ALL_REQUESTS).all < REQUESTS_PER_SAMPLE ||
+        drivers.some((driver) => driver.openSince < since)
+      )
+        continue
+      if (this.isNearGoal()) return undefined
+      this.recent = new SuccessCounts()
+      since = world.now
+    }
+    return {
+      from,
+      until: toMillis(world.now),
+      early,
+      late,
+      isCutShort: early.of(ALL_REQUESTS).all >= MAX_REQUESTS,
+    }
+  }
+
+  private isNearGoal(): boolean {
+    const { early, late, recent } = this
+    const { goal } = this.order
+    if (goal === undefined || recent.share() < MIN_RECOVERED_RATIO * goal.share()) return false
+    const isDead = (kind: string): boolean =>
+      early.of(kind).all + late.of(kind).all > 0 && early.of(kind).ok + late.of(kind).ok === 0
+    return !goal.usualKinds(3).some(isDead)
+  }
+}

@@ -1,0 +1,297 @@
+import { isLeader, getNodeState } from '../../engine/kernel/member-state.js'
+import type { FairPhase, Recovery, RecoveryRequest, ServerState } from '../../checks/check/index.js'
+import type { Injector } from '../../engine/faults/index.js'
+import type { HistoryRecorder } from '../../checks/history/index.js'
+import { invalidValue, findThrowLocation } from '../../engine/input/index.js'
+import { RandomStreams, toMillis, type World } from '../../engine/kernel/index.js'
+import type { Network } from '../../engine/network/index.js'
+import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
+import { getRecoveryQuorum } from '../scenario/node-ids.js'
+import { getExtraRequests, type Workload } from '../scenario/workload.js'
+import type { ClientDriver } from './client-driver.js'
+import { RecoveryLoad, type RecoveryLoadOptions, type FailedRecovery } from './recovery-load.js'
+import type { Monitors } from './monitors.js'
+import type { Plan } from './plan.js'
+import type { Orchestrator } from './orchestrator.js'
+
+/** The first operation id for polling requests. It exceeds the ids of planned operations and probes. */
+const FIRST_POLL_ID = 2_000_000_000
+
+/** The number of isolated requests after a load ends. Several are needed, because a workload may mix reads with the relevant writes. */
+const REQUESTS_AFTER_LOAD = 12
+
+/** The time after the faults in which a member must start, and a change of the cluster must complete. */
+const MAX_WAIT_MS = 60_000
+
+/** The simulation components that the story and the recovery phase use. */
+export interface RunComponents {
+  readonly world: World
+  readonly parts: ScenarioOptions
+  readonly plan: Plan
+  readonly streams: RandomStreams
+  readonly network: Network
+  readonly injector: Injector
+  readonly monitors: Monitors
+  readonly history: HistoryRecorder
+  readonly drivers: ReadonlyMap<string, ClientDriver>
+  readonly orchestrator: Orchestrator | undefined
+}
+
+/**
+ * The recovery phase of a run: faults end, at least a quorum of servers (the core) recovers, and each client sends requests until one succeeds.
+ * If the plan disables these requests, the servers have half of the phase to recover.
+ */
+export class RecoveryPhase {
+  /** The scenario's own clients. The extra clients of `plan.crowd` send nothing in this phase. */
+  private readonly drivers: readonly (readonly [string, ClientDriver])[]
+
+  /** The number of requests that each client has made after the faults. */
+  private readonly asked = new Map<string, number>()
+  private isHealed = false
+  hasAddedRequests = false
+  /** Set if the system has not recovered under load. */
+  unrecovered: FailedRecovery | undefined
+
+  constructor(
+    private readonly site: RunComponents,
+    private readonly order?: RecoveryLoadOptions,
+  ) {
+    this.drivers = [...site.drivers].slice(0, site.drivers.size - (site.plan.crowd ?? 0))
+  }
+
+  /** Runs the phase and returns its results; undefined if no check requests one, or the run has ended. */
+  async run(): Promise<Recovery | undefined> {
+    const { world, parts } = this.site
+    const length = Math.max(0, ...parts.checks.map((check) => check.fairPhase ?? 0))
+    const faultsEnded = toMillis(world.now)
+    const { orchestrator } = this.site
+    if (orchestrator?.pending !== undefined && !(await this.waitOut(() => orchestrator.pending)))
+      return undefined
+    if (length === 0 || this.site.monitors.violations.length > 0) return undefined
+    // Success rates are comparable only if all nodes have recovered.
+    if (this.order?.when === 'before' && this.site.injector.lost.size === 0) await this.runLoad(this.order)
+    if (this.site.monitors.violations.length > 0) return undefined
+    const phase: FairPhase = {
+      core: this.drawCore(),
+      from: toMillis(world.now),
+      length,
+      ...(this.isHealed && { faultsEnded }),
+      ...(this.order?.when === 'during' && { hasLoad: true }),
+    }
+    const { core, from } = phase
+    // Nodes restart here, and their side effects must happen inside a scheduled event.
+    world.schedule(world.now, () => this.begin(phase))
+    await world.run(from)
+    // Clients that were killed, or whose disks are damaged, need not get a response.
+    const drivers = this.drivers.filter(([client]) => !this.site.injector.lost.has(client))
+    const unanswered = (): boolean => drivers.some(([, driver]) => driver.answered === null)
+    const hasOnlyPolls = this.site.plan.probes === false && parts.clients?.workload.poll !== undefined
+    // The second half gives monitors time to wait: an event that begins within the phase may take as long as the phase itself.
+    for (let step = 1; step <= 40; step++) {
+      const isWaiting = (step <= 20 && !hasOnlyPolls && unanswered()) || this.site.monitors.wait()
+      if (!isWaiting || this.site.monitors.violations.length > 0) break
+      // A client may wait for a message that a fault has delayed beyond the phase, and that is not sent again.
+      if (step === 11 && unanswered()) this.site.network.settle(from + length)
+      this.poll(step, from + (length * (step - 0.1)) / 20)
+      await world.run(from + (length * step) / 20)
+    }
+    await this.taperOff(length)
+    const asking = this.site.plan.probes === false ? [] : drivers
+    const requests = asking.map(([client, { answered }]) => ({
+      client,
+      asked: from,
+      ...(answered === null ? this.lastOperationOf(client, from) : { answered }),
+    }))
+    return {
+      ...phase,
+      until: toMillis(world.now),
+      requests,
+      ...(this.site.plan.probes === false && { isExcluded: true as const }),
+      ...(unanswered() && { servers: this.serverStates(core) }),
+    }
+  }
+
+  /** Waits until each recoverable cluster member has completed its last start. Checks skip a member without state, so the run must not pass earlier. */
+  async awaitStarts(recovery: Recovery | undefined): Promise<void> {
+    const { world, injector, monitors } = this.site
+    const isComplete =
+      injector.lost.size === 0 && (recovery?.core ?? this.survivors()).length === this.survivors().length
+    // A starting member may be waiting for another member that never comes back.
+    if (!isComplete || monitors.undecided.length > 0) return
+    const starting = world.nodes.filter(
+      ({ up, exitReason, withdrawn, lastEnv }) =>
+        !withdrawn && (up || exitReason !== null) && lastEnv?.host?.$startProblem,
+    )
+    if (starting.length === 0) return
+    await this.waitOut(() => starting.map(({ lastEnv }) => lastEnv?.host?.$startProblem).find(Boolean))
+    await world.guard.rest()
+  }
+
+  /** Ends all faults, and runs until `problem` returns undefined. On a timeout, marks the run as undecided and returns false. */
+  private async waitOut(problem: () => string | undefined): Promise<boolean> {
+    const { world, monitors, parts, injector } = this.site
+    const from = toMillis(world.now)
+    if (!this.isHealed)
+      world.schedule(world.now, () => this.heal(serverIds(parts).filter((id) => !injector.lost.has(id))))
+    for (let ms = 100; ms <= MAX_WAIT_MS && monitors.violations.length === 0; ms += 100) {
+      await world.run(from + ms)
+      if (problem() === undefined) return true
+    }
+    if (monitors.violations.length === 0)
+      monitors.undecided.push(`${MAX_WAIT_MS / 1000} s after the faults had ended, ${problem()}`)
+    return false
+  }
+
+  /** Replaces the load by isolated requests if `tapersOff` is set. Before each request, the checks get their whole time limit. */
+  private async taperOff(length: number): Promise<void> {
+    if (this.order?.tapersOff !== true) return
+    const { world, monitors } = this.site
+    const { drivers } = this
+    for (let sent = 0; sent <= REQUESTS_AFTER_LOAD; sent++) {
+      for (const [, driver] of drivers) driver.stopProbing()
+      const [client, driver] = drivers[sent % drivers.length]
+      if (sent > 0) driver.probe(this.requestsOf(client, true))
+      for (let step = 0; step < 40; step++) {
+        if (monitors.violations.length > 0) return
+        await world.run(toMillis(world.now) + length / 20)
+        if (!monitors.wait() && drivers.every(([, { isIdle }]) => isIdle)) break
+      }
+    }
+  }
+
+  /** Ends the faults, and keeps the clients sending until the system has recovered. The time limits of checks begin afterwards. */
+  private async runLoad(order: RecoveryLoadOptions): Promise<void> {
+    const { world, parts } = this.site
+    const load = new RecoveryLoad(
+      this.site,
+      order,
+      this.drivers.map(([, driver]) => driver),
+    )
+    world.schedule(world.now, () => {
+      this.heal(serverIds(parts))
+      this.site.network.settle(toMillis(world.now) + order.within / 2)
+      this.send(load)
+    })
+    this.hasAddedRequests = true
+    this.unrecovered = await load.untilRecovered()
+  }
+
+  private begin(phase: FairPhase): void {
+    const { site, order } = this
+    // The core is empty if no quorum can recover. In that case, heal all surviving servers.
+    if (!this.isHealed) this.heal(phase.core.length > 0 ? phase.core : this.survivors())
+    site.monitors.beginFairPhase(phase)
+    if (order?.when === 'during') this.send(new RecoveryLoad(site, order, []))
+    else if (site.plan.probes !== false) this.send(undefined)
+  }
+
+  private heal(servers: readonly string[]): void {
+    const { parts, injector, network, world } = this.site
+    injector.heal([...servers, ...clientIds(parts)])
+    if (parts.network?.fifo === true) network.settle(toMillis(world.now))
+    this.isHealed = true
+  }
+
+  /** Lets each client send probes, or the requests of a load. */
+  private send(load: RecoveryLoad | undefined): void {
+    for (const [client, driver] of this.drivers)
+      driver.probe(this.requestsOf(client, load !== undefined), load?.of(client))
+  }
+
+  /** Returns a function that creates the next request of a client. Under load, it throws if the workload has run out of data. */
+  private requestsOf(client: string, isLoad: boolean): () => unknown {
+    const { parts, streams } = this.site
+    const { workload } = parts.clients!
+    if (typeof workload.probe !== 'function')
+      throw invalidValue(
+        'clients.workload.probe',
+        'a function that returns the request to send after the faults',
+        Reflect.get(workload, 'probe'),
+      )
+    const request: Workload['probe'] = isLoad
+      ? getExtraRequests(workload)!.request
+      : (site) => workload.probe(site)
+    const site = { client, random: streams.get(`plan/probes/${client}`), duration: parts.duration }
+    let allowsUndefined = this.order === undefined
+    return () => {
+      const asked = this.asked.get(client) ?? 0
+      this.asked.set(client, asked + 1)
+      const input = request({ ...site, asked })
+      if (allowsUndefined || !hasUndefined(input)) return input
+      // `fixtures[n]` is undefined beyond the end of the array. An optional field is also undefined in planned requests.
+      const planned = workload.draw({ ...site, random: new RandomStreams(0).get('requests') })
+      allowsUndefined = planned.some((operation) => hasUndefined(operation.input))
+      if (allowsUndefined) return input
+      throw new RangeError(`the workload has no more requests for ${client}`)
+    }
+  }
+
+  private poll(step: number, at: number): void {
+    const input = this.site.parts.clients?.workload.poll
+    if (input === undefined) return
+    for (const [client, driver] of this.drivers)
+      driver.continueWith([{ id: FIRST_POLL_ID + step, client, at, input }].values())
+  }
+
+  /** Returns the last operation of a client. After an operation with unknown outcome, the client continues under its name and a number. */
+  private lastOperationOf(id: string, from: number): Omit<RecoveryRequest, 'client' | 'asked'> {
+    const { world, history } = this.site
+    const attempts = history
+      .operations()
+      .filter(({ process, completed = from }) => completed >= from && String(process).split('.')[0] === id)
+    const operation = attempts.at(-1)
+    const node = world.nodeNamed(id)
+    const contacted = world.nodes[node.contacted]?.id
+    const hasReturned = node.ignoredResult && operation !== undefined && operation.outcome === undefined
+    return {
+      ...(operation && { operation, attempts: attempts.length }),
+      ...(contacted !== undefined && { contacted }),
+      ...(hasReturned && { returned: { place: findThrowLocation(node.firstRequest)?.place } }),
+    }
+  }
+
+  private serverStates(core: readonly string[]): ServerState[] {
+    return serverIds(this.site.parts).map((id) => {
+      const { up, process, env, stopped } = this.site.world.nodeNamed(id)
+      const isRemoved = this.site.injector.removed.includes(id)
+      const state = {
+        id,
+        up,
+        inCore: core.includes(id),
+        leads: isReportedLeader(getNodeState({ process, env })),
+        ...(isRemoved && { isRemoved }),
+      }
+      return up || stopped === null ? state : { ...state, stopped: stopped.why, since: toMillis(stopped.at) }
+    })
+  }
+
+  private survivors(): string[] {
+    const { parts, injector, orchestrator } = this.site
+    const absent = orchestrator?.absent ?? []
+    return serverIds(parts).filter((id) => !injector.lost.has(id) && !absent.includes(id))
+  }
+
+  /** Draws a quorum, or more, of the servers that can recover. */
+  private drawCore(): string[] {
+    const { parts, injector, orchestrator } = this.site
+    const gone = injector.removed.length + (orchestrator?.absent.length ?? 0)
+    const quorum = Math.min(getRecoveryQuorum(parts)!, serverIds(parts).length - gone)
+    const candidates = this.survivors()
+    if (candidates.length < quorum) return []
+    if (this.isHealed) return candidates
+    const random = this.site.streams.get('plan/core')
+    return random.shuffle(candidates).slice(0, random.int(quorum, candidates.length)).sort()
+  }
+}
+
+const hasUndefined = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null ? Object.values(value).some(hasUndefined) : value === undefined
+
+/** Returns whether a process reports that it is the leader. The field may be a getter that throws. */
+function isReportedLeader(state: object | null): boolean {
+  try {
+    return isLeader(state)
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,70 @@
+import type { Fault } from '../../engine/faults/index.js'
+import type { FailedRecovery } from './recovery-load.js'
+import { getPlanFields, type InstalledVersions, type Plan, createPlan } from './plan.js'
+import type { RunResult } from './run-result.js'
+import { toAbsoluteTimes, type StoryEnd } from './story/plan-times.js'
+import type { ScenarioInstance } from './scenario-instance.js'
+
+/** The result of a simulation, without the fields that identify the run. */
+export interface RunOutcome
+  extends Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan'>, InstalledVersions {
+  /** The faults that were drawn during the run. */
+  readonly added?: readonly Fault[]
+  /** The operations that were sent, if their times were chosen during the run (`plan.supply`). */
+  readonly sent?: Plan['operations'] | undefined
+  readonly storyEnd?: StoryEnd | undefined
+  readonly hasRealServers?: boolean
+  /** Whether clients have sent a steady load after the faults. */
+  readonly hasAddedRequests?: boolean | undefined
+  readonly unrecovered?: FailedRecovery | undefined
+  /** The first liveness check that missed its deadline, with its `load` option. */
+  readonly overdue?: { readonly check: string; readonly load: boolean | undefined } | undefined
+}
+
+export const withWarning = (outcome: RunOutcome, doubt: string): RunOutcome => ({
+  ...outcome,
+  doubts: [...(outcome.doubts ?? []), doubt],
+})
+
+/** Appends text to the first violation's message. A lazily computed message stays lazy. */
+export function appendToViolation(outcome: RunOutcome, remark: string): RunOutcome {
+  const [first, ...others] = outcome.violations
+  const fields = Object.getOwnPropertyDescriptors(first)
+  const get = (): string => first.message + remark
+  const message = { ...fields.message, ...('get' in fields.message ? { get } : { value: get() }) }
+  return {
+    ...outcome,
+    violations: [Object.defineProperties({}, { ...fields, message }) as typeof first, ...others],
+  }
+}
+
+/** Returns the result of a run. Its plan has everything that was decided during the run. */
+export function toRunResult(
+  subject: ScenarioInstance,
+  plan: Plan,
+  seed: number,
+  outcome: RunOutcome,
+): RunResult {
+  const { scenario, parameters, mutant } = subject
+  const { software, nodeDefaults, added = [], sent, storyEnd, ...more } = outcome
+  const { hasRealServers: _, hasAddedRequests: _added, unrecovered: _load, overdue: _check, ...rest } = more
+  const whole = completePlan(plan, added, {
+    ...(software && { software }),
+    ...(nodeDefaults && { nodeDefaults }),
+    ...(sent && { operations: sent }),
+  })
+  return {
+    scenario: scenario.name,
+    seed,
+    parameters,
+    ...(mutant && { mutant: mutant.name }),
+    ...rest,
+    plan: storyEnd ? toAbsoluteTimes(whole, storyEnd, subject.parts) : whole,
+  }
+}
+
+function completePlan(plan: Plan, added: readonly Fault[], used: Partial<Plan>): Plan {
+  const { live, supply: _, ...fields } = getPlanFields(plan)
+  if (live === undefined && Object.keys(used).length === 0) return plan
+  return createPlan({ ...fields, faults: [...fields.faults, ...added], ...used })
+}

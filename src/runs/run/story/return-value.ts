@@ -1,0 +1,47 @@
+import { DEFAULT_MESSAGES } from '../../../checks/check/default-message.js'
+import { requireData, asInputError, InvalidReturnValue } from '../../../checks/check/return-values.js'
+import { formatValue, withCode } from '../../../engine/input/index.js'
+
+const EXPECTED_RETURN_VALUE = 'nothing. A story fails by throwing, as assert and expect do'
+
+/**
+ * Validates a story's return value. Most values are harmless, because an arrow function returns its last expression.
+ *
+ * @param results - the values and errors of the story's `sim` promises. The story may return these, except for a bare `false`
+ * @returns a warning for a single-word string, which may come from `ok || 'lost'` or from the system under test
+ * @throws Error if the story returned `false`; InputError for another value that was meant as a verdict or as code to run
+ */
+export function validateStoryResult(returned: unknown, results: ReadonlySet<unknown>): string | undefined {
+  if (returned === false) throw new Error(DEFAULT_MESSAGES.story)
+  if (returned === undefined || results.has(returned)) return undefined
+  const given = new Set([...results].flatMap((result) => [result, ...getFieldValues(result)]))
+  // `Promise.all` returns an array.
+  const own = [returned].flat().filter((value) => !given.has(value))
+  if (own.includes(false)) throw new Error(`${DEFAULT_MESSAGES.story} in the list ${formatValue(returned)}`)
+  try {
+    for (const value of own.filter((one) => !isAssertion(one)))
+      if (isVerdict(requireData(value, EXPECTED_RETURN_VALUE)))
+        throw new InvalidReturnValue(value, EXPECTED_RETURN_VALUE)
+  } catch (error) {
+    throw asInputError(error, 'story', 'the story')
+  }
+  return own.some((value) => typeof value === 'string' && value !== '')
+    ? withCode(
+        'story-returns-string',
+        `the story returned a string, which does not affect the verdict. Return ${EXPECTED_RETURN_VALUE}`,
+      )
+    : undefined
+}
+
+/** Recognises the result of `expect` in chai and vitest. It throws when an unknown field is read. */
+const isAssertion = (value: unknown): boolean => '__flags' in Object(value)
+
+const getFieldValues = (value: unknown): unknown[] =>
+  typeof value === 'object' && value !== null ? Object.values(value) : []
+
+/** Returns whether a value looks like a check's violation: an error message or a result object. */
+function isVerdict(value: unknown): boolean {
+  if (typeof value === 'string') return /\s/.test(value)
+  const { verdict } = Object(value) as { readonly verdict?: unknown }
+  return verdict === 'fail' || verdict === 'undecided'
+}

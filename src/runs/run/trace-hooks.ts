@@ -1,0 +1,127 @@
+/** Records the debugging data of a traced run: call stacks, console output and process state. */
+import { captureShortStack } from '../../engine/kernel/guard/calling-line.js'
+import { outsideHandlers } from '../../engine/kernel/guard/index.js'
+import { type SimNode, toMillis, type World } from '../../engine/kernel/index.js'
+import { STORAGE_LABEL_PREFIX } from '../../engine/kernel/storage-event.js'
+import type { FailedEnvCall } from '../../engine/kernel/turn.js'
+import type { Recorder, TraceEvent } from '../../engine/trace/index.js'
+import { type HandlerCall, isPlain, ProcessLog } from '../../engine/trace/process-log.js'
+import type { ScenarioOptions } from '../scenario/index.js'
+import { createPrivateFieldReader, readClosureVariables } from './private-fields.js'
+import type { SimulationOptions } from './simulation-options.js'
+import { getHosting } from './hosting.js'
+
+/** The number of calls whose stacks every trace records. Later calls get one only within the window of `states`, or with `onStep`. */
+const MAX_INITIAL_STACKS = 4_000
+
+/** The additional stack frames between a cluster member's code and the kernel. */
+const MEMBER_STACK_FRAMES = 14
+
+/** The minimum number of recent calls whose stacks are kept for the HTML report. */
+const MIN_KEPT_CALLS = 10_000
+
+/** The maximum number of closure variable reads per run. A read costs as much as about a hundred events. */
+const MAX_CLOSURE_READS = 2_000
+
+const OUTPUT_EVENT_KINDS = new Set<TraceEvent['kind']>(['note', 'log', 'complete'])
+
+const HANDLER_EVENT_KINDS = new Set<TraceEvent['kind']>([
+  'start',
+  'deliver',
+  'timeout',
+  'wake',
+  'invoke',
+  'operate',
+])
+
+/**
+ * Installs the hooks that record debugging data. Within the `states` window, they also record closure variables for the HTML report.
+ *
+ * @returns the function to call after each step of a node
+ */
+export function installTraceHooks(
+  world: World,
+  recorder: Recorder,
+  parts: ScenarioOptions,
+  { onStep, states: window, traceAround }: SimulationOptions,
+): (node: SimNode) => void {
+  const trace = recorder.trace!
+  const { processes } = trace
+  const { turn, silence } = world
+  getHosting(parts).inspect?.(trace, parts)
+  processes.decode = parts.network?.decode
+  processes.grader = parts.grader ?? []
+  processes.privateFieldsOf = createPrivateFieldReader()
+  processes.liveness = new Map(parts.checks.map(({ name, fairPhase }) => [name, fairPhase]))
+  // Call positions are invalid in a partial trace.
+  const states = traceAround === undefined ? window : undefined
+  const isInWindow = (): boolean =>
+    states !== undefined && toMillis(world.now) >= states.from && toMillis(world.now) <= states.to
+  let stacksLeft = MAX_INITIAL_STACKS
+  /** @param frames - the number of the caller's own frames, in addition to the usual ones */
+  const captureStack = (frames = 0): Error | undefined => {
+    const host = turn.node?.lastEnv?.host
+    // A hosted program does its I/O through Node's modules, so its own frame is too deep in the stack.
+    if (turn.node === null || (host && !host.sharesModules)) return undefined
+    if (stacksLeft-- <= 0 && onStep === undefined && !isInWindow()) return undefined
+    return captureShortStack(1 + frames + (host ? MEMBER_STACK_FRAMES : 0))
+  }
+  const keep = (kind: HandlerCall['kind'], stack: Error | undefined, text?: string): void => {
+    const { calls } = processes
+    const call = { position: recorder.events, event: turn.cause, node: turn.node!.id, kind, text, stack }
+    if (calls.push(call) > 2 * MIN_KEPT_CALLS) calls.splice(0, MIN_KEPT_CALLS)
+  }
+  const onLine = (text: string): void => {
+    processes.print(turn.node?.id, recorder.events, text)
+    if (turn.node !== null && traceAround === undefined) keep('other', captureStack(), `prints ${text}`)
+  }
+  if (silence !== undefined) silence.onLine = onLine
+  const onOutput = (kind: HandlerCall['kind'], text?: string): void => {
+    const stack = captureStack()
+    if (stack) keep(kind, stack, text)
+  }
+  const onRefusal = (refusal: FailedEnvCall): void => {
+    const host = turn.node?.lastEnv?.host
+    if (turn.node === null || (host && !(host.sharesModules && host.sendsValues))) return
+    onOutput('write', `${refusal.attempt} (refused: ${refusal.reason})`)
+    processes.refused(turn.node.id, recorder.events, refusal)
+  }
+  const onStorageCall = (describe: () => string, isWrite: boolean): void => {
+    const stack = captureStack()
+    if (stack) keep(isWrite ? 'write' : 'other', stack, `calls ${describe()}`)
+  }
+  const onTimer = (name: string, micros: number): void => {
+    const isHosted = Boolean(turn.node?.lastEnv?.host)
+    // A host also uses timers for its event loop and for the steps of storage calls.
+    if (isHosted && (micros === 0 || name.startsWith(STORAGE_LABEL_PREFIX))) return
+    const stack = captureStack(1)
+    if (stack)
+      keep('other', stack, `sets ${isHosted ? 'a timer' : `the timer ${name}`} to ${toMillis(micros)} ms`)
+  }
+  Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer })
+  const onKept = (): void => {
+    const event = trace.get(trace.length - 1)
+    // The recorder has three frames of its own.
+    const stack = OUTPUT_EVENT_KINDS.has(event.kind) && captureStack(3)
+    if (stack) keep(event.kind === 'log' ? 'other' : 'result', stack)
+    if (onStep !== undefined && HANDLER_EVENT_KINDS.has(event.kind))
+      outsideHandlers(() => onStep(event, world.nodeNamed(event.node!).process))
+  }
+  if (onStep !== undefined || traceAround === undefined) recorder.onKept = onKept
+  let readsLeft = MAX_CLOSURE_READS
+  return function look(node) {
+    processes.look(node, recorder.events)
+    const { id, role, timers, process, env } = node
+    if (!isInWindow() || !isPlain(process) || !env || env.host || processes.grader.includes(id)) return
+    const handler = Object.values(Object.getOwnPropertyDescriptors(process)).find(
+      ({ value }) => typeof value === 'function',
+    )?.value as object | undefined
+    if (handler === undefined || readsLeft-- < 0) return
+    const variables = readClosureVariables(handler, env)
+    const shown = Object.entries(variables).flatMap(([name, value]) =>
+      value === process ? [] : [[name, readsLeft < 0 ? '(no longer followed)' : value] as const],
+    )
+    processes.closures ??= new ProcessLog()
+    processes.closures.look({ id, role, timers, env, process: Object.fromEntries(shown) }, recorder.events)
+  }
+}

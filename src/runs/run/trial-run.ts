@@ -1,0 +1,127 @@
+/** Observes in a trial run which links a protocol uses, how long its round trips take, and how long its servers wait for each other. */
+import type { Check, MessageView } from '../../checks/check/index.js'
+import type { Fault } from '../../engine/faults/index.js'
+import type { LinkUsage } from '../../engine/faults/link-usage.js'
+import { getMessageLabel } from '../../engine/kernel/label.js'
+import { clientIds, type ScenarioOptions, serverIds } from '../scenario/index.js'
+import { getMedianLatency } from './live-faults.js'
+import { type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
+import type { RunComponents } from './recovery-phase.js'
+import { PendingOperations } from './pending-operations.js'
+import { drawPlan, getPlanFields, type Plan, createPlan } from './plan.js'
+import { profileWorkload, type TrialRunProfile } from './trial-profile.js'
+import type { ScenarioInstance } from './scenario-instance.js'
+import { memoiseByScenario } from './memoise-by-scenario.js'
+import { simulate } from './simulate.js'
+
+/** The number of round trips that are measured. */
+const ROUND_TRIP_SAMPLES = 200
+
+/** The fraction of the trial run after which all servers are partitioned, and the maximum server count for doing so. */
+const [FAULT_FREE_FRACTION, MAX_SERVERS] = [0.75, 32]
+
+/** The number of seeds and operations that are sampled to learn in which orders a workload generates requests. */
+const [SAMPLED_SEEDS, SAMPLED_OPERATIONS] = [40, 2_000]
+
+/** `profileTrialRun`, memoised by scenario, mutant and parameters. */
+export const getTrialProfile = memoiseByScenario(profileTrialRun)
+
+/** Runs the operations of seed 0 without checks, and without faults until the servers are cut off. */
+export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialRunProfile> {
+  const { parts } = subject
+  const at = FAULT_FREE_FRACTION * parts.duration
+  const groups = serverIds(parts).map((id) => [id])
+  const isCut = groups.length >= 2 && groups.length <= MAX_SERVERS
+  const faults: Fault[] = isCut ? [{ at, fault: 'partition', shape: 'custom', groups }] : []
+  const traffic = new LinkTraffic(parts, isCut ? at : Infinity)
+  const plan = createPlan({ faults, operations: getPlanFields(drawPlan(parts, 0)).operations })
+  const unchecked = {
+    ...subject,
+    parts: { ...parts, checks: [traffic.check], sometimes: [], story: undefined },
+  }
+  const longest = { server: 0, client: 0 }
+  const timers = new Map<number, number>()
+  const onSet = ({ role }: SimNode, delay: Micros): void => {
+    const [ms, side] = [toMillis(delay), role === 'server' ? role : ('client' as const)] as const
+    if (ms > parts.duration / 4) return
+    longest[side] = Math.max(longest[side], ms)
+    timers.set(Math.clz32(ms), Math.max(timers.get(Math.clz32(ms)) ?? 0, ms))
+  }
+  const observe = ({ world }: RunComponents): void => void (world.timers.onSet = onSet)
+  const { history } = await simulate(unchecked, plan, 0, { quiet: true, outsideModel: true, observe })
+  const { patience } = traffic
+  const times = traffic.roundTrips.sort((a, b) => a - b)
+  // Use the lower quartile, because a late message in the opposite direction is often not a response.
+  const roundTrip = Math.max(0.01, 2 * getMedianLatency(parts), times[times.length >> 2] ?? 0)
+  const longestWait = Math.max(1.25 * (patience ?? 0), longest.server || longest.client, 5 * roundTrip)
+  const timeout = Math.min(parts.duration / 8, longestWait)
+  return {
+    pairs: [...traffic.pairs.values()],
+    roundTrip,
+    ...(patience !== undefined && { patience }),
+    timers: [...timers.values()].sort((a, b) => a - b),
+    requests: { timeout, roundTrip, ...profileWorkload(history, sampleOperations(parts)) },
+  }
+}
+
+/** Returns the operations of the first seeds; none if the workload is too large to generate in advance. */
+function sampleOperations(parts: ScenarioOptions): Plan['operations'][] {
+  const samples: Plan['operations'][] = []
+  for (let count = 0; count < SAMPLED_OPERATIONS && samples.length < SAMPLED_SEEDS;) {
+    const { operations } = getPlanFields(drawPlan({ ...parts, faults: [] }, samples.length))
+    if (operations instanceof PendingOperations) break
+    samples.push(operations)
+    count += operations.length
+  }
+  return samples
+}
+
+class LinkTraffic {
+  readonly pairs = new Map<string, LinkUsage['pairs'][number]>()
+  readonly roundTrips: number[] = []
+  patience: number | undefined
+  /** The message types that servers exchanged in the second half of the period before the partition. */
+  private readonly usual = new Set<string>()
+  private readonly servers: ReadonlySet<string>
+  private readonly groups = new Map<string, readonly string[]>()
+  /** The time of the last message on each link that has had no message back. */
+  private readonly asked = new Map<string, number>()
+
+  readonly check: Check = {
+    name: 'usage',
+    monitor: (run) => ({
+      sent: (message) => void this.sent(message, run.now()),
+      received: ({ from, to }) => void this.received(from, to, run.now()),
+    }),
+  }
+
+  /** @param cutAt - the time at which the servers are cut off, ms */
+  constructor(
+    parts: ScenarioOptions,
+    private readonly cutAt: number,
+  ) {
+    const servers = serverIds(parts)
+    this.servers = new Set(servers)
+    const groups = parts.servers.names === undefined ? [servers] : servers.map((id) => [id])
+    for (const group of [...groups, clientIds(parts)]) for (const id of group) this.groups.set(id, group)
+  }
+
+  private sent({ from, to, kind, body }: MessageView, now: number): void {
+    if (from === to) return
+    if (now >= this.cutAt / 2 && kind !== 'reply' && this.servers.has(from) && this.servers.has(to)) {
+      if (now < this.cutAt) this.usual.add(getMessageLabel(body))
+      else if (!this.usual.has(getMessageLabel(body))) this.patience ??= now - this.cutAt
+    }
+    const a = this.groups.get(from)!
+    const b = this.groups.get(to)!
+    if (!this.pairs.has(`${b[0]} ${a[0]}`)) this.pairs.set(`${a[0]} ${b[0]}`, [a, b])
+    if (this.roundTrips.length < ROUND_TRIP_SAMPLES) this.asked.set(`${from} ${to}`, now)
+  }
+
+  private received(from: string, to: string, now: number): void {
+    const since = this.asked.get(`${to} ${from}`)
+    if (since === undefined) return
+    this.asked.delete(`${to} ${from}`)
+    this.roundTrips.push(now - since)
+  }
+}

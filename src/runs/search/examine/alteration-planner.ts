@@ -1,0 +1,212 @@
+/** Chooses the altered data for the next copy of a check. Each alteration of each field path is tried alone first, and then in combinations. */
+import {
+  type Alteration,
+  listAlterations,
+  type AlterationHints,
+} from '../../../checks/check/altered/alterations.js'
+import type { ObservedRead, ReadObserver } from '../../../checks/check/altered/read-interceptor.js'
+import type { PropertyPath } from '../../../checks/check/altered/property-path.js'
+import type { RandomStream } from '../../../engine/kernel/index.js'
+
+/** A data alteration, and the field reads to which it applies. */
+class ScopedAlteration {
+  /** The distinct fields read so far, up to the field to alter. */
+  private readonly offered: ObservedRead[] = []
+
+  /**
+   * @param which - the index of the only field to alter; undefined to alter every field at this path
+   * @param from - the number of the first event in which the alteration applies
+   */
+  constructor(
+    readonly alteration: Alteration,
+    readonly which: number | undefined,
+    private readonly from = 1,
+  ) {}
+
+  /** Returns whether to alter a read. All reads of a field in one event get the same result; otherwise even `x === x` could fail. */
+  appliesTo(read: ObservedRead, event: number): boolean {
+    const { offered, which } = this
+    if (read.path !== this.alteration.path || event < this.from) return false
+    if (which === undefined) return true
+    const known = offered.findIndex(({ holder, key }) => holder === read.holder && key === read.key)
+    return known === -1 ? offered.length <= which && offered.push(read) > which : known === which
+  }
+}
+
+/** The data alterations that one copy of a check sees. */
+export class AlterationAttempt implements ReadObserver {
+  /** Caches the altered objects of the current event. Two reads of one array must return the same array. */
+  private readonly made = new Map<unknown, unknown>()
+  private event = 0
+
+  /**
+   * @param events - the number of events that the copy gets
+   * @param onRead - is called for each read
+   */
+  constructor(
+    readonly parts: readonly ScopedAlteration[],
+    private readonly events: number,
+    private readonly onRead: (read: ObservedRead, attempt: AlterationAttempt) => void,
+  ) {}
+
+  /** Whether this attempt only sets one flag on one object. */
+  get isFlag(): boolean {
+    return this.parts.length === 1 && this.parts[0].which !== undefined && this.parts[0].alteration.isFlag
+  }
+
+  get isOver(): boolean {
+    return this.event >= this.events
+  }
+
+  nextEvent(): void {
+    this.event++
+    this.made.clear()
+  }
+
+  read(read: ObservedRead): unknown {
+    const { holder, key, value: real } = read
+    this.onRead(read, this)
+    let value = real
+    for (const part of this.parts)
+      if (part.appliesTo(read, this.event))
+        value = this.made.get(real) ?? part.alteration.alter(value, holder, key)
+    if (value !== real && typeof real === 'object' && real !== null) this.made.set(real, value)
+    return value
+  }
+}
+
+/** The state of the alteration attempts for one field path. */
+interface AlterationProgress {
+  /** The alterations that are needed to make the check read this path. */
+  opener: readonly ScopedAlteration[]
+  /** All alterations of the current round, and those not yet tried. */
+  all: readonly Alteration[]
+  waiting: [Alteration, isOfOne: boolean][]
+  rounds: number
+  attempts: number
+}
+
+/** The maximum number of combined alterations used to make a check read a field path. */
+const MAX_ENABLING_ALTERATIONS = 4
+
+export class AlterationPlanner {
+  private readonly paths = new Map<PropertyPath, AlterationProgress>()
+  /** The field paths that the check has read with real data in the current event. */
+  private readonly current = new Set<PropertyPath>()
+  /** The field paths that the check has read only with altered data. */
+  private readonly hidden = new Set<PropertyPath>()
+  /** Whether to try only the alterations that set a flag. */
+  onlyFlags = false
+
+  constructor(
+    private readonly random: RandomStream,
+    private hints: Omit<AlterationHints, 'read'>,
+  ) {}
+
+  /** The number of attempts so far. */
+  get count(): number {
+    return [...this.paths.values()].reduce((sum, { attempts }) => sum + attempts, 0)
+  }
+
+  /** Whether each alteration of each path has been tried since the last restart. */
+  get isThorough(): boolean {
+    return [...this.paths.values()].every(
+      ({ rounds, waiting }) => rounds > 1 || (rounds === 1 && waiting.length === 0),
+    )
+  }
+
+  /** Restarts the alterations of every field path, using the values known by now. */
+  restart(hints: Omit<AlterationHints, 'read'>): void {
+    this.hints = hints
+    for (const progress of this.paths.values()) Object.assign(progress, { waiting: [], rounds: 0 })
+  }
+
+  nextEvent(): void {
+    this.current.clear()
+  }
+
+  /** Records a field read that the check made with real data. */
+  read({ path, value }: ObservedRead): void {
+    const isNew = path.record(value)
+    this.current.add(path)
+    if (this.hidden.delete(path) || !this.paths.has(path)) this.add(path, [])
+    // The first value of a new type enables new alterations.
+    else if (isNew) Object.assign(this.paths.get(path)!, { waiting: [], rounds: 0 })
+  }
+
+  /**
+   * Returns an attempt for a path that the check reads in this event, if there is one.
+   *
+   * @param mayRepeat - whether to accept a path whose alterations have all been tried
+   */
+  next(mayRepeat: boolean): AlterationAttempt | undefined {
+    const isOpen = (path: PropertyPath): boolean =>
+      this.current.has(this.paths.get(path)!.opener[0].alteration.path)
+    const candidates = [...this.current, ...[...this.hidden].filter(isOpen)].map(
+      (path) => [path, this.paths.get(path)!] as const,
+    )
+    for (const [path, progress] of candidates.sort(([, a], [, b]) => a.attempts - b.attempts)) {
+      const isFirst = progress.rounds === 0 || (progress.rounds === 1 && progress.waiting.length > 0)
+      if (!isFirst && !mayRepeat) continue
+      if (progress.rounds > 0 && progress.all.length === 0) continue
+      if (progress.waiting.length === 0) this.beginRound(path, progress)
+      if (progress.waiting.length > 0) return this.attemptOf(progress)
+    }
+    return undefined
+  }
+
+  private add(path: PropertyPath, opener: readonly ScopedAlteration[]): void {
+    this.paths.set(path, { opener, all: [], waiting: [], rounds: 0, attempts: 0 })
+  }
+
+  private beginRound(path: PropertyPath, progress: AlterationProgress): void {
+    const all = (progress.all = this.alterationsOf(path))
+    const ofOne = all.map((one): [Alteration, boolean] => [one, true])
+    progress.waiting = this.onlyFlags
+      ? ofOne.filter(([{ isFlag }]) => isFlag)
+      : this.random.shuffle([...ofOne, ...all.map((one): [Alteration, boolean] => [one, false])])
+    progress.rounds++
+  }
+
+  private attemptOf(progress: AlterationProgress): AlterationAttempt {
+    const { random } = this
+    const isFirstRound = progress.rounds === 1
+    const [alteration, isOfOne] = progress.waiting.pop()!
+    progress.attempts++
+    const events = random.pick(isFirstRound ? [3, 12] : [3, 12, 12, 50, 200])
+    const altering = (one: Alteration, isOne: boolean): ScopedAlteration =>
+      isFirstRound
+        ? new ScopedAlteration(one, isOne ? 0 : undefined)
+        : new ScopedAlteration(
+            one,
+            isOne ? random.int(0, 4) : undefined,
+            random.pick([1, random.int(1, events)]),
+          )
+    const opener = progress.opener.map((part) => new ScopedAlteration(part.alteration, part.which))
+    const parts = [...opener, altering(alteration, isOfOne)]
+    for (let more = isFirstRound || this.onlyFlags ? 0 : random.pick([0, 0, 1, 1, 2]); more > 0; more--) {
+      const [path, { all: others }] = random.pick([...this.paths])
+      if (others.length > 0 && !parts.some((part) => part.alteration.path === path))
+        parts.push(altering(random.pick(others), random.chance(0.5)))
+    }
+    return new AlterationAttempt(parts, events, this.discover)
+  }
+
+  private readonly discover = ({ path, value }: ObservedRead, { parts }: AlterationAttempt): void => {
+    if (!this.paths.has(path) && parts.length <= MAX_ENABLING_ALTERATIONS) {
+      this.add(path, parts)
+      this.hidden.add(path)
+    }
+    if (this.hidden.has(path)) path.record(value)
+  }
+
+  private alterationsOf(path: PropertyPath): Alteration[] {
+    const others = [...this.paths.keys()].filter((other) => other !== path && other.key !== 'now()')
+    const read = [...new Set(others.flatMap(({ values }) => [...values].slice(0, 3)))]
+    const isData = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number'
+    return listAlterations(path, {
+      ...this.hints,
+      read: this.random.shuffle(read.filter(isData)).slice(0, 4),
+    })
+  }
+}

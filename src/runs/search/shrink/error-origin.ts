@@ -1,0 +1,24 @@
+import type { Violation } from '../../../checks/check/index.js'
+import type { ErrorOrigin } from '../../../engine/input/index.js'
+
+/**
+ * Returns the origin of the error behind a violation. Failure files and errors without a stack have no `origin` field.
+ * For those, the origin is parsed from the message and the stack, whose wording is part of file format 1.
+ */
+export function getErrorOrigin(violation: Violation): ErrorOrigin {
+  const { check, origin, stack = '' } = violation
+  if (origin !== undefined) return origin
+  const message = getEagerMessage(violation)
+  const threw = `the check ${check} threw: `
+  const peer = /^on a connection to ([^\s,]+)/m.exec(stack)?.[1]
+  return {
+    thrownByCheck: message.startsWith(threw) ? /^\w+/.exec(message.slice(threw.length))?.[0] : undefined,
+    ...(peer !== undefined && { peer }),
+  }
+}
+
+/** Returns the message, or an empty string if the check computes it lazily, which can take minutes. */
+export function getEagerMessage(violation: Violation): string {
+  const isLazy = Object.getOwnPropertyDescriptor(violation, 'message')?.get !== undefined
+  return isLazy ? '' : violation.message
+}

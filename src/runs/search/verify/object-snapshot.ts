@@ -1,0 +1,347 @@
+import { isArrayBuffer, isMap, isSet } from '../../../engine/input/any-realm.js'
+import { formatValue } from '../../../engine/input/index.js'
+import { type Check, type NodeView, PASS } from '../../../checks/check/index.js'
+
+/** Limits how much of all objects together is read, so that the time does not depend on the memory that a scenario can reach. */
+export class SnapshotBudget {
+  constructor(
+    /** Fields, elements, and entries of maps and sets. */
+    public entries = 100_000,
+    /** The remaining number of four-byte words to read from typed arrays. */
+    public words = 16_000_000,
+  ) {}
+}
+
+/** Limits for one object. */
+interface SnapshotLimits {
+  readonly entries: number
+  readonly words: number
+  /** The largest typed array to copy, in bytes. A larger one gets a checksum instead and cannot be restored. */
+  readonly copied: number
+}
+
+const DEFAULT_SNAPSHOT_LIMITS: SnapshotLimits = { entries: 10_000, words: 4_000_000, copied: 65_536 }
+const NO_LIMITS: SnapshotLimits = { entries: Infinity, words: Infinity, copied: Infinity }
+
+/** The content of an object at one moment. */
+export interface ObjectSnapshot {
+  /** The fields, elements or entries that were read; none for typed arrays and for copies of long lists. */
+  readonly entries: readonly SnapshotEntry[]
+  /** Whether `restore` can restore everything. */
+  readonly isWhole: boolean
+  /** Returns whether the content is still the same. Only a part of a large object is compared. */
+  isSame(): boolean
+  /** Restores the content, if all of it was read. */
+  restore(): void
+}
+
+type SnapshotEntry = readonly [key: unknown, value: unknown]
+
+/** Reads an object: the entries of a map or set, the bytes of a typed array, or the own data fields of any other object. */
+export function takeSnapshot(
+  object: object,
+  allowance = new SnapshotBudget(),
+  most = DEFAULT_SNAPSHOT_LIMITS,
+): ObjectSnapshot {
+  return isBinary(object)
+    ? new BytesSnapshot(object, allowance, most)
+    : new EntriesSnapshot(object, allowance, most)
+}
+
+/** The length above which only the elements of an array are copied. That is far faster than reading them as fields. */
+const LONG_ARRAY_LENGTH = 100
+
+function snapshotArray(list: unknown[]): ObjectSnapshot {
+  const copy = Array.from(list)
+  return {
+    entries: [],
+    isWhole: true,
+    isSame: () => list.length === copy.length && copy.every((item, i) => Object.is(item, list[i])),
+    restore() {
+      Reflect.set(list, 'length', copy.length)
+      for (let i = 0; i < copy.length; i++) if (!Object.is(copy[i], list[i])) Reflect.set(list, i, copy[i])
+    },
+  }
+}
+
+/** Reads an entire object of any size. */
+export function takeFullSnapshot(object: object): ObjectSnapshot {
+  if (Array.isArray(object) && object.length > LONG_ARRAY_LENGTH) return snapshotArray(object)
+  return takeSnapshot(object, new SnapshotBudget(Infinity, Infinity), NO_LIMITS)
+}
+
+/** Lists the first fields, elements or entries of an object; none of a typed array. */
+function listEntries(object: object, most = DEFAULT_SNAPSHOT_LIMITS.entries): SnapshotEntry[] {
+  const found: SnapshotEntry[] = []
+  if (isBinary(object)) return found
+  if (isMap(object) || isSet(object)) {
+    const entries = object.entries() as Iterable<SnapshotEntry>
+    if (most > 0)
+      for (const entry of entries) {
+        found.push(entry)
+        if (found.length >= most) break
+      }
+    return found
+  }
+  // Listing the names of a million elements would take longer than everything else.
+  const names =
+    Array.isArray(object) && object.length > most
+      ? Array.from({ length: most }, (_, index) => String(index))
+      : Object.getOwnPropertyNames(object).slice(0, most)
+  for (const name of names) {
+    const field = Object.getOwnPropertyDescriptor(object, name)
+    if (field !== undefined && 'value' in field && name !== 'prototype') found.push([name, field.value])
+  }
+  return found
+}
+
+function countEntries(object: object): number {
+  if (isMap(object) || isSet(object)) return object.size
+  return Array.isArray(object) ? object.length : Object.getOwnPropertyNames(object).length
+}
+
+class EntriesSnapshot implements ObjectSnapshot {
+  readonly entries: readonly SnapshotEntry[]
+  readonly isWhole: boolean
+  private readonly size: number
+  private readonly most: number
+
+  constructor(
+    private readonly object: object,
+    allowance: SnapshotBudget,
+    most: SnapshotLimits,
+  ) {
+    this.size = countEntries(object)
+    this.most = Math.min(most.entries, allowance.entries)
+    this.isWhole = this.size <= this.most
+    this.entries = listEntries(object, this.most)
+    allowance.entries -= this.entries.length
+  }
+
+  isSame(): boolean {
+    const { object, entries, size, most } = this
+    if (countEntries(object) !== size) return false
+    const now = listEntries(object, most)
+    return (
+      now.length === entries.length &&
+      now.every(([key, value], i) => Object.is(key, entries[i][0]) && Object.is(value, entries[i][1]))
+    )
+  }
+
+  restore(): void {
+    const { object, entries } = this
+    if (!this.isWhole) return
+    if (isMap(object) || isSet(object)) {
+      // A loop over the collection would visit a key again if it were deleted and added.
+      let kept = 0
+      for (const key of object.keys()) {
+        if (kept < entries.length && Object.is(key, entries[kept][0])) kept++
+        else object.delete(key)
+      }
+      for (const [key, value] of entries) {
+        if (isMap(object)) object.set(key, value)
+        else object.add(value)
+      }
+      return
+    }
+    const before = new Map(entries as readonly (readonly [string, unknown])[])
+    // Getters were not read, so they stay.
+    for (const key of Object.keys(object))
+      if (!before.has(key) && 'value' in Object.getOwnPropertyDescriptor(object, key)!)
+        Reflect.deleteProperty(object, key)
+    for (const [key, value] of before) Reflect.set(object, key, value)
+  }
+}
+
+type BinaryData = ArrayBuffer | ArrayBufferView
+
+class BytesSnapshot implements ObjectSnapshot {
+  readonly entries = []
+  readonly isWhole: boolean
+  private readonly copy: Uint8Array | undefined
+  private readonly most: number
+  private readonly sum: number
+
+  constructor(
+    private readonly object: BinaryData,
+    allowance: SnapshotBudget,
+    { words, copied }: SnapshotLimits,
+  ) {
+    const bytes = viewAsBytes(object)
+    const size = Math.ceil(bytes.length / 4)
+    this.most = Math.min(size, words, allowance.words)
+    allowance.words -= this.most
+    this.isWhole = bytes.length <= copied && this.most === size
+    this.copy = this.isWhole ? bytes.slice() : undefined
+    this.sum = computeChecksum(bytes, this.most)
+  }
+
+  isSame(): boolean {
+    return computeChecksum(viewAsBytes(this.object), this.most) === this.sum
+  }
+
+  restore(): void {
+    const bytes = viewAsBytes(this.object)
+    if (this.copy?.length === bytes.length) bytes.set(this.copy)
+  }
+}
+
+function isBinary(object: object): object is BinaryData {
+  return ArrayBuffer.isView(object) || isArrayBuffer(object)
+}
+
+function viewAsBytes(object: BinaryData): Uint8Array {
+  // A buffer that was transferred to another thread cannot be read.
+  if (object.byteLength === 0) return new Uint8Array()
+  return ArrayBuffer.isView(object)
+    ? new Uint8Array(object.buffer, object.byteOffset, object.byteLength)
+    : new Uint8Array(object)
+}
+
+/** Returns a hash over at most `most` words, spread evenly over all bytes. */
+function computeChecksum(bytes: Uint8Array, most: number): number {
+  const { buffer, byteOffset, length } = bytes
+  // An Int32Array must begin at a multiple of four bytes.
+  const before = Math.min(length, (4 - (byteOffset % 4)) % 4)
+  const words = new Int32Array(buffer, byteOffset + before, (length - before) >> 2)
+  let sum = length | 0
+  const add = (value: number): void => {
+    sum = Math.imul(sum ^ value, 0x5bd1e995)
+    sum ^= sum >>> 15
+  }
+  if (most === 0) return sum
+  const step = Math.max(1, Math.ceil(words.length / most))
+  for (let at = 0; at < words.length; at += step) add(words[at])
+  for (let at = 0; at < before; at++) add(bytes[at])
+  for (let at = before + words.length * 4; at < length; at++) add(bytes[at])
+  return sum
+}
+
+/** The largest number of objects to check for one node. */
+const MAX_OBJECTS = 20_000
+
+/**
+ * Calls `visit` for each object that can be reached from the own fields of `root`, with its path. Ignores the objects in `skipped`, and all
+ * objects whose prototype is one of them.
+ */
+function visitReachable(
+  root: object,
+  skipped: WeakSet<object>,
+  visit: (found: object, path: string) => void,
+): void {
+  const seen = new Set<object>()
+  const waiting: [object, string][] = [[root, '']]
+  for (let next = waiting.pop(); next !== undefined && seen.size < MAX_OBJECTS; next = waiting.pop()) {
+    const [found, path] = next
+    if (seen.has(found) || skipped.has(found) || skipped.has(Object.getPrototypeOf(found) as object)) continue
+    seen.add(found)
+    visit(found, path)
+    listEntries(found).forEach(([key, value], index) => {
+      if (isObjectOrArray(value)) waiting.push([value, path + formatPathSegment(found, key, index)])
+      if (isMap(found) && isObjectOrArray(key)) waiting.push([key, `${path}<key ${index}>`])
+    })
+  }
+}
+
+function isObjectOrArray(value: unknown): value is object {
+  return typeof value === 'object' && value !== null
+}
+
+/** Returns the last part of the path to a value: its position in the object that contains it. */
+function formatPathSegment(holder: object, key: unknown, index: number): string {
+  if (isMap(holder)) return `.get(${formatValue(key)})`
+  if (isSet(holder)) return `<item ${index}>`
+  return Array.isArray(holder) ? `[${String(key)}]` : `.${String(key)}`
+}
+
+/** An object that two nodes can reach, or that belongs to their class, with its contents when it was found. */
+interface SharedObject {
+  readonly sentence: string
+  readonly before: ObjectSnapshot
+}
+
+/**
+ * Finds objects that can be reached from the fields of two nodes' processes, and static fields of their classes. Only objects that change
+ * during the run are reported, because constant objects may be shared.
+ */
+export class SharedStateDetector {
+  private readonly owners = new Map<object, { readonly node: string; readonly path: string }>()
+  private readonly shared = new Map<object, SharedObject>()
+  private readonly found = new Set<string>()
+  private events = 0
+  private nextCheck = 1
+
+  constructor(private readonly environments: WeakSet<object>) {}
+
+  get sentences(): string[] {
+    return [...this.found]
+  }
+
+  /** Returns a check that never fails. It gives access to the nodes during the run. */
+  check(): Check {
+    return {
+      name: 'shared-state',
+      monitor: ({ nodes }) => ({
+        changed: () => {
+          // The search is frequent at first, when nodes start, and then becomes rarer, because it takes time.
+          if (++this.events < this.nextCheck) return undefined
+          this.nextCheck = this.events < 64 ? this.events + 1 : Math.ceil(this.events * 1.5)
+          this.look(nodes)
+          return undefined
+        },
+        end: () => {
+          this.look(nodes)
+          return PASS
+        },
+      }),
+    }
+  }
+
+  private look(nodes: readonly NodeView[]): void {
+    for (const { sentence, before } of this.shared.values()) if (!before.isSame()) this.found.add(sentence)
+    this.owners.clear()
+    for (const { id, process } of nodes) {
+      if (process === null) continue
+      this.visitClass((process as object).constructor)
+      visitReachable(process as object, this.environments, (object, path) => this.reached(object, id, path))
+    }
+  }
+
+  private reached(object: object, node: string, path: string): void {
+    const owner = this.owners.get(object)
+    if (owner === undefined) this.owners.set(object, { node, path })
+    else if (owner.node !== node && !this.shared.has(object) && !isConstant(object)) {
+      const one = `${owner.node}${owner.path} and ${node}${path} are one ${getClassName(object)}`
+      this.shared.set(object, {
+        sentence: `${one}, and it changes: nodes share nothing but messages`,
+        before: takeSnapshot(object),
+      })
+    }
+  }
+
+  private visitClass(of: unknown): void {
+    for (let made = of; typeof made === 'function' && made !== Object; made = Object.getPrototypeOf(made)) {
+      const { name } = made
+      if (/\[native code\]/.test(Function.prototype.toString.call(made))) return
+      this.shareStatic(made, name)
+      for (const [key, value] of listEntries(made))
+        if (typeof value === 'object' && value !== null) this.shareStatic(value, `${name}.${String(key)}`)
+    }
+  }
+
+  private shareStatic(object: object, name: string): void {
+    if (this.shared.has(object)) return
+    const sentence = `${name} has static state that changes: all nodes share it, and later runs do`
+    this.shared.set(object, { sentence, before: takeSnapshot(object) })
+  }
+}
+
+/** Returns whether an object is constant. Messages are frozen; the contents of a map or set cannot be. */
+function isConstant(object: object): boolean {
+  return Object.isFrozen(object) && !(isMap(object) || isSet(object))
+}
+
+function getClassName(object: object): string {
+  const { constructor } = object as { constructor?: { name?: string } }
+  return constructor?.name === undefined || constructor.name === '' ? 'object' : constructor.name
+}

@@ -1,0 +1,61 @@
+import { openSync } from 'node:fs'
+import { WriteStream } from 'node:tty'
+
+/** The column at which the text after a label begins. */
+export const INDENT = 12
+/** The indentation of the step table. The table starts below its label, because it needs the full width. */
+export const TABLE_INDENT = 2
+
+/** Returns the maximum length of a trace line: the width of the terminal. */
+export function getTraceWidth(): number {
+  return Math.max(MIN_TRACE_WIDTH, process.stdout.columns || getRunnerTerminalWidth() || 172)
+}
+
+const MIN_TRACE_WIDTH = 50
+
+/** Returns the terminal width inside a vitest worker, whose stdout is a pipe. `FORCE_TTY` means that vitest itself prints to a terminal. */
+function getRunnerTerminalWidth(): number | undefined {
+  if (process.env.FORCE_TTY !== 'true') return undefined
+  try {
+    const terminal = new WriteStream(openSync('/dev/tty', 'w'))
+    const { columns } = terminal
+    terminal.destroy()
+    return columns
+  } catch {
+    return undefined
+  }
+}
+
+/** The lines that explain a violation, without headings. */
+export interface ExplanationLines {
+  readonly race: readonly string[]
+  readonly happened: readonly string[]
+  /** The caption of `happened`, if that is a table of steps. */
+  readonly stepCount?: string
+  /** A likely cause that the steps show. */
+  readonly hint?: readonly string[]
+  /** How the run changes when each fault of the shrunk plan is removed. */
+  readonly without?: readonly string[]
+}
+
+/** Formats a failure's explanation as lines with headings. @param label - formats the left column */
+export function formatExplanation(story: ExplanationLines, label: (heading: string) => string): string[] {
+  const { race, happened, stepCount, hint = [], without = [] } = story
+  const section = (heading: string, lines: readonly string[]): string[] =>
+    lines.map((line, index) => `${label(index === 0 ? heading : '')}${line}`)
+  const steps =
+    stepCount === undefined
+      ? section('happened', happened)
+      : [...section('happened', [stepCount]), ...happened.map((line) => ' '.repeat(TABLE_INDENT) + line)]
+  return [...section('race', race), ...steps, ...section('hint', hint), ...section('without', without)]
+}
+
+/** Returns the note that a shrunk plan is not minimal, because shrinking kept some entries deliberately. */
+export const describeUnneededParts = (count: number): string =>
+  `${count === 1 ? '1 part is' : `${count} parts are`} not needed for the failure, but kept on purpose`
+
+/** Returns the note for a shrunk plan whose check returns only a boolean, so that shrinking may have switched to another bug. */
+export const formatDifferentBugNote = (check: string): string[] => [
+  `${check} returns only true or false, so this plan may show a different bug than the original run.`,
+  'To keep the same bug while shrinking, return a distinct error message for each cause.',
+]

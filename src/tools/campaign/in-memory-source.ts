@@ -1,0 +1,247 @@
+import { relative } from 'node:path'
+import { run, type Scenario } from 'seedbed'
+import { outlives, type Outliving, runAlone, type RunSummary, type Sharing } from 'seedbed/search'
+import { withCode } from '../../engine/input/index.js'
+import { isHosting } from '../../engine/kernel/index.js'
+import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
+import type { Reference } from '../files/reference.js'
+import type { Subject } from '../load/subject.js'
+import { findFingerprintMismatch, type Fingerprint, createFingerprint } from './fingerprint.js'
+import { getCampaignHooks } from './hooks.js'
+import { findImportMismatch } from './import-mismatch.js'
+import { findLoaderMismatch, type LoaderSnapshot, summarizeScenario } from './loader-mismatch.js'
+import { type IsolatedRun, type IsolatedRunTask, runIsolatedTask } from './runs.js'
+import { type CallWorker, ModuleSource, type ScenarioSource } from './source.js'
+import type { CodeUnderTest } from './code-under-test.js'
+
+/** The outside variables that each scenario's campaigns have mutated. A later campaign may write the same values, and would not notice them. */
+const mutatedByScenario = new WeakMap<Scenario, readonly Outliving[]>()
+/** The names of the outside variables that any scenario has mutated. Scenarios may share modules. */
+const mutatedVariableNames = new Set<string>()
+
+/** A scenario that the caller passed as an object. Failures are confirmed in this thread, because reloading the module may yield different code. */
+export class InMemorySource implements ScenarioSource {
+  /** Warnings about the campaign steps that could not be performed. Each continues a sentence that begins with the scenario's name. */
+  readonly warnings = new Set<string>()
+  readonly outer: OuterStateSnapshot | undefined
+  /** The reason why seedbed's loader cannot load the scenario. */
+  obstacle = 'no module exports the scenario'
+  private readonly modules: ModuleSource[] = []
+  private located: Promise<ModuleSource | string> | undefined
+  /** The code's fingerprint from before the first run, or the reason why worker threads cannot be used. */
+  private readonly fingerprint: (() => Fingerprint | string) | string
+  private readonly usedBefore = new Set(mutatedVariableNames)
+  private hasRun = false
+  /** The first seed that has passed. */
+  private passed: number | undefined
+  private isClosed = false
+
+  /** @param guess - the module that probably exports the scenario */
+  constructor(
+    private readonly code: CodeUnderTest,
+    readonly guess: Reference | undefined,
+    hasWorkers: boolean,
+  ) {
+    this.outer = OuterStateSnapshot.take(code.scenario, code.parameters)
+    if (!hasWorkers || guess === undefined) this.fingerprint = this.obstacle
+    else if (typeof code.strategy !== 'string') this.fingerprint = 'its strategy is an object'
+    // Other threads find a mutant only by its name.
+    else if (code.mutant && guess.file) this.fingerprint = 'worker threads cannot load a custom mutant'
+    else this.fingerprint = createFingerprint(code)
+  }
+
+  /** Returns what another thread needs to load the scenario from its module. The loaded code may differ from this thread's. */
+  async exported(): Promise<Subject | undefined> {
+    return (await this.locate())?.subject
+  }
+
+  /** Returns what the CLI needs to load the scenario, or undefined if the CLI would load different code. */
+  async subject(): Promise<Subject | undefined> {
+    return (await this.difference()) === undefined ? this.exported() : undefined
+  }
+
+  /** Returns what seedbed's loader needs to load the scenario for `step`. Warns if the loader would load different code. */
+  async subjectFor(step: string): Promise<Subject | undefined> {
+    const difference = await this.difference()
+    if (difference !== undefined)
+      console.warn(
+        withCode(
+          'loader-mismatch',
+          `seedbed: "${this.code.scenario.name}": ${step} loads the scenario without the test runner, so it tests different code: ${difference}`,
+        ),
+      )
+    return this.exported()
+  }
+
+  /** Records the first passing seed, and the variables that the first run mutated. Call it after each run. */
+  witness({ seed, verdict }: RunSummary): void {
+    // Later runs may change a variable back.
+    if (!this.hasRun) this.changing()
+    this.hasRun = true
+    if (verdict === 'pass') this.passed ??= seed
+  }
+
+  async startWorker(): Promise<CallWorker | undefined> {
+    const worker = await this.equalWorker().catch((error: Error) => error.message)
+    if (typeof worker !== 'string') return worker
+    if (!this.isClosed)
+      this.warnings.add(
+        withCode('single-thread', `runs in one thread, because ${worker}. \`workers: 1\` hides this warning`),
+      )
+    return undefined
+  }
+
+  readonly runAlone: typeof runAlone = (scenario, options) =>
+    this.outer?.alone(() => run(scenario, options)) ?? runAlone(scenario, options)
+
+  prepareFirst(): void {}
+
+  /**
+   * Runs tasks in this thread with earlier side effects undone. Some side effects are invisible or irreversible, such as a counter's increment.
+   * So a failure counts only if a seed that passed earlier still passes, which shows that side effects alone do not cause it.
+   */
+  async runFirst(tasks: readonly IsolatedRunTask[]): Promise<(IsolatedRun | undefined)[]> {
+    const fails = ({ summary }: IsolatedRun): boolean => summary.verdict === 'fail'
+    const runs: IsolatedRun[] = []
+    for (const task of tasks) runs.push(await this.runHere(task))
+    if (runs.some(fails) && this.passed !== undefined && fails(await this.runHere({ seed: this.passed })))
+      return runs.map((run) => (run.alone && !fails(run) ? run : undefined))
+    const affected = runs.find((run) => fails(run) && !run.alone && run.outliving.length > 0)
+    if (affected !== undefined)
+      this.warnings.add(
+        withCode('replay-may-differ', `may fail differently in a replay: ${outlives(affected.outliving)}`),
+      )
+    return runs.map((run) => (run.alone || fails(run) ? run : undefined))
+  }
+
+  outliving(): readonly Outliving[] {
+    return this.outer?.changed() ?? []
+  }
+
+  async findSharing(seeds: readonly number[]): Promise<Sharing | undefined> {
+    const { scenario, parameters, mutant } = this.code
+    const { count, process } = scenario.options(parameters).servers
+    if (count < 2 || isHosting(process) || mutant !== undefined) return undefined
+    const changed = this.changing().at(0)
+    // Most tests mutate no outside variable, so no thread needs to be started.
+    if (this.outer !== undefined && changed === undefined) return undefined
+    const module = await this.locate()
+    const found = module === undefined ? this.obstacle : await this.sharingIn(module, seeds)
+    if (typeof found !== 'string') return found
+    if (changed !== undefined)
+      this.warnings.add(
+        withCode(
+          'scenario-not-reloadable',
+          `changes the variable ${changed.name} outside its processes. Whether servers share it is not tested, because ${found}`,
+        ),
+      )
+    return undefined
+  }
+
+  /** Adds a warning if hosted programs resolved an import differently than the test runner would. Call it after the runs. */
+  async compareImports(): Promise<void> {
+    const warning = await findImportMismatch((await getCampaignHooks(this.code)?.imports()) ?? [])
+    if (warning !== undefined) this.warnings.add(warning)
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true
+    await this.endThreads()
+  }
+
+  async endThreads(): Promise<void> {
+    await Promise.all(this.modules.map((module) => module.close()))
+  }
+
+  private async runHere(task: IsolatedRunTask): Promise<IsolatedRun> {
+    const first = await runIsolatedTask(this.code, task, this.runAlone)
+    if (task.plan !== undefined || first.outliving.length === 0) return first
+    // A strategy may have run other seeds to build the plan, so rerun the finished plan in isolation.
+    return runIsolatedTask(this.code, { ...task, plan: first.plan }, this.runAlone)
+  }
+
+  /** Returns the variables that this campaign or an earlier one of the scenario has changed, and remembers them. */
+  private changing(): readonly Outliving[] {
+    const known = mutatedByScenario.get(this.code.scenario) ?? []
+    const all = [...known, ...this.outliving().filter(({ name }) => !known.some((one) => one.name === name))]
+    mutatedByScenario.set(this.code.scenario, all)
+    for (const { name } of all) mutatedVariableNames.add(name)
+    return all
+  }
+
+  /** Runs the shared-state test. Returns a message instead if the test would run different code than this thread. */
+  private async sharingIn(
+    module: ModuleSource,
+    seeds: readonly number[],
+  ): Promise<Sharing | string | undefined> {
+    const other = 'loading it without the test runner gives different code'
+    const difference = await this.difference()
+    if (difference !== undefined) return `${other}: ${difference}`
+    const sharing = await module.findSharing(seeds)
+    // Digests are comparable only if this thread can restore the state of a freshly loaded module.
+    if (!this.outer?.isRestorable || this.changing().some(({ name }) => this.usedBefore.has(name)))
+      return sharing
+    const seed = sharing?.seed ?? seeds[0]
+    const { plan, summary } = await this.runHere({ seed })
+    const [there] = await module.runFirst([{ seed, plan }]).catch((): undefined[] => [])
+    return there?.summary.digest === summary.digest ? sharing : `${other}: seed ${seed} has different events`
+  }
+
+  /** Describes a difference between the code that seedbed's loader loads and this thread's code, if one is found. */
+  private async difference(): Promise<string | undefined> {
+    const there = await (await this.locate())?.inspect<LoaderSnapshot | undefined>('likeness')
+    if (there === undefined || this.outer === undefined) return undefined
+    return findLoaderMismatch(there, this.outer, [
+      ...this.changing().map(({ name }) => name),
+      ...this.usedBefore,
+    ])
+  }
+
+  private async locate(): Promise<ModuleSource | undefined> {
+    const module = await (this.located ??= this.searchModule(false))
+    if (typeof module !== 'string') return module
+    this.obstacle = module
+    return undefined
+  }
+
+  /** Loads the module in a new thread, and finds the scenario among its exports. Returns the reason if that fails. */
+  private async searchModule(byNode: boolean): Promise<ModuleSource | string> {
+    const { guess, code } = this
+    if (guess === undefined) return this.obstacle
+    const { parameters, mutant, strategy } = code
+    const module = new ModuleSource({
+      reference: guess,
+      parameters,
+      strategy: typeof strategy === 'string' ? strategy : strategy.name,
+      ...(mutant && { mutant: mutant.name }),
+      ...(byNode && { byNode }),
+    })
+    this.modules.push(module)
+    try {
+      const reference = await module.inspect<Reference | undefined>('locate', {
+        outline: summarizeScenario(code),
+      })
+      if (reference !== undefined) return Object.assign(module, { subject: { ...module.subject, reference } })
+      return `${guess.name ?? relative('', guess.file!)} does not export exactly one such scenario; name it with the option \`module\``
+    } catch (error) {
+      return `${byNode ? 'Node alone cannot load its module: ' : ''}${(error as Error).message.split('\n', 1)[0]}`
+    }
+  }
+
+  /** Returns a thread that runs the same code as this one, or the reason why there is none. */
+  private async equalWorker(): Promise<CallWorker | string> {
+    const { fingerprint } = this
+    if (typeof fingerprint === 'string') return fingerprint
+    const module = await this.searchModule(true)
+    if (typeof module === 'string') return module
+    if (this.isClosed) return 'it has ended'
+    const ask = await module.startWorker()
+    const asked = ask<Fingerprint | string>('fingerprint', {})
+    const own = fingerprint()
+    const other = await asked
+    if (typeof own === 'string') return own
+    if (typeof other === 'string') return other
+    const part = findFingerprintMismatch(own, other)
+    return part === undefined ? ask : `${part} differs when Node loads the scenario in another thread`
+  }
+}

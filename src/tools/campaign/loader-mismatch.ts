@@ -1,0 +1,110 @@
+/** Detects when seedbed's loader and the test runner have loaded different code. This heuristic tolerates compiler changes; `fingerprint.ts` is the strict comparison. */
+import { existsSync, realpathSync } from 'node:fs'
+import { isAbsolute, relative } from 'node:path'
+import { OuterStateSnapshot } from '../../runs/search/verify/outer-state.js'
+import { isObjectOrFunction, ScopeInspector } from '../../runs/search/verify/scopes.js'
+import { toFilePath } from './scenario-module.js'
+import type { CodeUnderTest } from './code-under-test.js'
+
+/** Serialises a scenario's name, parameters, sizes and check names, to identify it among a module's exports. */
+export function summarizeScenario({ scenario, parameters }: CodeUnderTest): string {
+  const { servers, clients, duration, checks, sometimes = [] } = scenario.options(parameters)
+  const names = [...checks, ...sometimes].map(({ name }) => name)
+  return JSON.stringify([scenario.name, scenario.parameters, servers.count, clients?.count, duration, names])
+}
+
+/** The values that a scenario's functions can reach, by the names of their variables and fields. */
+type ReachableValues = ReadonlyMap<string, ReadonlySet<unknown>>
+
+/** The files and variables of a thread that has loaded a scenario. */
+export interface LoaderSnapshot {
+  readonly files: readonly string[]
+  readonly globals: readonly string[]
+  readonly settings: ReachableValues
+}
+
+/** Describes what this thread has loaded. Returns undefined if the runtime cannot inspect it. */
+export function takeLoaderSnapshot({ scenario, parameters }: CodeUnderTest): LoaderSnapshot | undefined {
+  const outer = OuterStateSnapshot.latest(scenario, parameters)
+  const files = ScopeInspector.use((scopes) => filterUserFiles(scopes.loadedFiles(), scopes))
+  return (
+    outer &&
+    files && {
+      files,
+      globals: Object.getOwnPropertyNames(globalThis),
+      settings: collectReachableValues(outer),
+    }
+  )
+}
+
+/**
+ * Describes a mock, file or value that the scenario uses in this thread, but not in the loader's thread.
+ *
+ * @param changing - the variables that runs change
+ */
+export function findLoaderMismatch(
+  there: LoaderSnapshot,
+  here: OuterStateSnapshot,
+  changing: readonly string[],
+): string | undefined {
+  const functions = here.functions().flatMap(listWithMethods)
+  if (functions.some((one) => isObjectOrFunction(Reflect.get(one, 'mock'))))
+    return 'only the test has a mock function'
+  const files = ScopeInspector.use((scopes) =>
+    filterUserFiles(
+      functions.flatMap((one) => scopes.fileOf(one) ?? []),
+      scopes,
+    ),
+  )
+  const file = files?.find((one) => !there.files.includes(one))
+  if (file !== undefined) return `only the test uses code of ${relative('', file)}`
+  const words = new Set(
+    here
+      .sources()
+      .join(' ')
+      .match(/[\w$]+/g),
+  )
+  const global = [...words].find((name) => isGlobalSetting(name) && !there.globals.includes(name))
+  if (global !== undefined) return `only the test has the global variable ${global}`
+  // Compilers add and rename variables, so only names in both threads count.
+  for (const [name, values] of collectReachableValues(here)) {
+    if (changing.some((one) => `${name}.`.startsWith(`${one}.`))) continue
+    const others = there.settings.get(name) ?? values
+    if (new Set([...values, ...others]).size > Math.max(values.size, others.size))
+      return `${name} has another value in the test`
+  }
+  return undefined
+}
+
+/** Returns whether a global holds a non-empty primitive. Simulated browsers define empty globals with common names, such as `name` and `status`. */
+function isGlobalSetting(name: string): boolean {
+  const value: unknown = Object.getOwnPropertyDescriptor(globalThis, name)?.value
+  return !isObjectOrFunction(value) && value !== undefined && value !== ''
+}
+
+function collectReachableValues(outer: OuterStateSnapshot): ReachableValues {
+  const settings = new Map<string, Set<unknown>>()
+  // Skip `name` and `length`: compilers rename functions and change their parameter counts.
+  for (const [name, value] of outer.values())
+    if (!/\.(name|length)$/.test(name)) settings.set(name, (settings.get(name) ?? new Set()).add(value))
+  return settings
+}
+
+/** Returns a function, and for a class also its own and inherited methods. */
+function listWithMethods(code: object): object[] {
+  const found: unknown[] = [code]
+  for (
+    let above: unknown = Reflect.get(code, 'prototype');
+    isObjectOrFunction(above);
+    above = Reflect.getPrototypeOf(above)
+  )
+    if (Reflect.getPrototypeOf(above) !== null)
+      for (const { value } of Object.values(Object.getOwnPropertyDescriptors(above))) found.push(value)
+  return found.filter((one) => typeof one === 'function')
+}
+
+/** Returns the real paths of the user's scripts. Packages are omitted, because many have separate files for `import` and `require`. */
+function filterUserFiles(scripts: readonly string[], scopes: ScopeInspector): string[] {
+  const paths = [...new Set(scripts)].filter((one) => !scopes.isOfLibrary(one)).map(toFilePath)
+  return paths.filter((path) => isAbsolute(path) && existsSync(path)).map((path) => realpathSync(path))
+}

@@ -1,0 +1,139 @@
+/** Recognises a stored plan whose requests, nodes or faults the scenario no longer has. Correct code may fail such a plan. */
+import { configure, type Plan, type Scenario } from 'seedbed'
+import { drawPlan, type Failure, replay, validateFailure } from 'seedbed/search'
+import { getMessageImpact, getFaultKind } from '../../engine/faults/fault.js'
+import type { Fault } from '../../engine/faults/index.js'
+import { isObject } from '../../engine/input/index.js'
+import { regenerateInputs } from '../../runs/search/nearby/adapt-plan.js'
+import { isInputError } from '../files/bad-input.js'
+import type { Regression } from '../files/regressions.js'
+import type { ScenarioAndMutant } from './rerun-with-states.js'
+
+/** A plan trait is common if `least` of the first `seeds` plans have it, and gone if none of `untilGone` plans has it. Chance alone does not cause both. */
+const TRAIT_SAMPLE_SIZES = { seeds: 40, least: 4, untilGone: 400 }
+const MESSAGE_LOSS_TRAIT = 'lost messages'
+
+const formatFieldNames = (value: unknown): string =>
+  isObject(value)
+    ? `{${Object.keys(value)
+        .sort()
+        .map((key) => key + formatFieldNames(value[key]))
+        .join(', ')}}`
+    : ''
+
+/** Returns a short word such as `"put"` in quotes, and the type name for any other value. */
+const formatWordOrType = (value: unknown): string =>
+  typeof value === 'string' && /^\D{1,30}$/.test(value) ? `"${value}"` : typeof value
+
+const describeRequestShape = (input: unknown): string =>
+  `requests ${formatFieldNames(input) || formatWordOrType(input)}`
+
+function listRequestTraits(input: unknown): string[] {
+  const fields = isObject(input) ? Object.entries(input) : []
+  return [
+    describeRequestShape(input),
+    ...fields.map(([key, value]) => `requests with ${key}: ${formatWordOrType(value)}`),
+  ]
+}
+
+const listFaultTraits = (fault: Fault): string[] => [
+  `the fault ${getFaultKind(fault)}`,
+  ...('node' in fault && typeof fault.node === 'string' ? [`faults of ${fault.node}`] : []),
+]
+
+function collectPlanTraits({ faults, operations, losses = [] }: Plan): Set<string> {
+  const loses = losses.length > 0 || faults.some((fault) => getMessageImpact(fault)?.messages === 'lost')
+  return new Set([
+    ...faults.flatMap(listFaultTraits),
+    ...(loses ? [MESSAGE_LOSS_TRAIT] : []),
+    ...operations.flatMap(({ input }) => listRequestTraits(input)),
+  ])
+}
+
+/** Returns the traits (request shapes and fault kinds) that occur in fewer than `least` of the scenario's first plans. */
+function findRareTraits(
+  traits: readonly string[],
+  { parameters }: Failure,
+  scenario: Scenario,
+  seeds: number,
+  least: number,
+): string[] {
+  const parts = scenario.options(configure(scenario, parameters))
+  const needed = new Map(traits.map((trait) => [trait, least]))
+  for (let seed = 0; seed < seeds && needed.size > 0; seed++)
+    for (const trait of collectPlanTraits(drawPlan(parts, seed))) {
+      const left = (needed.get(trait) ?? 0) - 1
+      if (left > 0) needed.set(trait, left)
+      else needed.delete(trait)
+    }
+  return [...needed.keys()]
+}
+
+/** Returns a plan's request shapes and fault kinds that are common in its scenario. Strategies and shrinking may have added rare ones. */
+export function listCommonPlanTraits(failure: Failure, scenario: Scenario): string[] {
+  const all = [...collectPlanTraits(failure.plan)]
+  const rare = findRareTraits(all, failure, scenario, TRAIT_SAMPLE_SIZES.seeds, TRAIT_SAMPLE_SIZES.least)
+  return all.filter((trait) => !rare.includes(trait)).sort()
+}
+
+function findValidationError(failure: Failure, scenario: Scenario): string | undefined {
+  try {
+    return void validateFailure(failure, scenario)
+  } catch (error) {
+    if (isInputError(error)) return error.message
+    throw error
+  }
+}
+
+export interface OutdatedFailure {
+  readonly reason: string
+  /** The failure with its plan adapted to the current scenario. The search for the original bug starts from it. */
+  readonly renewed: Failure
+}
+
+/** Returns undefined if the scenario still has everything that a stored plan uses. */
+export async function detectOutdatedRegression(
+  { failure, uses }: Pick<Regression, 'failure' | 'uses'>,
+  { scenario, mutant }: ScenarioAndMutant,
+): Promise<OutdatedFailure | undefined> {
+  if (uses !== undefined || findValidationError(failure, scenario) !== undefined)
+    return detectOutdatedPlan(failure, uses ?? [], scenario)
+  // Entries from 1.1.0 and earlier have no `uses` field. Changed requests make them outdated only if the plan fails in a new way.
+  const outdated = detectOutdatedPlan(
+    failure,
+    failure.plan.operations.map(({ input }) => describeRequestShape(input)),
+    scenario,
+  )
+  if (outdated === undefined) return undefined
+  const { reproduced, result } = await replay(failure, scenario, mutant)
+  return reproduced || result.verdict === 'pass' ? undefined : outdated
+}
+
+function detectOutdatedPlan(
+  failure: Failure,
+  uses: readonly string[],
+  scenario: Scenario,
+): OutdatedFailure | undefined {
+  const { plan, seed } = failure
+  const misfit = findValidationError(failure, scenario)
+  // Ignore stored traits that the plan lacks: the user may have edited it.
+  const traits = collectPlanTraits(plan)
+  const used = uses.filter((trait) => traits.has(trait))
+  const gone =
+    misfit === undefined ? findRareTraits(used, failure, scenario, TRAIT_SAMPLE_SIZES.untilGone, 1) : []
+  if (misfit === undefined && gone.length === 0) return undefined
+  const fitsEmpty =
+    findValidationError({ ...failure, plan: { faults: [], operations: [] } }, scenario) === undefined
+  const parameters = configure(scenario, fitsEmpty ? failure.parameters : {})
+  const drawn = drawPlan(scenario.options(parameters), seed)
+  const adapted: Plan = {
+    ...plan,
+    faults: plan.faults.filter((fault) => !listFaultTraits(fault).some((trait) => gone.includes(trait))),
+    operations: regenerateInputs(plan.operations, drawn.operations),
+    ...(gone.includes(MESSAGE_LOSS_TRAIT) && { losses: [] }),
+  }
+  return {
+    reason: misfit ?? `the scenario no longer has ${gone.at(-1)}`,
+    renewed: { ...failure, parameters, plan: misfit === undefined ? adapted : drawn },
+  }
+}

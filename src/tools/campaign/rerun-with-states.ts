@@ -1,0 +1,52 @@
+import { type Mutant, type Plan, run, type RunResult, type Scenario } from 'seedbed'
+import { focusOf, momentsOf } from 'seedbed/report'
+import { traceAssignments } from './trace-assignments.js'
+
+/** The input that determines a run. */
+export interface RunInput {
+  readonly seed: number
+  readonly parameters: RunResult['parameters']
+  readonly plan: Plan
+}
+
+/** The scenario of a run, and its mutant if there is one. */
+export interface ScenarioAndMutant {
+  readonly scenario: Scenario
+  readonly mutant?: Mutant | undefined
+}
+
+/** The maximum number of events for which all states are stored. Longer runs store only those around the selected time. */
+const MAX_EVENTS_WITH_ALL_STATES = 20_000
+/** The maximum event count for which a failure's whole trace is stored. An explanation never considers more events. */
+const MAX_EVENTS_WITH_FULL_TRACE = 100_000
+
+/** Runs a plan again, with the trace and the states of nodes that a report shows. */
+export async function rerunWithStates(
+  { scenario, mutant }: ScenarioAndMutant,
+  input: RunInput | RunResult,
+  around?: number,
+): Promise<RunResult> {
+  const { seed, parameters, plan } = input
+  const options = {
+    seed,
+    parameters,
+    plan,
+    outsideModel: true,
+    quiet: true,
+    ...(mutant && { mutant }),
+  }
+  // If there is already a result, it gives the length of the run.
+  const first = 'events' in input ? input : await run(scenario, options)
+  if (first.events <= MAX_EVENTS_WITH_ALL_STATES) {
+    const result = await run(scenario, { ...options, states: { from: 0, to: Infinity }, trace: true })
+    return traceAssignments({ scenario, mutant }, result)
+  }
+  // The report shows the same steps as the terminal only if both select them from the same events.
+  const fails = first.violations.length > 0
+  const traceAround = [...momentsOf(first, around), ...(fails ? momentsOf(first) : [])]
+  const kept = {
+    states: focusOf(first, around),
+    ...(!(fails && first.events <= MAX_EVENTS_WITH_FULL_TRACE) && { traceAround }),
+  }
+  return run(scenario, { ...options, ...kept, trace: true })
+}

@@ -1,0 +1,58 @@
+/** Finds the file that has called the library, and the module that exports a scenario. */
+import { dirname, isAbsolute, resolve, sep } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { isOwnCode } from '../../engine/kernel/own-code.js'
+import { packedFile } from '../system/own-package.js'
+import { getCreationFiles } from '../../runs/scenario/origin.js'
+import type { Reference } from '../files/reference.js'
+import type { CodeUnderTest } from './code-under-test.js'
+
+/** The module that exports a scenario, as a path or `import.meta.url`, and the name of the export if there are several. @public */
+export type Home = string | { readonly file: string; readonly export?: string }
+
+/** Returns the given module, or else the one that was being loaded when the scenario was created. */
+export async function findScenarioModule(
+  { scenario, mutant }: CodeUnderTest,
+  given: Home | undefined,
+  caller: string | undefined,
+): Promise<Reference | undefined> {
+  if (given !== undefined) {
+    const { file, export: member } = typeof given === 'string' ? { file: given } : given
+    return { file: resolve(dirname(caller ?? '.'), toFilePath(file)), ...(member && { member }) }
+  }
+  const calls = getCreationFiles(scenario).map((path) => (isAbsolute(path) ? resolve(path) : path))
+  const own = packedFile(sep)
+  const outside = calls.filter((path) => !isOwnCode(path, own))
+  // A loader, of Node or of a test runner, calls the module.
+  const loader = outside.findIndex((path) => !isUserFile(path))
+  const file = (loader === -1 ? outside : outside.slice(0, loader)).at(-1)
+  // Loading the test itself would run it again.
+  if (file !== undefined) return file === caller || file === process.argv[1] ? undefined : { file }
+  const isListed = mutant === undefined || (await import('seedbed/scenarios')).mutants.includes(mutant)
+  return calls.length > 0 && isListed ? { name: scenario.name } : undefined
+}
+
+const isUserFile = (path: string): boolean =>
+  !/[\\/]node_modules[\\/]/.test(path) && /^(file:|\/|\w:)/.test(path)
+
+/** Returns the file of the user's code that called a function; undefined if a test runner made the call. */
+export function findCallingFile(called: (...given: never[]) => unknown): string | undefined {
+  const { stackTraceLimit } = Error
+  const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace')
+  const calls: { stack?: NodeJS.CallSite[] } = {}
+  try {
+    Error.stackTraceLimit = 50
+    Error.prepareStackTrace = (_error, sites) => sites
+    Error.captureStackTrace(calls, called)
+    // The stack is computed when it is first read.
+    const files = (calls.stack ?? []).flatMap((site) => site.getFileName() ?? [])
+    const file = files.find(isUserFile)
+    return file && toFilePath(file)
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit })
+  }
+}
+
+export function toFilePath(file: string): string {
+  return file.startsWith('file:') ? fileURLToPath(file) : file
+}

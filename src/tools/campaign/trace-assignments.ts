@@ -1,0 +1,21 @@
+import type { RunResult } from 'seedbed'
+import { runInSteps } from 'seedbed/search'
+import { getHosting } from '../../runs/run/hosting.js'
+import { addAssignments } from '../report/html/assignments.js'
+import type { CodeUnderTest } from './code-under-test.js'
+
+/** The maximum event count of a run that is repeated to record its field assignments. */
+const MAX_EVENTS = 20_000
+
+/** Annotates a short run's trace with the source lines that assign state fields, and returns the same result. Call it before the run is explained. */
+export async function traceAssignments(
+  { scenario, mutant }: Pick<CodeUnderTest, 'scenario' | 'mutant'>,
+  result: RunResult,
+): Promise<RunResult> {
+  const { seed, parameters, plan, events, trace } = result
+  const input = { seed, parameters, plan, ...(mutant && { mutant }) }
+  // Hosted programs have no observable state fields.
+  if (events <= MAX_EVENTS && trace?.gaps.length === 0 && !getHosting(scenario.options(parameters)).isCostly)
+    await addAssignments(result, (onStep) => runInSteps(scenario, input, onStep))
+  return result
+}
