@@ -121,3 +121,11 @@ it('docs/guides/troubleshooting.md has each SEEDBED_ variable of the sources, an
   const listed = textOf('docs/guides/troubleshooting.md').match(/(?<=^\| `)SEEDBED_[A-Z_]+/gm)
   expect(listed?.sort()).toEqual([...new Set(used)].sort())
 })
+
+it('docs/reference/warnings.md has each warning code of the sources, and no other', () => {
+  const used = files()
+    .filter((file) => file.startsWith('src/'))
+    .flatMap((file) => textOf(file).match(/(?<=\bwithCode\(\s*')[^']+/g) ?? [])
+  const listed = textOf('docs/reference/warnings.md').match(/(?<=^\| `)[a-z-]+/gm)
+  expect(listed?.sort()).toEqual([...new Set(used)].sort())
+})

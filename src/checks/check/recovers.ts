@@ -31,7 +31,8 @@ export interface RecoversOptions {
  * ```
  * @public
  */
-export function recovers({ within, load = true }: RecoversOptions): Check {
+export function recovers(options: RecoversOptions): Check {
+  const { within, load = true } = { ...options }
   if (!(typeof within === 'number' && within > 0 && within < Infinity))
     throw invalidValue(
       'recovers.within',

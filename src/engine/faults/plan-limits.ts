@@ -1,4 +1,4 @@
-import { formatCount, InputError } from '../input/index.js'
+import { formatThousands, InputError } from '../input/index.js'
 
 /** The largest number of faults in a plan. */
 const MAX_FAULTS = 500_000
@@ -23,7 +23,7 @@ export function assertPlanSize(faults: readonly unknown[], field: string): void 
   if (faults.length > MAX_FAULTS)
     throw new InputError(
       field,
-      `found ${formatCount(faults.length)} faults; a plan may have at most ${formatCount(MAX_FAULTS)}`,
+      `found ${formatThousands(faults.length)} faults; a plan may have at most ${formatThousands(MAX_FAULTS)}`,
     )
   const spans = faults.map(readFaultSpan)
   const begins = Float64Array.from(spans, ([from]) => from).sort()
@@ -38,7 +38,7 @@ export function assertPlanSize(faults: readonly unknown[], field: string): void 
   if (most > MAX_CONCURRENT_FAULTS)
     throw new InputError(
       field,
-      `${formatCount(most)} faults overlap at ${at} ms; at most ${formatCount(MAX_CONCURRENT_FAULTS)} may last at the same time`,
+      `${formatThousands(most)} faults overlap at ${at} ms; at most ${formatThousands(MAX_CONCURRENT_FAULTS)} may last at the same time`,
     )
 }
 

@@ -83,6 +83,17 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
       `${field}.fault`,
       `${formatValue(kind)} is a custom fault: write at(ms).fault(definition, values), or "fault": "custom", "kind": ${formatValue(kind)} in a file`,
     )
+  if (kind === undefined)
+    throw new InputError(
+      `${field}.fault`,
+      invalidValue(
+        field,
+        'an object with the field "fault"',
+        given,
+        "In a scenario, write nemesis({ only: ['crash'] }) or at(100).crash('n1').",
+      ).message,
+      '',
+    )
   if (!PLAN_FAULT_KINDS.includes(kind as FaultKind))
     throw unknownWord(`${field}.fault`, kind, PLAN_FAULT_KINDS, 'a fault')
   const result = v.safeParse(FAULT_SCHEMAS[kind as FaultKind], data)

@@ -1,2 +1,6 @@
-/** Formats an integer with thousands separators, such as `12,000`, in every locale. */
-export const formatCount = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ',')
+/** Formats an integer with thousands separators, in the same way in every locale. */
+export const formatThousands = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ',')
+
+/** Formats a count with its noun: `1 operation`, `3,412 operations`. */
+export const formatCount = (count: number, noun: string): string =>
+  `${formatThousands(count)} ${noun}${count === 1 ? '' : 's'}`

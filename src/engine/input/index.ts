@@ -1,7 +1,7 @@
 export { InputError, invalidArgument, invalidValue, formatValue, unknownWord } from './input-error.js'
 export { rejectUnknownFields } from './input-error.js'
 export { findSimilarWord } from './input-error.js'
-export { formatCount } from './format-count.js'
+export { formatThousands } from './format-count.js'
 export {
   attachTruncatedFrames,
   findRunningPackage,

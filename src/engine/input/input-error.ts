@@ -65,6 +65,7 @@ export function invalidArgument(
 /** Formats an invalid value. Functions, classes and promises are described by their kind, because their source or JSON would not help. */
 function describeValue(value: unknown): string {
   if (isNativePromise(value)) return 'a promise'
+  if (Array.isArray(value) && value.some((item) => typeof item === 'function')) return 'an array'
   if (typeof value !== 'function') return formatValue(value)
   return /^class[\s{]/.test(stringifyValue(value)) ? 'a class' : 'a function'
 }
@@ -109,14 +110,16 @@ export function formatValue(value: unknown): string {
   return text.length > 60 ? `${text.slice(0, 57)}...` : text
 }
 
+const summarizeBytes = (value: unknown): unknown => (isUint8Array(value) ? `${value.length} bytes` : value)
+
 /** Returns a value as JSON. Large integers and functions, which JSON does not support, are shown as in code. */
-export function stringifyValue(value: unknown): string {
+export function stringifyValue(value: unknown, replace = summarizeBytes): string {
   if (typeof value === 'bigint' || typeof value === 'symbol') return value.toString()
   if (typeof value === 'number') return String(value)
   if (typeof value === 'function') return Function.prototype.toString.call(value)
   try {
     return JSON.stringify(value, (_name, part: unknown) =>
-      typeof part === 'bigint' ? String(part) : isUint8Array(part) ? `${part.length} bytes` : part,
+      typeof part === 'bigint' ? String(part) : replace(part),
     )
   } catch {
     return 'an object that holds itself'

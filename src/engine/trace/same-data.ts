@@ -1,3 +1,5 @@
+import { isObjectOrArray } from '../input/is-object.js'
+
 /** Returns whether two values of plain data are equal. */
 export function isSameData(one: unknown, other: unknown): boolean {
   if (one === other) return true
@@ -15,8 +17,4 @@ export function isSameData(one: unknown, other: unknown): boolean {
   }
   for (const _key in other) more--
   return more === 0
-}
-
-function isObjectOrArray(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null
 }

@@ -1,4 +1,4 @@
-import { InputError, invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
+import { InputError, invalidArgument, invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
 import type { HostEnv, ProcessFactory } from '../../engine/kernel/index.js'
 import type { Servers } from '../../runs/scenario/index.js'
 import { assertFunction } from '../../checks/check/return-values.js'
@@ -183,6 +183,13 @@ export function cluster(
     Partial<Pick<MemberRoleOptions, 'start'>> = {},
 ): Servers {
   const isFunction = typeof code === 'function'
+  if (!isFunction && typeof code !== 'string' && !('href' in Object(code)))
+    throw invalidArgument(
+      'cluster',
+      'the first argument',
+      'a function that creates a member, or a file path',
+      code,
+    )
   rejectUnknownFields('cluster', options, isFunction ? START_FUNCTION_OPTIONS : CLUSTER_OPTIONS)
   const { count: _count, names: _names, start, port = 7000, view, quorum, beside: _beside, ...rest } = options
   const { args, env, files, initial, versions, ...common } = rest

@@ -1,5 +1,5 @@
 import { defineFault, type FaultDefinition } from '../../engine/faults/index.js'
-import { InputError, invalidValue, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidArgument, rejectUnknownFields, unknownWord } from '../../engine/input/index.js'
 import type { ConnectionFaults, HostEnv } from '../../engine/kernel/index.js'
 import { NO_WRITER, type OldWriter } from '../machine/failovers.js'
 
@@ -26,7 +26,7 @@ export function failover(
   options: { readonly old?: 'read-only' | 'away' } = {},
 ): FaultDefinition<{ readonly old: readonly ('read-only' | 'away')[] }> {
   if (typeof node !== 'string' || node === '')
-    throw invalidValue('failover', 'called with the name of a node, such as "db"', node)
+    throw invalidArgument('failover', 'the first argument', 'the name of a node, such as "db"', node)
   rejectUnknownFields('failover', options, { old: true })
   const { old } = options
   if (old !== undefined && !STATES.includes(old))

@@ -1,4 +1,4 @@
-import { invalidValue } from '../../engine/input/index.js'
+import { invalidArgument, invalidValue } from '../../engine/input/index.js'
 
 const MINUTE = 60_000
 const DAY = 1440 * MINUTE
@@ -69,7 +69,12 @@ function offsetIn(timeZone: string): (at: number) => number {
   try {
     format = new Intl.DateTimeFormat('en-US', { timeZone, hourCycle: 'h23', ...parts })
   } catch {
-    throw invalidValue('specialDates', 'called with a time zone, such as "Europe/Berlin"', timeZone)
+    throw invalidArgument(
+      'specialDates',
+      'the first argument',
+      'a time zone, such as "Europe/Berlin"',
+      timeZone,
+    )
   }
   return (at) => {
     const shownTime = Object.fromEntries(

@@ -1,5 +1,5 @@
 import { callers, type Clients, type Load } from '../../runs/scenario/index.js'
-import { invalidValue, rejectUnknownFields } from '../../engine/input/index.js'
+import { invalidArgument, rejectUnknownFields } from '../../engine/input/index.js'
 import { client, type ClientSite } from './client.js'
 
 /** A request of a visitor. `{id}` is replaced by a name that is unique to the request. @public */
@@ -61,7 +61,7 @@ export function visitors(
 ): Clients {
   rejectUnknownFields('visitors', options, known)
   if (!Array.isArray(asked) || asked.length === 0)
-    throw invalidValue('visitors', 'called with a non-empty array of URLs or requests', asked)
+    throw invalidArgument('visitors', 'the first argument', 'a non-empty array of URLs or requests', asked)
   const { mustSucceed = false, requests = 10, load = 'steady' } = options
   const { pauseAfterError = mustSucceed ? 1000 : 0 } = options
   const count = options.count ?? (mustSucceed ? Math.max(3, asked.length) : 3)

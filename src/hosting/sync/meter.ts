@@ -1,3 +1,4 @@
+import { isObjectOrArray } from '../../engine/input/is-object.js'
 import type { MessageView, NodeView, RunView } from '../../checks/check/index.js'
 import { isHttpRequestStart } from '../../engine/trace/http-format.js'
 import { asText } from '../../engine/trace/message-format.js'
@@ -49,7 +50,7 @@ export class Meter {
     const step = [from, to].some((id) => this.nodes.get(id)!.role === 'client') ? 1 : 0
     const depth = (reacts ? last.depth : 0) + step
     this.longest = Math.max(this.longest, depth)
-    if (isObject(body)) this.depths.set(body, depth)
+    if (isObjectOrArray(body)) this.depths.set(body, depth)
     else this.depthsOnLinks.set(`${from}>${to}`, depth)
     if (isSegment(body)) {
       const side = `${body.id} ${body.up}`
@@ -62,9 +63,10 @@ export class Meter {
   received(message: MessageView<unknown>): void {
     const { from, to, body } = message
     if (isOfTransport(body)) return
-    const depth = (isObject(body) ? this.depths.get(body) : this.depthsOnLinks.get(`${from}>${to}`)) ?? 1
+    const depth =
+      (isObjectOrArray(body) ? this.depths.get(body) : this.depthsOnLinks.get(`${from}>${to}`)) ?? 1
     this.arrivals.set(to, { at: this.run.now(), event: this.nodes.get(to)!.events, depth })
-    if (isObject(body) && this.continuations.has(body)) return
+    if (isObjectOrArray(body) && this.continuations.has(body)) return
     this.recent[this.count % RECENT] = { n: this.count++, message }
   }
 
@@ -94,8 +96,6 @@ export class Meter {
   }
 }
 
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
-
 /** Returns whether TCP sends a segment by itself. Data and attempts to connect come from the program. */
 const isOfTransport = (body: unknown): boolean =>
   isSegment(body) && body.type !== 'tcp data' && body.type !== 'tcp syn'
@@ -109,7 +109,11 @@ function labelOf({ kind, body }: MessageView<unknown>): string {
   if (!isSegment(body)) {
     const { type } = (body ?? {}) as { readonly type?: unknown }
     const content =
-      typeof type === 'string' ? type : isObject(body) ? `{ ${Object.keys(body).join(', ')} }` : String(body)
+      typeof type === 'string'
+        ? type
+        : isObjectOrArray(body)
+          ? `{ ${Object.keys(body).join(', ')} }`
+          : String(body)
     return `${kind} ${content}`.slice(0, LONGEST)
   }
   if (body.type !== 'tcp data') return 'a new connection'

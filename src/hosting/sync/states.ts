@@ -1,3 +1,4 @@
+import { isObjectOrArray } from '../../engine/input/is-object.js'
 import { formatShortList, sameValue, formatRecorded } from '../../checks/check/values.js'
 
 /** The longest text of a value in a message. */
@@ -33,11 +34,8 @@ function lacks(group: Group, other: Group): string[] {
       ]
 }
 
-const isNested = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null
-
 function firstDifference(path: string, a: unknown, b: unknown): [path: string, a: unknown, b: unknown] {
-  if (!isNested(a) || !isNested(b)) return [path, a, b]
+  if (!isObjectOrArray(a) || !isObjectOrArray(b)) return [path, a, b]
   const key = Object.keys({ ...a, ...b }).find((name) => !sameValue(a[name], b[name]))
   if (key === undefined) return [path, a, b]
   return firstDifference(`${path}[${Array.isArray(a) ? key : formatRecorded(key)}]`, a[key], b[key])

@@ -112,8 +112,6 @@ export function callers<I = any, const To extends CallTarget = CallTarget>(
     >
 >
 export function callers(server: CallTarget, options: CallersOptions | CallersWorkloadOptions): Clients {
-  rejectUnknownFields('callers', options, CALLERS_OPTION_KEYS)
-  const { count = 3, timeout = 1000, pauseAfterError = 0, retries = 0, prepare } = options
   const servers = typeof server === 'function' ? [] : [server].flat()
   if (
     typeof server !== 'function' &&
@@ -125,6 +123,8 @@ export function callers(server: CallTarget, options: CallersOptions | CallersWor
       'a server name, an array of server names, or a client process',
       server,
     )
+  rejectUnknownFields('callers', options, CALLERS_OPTION_KEYS)
+  const { count = 3, timeout = 1000, pauseAfterError = 0, retries = 0, prepare } = options
   const workload = resolveWorkload(options)
   if (!(timeout > 0 && timeout < Infinity))
     throw invalidValue('callers.timeout', 'a positive number of milliseconds', timeout)

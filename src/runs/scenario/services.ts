@@ -1,4 +1,4 @@
-import { InputError, invalidValue, unknownWord } from '../../engine/input/index.js'
+import { InputError, invalidArgument, invalidValue, isObject, unknownWord } from '../../engine/input/index.js'
 import {
   createProcess,
   hosting,
@@ -83,6 +83,13 @@ interface NamedFactories {
 }
 
 function combineFactories(processes: Services): ProcessFactory & NamedFactories {
+  if (!isObject(processes as unknown))
+    throw invalidArgument(
+      'services',
+      'the first argument',
+      'an object that maps node names to classes, such as { shop: Shop }',
+      processes,
+    )
   for (const [name, process] of Object.entries(processes))
     if (typeof process !== 'function')
       throw invalidValue(`services.${name}`, 'a class, or a function that creates a process', process)

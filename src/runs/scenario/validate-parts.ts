@@ -1,10 +1,11 @@
 import { REPORTING_HOOKS } from '../../checks/check/hooks.js'
 import type { Check, Sometimes } from '../../checks/check/index.js'
-import { validateFaultModel } from '../../engine/faults/index.js'
+import { nemesis, validateFaultModel } from '../../engine/faults/index.js'
 import { resolveDefinitionNodes } from '../../engine/faults/custom/custom-fault.js'
 import { isFaultDefinition, validateDefinitions } from '../../engine/faults/custom/definition.js'
 import {
   InputError,
+  invalidArgument,
   invalidValue,
   isObject,
   rejectUnknownFields,
@@ -153,6 +154,8 @@ function validateSwitches(name: string, parts: ScenarioOptions): void {
     !(isObject(faults) && 'fault' in faults)
   )
     throw invalidValue(`${name}.faults`, 'nemesis(…), a fault, or an array of them', faults)
+  if ([faults as unknown].flat().includes(nemesis))
+    throw invalidValue(`${name}.faults`, 'the return value of nemesis', nemesis, 'Call it: nemesis().')
 }
 
 function validateNetwork(field: string, network: NonNullable<ScenarioOptions['network']>): void {
@@ -239,6 +242,14 @@ function validateCheckArray(field: string, list: unknown, what: keyof typeof EXP
       throw new InputError(place, `${place} is a nested array. Spread it: [...${what}s].`, '')
     if (typeof one === 'function' && typeof monitor !== 'function')
       throw createPlainFunctionError(place, one.name, what)
+    if (typeof name === 'function')
+      throw invalidArgument(
+        place,
+        'its name',
+        'a string',
+        name,
+        "Pass a name before the function, as in ensure('name', fn).",
+      )
     if (typeof name !== 'string' || typeof monitor !== 'function')
       throw invalidValue(place, EXPECTED_ENTRIES[what], one)
     validateCheckFields(place, one as Check & Sometimes, what)

@@ -1,6 +1,6 @@
 /** Collects warnings that a campaign's checks may have tested less than intended. Warnings never change the verdict. */
+import { formatCount, formatThousands } from '../../engine/input/format-count.js'
 import { withCode } from '../../engine/input/index.js'
-import { formatCount, formatThousands } from '../run/further/extra-fault-counts.js'
 import type { CampaignResult } from './campaign-result.js'
 
 /** The number of seeds in which the portfolio uses each of its strategies. */

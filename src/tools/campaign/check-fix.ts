@@ -1,11 +1,8 @@
 /** Tests a fix against a stored failure. The test adapters and `seedbed replay --nearby` display the result. */
 import { configure, type Mutant, type Parameters, type RunResult, type Scenario } from 'seedbed'
 import { type Failure, type Nearby, runAlone, searchNearby } from 'seedbed/search'
-import {
-  formatCount,
-  formatThousands,
-  formatExtraFaultCounts,
-} from '../../runs/run/further/extra-fault-counts.js'
+import { formatCount, formatThousands } from '../../engine/input/format-count.js'
+import { formatExtraFaultCounts } from '../../runs/run/further/extra-fault-counts.js'
 import { isBlockingPass } from '../../runs/run/run-result.js'
 import type { NearbyOptions } from '../../runs/search/nearby/search.js'
 import type { CampaignContext } from './job.js'

@@ -2,12 +2,12 @@
 import { createHash } from 'node:crypto'
 import { dirname } from 'node:path'
 import { types } from 'node:util'
+import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { unwrapFunction } from '../../engine/kernel/guard/wrappers.js'
 import { getHosting } from '../../runs/run/hosting.js'
 import {
   type CodeAuthor,
   isModule,
-  isObjectOrFunction,
   ScopeInspector,
   type ScopeVariables,
 } from '../../runs/search/verify/scopes.js'

@@ -1,10 +1,7 @@
 /** Summarises what a passing campaign has tested. */
 import type { CampaignResult } from 'seedbed/search'
-import {
-  formatCount,
-  formatThousands,
-  type ExtraFaultCounts,
-} from '../../runs/run/further/extra-fault-counts.js'
+import { formatCount, formatThousands } from '../../engine/input/format-count.js'
+import { type ExtraFaultCounts } from '../../runs/run/further/extra-fault-counts.js'
 import { countEffectiveFaults } from '../../runs/scenario/default-checks.js'
 import { countKeptRuns } from '../../runs/search/campaign-result.js'
 import { PORTFOLIO_CYCLE_SEEDS, getSuccessPercent } from '../../runs/search/check-warnings.js'

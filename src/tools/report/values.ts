@@ -1,13 +1,9 @@
-import { isMap, isSet, isUint8Array } from '../../engine/input/any-realm.js'
+import { isMap, isSet } from '../../engine/input/any-realm.js'
+import { stringifyValue } from '../../engine/input/input-error.js'
 
 /** Formats a value on one line, and truncates long values. */
 export function brief(value: unknown, most = 60): string {
-  const text =
-    typeof value === 'string'
-      ? value
-      : (JSON.stringify(value, (_name, part: unknown) =>
-          isUint8Array(part) ? `${part.length} bytes` : part,
-        ) ?? 'nothing')
+  const text = typeof value === 'string' ? value : value === undefined ? 'nothing' : stringifyValue(value)
   if (text.length > 2 * most) return `${oneLine(text.slice(0, 2 * most)).slice(0, most - 1)}…`
   const line = oneLine(text)
   return line.length > most ? `${line.slice(0, most - 1)}…` : line

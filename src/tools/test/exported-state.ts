@@ -1,6 +1,7 @@
 /** Snapshots the state reachable from an export. Two copies of a module give equal snapshots, even if different compilers loaded them. */
+import { isObjectOrFunction } from '../../engine/input/is-object.js'
 import { isMap, isSet } from '../../engine/input/any-realm.js'
-import { isModule, isObjectOrFunction, type ScopeInspector } from '../../runs/search/verify/scopes.js'
+import { isModule, type ScopeInspector } from '../../runs/search/verify/scopes.js'
 
 /** The maximum number of values to read per export, in breadth-first order. */
 const MAX_VALUES = 100

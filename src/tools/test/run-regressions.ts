@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { run, type RunResult } from 'seedbed'
 import { type Failure, type Nearby, storedPlan } from 'seedbed/search'
+import { formatCount } from '../../engine/input/format-count.js'
 import { withCode } from '../../engine/input/index.js'
-import { formatCount } from '../../runs/run/further/extra-fault-counts.js'
 import {
   describeNearbyResult,
   isSameConfiguration,

@@ -2,7 +2,7 @@ import { relative } from 'node:path'
 import type { Parameters, Scenario, Sim } from 'seedbed'
 import { assertPasses, type AssertPassesOptions } from 'seedbed/test'
 import { test, type TestContext } from 'vitest'
-import { InputError, invalidValue } from '../../engine/input/index.js'
+import { InputError, invalidArgument } from '../../engine/input/index.js'
 import {
   anyValueRule,
   applyOptionRules,
@@ -88,7 +88,7 @@ simTest.each =
   ): void => {
     checkVitestVersion()
     if (!Array.isArray(rows) || rows.length === 0)
-      throw invalidValue('simTest.each', 'called with a non-empty array of rows', rows)
+      throw invalidArgument('simTest.each', 'the first argument', 'a non-empty array of rows', rows)
     const definition = new Error()
     const timeout = getTestTimeout(typeof options === 'object' ? options : {})
     test.for<Row>(rows)(name, { timeout }, (row, { task, skip }) => {

@@ -51,9 +51,9 @@ describe('a plan of faults', () => {
 
   const node = { at: 1, node: 'n1' }
   it.each<[unknown, string]>([
-    [7, 'faults[0].fault: nothing is not a fault'],
-    [null, 'faults[0].fault: nothing is not a fault'],
-    [{ at: 1 }, 'faults[0].fault: nothing is not a fault'],
+    [7, 'faults[0] must be an object with the field "fault"'],
+    [null, 'faults[0] must be an object with the field "fault"'],
+    [{ at: 1 }, 'faults[0] must be an object with the field "fault"'],
     [{ ...node, fault: 'crush' }, 'did you mean "crash"?'],
     [{ ...node, fault: 'clock-dirft', rate: 1 }, 'did you mean "clock-drift"?'],
     [{ fault: 'crash', node: 'n1' }, 'faults[0].at is required, and must be'],

@@ -1,5 +1,5 @@
 /** Finds the cluster members of a run and their states, for `oneLeader`, `agreeOnMembers` and `reachesAll`. */
-import { invalidValue, unknownWord } from '../../../engine/input/index.js'
+import { invalidArgument, unknownWord } from '../../../engine/input/index.js'
 import { UnusableCheck } from '../return-values.js'
 import { assertOptions, type OptionRule } from '../assert-options.js'
 import type { CheckResult, NodeView, RunView } from '../check.js'
@@ -32,7 +32,7 @@ export function parseMemberTimeLimit(
   more: Record<string, OptionRule> = {},
 ): number {
   if (typeof read !== 'function')
-    throw invalidValue(place, `called with a function, such as ${example}`, read)
+    throw invalidArgument(place, 'the first argument', `a function, such as ${example}`, read)
   assertOptions(place, options, { ...MEMBER_OPTION_RULES, ...more })
   return options.within ?? 30_000
 }

@@ -1,5 +1,6 @@
 import {
   InputError,
+  invalidArgument,
   invalidValue,
   isObject,
   formatValue,
@@ -32,11 +33,7 @@ export function assertModel(field: string, model: unknown): void {
   if (typeof model === 'function')
     throw new InputError(field, `the model is a function. Call it, and pass its result: ${model.name}()`)
   if (!isObject(model) || typeof model.init !== 'function')
-    throw invalidValue(
-      field,
-      `${field === 'model' ? '' : 'called with '}a model, such as kv() or register()`,
-      model,
-    )
+    throw invalidArgument(field, 'the model', 'a sequential specification, such as kv() or register()', model)
   if (typeof (model.steps ?? model.step) !== 'function')
     throw invalidValue(`${field}.step`, 'a function (state, input, output) => nextState', model.step)
 }

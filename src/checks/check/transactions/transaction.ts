@@ -1,3 +1,4 @@
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import type { Operation } from '../../history/operation.js'
 import { isStepArray, describeStepMismatch } from '../response-steps.js'
 import { sameValue, formatRecorded, structureKey } from '../values.js'
@@ -114,8 +115,6 @@ function internStep(step: Step, writes: WriteStepKind, intern: (value: unknown) 
   if (f !== 'r' || writes === 'w' || !Array.isArray(value)) return [f, intern(key) as Key, intern(value)]
   return [f, intern(key) as Key, value.some(isObjectOrArray) ? value.map(intern) : value]
 }
-
-const isObjectOrArray = (value: unknown): value is object => typeof value === 'object' && value !== null
 
 /** Returns whether a transaction has no steps, in its request and in its response. */
 export function isEmptyTransaction({

@@ -1,3 +1,5 @@
+import { stringifyValue } from '../../../engine/input/input-error.js'
+
 /** One event of a recorded history: the invocation or the completion of an operation. */
 export interface HistoryEvent {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
@@ -84,8 +86,6 @@ function stripKeywordColon(name: unknown): string {
 /** Formats a value for messages: short, and on one line. */
 export function formatEventValue(value: unknown): string {
   if (value === undefined) return 'nothing'
-  const text = JSON.stringify(value, (_name, part: unknown) =>
-    typeof part === 'bigint' ? String(part) : part instanceof Set ? [...(part as Set<unknown>)] : part,
-  )
+  const text = stringifyValue(value, (part) => (part instanceof Set ? [...(part as Set<unknown>)] : part))
   return text.length > 80 ? `${text.slice(0, 77)}...` : text
 }

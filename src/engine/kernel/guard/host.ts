@@ -59,7 +59,7 @@ export function loadBuiltinModule<T>(name: string): T | undefined {
 type Realm = typeof globalThis
 
 /** Node's own global object. jest runs each test file with another one. */
-const mainRealm =
+export const mainRealm =
   loadBuiltinModule<{ runInThisContext(code: string): Realm }>('node:vm')?.runInThisContext('globalThis') ??
   globalThis
 

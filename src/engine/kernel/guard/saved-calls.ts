@@ -8,7 +8,8 @@ import { isOwnCode, findPackageFolder } from '../own-code.js'
 import { isFormattingError } from './calling-line.js'
 import { getCurrentEvent, outsideHandlers, getLightGuard } from './context.js'
 import { CLOCK_ADVICE, listForbiddenFunctions, IMPORT_ORDER_ADVICE } from './forbidden.js'
-import { loadBuiltinModule, hostGlobals } from './host.js'
+import { hostGlobals, mainRealm } from './host.js'
+import { InspectorSession } from './inspector-session.js'
 import { unwrapFunction } from './wrappers.js'
 
 /** A detected call of a nondeterministic function. */
@@ -58,19 +59,6 @@ export function isSavedClockOrRandom(value: unknown, holder?: object): boolean {
   return Boolean(key) && [...getOriginalFunctions().values()].some(({ call }) => call.endsWith(`.${key}()`))
 }
 
-interface Inspector {
-  readonly Session: new () => {
-    connect(): void
-    disconnect(): void
-    post(method: string, parameters?: object, answered?: (error: unknown, answer: unknown) => void): void
-    on(event: string, listener: () => void): void
-  }
-}
-
-interface Vm {
-  runInThisContext(code: 'globalThis'): Record<string, unknown>
-}
-
 let sessionCount = 0
 
 /**
@@ -102,36 +90,26 @@ export async function findSavedCall(
 
 /** Sets breakpoints that report each call of a clock or random function. Returns a function that removes them; undefined without an inspector. */
 function breakAtOriginals(onCall: (original: OriginalFunction) => void): (() => void) | undefined {
-  const inspector = loadBuiltinModule<Inspector>('node:inspector')
-  if (inspector === undefined) return undefined
-  const session = new inspector.Session()
+  const session = InspectorSession.tryOpen()
+  if (session === undefined) return undefined
   // A breakpoint condition runs in the scope of the call, which may shadow common names such as `Symbol`.
   const name = `seedbed$savedCalls${sessionCount++}`
   const all = [...getOriginalFunctions()]
-  // The inspector works in the main context. jest runs tests in another one.
-  const shared = loadBuiltinModule<Vm>('node:vm')!.runInThisContext('globalThis')
-  shared[name] = all.map(([target, original]) => ({
-    target,
-    // `new Date(value)` reads no clock. This breakpoint condition returns undefined, so it never pauses.
-    called: (given: number) => void ((original.holder !== globalThis || given === 0) && onCall(original)),
-  }))
+  Reflect.set(mainRealm, name, (index: number, argumentCount: number) => {
+    const [, original] = all[index]
+    // `new Date(value)` reads no clock.
+    if (original.holder !== globalThis || argumentCount === 0) onCall(original)
+  })
   const stop = (): void => {
-    session.disconnect()
-    delete shared[name]
+    session.close()
+    Reflect.deleteProperty(mainRealm, name)
   }
   try {
-    session.connect()
-    // The code of the user may contain `debugger`.
-    session.on('Debugger.paused', () => session.post('Debugger.resume'))
-    session.post('Debugger.enable')
-    for (const i of all.keys()) {
-      const entry = `${name}[${i}]`
-      session.post('Runtime.evaluate', { expression: `${entry}.target` }, (_, answer) => {
-        const { objectId } = (answer as { result: { objectId: string } }).result
-        const condition = `${entry}.called(typeof arguments === 'object' ? arguments.length : 0)`
-        session.post('Debugger.setBreakpointOnFunctionCall', { objectId, condition })
-      })
-    }
+    for (const [i, [target]] of all.entries())
+      session.evaluateOnCall(
+        target as object,
+        `${name}(${i}, typeof arguments === 'object' ? arguments.length : 0)`,
+      )
     return stop
   } catch {
     // This is another engine, or the inspector is switched off.

@@ -1,9 +1,9 @@
 /** Makes an in-memory store behave like a database. A method runs at its call, a write becomes durable later, and the result arrives later still. */
 import { types } from 'node:util'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { formatCall, type StorageTiming } from '../../machine/storage-timing.js'
 import { current } from '../../node/incarnation.js'
 import { inContextOf } from '../../node/stand-ins/globals.js'
-import { isObject } from '../../node/stand-ins/route.js'
 import type { MemberContext } from '../member-context.js'
 import type { StoreCall, CallContext } from './call-context.js'
 import { StoreConnection } from './connection.js'
@@ -130,7 +130,7 @@ export class PersistedStore {
       file.styles.set(call.method, 'promise')
       return this.complete(call, result)
     }
-    if (isObject(result) && Symbol.asyncIterator in result && 'next' in result && result !== store)
+    if (isObjectOrArray(result) && Symbol.asyncIterator in result && 'next' in result && result !== store)
       this.wrap(result as unknown as StoreMethods, [])
     return result
   }
@@ -218,7 +218,8 @@ export class PersistedStore {
       call.hasCalledBack = true
       // The callback may mean that the write is done.
       if (!call.isAsync) this.commit(write, true)
-      const isTransaction = call.method !== this.options.flushedBy && (position === 0 || isObject(given[0]))
+      const isTransaction =
+        call.method !== this.options.flushedBy && (position === 0 || isObjectOrArray(given[0]))
       return log.recordCallback(write, given, isTransaction, run)
     }
     const wrapper = new Proxy(callback, { apply })

@@ -1,7 +1,7 @@
 /** Detects a write whose replay has another effect than its first execution. It compares results, and samples of the store's public fields. */
 import { types } from 'node:util'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { hashString, mix } from '../../../engine/kernel/hash.js'
-import { isObject } from '../../node/stand-ins/route.js'
 import type { StoreFile } from './store-files.js'
 import { isFunction, isPlainData, listMethods, type StoreMethods, type RecordedCall } from './values.js'
 
@@ -119,7 +119,7 @@ const keepIfPrimitive = (value: unknown): unknown => (Object(value) === value ? 
 
 /** Returns whether a result has async methods, as a chained batch has. */
 const isHandle = (value: unknown): boolean =>
-  isObject(value) &&
+  isObjectOrArray(value) &&
   !isPlainData(value) &&
   !ArrayBuffer.isView(value) &&
   listMethods(value).some((name) => types.isAsyncFunction(Reflect.get(value, name)))
@@ -147,7 +147,7 @@ function hashData(root: unknown): number | undefined {
 }
 
 function listChildValues(value: unknown): Iterable<unknown> {
-  if (!isObject(value)) return []
+  if (!isObjectOrArray(value)) return []
   if (Array.isArray(value) || types.isMap(value) || types.isSet(value)) return value as Iterable<unknown>
   if (types.isDate(value)) return [value.getTime()]
   return isPlainData(value) ? Object.entries(value) : []

@@ -1,7 +1,7 @@
 /** Inspects and copies the arguments and results of a persisted store's methods. */
 import { types } from 'node:util'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { isObjectPrototype } from '../../../engine/input/any-realm.js'
-import { isObject } from '../../node/stand-ins/route.js'
 import type { MemberContext } from '../member-context.js'
 
 export type StoreMethod = (...given: unknown[]) => unknown
@@ -25,7 +25,7 @@ const isRootPrototype = (prototype: object | null): boolean =>
 /** Returns whether a value is an array, or a plain object without methods. */
 export const isPlainData = (value: unknown): value is Record<string, unknown> =>
   Array.isArray(value) ||
-  (isObject(value) &&
+  (isObjectOrArray(value) &&
     isRootPrototype(Reflect.getPrototypeOf(value)) &&
     !Object.values(value).some(isFunction))
 
@@ -43,7 +43,7 @@ export function recordCall(
 
 /** Deep-copies plain data. Class instances are not copied, because they may be handles or have private fields. */
 export function copyData<T>(value: T, copies?: Map<unknown, unknown>): T {
-  if (!isObject(value)) return value
+  if (!isObjectOrArray(value)) return value
   const seen = copies ?? new Map<unknown, unknown>()
   if (seen.has(value)) return seen.get(value) as T
   if ((types.isMap(value) || types.isSet(value)) && ['Map', 'Set'].includes(value.constructor.name))

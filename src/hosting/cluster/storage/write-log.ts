@@ -1,5 +1,5 @@
 /** Logs each store write with all its external inputs, so that a replay restores the same data without calling the member's code. */
-import { isObject } from '../../node/stand-ins/route.js'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { unpackValue } from '../packed-values.js'
 import type { MemberContext } from '../member-context.js'
 import type { StoreCall, CallContext } from './call-context.js'
@@ -78,14 +78,14 @@ export class WriteLog {
     const transaction: StoreCall = { store, nestedCalls, transactionOf: write }
     const index = write.callbackResults.push(undefined) - 1
     const isHandle = (one: unknown): one is StoreMethods =>
-      isTransaction && isObject(one) && one !== store && !isPlainData(one) && !ArrayBuffer.isView(one)
+      isTransaction && isObjectOrArray(one) && one !== store && !isPlainData(one) && !ArrayBuffer.isView(one)
     const values = given.map((one, i) => (isHandle(one) ? this.spyOn(one, transaction, i) : one))
     const pack = (value: unknown): unknown => (isStorable(value) ? site.packed(value) : undefined)
     return observeOutcome(
       () => context.within(isTransaction ? transaction : undefined, () => run(values)),
       (hasFailed, value) => {
         transaction.isSettled = true
-        const returnedArgument = isObject(value) ? values.indexOf(value) : -1
+        const returnedArgument = isObjectOrArray(value) ? values.indexOf(value) : -1
         const argumentsAfter = given.map((one) => (isPlainData(one) ? pack(one) : undefined))
         write.callbackResults[index] = {
           nestedCalls,
@@ -188,7 +188,7 @@ function restoreArguments({ given, callbacks = [] }: RecordedCall, callback: Sto
 
 /** Returns whether a callback's result can be logged. A callback may return anything by accident, such as a timer. */
 const isStorable = (value: unknown, depth = 0): boolean =>
-  isObject(value)
+  isObjectOrArray(value)
     ? depth < 32 && !isThenable(value) && Object.values(value).every((one) => isStorable(one, depth + 1))
     : !isFunction(value)
 

@@ -1,9 +1,10 @@
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { inContext } from '../../machine/effects.js'
 import { classesOfFetch } from '../fetch-globals.js'
 import { globalDefined } from '../global-names.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { isBuiltIn } from '../own-built-ins.js'
-import { type AnyFunction, isObject, type Realm, replace, route, routeProperties } from './route.js'
+import { type AnyFunction, type Realm, replace, route, routeProperties } from './route.js'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import buffer from 'node:buffer'
 import crypto from 'node:crypto'
@@ -160,7 +161,7 @@ export function routeCollector(realm: Realm): void {
   route(realm, {
     WeakRef(_life, kept: object) {
       // Throws for values that cannot have weak references. An object can, and a real reference is slow.
-      if (!isObject(kept)) new WeakRef(kept)
+      if (!isObjectOrArray(kept)) new WeakRef(kept)
       return Object.create(WeakRef.prototype, { deref: { value: () => kept } }) as object
     },
     FinalizationRegistry(_life, act: () => void) {
@@ -168,7 +169,7 @@ export function routeCollector(realm: Realm): void {
       const tokens = new WeakSet()
       const register = (kept: object, held: unknown, token?: object): void => {
         // The real registry throws the errors for wrong arguments.
-        if (!isObject(kept) || kept === held) {
+        if (!isObjectOrArray(kept) || kept === held) {
           real.register(kept, held, real)
           real.unregister(real)
         }

@@ -12,8 +12,6 @@ const COST = { reading: 30, call: 300 }
 /** The language of a realm: the global object, or that of a context of `node:vm`. */
 export type Realm = typeof globalThis
 
-export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
-
 /**
  * The replacement of one of Node's functions or classes. `this` is the object on which the program called it. Programs also see the properties of the
  * replacement, such as `util.promisify.custom`.

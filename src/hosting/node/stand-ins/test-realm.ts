@@ -1,11 +1,12 @@
 /** Lets functions of a test run as programs. Its runner has loaded their modules, which may hold the real `process`, and may have other globals. */
 import realProcess from 'node:process'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { outsideHandlers, runUncounted } from '../../../engine/kernel/guard/context.js'
 import { simulateClocks } from '../../../engine/kernel/guard/simulated-clocks.js'
 import { current, type Incarnation } from '../incarnation.js'
 import { routeOwnGlobals } from './globals.js'
 import { routeLanguageOf } from './language.js'
-import { type AnyFunction, isObject, type Realm, route } from './route.js'
+import { type AnyFunction, type Realm, route } from './route.js'
 import { isOrWraps } from '../../../engine/kernel/guard/wrappers.js'
 import { withMemberFrames } from '../portable-stack.js'
 
@@ -88,7 +89,7 @@ function hideStackFormatting(errors: ErrorConstructor): void {
 
 /** Loggers save the real standard output when they are loaded. In a run, their lines count as those of `console.log`. */
 function printInstead(stream: unknown): void {
-  if (!isObject(stream) || adapted.has(stream)) return
+  if (!isObjectOrArray(stream) || adapted.has(stream)) return
   adapted.add(stream)
   let isPrinting = false
   const originals: Record<'write', AnyFunction> = route(stream, {

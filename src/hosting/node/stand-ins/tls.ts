@@ -1,12 +1,13 @@
 import net from 'node:net'
 import tls from 'node:tls'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { inContext } from '../../machine/effects.js'
 import { current, type Incarnation } from '../incarnation.js'
 import type { Socket } from '../tcp/handle.js'
 import { agreedWith, agreeOn, announce, protocolsOf } from '../tcp/alpn.js'
 import { normalized } from '../tcp/internals.js'
 import { unsupportedCall } from '../../machine/refusal.js'
-import { isObject, route } from './route.js'
+import { route } from './route.js'
 
 type Known = 'ALPNProtocols' | 'host' | 'servername' | 'timeout'
 
@@ -57,7 +58,7 @@ export function routeTls(): void {
   route(tls, {
     connect(incarnation, ...given) {
       const [found, callback] = normalized(given)
-      const options = Object.assign(found, ...given.slice(1).filter(isObject)) as Options
+      const options = Object.assign(found, ...given.slice(1).filter(isObjectOrArray)) as Options
       const { socket: below, timeout } = options
       if (below !== undefined && !(below instanceof net.Socket))
         throw unsupportedCall(incarnation, 'tls.connect', SOCKETS_ONLY)
@@ -78,7 +79,7 @@ export function routeTls(): void {
     // The HTTPS server calls this constructor with its own object.
     Server(this: tls.Server | undefined, incarnation, ...given) {
       const server = this ?? (Object.create(tls.Server.prototype) as tls.Server)
-      const options = isObject(given[0]) ? (given[0] as Options) : {}
+      const options = isObjectOrArray(given[0]) ? (given[0] as Options) : {}
       const listener = given.find((each) => typeof each === 'function') as (() => void) | undefined
       const accept = (socket: Socket): void => {
         // A client counts as authorized only if the server requested a certificate.

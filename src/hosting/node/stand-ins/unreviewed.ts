@@ -1,8 +1,9 @@
 /** Refuses the names of Node's modules that are neither simulated nor reviewed, such as those that a later version adds. */
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { current } from '../incarnation.js'
 import { reviewedOf, WITHOUT_EFFECTS } from './reviewed.js'
 import { unsupportedCall } from '../../machine/refusal.js'
-import { isObject, isReplaced } from './route.js'
+import { isReplaced } from './route.js'
 
 const bare = (module: string): string => module.replace(/^node:/, '')
 
@@ -40,7 +41,7 @@ export function propertiesOf(module: string, exports: object): PropertyDescripto
 
 /** Returns a view of a value in which programs cannot call any function. Numbers and texts are unchanged. */
 export function refusing(call: string, value: unknown): unknown {
-  if (typeof value !== 'function' && !isObject(value)) return value
+  if (typeof value !== 'function' && !isObjectOrArray(value)) return value
   const refuse = (): never => {
     throw unsupportedCall(current()!, call, 'it is not simulated, and may use the real machine')
   }

@@ -1,6 +1,7 @@
 import util from 'node:util'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { current, type Incarnation } from '../incarnation.js'
-import { type AnyFunction, isObject, route } from './route.js'
+import { type AnyFunction, route } from './route.js'
 
 /** Replaces functions of `node:util` that depend on the real process: on its arguments, its terminal, its clock or its history. */
 export function routeUtil(): void {
@@ -10,7 +11,7 @@ export function routeUtil(): void {
   const originals: Record<string, AnyFunction> = route(util, {
     parseArgs(_life, config: unknown = {}) {
       // Node's own function throws the error.
-      if (!isObject(config)) return originals.parseArgs(config)
+      if (!isObjectOrArray(config)) return originals.parseArgs(config)
       const { args } = config as { readonly args?: unknown }
       return originals.parseArgs({ ...config, args: args ?? globalThis.process.argv.slice(2) })
     },

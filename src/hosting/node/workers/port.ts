@@ -1,8 +1,9 @@
 import { getEventListeners, getMaxListeners, setMaxListeners } from 'node:events'
 import { types } from 'node:util'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { inContext } from '../../machine/effects.js'
 import type { Incarnation } from '../incarnation.js'
-import { type AnyFunction, isObject, later } from '../stand-ins/route.js'
+import { type AnyFunction, later } from '../stand-ins/route.js'
 import { SharedMemory } from './shared-memory.js'
 
 type Listener = (value: unknown) => void
@@ -260,7 +261,7 @@ export class Port extends Receiver {
 function complete(copy: object, moved: ReadonlyMap<unknown, Port>, memory: SharedMemory): void {
   const parts = new Set<object>([copy])
   const visit = (value: unknown): unknown => {
-    if (isObject(value) && !moved.has(value)) parts.add(value)
+    if (isObjectOrArray(value) && !moved.has(value)) parts.add(value)
     return moved.get(value) ?? value
   }
   for (const part of parts) {
@@ -270,7 +271,7 @@ function complete(copy: object, moved: ReadonlyMap<unknown, Port>, memory: Share
     else if (types.isSet(part)) for (const value of part) visit(value)
     else
       for (const [key, value] of Object.entries(part))
-        if (isObject(value)) Reflect.set(part, key, visit(value))
+        if (isObjectOrArray(value)) Reflect.set(part, key, visit(value))
   }
 }
 

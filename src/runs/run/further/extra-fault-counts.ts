@@ -1,3 +1,5 @@
+import { formatCount, formatThousands } from '../../../engine/input/format-count.js'
+
 /** Counts of the additional faults that have been tried. @internal */
 export interface ExtraFaultCounts {
   readonly steps: number
@@ -23,11 +25,6 @@ export const addExtraFaultCounts = (a: ExtraFaultCounts | undefined, b: ExtraFau
         skippedSteps: (a.skippedSteps ?? 0) + (b.skippedSteps ?? 0),
         failedAssertions: (a.failedAssertions ?? 0) + (b.failedAssertions ?? 0),
       }
-
-export const formatThousands = (n: number): string => String(n).replace(/\B(?=(\d{3})+$)/g, ',')
-
-export const formatCount = (n: number, word: string): string =>
-  `${formatThousands(n)} ${word}${n === 1 ? '' : 's'}`
 
 /** Returns words such as `853 further faults at 40 steps (137 faults and 12 steps skipped)` and `1,200 pairs`. */
 export function formatExtraFaultCounts({

@@ -2,7 +2,13 @@ import { assertFunction } from '../../../checks/check/return-values.js'
 import type { NodeView, Note } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
-import { InputError, invalidValue, formatValue, withCode } from '../../../engine/input/index.js'
+import {
+  InputError,
+  invalidArgument,
+  invalidValue,
+  formatValue,
+  withCode,
+} from '../../../engine/input/index.js'
 import {
   type Process,
   type RandomStream,
@@ -98,7 +104,12 @@ export class DrivenSim implements Sim {
 
   step(count = 1, options?: SimWaitOptions): Promise<boolean> {
     if (!(Number.isInteger(count) && count >= 0))
-      throw invalidValue('sim.step', 'called with a non-negative integer number of events', count)
+      throw invalidArgument(
+        'sim.step',
+        'the first argument',
+        'a non-negative integer number of events',
+        count,
+      )
     const { turn } = this.#controls.site.world
     let left = count
     let seen = -1

@@ -1,3 +1,4 @@
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { formatValue } from '../../../engine/input/index.js'
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 
@@ -14,10 +15,6 @@ export function describeFirstDifference(one: unknown, other: unknown, path = '')
     if (found !== undefined) return found
   }
   return undefined
-}
-
-function isObjectOrArray(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null
 }
 
 /** The first event in which two runs of the same seed differ. @public */

@@ -1,8 +1,9 @@
 /** Finds the module variables and objects that given functions can reach and have changed, including those in packages. */
+import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isSavedClockOrRandom } from '../../../engine/kernel/guard/saved-calls.js'
 import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
 import { SnapshotBudget, takeFullSnapshot, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
-import { isModule, isObjectOrFunction, ScopeInspector, type ScopeVariables } from './scopes.js'
+import { isModule, ScopeInspector, type ScopeVariables } from './scopes.js'
 
 /** The largest numbers of functions and objects to read, beginning with the nearest ones. */
 const TRAVERSAL_LIMITS = { functions: 1_000, objects: 10_000 }

@@ -1,3 +1,4 @@
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { isArrayBuffer, isMap, isSet } from '../../../engine/input/any-realm.js'
 import { formatValue } from '../../../engine/input/index.js'
 import { type Check, type NodeView, PASS } from '../../../checks/check/index.js'
@@ -241,10 +242,6 @@ function visitReachable(
       if (isMap(found) && isObjectOrArray(key)) waiting.push([key, `${path}<key ${index}>`])
     })
   }
-}
-
-function isObjectOrArray(value: unknown): value is object {
-  return typeof value === 'object' && value !== null
 }
 
 /** Returns the last part of the path to a value: its position in the object that contains it. */

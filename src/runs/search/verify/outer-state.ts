@@ -1,8 +1,9 @@
+import { isObjectOrFunction } from '../../../engine/input/is-object.js'
 import { isSavedClockOrRandom } from '../../../engine/kernel/guard/saved-calls.js'
 import { configure, type Parameters, type Scenario } from '../../scenario/index.js'
 import { SnapshotBudget, type ObjectSnapshot, takeSnapshot } from './object-snapshot.js'
 import { IsolatedObjectView } from './private-view.js'
-import { isModule, isObjectOrFunction, ScopeInspector, type ScopeVariables } from './scopes.js'
+import { isModule, ScopeInspector, type ScopeVariables } from './scopes.js'
 import { unwrapFunction } from '../../../engine/kernel/guard/wrappers.js'
 
 /** The largest number of functions and objects to check, beginning with those nearest to the scenario. */

@@ -1,4 +1,5 @@
 import type { Operation } from 'seedbed/history'
+import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { isStepArray } from '../../../checks/check/response-steps.js'
 import { isCollection } from '../../../checks/check/values.js'
 import { InputError, formatValue } from '../../../engine/input/index.js'
@@ -7,7 +8,6 @@ import { InputError, formatValue } from '../../../engine/input/index.js'
 type Form = readonly [expected: string, fits: (output: unknown, asked: unknown) => boolean]
 
 const isNumber = (value: unknown): boolean => typeof value === 'number' || typeof value === 'bigint'
-const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null
 const isEntry = (value: unknown): boolean => Array.isArray(value) && value.length > 1 && isNumber(value[0])
 
 const LIST: Form = ['a list of elements', isCollection]
@@ -22,7 +22,7 @@ const STEPS: Form = [
 
 /** The answers that a model would skip or misread if they had another form, by model and operation. */
 const forms: Readonly<Record<string, Readonly<Record<string, Form | undefined>> | undefined>> = {
-  bank: { read: ['the balance of each account', isObject] },
+  bank: { read: ['the balance of each account', isObjectOrArray] },
   'counter-bounds': { read: ['a number', isNumber] },
   'fenced-lock': { acquire: ['a token, which is a number', isNumber] },
   fencing: {
@@ -44,7 +44,7 @@ const forms: Readonly<Record<string, Readonly<Record<string, Form | undefined>> 
           : output === null || (Array.isArray(output) && output.every(isEntry)),
     ],
   },
-  'long-fork': { read: ['the value of each key', isObject], txn: STEPS },
+  'long-fork': { read: ['the value of each key', isObjectOrArray], txn: STEPS },
   'multi-register': { txn: STEPS },
   'rw-register': { txn: STEPS },
   'set-full': { read: LIST },

@@ -1,5 +1,5 @@
-import { formatCount } from '../../../runs/run/further/extra-fault-counts.js'
 import { strategyNamed } from 'seedbed/search'
+import { formatCount } from '../../../engine/input/format-count.js'
 import { InputError } from '../../../engine/input/index.js'
 import { getDefaultSeedCount } from '../../campaign/declared-options.js'
 import { getDefaultWorkerCount } from '../../campaign/executor.js'

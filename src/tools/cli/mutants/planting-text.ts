@@ -1,5 +1,5 @@
 /** The text that `mutants --plant` prints. */
-import { formatCount } from '../../../runs/run/further/extra-fault-counts.js'
+import { formatCount } from '../../../engine/input/format-count.js'
 import { type MutationKind, MUTATION_KINDS } from '../../campaign/plant/kinds.js'
 import { formatLineRange, truncateCode, formatUnreachedLines } from '../../campaign/plant/lines-text.js'
 import type { PlantedMistake, Planting } from '../../campaign/plant/plant.js'

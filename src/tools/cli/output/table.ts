@@ -1,4 +1,4 @@
-import { formatCount, formatThousands } from '../../../runs/run/further/extra-fault-counts.js'
+import { formatCount, formatThousands } from '../../../engine/input/format-count.js'
 import { widthOf } from '../../report/text/width.js'
 import { colour } from './print.js'
 

@@ -1,5 +1,6 @@
+import { formatCount } from '../../../engine/input/format-count.js'
 import { brief, nearest } from '../values.js'
-import { counted, time } from './numbers.js'
+import { time } from './numbers.js'
 import type { Story } from './story-data.js'
 
 export type Steps = Pick<Story, 'steps' | 'omitted' | 'chain' | 'decisive'>
@@ -34,6 +35,6 @@ export function eventfulSteps(story: Omit<Story, keyof Steps>): Steps {
   ]
   const steps = nearest(all, MAX_EVENTFUL, ({ at }) => Math.abs(at - moment)).toSorted((a, b) => a.at - b.at)
   const left = all.length - steps.length
-  const omitted = `The picture has ${counted(left, 'more event')} of these kinds.`
+  const omitted = `The picture has ${formatCount(left, 'more event')} of these kinds.`
   return { steps, ...(left > 0 && { omitted }), chain: [], decisive: [] }
 }

@@ -5,7 +5,8 @@ import { viewsStyle } from '../views/style.js'
 import { escape } from './escape.js'
 import { grouped } from './numbers.js'
 
-export { counted, grouped, time } from './numbers.js'
+export { formatCount as counted } from '../../../engine/input/format-count.js'
+export { grouped, time } from './numbers.js'
 
 declare const PICTURE_SCRIPT: string
 

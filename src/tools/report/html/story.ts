@@ -1,6 +1,6 @@
+import { formatCount } from '../../../engine/input/format-count.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { Excerpt, type Gap, type TraceEvent } from '../../../engine/trace/index.js'
-import { counted } from './numbers.js'
 import { brief, nearest } from '../values.js'
 import { logText } from '../text/log-text.js'
 import type { RunResult } from '../../../runs/run/index.js'
@@ -22,7 +22,7 @@ function missingFrom(
 ): Missing[] {
   const messages = gaps.filter((gap) => gap.messages > 0)
   return [
-    ...messages.map(({ from, to, messages: count }) => ({ from, to, what: counted(count, 'message') })),
+    ...messages.map(({ from, to, messages: count }) => ({ from, to, what: formatCount(count, 'message') })),
     ...missingOperations(history, shown, end),
   ]
 }
@@ -50,7 +50,7 @@ function missingOperations(
     } else stretches.push({ from, to, count: 1 })
     open = true
   }
-  return stretches.map(({ from, to, count }) => ({ from, to, what: counted(count, 'operation') }))
+  return stretches.map(({ from, to, count }) => ({ from, to, what: formatCount(count, 'operation') }))
 }
 
 const MAX_LINES = 2_000

@@ -139,6 +139,6 @@ describe('failover', () => {
 
   it('refuses invalid options', () => {
     expect(() => failover('db', { old: 'gone' as never })).toThrow(/failover\.old: .*gone.*read-only.*away/)
-    expect(() => failover(undefined as never)).toThrow('must be called with the name of a node')
+    expect(() => failover(undefined as never)).toThrow('is required, and must be the name of a node')
   })
 })

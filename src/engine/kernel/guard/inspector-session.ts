@@ -1,0 +1,146 @@
+import { loadBuiltinModule, mainRealm } from './host.js'
+
+/** The part of Node's `inspector.Session` that is used here. The engine compiles without Node's types. */
+interface NodeSession {
+  connect(): void
+  disconnect(): void
+  post(method: string, parameters: object, callback: (error: unknown, result: unknown) => void): void
+  on(event: string, listener: (message: { readonly params: never }) => void): void
+}
+
+/** The inspector's handle to a value. A primitive has no id. */
+export interface RemoteValue {
+  readonly objectId?: string
+  readonly value?: unknown
+}
+
+/** A `#private` field, or an internal slot of V8 such as `[[Scopes]]`. A getter has no value. */
+export interface HiddenProperty {
+  readonly name: string
+  readonly value?: RemoteValue
+}
+
+/** The variables of one scope, by name. */
+export type ScopeVariables = Readonly<Record<string, unknown>>
+
+/** An item of `[[Scopes]]`. Its description begins with its kind, such as `Closure` or `Global`. */
+interface ClosureScope {
+  readonly description: string
+  readonly object: ScopeVariables
+}
+
+const OBJECT_GROUP = 'seedbed'
+
+/** A synchronous client for the V8 inspector of this thread. It opens no port. */
+export class InspectorSession {
+  private readonly session = new (loadBuiltinModule<{ Session: new () => NodeSession }>(
+    'node:inspector',
+  )!.Session)()
+  /** Passes values to the inspector and back, because its protocol only carries ids. */
+  private readonly exchange: { value?: unknown } = {}
+  private readonly exchangeId: string | undefined
+  private hasBreakpoints = false
+
+  /** @throws Error if the runtime has no inspector, or has disabled it */
+  constructor() {
+    this.session.connect()
+    // The inspector evaluates expressions in the main context. jest runs tests in another one.
+    Reflect.set(mainRealm, 'seedbedExchange', this.exchange)
+    try {
+      this.exchangeId = this.post('Runtime.evaluate', { expression: 'seedbedExchange' }).result.objectId
+    } finally {
+      Reflect.deleteProperty(mainRealm, 'seedbedExchange')
+    }
+  }
+
+  /** Returns a new session, or undefined if the runtime has no usable inspector. */
+  static tryOpen(): InspectorSession | undefined {
+    try {
+      return new InspectorSession()
+    } catch {
+      return undefined
+    }
+  }
+
+  close(): void {
+    this.session.disconnect()
+  }
+
+  on<Parameters>(event: string, listener: (parameters: Parameters) => void): void {
+    this.session.on(event, ({ params }) => listener(params))
+  }
+
+  /** Sends a command of the DevTools protocol. Within one thread, the response arrives before `post` returns. */
+  post<Result = { readonly result: RemoteValue }>(method: string, parameters: object = {}): Result {
+    let error: unknown
+    let result: unknown
+    this.session.post(method, parameters, (...response) => ([error, result] = response))
+    if (error) throw new Error(`the inspector has rejected ${method}`, { cause: error })
+    return result as Result
+  }
+
+  /** Returns the inspector's id of an object. The object stays in memory until `releaseObjects` or `close`. */
+  getId(value: object): string {
+    this.exchange.value = value
+    return this.callOnExchange('return this.value').objectId!
+  }
+
+  /** Returns the values behind some handles. */
+  resolve(handles: readonly RemoteValue[]): unknown[] {
+    if (handles.length === 0) return []
+    this.callOnExchange('this.value = arguments', handles)
+    return Array.from(this.exchange.value as ArrayLike<unknown>)
+  }
+
+  releaseObjects(): void {
+    this.post('Runtime.releaseObjectGroup', { objectGroup: OBJECT_GROUP })
+    this.exchange.value = undefined
+  }
+
+  /** Returns handles to the `#private` fields and internal slots of an object. */
+  listHidden(value: object): HiddenProperty[] {
+    const { privateProperties = [], internalProperties = [] } = this.post<
+      Partial<Record<string, HiddenProperty[]>>
+    >('Runtime.getProperties', { objectId: this.getId(value), ownProperties: true })
+    return [...privateProperties, ...internalProperties]
+  }
+
+  /** Returns the names and values of those hidden properties whose names match. */
+  readHidden(properties: readonly HiddenProperty[], names: RegExp): [name: string, value: unknown][] {
+    const selected = properties.filter(({ name, value }) => value !== undefined && names.test(name))
+    return this.resolve(selected.map(({ value }) => value!)).map((value, i) => [selected[i].name, value])
+  }
+
+  /** Returns the scopes among the hidden properties of a function, the innermost first. */
+  readScopes(properties: readonly HiddenProperty[]): ClosureScope[] {
+    return this.readHidden(properties, /^\[\[Scopes\]\]$/).flatMap(([, scopes]) =>
+      Array.from(scopes as ArrayLike<ClosureScope>),
+    )
+  }
+
+  /** Runs statements in the scope of a function at each of its calls, until `close`. They are a breakpoint condition that never pauses. */
+  evaluateOnCall(target: object, statements: string): void {
+    // A function may already have a breakpoint, and another debugger may already have resumed.
+    const postIgnoringErrors = (method: string, parameters = {}): void =>
+      this.session.post(method, parameters, () => {})
+    if (!this.hasBreakpoints) {
+      // User code may contain a `debugger` statement.
+      this.on('Debugger.paused', () => postIgnoringErrors('Debugger.resume'))
+      this.post('Debugger.enable')
+      this.hasBreakpoints = true
+    }
+    postIgnoringErrors('Debugger.setBreakpointOnFunctionCall', {
+      objectId: this.getId(target),
+      condition: `${statements}; false`,
+    })
+  }
+
+  private callOnExchange(body: string, handles: readonly RemoteValue[] = []): RemoteValue {
+    return this.post('Runtime.callFunctionOn', {
+      objectId: this.exchangeId,
+      functionDeclaration: `function () { ${body} }`,
+      arguments: handles,
+      objectGroup: OBJECT_GROUP,
+    }).result
+  }
+}
