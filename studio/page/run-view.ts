@@ -2,7 +2,7 @@ import type { StatesShown } from '../../src/tools/report/html/states.js'
 import type { MessageLine } from '../../src/tools/report/html/story-events.js'
 import { stepsCard } from '../../src/tools/report/html/steps-card.js'
 import { grouped, html } from '../../src/tools/report/picture/dom.js'
-import { Moment } from '../../src/tools/report/picture/moment.js'
+import { SelectedTimePanel } from '../../src/tools/report/picture/moment.js'
 import { Picture, type Picked } from '../../src/tools/report/picture/picture.js'
 import { onRowSelected } from '../../src/tools/report/picture/rows.js'
 import type { Ran } from '../engine/requests.js'
@@ -24,7 +24,7 @@ const VERDICT_TEXTS = { pass: 'passed', fail: 'failed', undecided: 'undecided' }
 /** One run in the page: its verdict, its picture, the steps to its violation and the selected time. */
 export class RunView {
   readonly picture: Picture
-  private readonly moment: Moment
+  private readonly moment: SelectedTimePanel
   private readonly ended = new AbortController()
 
   constructor(
@@ -55,7 +55,7 @@ export class RunView {
     if (!compact) explained.insertAdjacentHTML('beforeend', stepsCard(story))
     explained.querySelector('.toolbar')?.insertAdjacentHTML('beforebegin', '<div class="logs"></div>')
     const isShown = (type: string): boolean => !this.picture.hidden.has(type)
-    this.moment = new Moment(details, story, {
+    this.moment = new SelectedTimePanel(details, story, {
       move: (at) => this.picture.select(at),
       logs: explained.querySelector('.logs'),
       act,

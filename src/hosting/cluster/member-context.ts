@@ -1,7 +1,7 @@
-import type { Machine } from '../machine/runtime.js'
+import type { ProgramMachine } from '../machine/runtime.js'
 
 /** The parts of a member that its transport and its storage use. */
-export interface MemberContext extends Pick<Machine, 'effects' | 'loop' | 'threads'> {
+export interface MemberContext extends Pick<ProgramMachine, 'effects' | 'loop' | 'threads'> {
   /** Runs code of the member in the current event. */
   act(work: () => unknown): unknown
   /** Copies a value that the member sends or stores. The copy shares unchanged parts with `previous`. */

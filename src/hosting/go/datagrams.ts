@@ -1,5 +1,5 @@
 import { canonical, type Endpoint, LOOPBACK } from '../machine/ip.js'
-import type { Machine } from '../machine/runtime.js'
+import type { ProgramMachine } from '../machine/runtime.js'
 import { UdpSocket } from '../machine/udp/socket.js'
 import { type Calls, type Descriptor, type Descriptors, FLAG, type Memory, TYPE } from './memory.js'
 
@@ -49,7 +49,12 @@ export function setEndpoint(memory: Memory, { ip, port }: Endpoint, ipOut: numbe
 }
 
 /** Returns the calls for UDP. */
-export function datagramCalls(machine: Machine, memory: Memory, fds: Descriptors, wake: () => void): Calls {
+export function datagramCalls(
+  machine: ProgramMachine,
+  memory: Memory,
+  fds: Descriptors,
+  wake: () => void,
+): Calls {
   const socket = (fd: number): UdpSocket => fds.as(fd, Datagrams, 'ENOTSOCK').socket
   const ipAt = (at: number, length: number): string => canonical(memory.text(at, length))
   return {

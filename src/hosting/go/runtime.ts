@@ -2,7 +2,7 @@ import { StringDecoder } from 'node:string_decoder'
 import { CRASH_SIGNAL } from '../../engine/kernel/index.js'
 import { Failure } from '../machine/errors.js'
 import type { Running } from '../machine/program.js'
-import type { Machine, Runtime } from '../machine/runtime.js'
+import type { ProgramMachine, Runtime } from '../machine/runtime.js'
 import { IGNORED_SIGNALS, signalNamed } from '../machine/signals.js'
 import { realCwd } from '../machine/portable.js'
 import { fill } from '../machine/effects.js'
@@ -75,7 +75,7 @@ export interface Supervisor extends Budget {
 }
 
 /** The arguments of a program, beginning with its name, and its variables as NAME=VALUE. */
-export type Invocation = Readonly<Record<'args' | 'environ', readonly string[]>>
+export type ProgramInvocation = Readonly<Record<'args' | 'environ', readonly string[]>>
 
 /** One incarnation of a Go program: an instance of its module, and the system calls that connect it to its node. */
 export class GoRuntime implements Runtime {
@@ -93,7 +93,7 @@ export class GoRuntime implements Runtime {
   private report: string | undefined
 
   constructor(
-    private readonly machine: Machine,
+    private readonly machine: ProgramMachine,
     private readonly module: GoModule,
     protected readonly options: Running,
     private readonly supervisor?: Supervisor,
@@ -156,7 +156,7 @@ export class GoRuntime implements Runtime {
     return this.module.name
   }
 
-  protected invocation(): Invocation {
+  protected invocation(): ProgramInvocation {
     const { args = [], env = {} } = this.options
     const variables = Object.entries({ HOME: '/data', USER: 'app', ...env, PWD: this.folder })
     return {
@@ -244,7 +244,7 @@ export class GoRuntime implements Runtime {
     }
   }
 
-  private startCalls({ args, environ }: Invocation): Calls {
+  private startCalls({ args, environ }: ProgramInvocation): Calls {
     const { memory } = this
     const calls = Object.entries({ args, environ }).flatMap(([name, list]) => {
       const texts = list.map((text) => Buffer.from(`${text}\0`))
@@ -323,7 +323,7 @@ export class GoRuntime implements Runtime {
   }
 }
 
-const randomDevice = (machine: Machine): Descriptor => ({
+const randomDevice = (machine: ProgramMachine): Descriptor => ({
   type: TYPE.device,
   flags: 0,
   isReadable: true,

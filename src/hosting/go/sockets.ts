@@ -1,6 +1,6 @@
 import { Failure } from '../machine/errors.js'
 import { canonical, type Endpoint, isLoopback, LOOPBACK } from '../machine/ip.js'
-import type { Machine } from '../machine/runtime.js'
+import type { ProgramMachine } from '../machine/runtime.js'
 import type { Connection, User } from '../machine/tcp/connection.js'
 import { Datagrams, setEndpoint } from './datagrams.js'
 import {
@@ -142,7 +142,7 @@ class Listener implements Descriptor {
   private readonly ip: string
 
   constructor(
-    private readonly machine: Machine,
+    private readonly machine: ProgramMachine,
     wake: () => void,
     { ip, port }: Endpoint,
   ) {
@@ -174,7 +174,7 @@ class Listener implements Descriptor {
   }
 }
 
-function connect(machine: Machine, wake: () => void, remote: Endpoint, from: Endpoint): Socket {
+function connect(machine: ProgramMachine, wake: () => void, remote: Endpoint, from: Endpoint): Socket {
   const { addresses, tcp } = machine
   if (!addresses.isOwn(from.ip)) throw new Failure('EADDRNOTAVAIL')
   const to = addresses.nodeAt(remote.ip)
@@ -192,7 +192,12 @@ function connect(machine: Machine, wake: () => void, remote: Endpoint, from: End
 }
 
 /** Returns the calls for TCP and host names. */
-export function socketCalls(machine: Machine, memory: Memory, fds: Descriptors, wake: () => void): Calls {
+export function socketCalls(
+  machine: ProgramMachine,
+  memory: Memory,
+  fds: Descriptors,
+  wake: () => void,
+): Calls {
   const socket = (fd: number): Socket => fds.as(fd, Socket, 'ENOTSOCK')
   const setIp = (at: number, ip: string): 0 => {
     memory.bytes(at, 4).set(ip.split('.').map(Number))

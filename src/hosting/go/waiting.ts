@@ -1,4 +1,4 @@
-import type { Machine } from '../machine/runtime.js'
+import type { ProgramMachine } from '../machine/runtime.js'
 import type { Timeout } from '../machine/timers.js'
 import type { WaitingCall } from './internals.js'
 import { type Calls, type Descriptors, ERRNO, type Memory } from './memory.js'
@@ -23,7 +23,7 @@ const [CLOCK, READ] = [0, 1]
 const SUBSCRIPTION = 48
 const EVENT = 32
 
-interface Wait {
+interface GoroutineWait {
   readonly call: WaitingCall
   /** The last argument of the call. */
   readonly last: number
@@ -35,7 +35,7 @@ interface Wait {
 
 /** The clocks of a program, and the calls in which it waits for a time or a descriptor. */
 export class Waiting {
-  private wait: Wait | undefined
+  private wait: GoroutineWait | undefined
   private timer: Timeout | undefined
   private timerAt = 0
   private lastReading = 0
@@ -53,7 +53,7 @@ export class Waiting {
    * @param isSteady - whether the sleeps of a busy program stay at 1 ms. Longer ones would fire the timeouts of a test that only does much work
    */
   constructor(
-    private readonly machine: Machine,
+    private readonly machine: ProgramMachine,
     private readonly memory: Memory,
     private readonly fds: Descriptors,
     private readonly resume: (call: WaitingCall, last: number, wasIdle: boolean) => void,
@@ -137,7 +137,7 @@ export class Waiting {
     return this.begin({ call, last, deadline, isOver: () => this.now >= deadline && (finish?.(), true) })
   }
 
-  private begin(wait: Wait): never {
+  private begin(wait: GoroutineWait): never {
     this.wait = wait
     this.setTimer()
     throw WAITS

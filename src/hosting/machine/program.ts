@@ -19,7 +19,7 @@ import type { ProgramOptions } from './options.js'
 import { Output } from './output.js'
 import { portable, realCwd } from './portable.js'
 import { RecordOfProgram } from './record.js'
-import type { Machine, Origin, Runtime } from './runtime.js'
+import type { ProgramMachine, Origin, Runtime } from './runtime.js'
 import { localhostOf } from './tcp/localhost.js'
 import { isSegment } from './tcp/segment.js'
 import { refusalOf, Tcp } from './tcp/tcp.js'
@@ -42,7 +42,7 @@ export interface Running extends ProgramOptions {
   /** Whether its code has been loaded outside the simulation, and so shares its modules with other nodes. */
   readonly sharesModules?: boolean
   /** Creates the runtime of an incarnation. It must not run code of the program yet. */
-  readonly runtime: (machine: Machine, options: Running) => Runtime
+  readonly runtime: (machine: ProgramMachine, options: Running) => Runtime
 }
 
 /** The time after which a supervisor restarts a program, ms. */
@@ -53,7 +53,7 @@ const whileDown = (message: unknown): unknown =>
   isSegment(message) ? refusalOf(message) : refusalOfDatagram(message)
 
 /** One incarnation of an ordinary program on its machine, as the process of a simulated node. */
-export class Program implements Machine, HostHooks, ClientProcess, HostedProcess {
+export class Program implements ProgramMachine, HostHooks, ClientProcess, HostedProcess {
   // `#` fields are not part of the process state that checks and reports see.
   readonly #effects: Effects
   readonly #timers: Timers
@@ -63,7 +63,7 @@ export class Program implements Machine, HostHooks, ClientProcess, HostedProcess
   readonly #tcp: Tcp
   readonly #udp: Udp
   readonly #census: CensusOfProgram
-  readonly #output: Machine['output']
+  readonly #output: ProgramMachine['output']
   readonly #record: RecordOfProgram
   readonly #runtime: Runtime
   #fileSystem: FileSystem | undefined
@@ -186,7 +186,7 @@ export class Program implements Machine, HostHooks, ClientProcess, HostedProcess
     return this.#census
   }
 
-  get output(): Machine['output'] {
+  get output(): ProgramMachine['output'] {
     return this.#output
   }
 

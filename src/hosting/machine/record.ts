@@ -9,11 +9,11 @@ interface Recorded {
   readonly mayFail?: boolean | undefined
 }
 
-/** The name of an `Observer` among the belongings of a node. */
+/** The name of an `ProgramObserver` among the belongings of a node. */
 export const OBSERVER = 'seedbed/observer'
 
 /** Receives what the code of a Node program does. */
-export interface Observer {
+export interface ProgramObserver {
   /** Reports the result of a condition, and its position in the compiled code. */
   took(holds: boolean, file: number, line: number, column: number): void
   /** @param at - the line that has caught it; none if only its stack was read */
@@ -36,7 +36,7 @@ export class RecordOfProgram implements ProgramRecord {
   readonly delays = new Set<number>()
   readonly timeLimits = new Map<number, number>()
   refused: string | undefined
-  observer: Observer | undefined
+  observer: ProgramObserver | undefined
   private readonly lines: string[] = []
   private written = 0
   /** Returns the text that the latest incarnation has written without a line break after it. */
@@ -55,7 +55,7 @@ export class RecordOfProgram implements ProgramRecord {
     belongings.set(PROGRAM_RECORD, record)
     for (const line of record.unfinished()) record.wrote(line)
     record.unfinished = unfinished
-    record.observer = belongings.get(OBSERVER) as Observer | undefined
+    record.observer = belongings.get(OBSERVER) as ProgramObserver | undefined
     return record
   }
 

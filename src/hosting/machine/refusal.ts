@@ -3,7 +3,7 @@ import { reportUnavailable } from '../../engine/kernel/guard/context.js'
 import { formatLineSuffix, findProgramLine } from '../../engine/kernel/guard/index.js'
 import { portable } from './portable.js'
 import { RecordOfProgram } from './record.js'
-import type { Machine } from './runtime.js'
+import type { ProgramMachine } from './runtime.js'
 
 /**
  * Returns the error for a function that is not simulated. It is also written to the log of the program.
@@ -16,7 +16,7 @@ import type { Machine } from './runtime.js'
  * @param logged - the call as the log names it. The log is part of the digest, so it must be the same on every machine
  */
 export function unsupportedCall(
-  machine: Pick<Machine, 'effects' | 'node'>,
+  machine: Pick<ProgramMachine, 'effects' | 'node'>,
   call: string,
   because: string,
   logged = call,
@@ -28,7 +28,7 @@ export function unsupportedCall(
 
 /** Returns the same error, and violates no check. */
 export function loggedRefusal(
-  { effects, node }: Pick<Machine, 'effects' | 'node'>,
+  { effects, node }: Pick<ProgramMachine, 'effects' | 'node'>,
   call: string,
   because: string,
   logged: string,

@@ -1,4 +1,4 @@
-/** The boundary between a machine and the code of a language. Node and Go each implement `Runtime`, and act only through `Machine`. */
+/** The boundary between a machine and the code of a language. Node and Go each implement `Runtime`, and act only through `ProgramMachine`. */
 import type { HostHooks, NodeId } from '../../engine/kernel/index.js'
 import type { Addresses } from './addresses.js'
 import type { CensusOfProgram } from './census.js'
@@ -17,7 +17,7 @@ import type { Udp } from './udp/udp.js'
 export type Origin = 'uncaughtException' | 'unhandledRejection'
 
 /** The machine of one incarnation of a program. An incarnation lasts from a start to an exit, a crash or the end of the run. */
-export interface Machine {
+export interface ProgramMachine {
   readonly node: NodeId
   readonly pid: number
   /** The working directory in which it begins. Undefined for that of the simulation. */

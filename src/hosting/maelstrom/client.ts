@@ -22,7 +22,7 @@ export interface Asked {
 export type Places = Readonly<Record<'next' | 'polled' | 'sent', Map<string, number>>>
 
 /** The place of a request in a run. */
-export interface Site extends RequestSite {
+export interface MaelstromRequestContext extends RequestSite {
   /** A small number that is unique within the run, from 0. */
   readonly number?: number
   /** The approximate number of earlier requests of all clients. */
@@ -30,9 +30,9 @@ export interface Site extends RequestSite {
 }
 
 /** The requests of clients, and the checks of the answers. */
-export interface Workload {
+export interface WorkloadSpec {
   /** Returns the n-th request of a client. */
-  readonly request: (site: Site) => Asked
+  readonly request: (site: MaelstromRequestContext) => Asked
   /** Returns the message for a request, without its id. */
   readonly body: (asked: Asked, places: Places) => Body
   /** The field of the answer that contains the output, by the type of the request. Other answers only confirm the request. */
@@ -55,7 +55,8 @@ export interface Workload {
 }
 
 /** Returns a number that is unique to a request within a run. */
-export const unique = ({ client, n, number }: Site): number => number ?? n * 1000 + Number(client.slice(1))
+export const unique = ({ client, n, number }: MaelstromRequestContext): number =>
+  number ?? n * 1000 + Number(client.slice(1))
 
 /** Codes of errors after which the request certainly had no effect. After all others, the outcome is unknown. */
 const definite: ReadonlySet<unknown> = new Set([1, 10, 11, 12, 14, 20, 21, 22, 30])
@@ -67,7 +68,7 @@ const STEP = 1000
 
 /** The settings of a client. */
 interface ClientSettings {
-  readonly workload: Workload
+  readonly workload: WorkloadSpec
   readonly nodes: readonly NodeId[]
   /** The node to which it sends its requests. */
   readonly node: NodeId
@@ -173,7 +174,7 @@ export class MaelstromClient implements ClientProcess<Body, Asked> {
 }
 
 /** The parts of a program's message that are sent. */
-export interface Written {
+export interface OutgoingMessage {
   readonly dest: NodeId
   readonly body: Body
 }
@@ -185,7 +186,7 @@ export interface Written {
  * @param known - the nodes to which it may send messages
  * @throws Error that says what is wrong with the line, after the words `n0 wrote`
  */
-export function written(text: string, node: NodeId, known: readonly NodeId[]): Written {
+export function written(text: string, node: NodeId, known: readonly NodeId[]): OutgoingMessage {
   const message = parsed(text)
   const { src, dest, body } = message
   if (typeof dest !== 'string' || typeof body !== 'object' || body === null)

@@ -8,7 +8,7 @@ import {
 } from '../../checks/check/domain/history-check.js'
 import type { Operation } from '../../checks/history/index.js'
 import { formatValue } from '../../engine/input/index.js'
-import { type Asked, type Places, type Site, unique, type Workload } from './client.js'
+import { type Asked, type Places, type MaelstromRequestContext, unique, type WorkloadSpec } from './client.js'
 import type { Body } from './messages.js'
 
 type Entries = readonly (readonly [offset: number, message: unknown])[]
@@ -205,7 +205,7 @@ export function checkLogs(history: readonly LogOperation[]): DomainResult {
 }
 
 /** Three logs. Each request has one key. Clients continue at their last offset or after the committed one. */
-export const kafka: Workload = {
+export const kafka: WorkloadSpec = {
   request(site) {
     const f = site.random.pick(KINDS)
     const key = site.random.pick(['k1', 'k2', 'k3'])
@@ -228,7 +228,7 @@ export const kafka: Workload = {
  *
  * @param key - draws a key
  */
-export const kafkaWith = (key: (site: Site) => number): Workload => ({
+export const kafkaWith = (key: (site: MaelstromRequestContext) => number): WorkloadSpec => ({
   ...kafka,
   request(site) {
     const f = site.random.pick(KINDS)

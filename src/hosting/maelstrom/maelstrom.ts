@@ -10,7 +10,7 @@ import { callersFolder, located } from '../../tools/system/callers-folder.js'
 import { type ProgramOptions } from '../machine/options.js'
 import { type Running } from '../machine/program.js'
 import { optionsOfPrograms, withRuntime } from '../programs/options.js'
-import { type Asked, MaelstromClient, type Workload } from './client.js'
+import { type Asked, MaelstromClient, type WorkloadSpec } from './client.js'
 import { type Body } from './messages.js'
 import { servicesByName } from './services.js'
 import { hasBegun, workloads } from './workloads.js'
@@ -97,7 +97,7 @@ export function maelstrom(file: string | URL, options: MaelstromOptions): Maelst
   rejectUnknownFields('maelstrom', options, known)
   const { workload, timeout = 5000, settle = 10_000 } = options
   assertNumbers(options)
-  const asked: Workload = named(workloads, workload, 'workload', 'a workload')
+  const asked: WorkloadSpec = named(workloads, workload, 'workload', 'a workload')
   const running = withRuntime('maelstrom', { ...options, file: located('maelstrom', file, callersFolder()) })
   const ids = namesOf(running)
   return {
@@ -126,7 +126,7 @@ function namesOf({ nodes = 5, file }: MaelstromOptions & { readonly file: string
 }
 
 export function serversOf(
-  { hasTopology }: Workload,
+  { hasTopology }: WorkloadSpec,
   running: MaelstromOptions & Running,
   ids: readonly NodeId[],
 ): Servers {
@@ -146,7 +146,11 @@ export function serversOf(
 
 type Times = Required<Pick<MaelstromOptions, 'timeout' | 'settle'>>
 
-function clientsOf(workload: Workload, options: MaelstromOptions & Times, ids: readonly NodeId[]): Clients {
+function clientsOf(
+  workload: WorkloadSpec,
+  options: MaelstromOptions & Times,
+  ids: readonly NodeId[],
+): Clients {
   const { clients: count = ids.length, requests = 20, timeout, settle } = options
   const { request, agreesInTheEnd } = workload
   const client = (env: ClientEnv<Body>) => {

@@ -6,7 +6,7 @@ import { formatLineSuffix, findProgramLine } from '../../engine/kernel/guard/ind
 import { isSegment } from '../machine/tcp/segment.js'
 import { isUdp } from '../machine/udp/datagram.js'
 import { type Body, errorText, STARTER } from './messages.js'
-import { written, type Written } from './client.js'
+import { written, type OutgoingMessage } from './client.js'
 import { StartUp } from './start-up.js'
 
 /** The names of the timers before the program runs. */
@@ -84,7 +84,7 @@ export class MaelstromNode extends Program {
   override line(stream: 'stdout' | 'stderr', text: string): void {
     if (stream === 'stderr') return super.line(stream, text)
     if (this.effects.over) return
-    let message: Written
+    let message: OutgoingMessage
     try {
       message = written(text, this.node, this.#known)
     } catch (error) {

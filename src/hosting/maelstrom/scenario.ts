@@ -7,7 +7,7 @@ import { type Fault, nemesis, type Nemesis, onlyFaults } from '../../engine/faul
 import { drawPartition } from '../../engine/faults/kinds/partitions.js'
 import type { ClientEnv } from '../../engine/kernel/index.js'
 import { exponential, type NetworkOptions, uniform } from '../../engine/network/index.js'
-import { MaelstromClient, type Site, type Workload } from './client.js'
+import { MaelstromClient, type MaelstromRequestContext, type WorkloadSpec } from './client.js'
 import { kafkaWith, SENDS } from './kafka.js'
 import { type MaelstromService, serversOf } from './maelstrom.js'
 import type { Body } from './messages.js'
@@ -95,11 +95,11 @@ const indexOf = (client: string): number => Number.parseInt(client.slice(1)) - 1
 
 const nodeOf = (client: string, nodes: readonly string[]): string => nodes[indexOf(client) % nodes.length]
 
-function workloadOf({ workload, keys, steps, writesPerKey, levels }: Settings): Workload {
+function workloadOf({ workload, keys, steps, writesPerKey, levels }: Settings): WorkloadSpec {
   /** Draws one of the current keys. They are replaced in turn, each when it has had its writes on average. */
   const key =
     (writesPerRequest: number) =>
-    ({ random, earlier = 0 }: Site): number =>
+    ({ random, earlier = 0 }: MaelstromRequestContext): number =>
       Math.floor((earlier * writesPerRequest) / writesPerKey) + random.int(0, keys - 1)
   const ofStep = key((1 + steps) / 4)
   if (workload === 'kafka') return kafkaWith(key(SENDS))
@@ -110,7 +110,7 @@ function workloadOf({ workload, keys, steps, writesPerKey, levels }: Settings): 
   return workloads[workload]
 }
 
-function clientsOf(workload: Workload, { nodes, clients: count, requests, busy }: Settings): Clients {
+function clientsOf(workload: WorkloadSpec, { nodes, clients: count, requests, busy }: Settings): Clients {
   const each = Math.ceil(requests / count)
   const numberOf = (client: string, i: number): number => i * count + indexOf(client)
   return {

@@ -46,14 +46,14 @@ abstract class Service<R> implements Process<Body> {
 const refused = (code: number, text: string): Refused => ({ code, text })
 
 /** The result of a request for one key. */
-interface Outcome {
+interface KeyResult {
   readonly answer: object
   /** The new value of the key. Absent if nothing changes. */
   readonly write?: unknown
 }
 
 /** Returns the result of a request that all key-value stores support. `value` is undefined if the key does not exist. Returns undefined for other requests. */
-function outcomeOf(request: Body, value: unknown): Outcome | undefined {
+function outcomeOf(request: Body, value: unknown): KeyResult | undefined {
   const { type, key, from, to } = request
   const missing = (): { answer: Refused } => ({
     answer: refused(KEY_DOES_NOT_EXIST, `there is no key ${formatValue(key)}`),
@@ -72,7 +72,7 @@ function outcomeOf(request: Body, value: unknown): Outcome | undefined {
 }
 
 /** Returns the result of a write. Writing the existing value changes nothing. */
-const changed = (before: unknown, after: unknown): Outcome =>
+const changed = (before: unknown, after: unknown): KeyResult =>
   before !== undefined && sameValue(before, after) ? { answer: {} } : { answer: {}, write: after }
 
 interface Write {

@@ -17,7 +17,7 @@ import {
 import { formatValue } from '../../engine/input/index.js'
 import { type MaelstromNode } from './node.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
-import { type Asked, type Site, unique, type Workload } from './client.js'
+import { type Asked, type MaelstromRequestContext, unique, type WorkloadSpec } from './client.js'
 import { type Body, KEY_DOES_NOT_EXIST } from './messages.js'
 import { kafka } from './kafka.js'
 
@@ -48,7 +48,7 @@ export const finalReads: NonNullable<HistoryCheckOptions['view']> = ({ input, ou
 }
 
 /** Returns a workload for a counter. Final reads must return the sum of all additions. Those with an unknown outcome may be missing. */
-const counter = (delta: (random: RandomStream) => number): Workload => ({
+const counter = (delta: (random: RandomStream) => number): WorkloadSpec => ({
   request: ({ random }) => (random.chance(0.5) ? { f: 'add', value: delta(random) } : { f: 'read' }),
   body: ({ f, value }) => (f === 'add' ? { type: 'add', delta: value } : { type: 'read' }),
   answers: { read: 'value' },
@@ -62,7 +62,7 @@ const gCounter = counter((random) => random.int(0, 5))
 const pnCounter = counter((random) => random.int(-5, 5))
 
 /** Nodes return the text that they receive. */
-const echo: Workload = {
+const echo: WorkloadSpec = {
   request: ({ client, n, random }) => ({ f: 'echo', value: `${client} says ${n}, ${random.int(0, 127)}` }),
   body: ({ value }) => ({ type: 'echo', echo: value }),
   answers: { echo: 'echo' },
@@ -81,10 +81,10 @@ const common = {
   shows: (value) => value ?? [],
   agreesInTheEnd: true,
   checks: [setFull({ linearizable: true, view: finalReads })],
-} satisfies Partial<Workload>
+} satisfies Partial<WorkloadSpec>
 
 /** Each message that a node receives must reach all nodes. */
-const broadcast: Workload = {
+const broadcast: WorkloadSpec = {
   ...common,
   body: ({ f, value }) => (f === 'add' ? { type: 'broadcast', message: value } : { type: 'read' }),
   answers: { read: 'messages' },
@@ -92,7 +92,7 @@ const broadcast: Workload = {
 }
 
 /** A set to which elements are added. */
-const gSet: Workload = {
+const gSet: WorkloadSpec = {
   ...common,
   body: ({ f, value }) => (f === 'add' ? { type: 'add', element: value } : { type: 'read' }),
   answers: { read: 'value' },
@@ -103,7 +103,7 @@ const LIN_KV_KEYS = 3
 const VALUES = 5
 
 /** A linearizable store of keys and values. */
-const linKv: Workload = {
+const linKv: WorkloadSpec = {
   request({ random }) {
     const key = random.int(0, LIN_KV_KEYS - 1)
     const value = (): number => random.int(0, VALUES - 1)
@@ -129,9 +129,9 @@ const linKv: Workload = {
  */
 export const transactions = (
   write: 'append' | 'w',
-  key: (site: Site) => number = ({ random }) => random.int(1, 5),
+  key: (site: MaelstromRequestContext) => number = ({ random }) => random.int(1, 5),
   most = 4,
-): Omit<Workload, 'checks'> => ({
+): Omit<WorkloadSpec, 'checks'> => ({
   request(site) {
     const step = (_: unknown, i: number): Step => {
       const at = key(site)
@@ -150,13 +150,13 @@ export const transactions = (
 })
 
 /** Transactions over lists to which elements are appended. */
-const txnListAppend: Workload = { ...transactions('append'), checks: [listAppend()] }
+const txnListAppend: WorkloadSpec = { ...transactions('append'), checks: [listAppend()] }
 
 /** Transactions over registers. */
-const txnRwRegister: Workload = { ...transactions('w'), checks: [rwRegister()] }
+const txnRwRegister: WorkloadSpec = { ...transactions('w'), checks: [rwRegister()] }
 
 /** Nodes generate unique ids. */
-const ids: Workload = {
+const ids: WorkloadSpec = {
   request: () => ({ f: 'generate' }),
   body: () => ({ type: 'generate' }),
   answers: { generate: 'id' },

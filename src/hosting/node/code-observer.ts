@@ -2,7 +2,7 @@
 import { relative } from 'node:path'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import { counter, type HostEnv } from '../../engine/kernel/index.js'
-import { OBSERVER, type Observer } from '../machine/record.js'
+import { OBSERVER, type ProgramObserver } from '../machine/record.js'
 import { reportedAt } from './graph/compile.js'
 import { current } from './incarnation.js'
 import { linesIn, originOf } from './waits/source-maps.js'
@@ -47,7 +47,7 @@ const watcher: typeof counter.watcher = {
   },
 }
 
-export class CodeObserver implements Observer {
+export class CodeObserver implements ProgramObserver {
   /** The variables that were read since the start, and whether they had a value the last time. */
   readonly variables = new Map<string, boolean>()
   /** The branches of the whole run, by their position and result. */

@@ -1,6 +1,6 @@
 import { actingHost } from '../../engine/kernel/index.js'
 import type { Effects } from '../machine/effects.js'
-import type { Machine } from '../machine/runtime.js'
+import type { ProgramMachine } from '../machine/runtime.js'
 import type { Connection } from '../machine/tcp/connection.js'
 import type { FilesApi } from './files/api.js'
 import type { LoadedClasses } from './member-modules/loaded-classes.js'
@@ -15,7 +15,7 @@ export interface Opened {
 
 /** One thread of a Node program, from its start to its exit, its crash or the end of the run. The replacements of Node's functions use it. */
 export interface Incarnation extends Pick<
-  Machine,
+  ProgramMachine,
   | 'node'
   | 'cwd'
   | 'effects'
@@ -55,7 +55,7 @@ export interface Incarnation extends Pick<
 const incarnations = new WeakMap<object, Incarnation>()
 
 /** Registers the incarnation on a machine, so that `current` returns it during its events. */
-export function begin(machine: Machine, incarnation: Incarnation): void {
+export function begin(machine: ProgramMachine, incarnation: Incarnation): void {
   incarnations.set(machine, incarnation)
 }
 

@@ -5,7 +5,7 @@ import { InputError, findThrowLocation } from '../../engine/input/index.js'
 import { outsideHandlers } from '../../engine/kernel/guard/index.js'
 import type { Output } from '../machine/output.js'
 import { portable } from '../machine/portable.js'
-import type { Machine } from '../machine/runtime.js'
+import type { ProgramMachine } from '../machine/runtime.js'
 import { onHost } from '../../tools/system/paths.js'
 
 // The original functions, because these are real files.
@@ -86,7 +86,7 @@ export class OtherRuntimes {
 
   /** @param isDeaf - returns whether the program gets standard input, and has read none of it */
   constructor(
-    private readonly machine: Machine,
+    private readonly machine: ProgramMachine,
     private readonly isDeaf: () => boolean,
   ) {}
 

@@ -1,4 +1,4 @@
-import type { Observer } from '../machine/record.js'
+import type { ProgramObserver } from '../machine/record.js'
 import type { Output } from '../machine/output.js'
 import { IGNORED_SIGNALS, SIGNAL_NUMBERS, signalNamed } from '../machine/signals.js'
 import { nodeError, systemError } from '../machine/errors.js'
@@ -15,7 +15,7 @@ interface ProcessOptions {
   readonly file: string
   readonly args: readonly string[]
   readonly env: Readonly<Record<string, string | undefined>>
-  readonly observer?: Observer | undefined
+  readonly observer?: ProgramObserver | undefined
   readonly pid: number
   /** Whether the program receives standard input. Otherwise it is empty. */
   readonly input: boolean
@@ -150,7 +150,7 @@ function streamTo(fd: number, output: Pick<Output, 'write'>): Writable {
 /** Returns the `process.env` of one program. As in Node, each value is converted to a string. */
 function environmentOf(
   values: Readonly<Record<string, string | undefined>>,
-  observer?: Observer,
+  observer?: ProgramObserver,
 ): NodeJS.ProcessEnv {
   const observed: ProxyHandler<Record<string, string>> | undefined = observer && {
     get(all, name): unknown {

@@ -6,7 +6,7 @@ import { isNativePromise } from '../../engine/input/any-realm.js'
 import { outsideHandlers, runUncounted } from '../../engine/kernel/guard/context.js'
 import { errorOfRejection } from '../machine/errors.js'
 import type { Running } from '../machine/program.js'
-import type { Machine, Origin, Runtime } from '../machine/runtime.js'
+import type { ProgramMachine, Origin, Runtime } from '../machine/runtime.js'
 import type { Segment } from '../machine/tcp/segment.js'
 import { fetchGlobals } from './fetch-globals.js'
 import { filesApi, type FilesApi } from './files/api.js'
@@ -92,7 +92,7 @@ class NodeRuntime implements Runtime, Incarnation {
   private filesApi: FilesApi | undefined
 
   constructor(
-    private readonly machine: Machine,
+    private readonly machine: ProgramMachine,
     private readonly options: Running & Code,
   ) {
     this.node = machine.node
@@ -112,7 +112,7 @@ class NodeRuntime implements Runtime, Incarnation {
     this.settings = sharesModules ? new OwnSettings(env) : new OwnGlobals(env)
     const isDeaf = (): boolean => input === true && !this.process.stdin.readableDidRead
     this.otherRuntimes = new OtherRuntimes(machine, isDeaf)
-    const fileSystem = (): Machine['fileSystem'] => machine.fileSystem
+    const fileSystem = (): ProgramMachine['fileSystem'] => machine.fileSystem
     const line = machine.line.bind(machine)
     this.workers = new Workers({ main: this, fileSystem, line, replace }, this.settings)
     // Most functions of a test use neither `process` nor `fetch`, and creating them takes longer than a hundred events.
@@ -227,7 +227,7 @@ class NodeRuntime implements Runtime, Incarnation {
     return (this.filesApi ??= filesApi(this.machine.fileSystem, this))
   }
 
-  get volume(): Machine['volume'] {
+  get volume(): ProgramMachine['volume'] {
     return this.machine.volume
   }
 

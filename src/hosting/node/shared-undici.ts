@@ -26,7 +26,7 @@ const CONNECTIONS = [inUndici('lib/dispatcher/client-h1.js'), inUndici('lib/core
 const REQUEST = inUndici('lib/web/fetch/request.js')
 
 type Call = (...given: unknown[]) => unknown
-type Load = (file: string) => unknown
+type LoadFile = (file: string) => unknown
 
 interface Undici extends Record<string, unknown> {
   Agent: new () => object
@@ -53,10 +53,10 @@ export class SharedUndici {
   }
 
   private readonly builtin = modulesOfNode({})
-  private readonly loadOwn = new WeakMap<Incarnation, Load>()
+  private readonly loadOwn = new WeakMap<Incarnation, LoadFile>()
   private fingerprint: readonly unknown[] | undefined
 
-  private readonly load: Load = loader(compileShared, (file) => {
+  private readonly load: LoadFile = loader(compileShared, (file) => {
     if (isOfNode(file)) return this.builtin(file)
     if (CONNECTIONS.includes(file)) return (...given: unknown[]) => (this.own(file) as Call)(...given)
     if (file !== TIMERS) return undefined
@@ -98,9 +98,9 @@ export class SharedUndici {
 }
 
 /** Returns a function that runs each CommonJS file once and returns its exports. `elsewhere` may supply the exports instead. */
-function loader(codeOf: (file: string) => Compiled, elsewhere: Load): Load {
+function loader(codeOf: (file: string) => Compiled, elsewhere: LoadFile): LoadFile {
   const modules = new Map<string, { exports: unknown }>()
-  const load: Load = (file) => {
+  const load: LoadFile = (file) => {
     const known = modules.get(file)
     if (known !== undefined) return known.exports
     const supplied = elsewhere(file)

@@ -43,7 +43,7 @@ const LEAST_OPERATIONS = 10
 /** Is a mistake in any number, because it holds locks. */
 export const TRANSACTIONS = 'open transactions'
 
-interface Cut {
+interface CutConnection {
   readonly server: string
   readonly at: number
   readonly line: string | undefined
@@ -52,7 +52,7 @@ interface Cut {
 /** The time from one count to the next. */
 interface Round {
   readonly operations: number
-  readonly cuts: readonly Cut[]
+  readonly cuts: readonly CutConnection[]
   readonly before: ReadonlyMap<string, Holding>
   readonly after: ReadonlyMap<string, Holding>
 }
@@ -62,7 +62,7 @@ interface Watched {
   readonly census: Census
   readonly rounds: Round[]
   last: ReadonlyMap<string, Holding>
-  cuts: Cut[]
+  cuts: CutConnection[]
 }
 
 const censusOf = ({ role, process }: NodeView): Census | undefined =>

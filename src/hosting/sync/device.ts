@@ -13,7 +13,7 @@ import { Program, type Running } from '../machine/program.js'
 import { inNode } from '../node/runtime.js'
 import { hosting } from '../plug-in.js'
 
-export type Operation = { readonly f: 'change'; readonly value: string } | { readonly f: 'read' }
+export type DeviceOperation = { readonly f: 'change'; readonly value: string } | { readonly f: 'read' }
 
 /** The kinds of notes with which devices report to the checks. An operation may have ended before its note. */
 export const NOTE = { acknowledged: 'seedbed/acknowledged', state: 'seedbed/state' } as const
@@ -28,7 +28,7 @@ interface Device {
 const PATIENCE = 1000
 
 /** The ways in which a kind of device waits and fails. */
-interface Site {
+interface DeviceContext {
   readonly env: ClientEnv
   /** Calls `act` after a time. Returns a function that may cancel the call. */
   after(ms: number, act: () => void): () => void
@@ -39,7 +39,7 @@ interface Site {
 /** Returns devices that run a Node module, which exports `change` and `read`. */
 export function programDevice(program: Running): ProcessFactory {
   return hosting((env: ClientEnv & HostEnv) => {
-    const site: Site = {
+    const site: DeviceContext = {
       env,
       after(ms, act) {
         const timer = setTimeout(act, ms)
@@ -53,7 +53,7 @@ export function programDevice(program: Running): ProcessFactory {
         return void site.after(PATIENCE, () => env.fail('its module is still being loaded'))
       const { change, default: byDefault } = exports as { change?: unknown; default?: unknown }
       const device = change === undefined ? (byDefault ?? exports) : exports
-      return perform(checked(device, 'the module of a device must export'), input as Operation, site)
+      return perform(checked(device, 'the module of a device must export'), input as DeviceOperation, site)
     }
     return new Program(env, inNode({ ...program, operation }))
   })
@@ -62,7 +62,7 @@ export function programDevice(program: Running): ProcessFactory {
 /** Returns devices that run a process with the methods `change` and `read`. */
 export function processDevice(factory: ProcessFactory): ProcessFactory {
   return (env: ClientEnv) => {
-    const site: Site = {
+    const site: DeviceContext = {
       env,
       after(ms, act) {
         void env.sleep(ms).then(act)
@@ -73,7 +73,7 @@ export function processDevice(factory: ProcessFactory): ProcessFactory {
     const process = createProcess(factory, env)
     const device = checked(process, 'the process of a device must have')
     return Object.defineProperty(process, 'invoke', {
-      value: (input: Operation) => perform(device, input, site),
+      value: (input: DeviceOperation) => perform(device, input, site),
     })
   }
 }
@@ -85,7 +85,7 @@ function checked(device: unknown, rule: string): Device {
   throw Object.assign(new InputError('syncDevices', message), { isUnusable: true })
 }
 
-async function perform(device: Device, operation: Operation, site: Site): Promise<void> {
+async function perform(device: Device, operation: DeviceOperation, site: DeviceContext): Promise<void> {
   const { env } = site
   let isOpen = true
   let problem = `no result within ${PATIENCE} ms`

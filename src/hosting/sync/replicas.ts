@@ -8,7 +8,7 @@ import {
   sameValue,
 } from '../../checks/check/index.js'
 import { formatShortList, formatRecorded } from '../../checks/check/values.js'
-import { NOTE, type Operation } from './device.js'
+import { NOTE, type DeviceOperation } from './device.js'
 import { differences, idsIn } from './states.js'
 
 /** The last state that a device has shown. */
@@ -90,7 +90,7 @@ export class Replicas {
   obstacle({ history }: RunEnd): string | undefined {
     const { nodes, fairPhase } = this.run
     const away = nodes.filter(({ id, role }) => role === 'server' && !fairPhase!.core.includes(id))
-    const why = (f: Operation['f']): string => lastProblem(history, f, this.devices)
+    const why = (f: DeviceOperation['f']): string => lastProblem(history, f, this.devices)
     if (this.acknowledged.size === 0) return `no device has acknowledged a change${why('change')}`
     if (this.unread.length === this.devices.length) return `no device has shown its state${why('read')}`
     if (this.devices.length < 2) return 'only one device is left'
@@ -102,10 +102,16 @@ export class Replicas {
 export const replicasOf = ofRun((run) => new Replicas(run))
 
 /** Describes how the last operation of this kind has failed at one of these devices, as the end of a sentence. */
-function lastProblem(history: RunEnd['history'], f: Operation['f'], devices: readonly string[]): string {
+function lastProblem(
+  history: RunEnd['history'],
+  f: DeviceOperation['f'],
+  devices: readonly string[],
+): string {
   const last = history.findLast(
     ({ process, input, output }) =>
-      (input as Operation).f === f && output !== undefined && devices.includes(String(process).split('.')[0]),
+      (input as DeviceOperation).f === f &&
+      output !== undefined &&
+      devices.includes(String(process).split('.')[0]),
   )
   return last === undefined ? '' : `. The last call of ${f} ended with ${formatRecorded(last.output)}`
 }

@@ -6,7 +6,7 @@ import { unknownWord } from '../../engine/input/index.js'
 import type { RandomStream } from '../../engine/kernel/index.js'
 import { uniform } from '../../engine/network/index.js'
 import type { Workload } from '../../runs/scenario/index.js'
-import type { Operation } from './device.js'
+import type { DeviceOperation } from './device.js'
 
 /** The number of equal parts into which the moments divide a run. */
 const PARTS = 12
@@ -25,7 +25,7 @@ function near(random: RandomStream, moment: number, duration: number): number {
 const drawTime = (random: RandomStream, duration: number): number =>
   near(random, (duration * random.int(1, PARTS - 1)) / PARTS, duration)
 
-const READ: Operation = { f: 'read' }
+const READ: DeviceOperation = { f: 'read' }
 
 /** Returns a workload in which each device makes this number of changes. After the faults it only reads, because a change could repair what they have left. */
 export function changesOf(count: number): Workload {
@@ -33,7 +33,10 @@ export function changesOf(count: number): Workload {
     draw: ({ client, random, duration }) =>
       Array.from({ length: count }, () => drawTime(random, duration))
         .sort((a, b) => a - b)
-        .map((at, i) => ({ at, input: { f: 'change', value: `${client}-${i + 1}` } satisfies Operation })),
+        .map((at, i) => ({
+          at,
+          input: { f: 'change', value: `${client}-${i + 1}` } satisfies DeviceOperation,
+        })),
     probe: () => READ,
     poll: READ,
   }

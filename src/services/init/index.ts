@@ -20,6 +20,6 @@ export {
   withOtherStart,
   withSqlInstead,
 } from './repairs.js'
-export { scenarioText, serversOf, type Step, type System, type Visits } from './scenario-text.js'
+export { scenarioText, serversOf, type SetUpProgram, type System, type Visits } from './scenario-text.js'
 export { type Survey, survey, unvisited } from './survey.js'
 export { WebCalls } from './web-calls.js'

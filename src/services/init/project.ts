@@ -14,7 +14,7 @@ import { isDatabase, kindsWith } from './kinds.js'
 import { dependenciesOf } from './products.js'
 import { packagesIn, Starts } from './programs.js'
 import { collected, type Decision, isAmong } from './rules.js'
-import type { Declared, Step, System } from './scenario-text.js'
+import type { Declared, SetUpProgram, System } from './scenario-text.js'
 import { companionOf } from './server-options.js'
 import { hostName, nodeFor, serversFor } from './servers.js'
 import { leftOut, type Preparation, preparationAmong } from './set-up.js'
@@ -57,7 +57,7 @@ export interface Hints {
   /** The variables that the code reads, and that have no value and no default. */
   readonly unset: readonly string[]
   /** Another command that may start the program. */
-  readonly otherStart?: Step | undefined
+  readonly otherStart?: SetUpProgram | undefined
 }
 
 /**
@@ -155,7 +155,7 @@ export async function projectIn(
     invented.set(program.name, made)
     const guessed = Object.keys(made).filter((name) => made[name].includes(PLACEHOLDER))
     if (guessed.length > 0) notes.push(`${program.name} has placeholders for ${guessed.join(', ')}`)
-    const setUp = (preparation?.steps ?? []).map((step): Step => ({
+    const setUp = (preparation?.steps ?? []).map((step): SetUpProgram => ({
       ...commandOf(step, hide),
       isOptional: !preparation!.migrations.some(({ text }) => text === step.text),
       ...(step.folder !== call.folder && { cwd: step.folder }),
@@ -217,7 +217,7 @@ const othersOf = ({ call, after = [] }: Program): Pick<Call, 'text'>[] => [
 ]
 
 /** @param hide - replaces private values by references */
-const commandOf = ({ file, args, preload }: Call, hide: (text: string) => string): Step => ({
+const commandOf = ({ file, args, preload }: Call, hide: (text: string) => string): SetUpProgram => ({
   file: file!,
   ...(args.length > 0 && { args: args.map(hide) }),
   ...(preload.length > 0 && { preload }),

@@ -6,7 +6,7 @@ import { PLACEHOLDER } from './env-files.js'
 import { nameOf } from './files.js'
 import type { Hints, Project } from './project.js'
 import { wordsIn } from './rules.js'
-import type { Declared, Step } from './scenario-text.js'
+import type { Declared, SetUpProgram } from './scenario-text.js'
 import type { Survey } from './survey.js'
 import { partOf } from './variable-names.js'
 
@@ -56,7 +56,7 @@ export function withAddresses(project: Project, contacted: Survey['contacted']):
 
 /** Returns the project with its SQL migrations in place of the steps that were to apply them. Such a step often starts a native tool. */
 export function withSqlInstead({ withSql = [], ...project }: Project): Project {
-  const stepsOf = ({ setUp = [] }: Declared, isOptional: boolean): Step[] =>
+  const stepsOf = ({ setUp = [] }: Declared, isOptional: boolean): SetUpProgram[] =>
     setUp.filter((step) => Boolean(step.isOptional) === isOptional)
   const dropped = Object.values(project.programs).flatMap((one) => stepsOf(one, false))
   const names = [...new Set(dropped.map(({ file }) => nameOf(file)))].join(', ')

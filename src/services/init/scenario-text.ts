@@ -8,7 +8,7 @@ type Files = string | readonly string[]
 type Env = Readonly<Record<string, string>>
 
 /** A program that runs once. Paths are absolute. */
-export interface Step {
+export interface SetUpProgram {
   readonly file: string
   readonly args?: readonly string[]
   readonly preload?: readonly string[]
@@ -21,12 +21,12 @@ export interface Step {
 }
 
 /** A program of a scenario. */
-export interface Declared extends Omit<Step, 'isDisabled' | 'isOptional'> {
+export interface Declared extends Omit<SetUpProgram, 'isDisabled' | 'isOptional'> {
   readonly envFile?: Files
   readonly valuesFrom?: Files
   readonly files?: Env
   readonly forward?: System['forward']
-  readonly setUp?: readonly Step[]
+  readonly setUp?: readonly SetUpProgram[]
 }
 
 /** The programs and servers of a scenario. */
@@ -81,7 +81,7 @@ export function serversOf({ programs: own, companions, env, forward }: System, m
  */
 export function scenarioText(parts: Parts, fromScenario: (file: string) => string): string {
   const { command, name, env, forward, atLocalhost, requests, duration, notes, expected, companions } = parts
-  const written = (given: Declared & Step): unknown => {
+  const written = (given: Declared & SetUpProgram): unknown => {
     const program: Declared = withoutMarks(given)
     const { file, cwd, envFile, valuesFrom, preload, setUp } = program
     const paths = (files: Files): Files =>
@@ -143,7 +143,11 @@ ${clients}  faults: nemesis(),
 `
 }
 
-const withoutMarks = ({ isDisabled: _disabled, isOptional: _optional, ...step }: Step): Step => step
+const withoutMarks = ({
+  isDisabled: _disabled,
+  isOptional: _optional,
+  ...step
+}: SetUpProgram): SetUpProgram => step
 
 const withoutEmpty = (fields: object): Readonly<Record<string, unknown>> =>
   Object.fromEntries(

@@ -119,7 +119,7 @@ function withDirection(call: Call): Call {
 }
 
 /** A package, and the servers of the scenario. */
-export interface Site extends Folder {
+export interface PackageContext extends Folder {
   readonly kinds: readonly Kind[]
   readonly servers: readonly Found[]
 }
@@ -130,7 +130,11 @@ export interface Site extends Folder {
  * @param before - the commands that run before the program in its container, or in containers of their own
  * @param prepared - the folders whose steps the scenario has, or will get. The folder of that workspace is added
  */
-export function preparationAmong(site: Site, before: readonly Call[], prepared: Set<string>): Preparation {
+export function preparationAmong(
+  site: PackageContext,
+  before: readonly Call[],
+  prepared: Set<string>,
+): Preparation {
   const hasTables = ({ migrations, sql }: Preparation): boolean => migrations.length + sql.length > 0
   const first = preparationOf(site, before)
   if (hasTables(first) || migratesItself(site.sources)) return first
@@ -161,7 +165,7 @@ function workspacesOf(own: Package, packages: readonly Package[]): Package[] {
   return [...found].slice(1)
 }
 
-function preparationOf(site: Site, before: readonly Call[]): Preparation {
+function preparationOf(site: PackageContext, before: readonly Call[]): Preparation {
   const { own, sources, servers } = site
   const given = before.filter((call) => isStep(call) || (isRunnable(call) && !runsBeside(call)))
   const hasDatabase = servers.some(({ kind }) => isDatabase(kind)) || hasSqlite(own.dependencies)
@@ -212,7 +216,7 @@ function preparationOf(site: Site, before: readonly Call[]): Preparation {
  * @param hasSql - whether the package has SQL migrations
  * @param isSchema - whether a server can take them as its `schema`
  */
-function migrationsOf(site: Site, stated: Call[], hasSql: boolean, isSchema: boolean): Call[] {
+function migrationsOf(site: PackageContext, stated: Call[], hasSql: boolean, isSchema: boolean): Call[] {
   const found =
     [stated, scripted(site, MIGRATES), usualCalls(site, 'migrate')].find((calls) => calls.length > 0) ?? []
   if (hasSql && (isSchema || found.some(isRunnable) || migratesItself(site.sources))) return found
@@ -226,13 +230,13 @@ const runsBeside = ({ scripts }: Call): boolean => scripts.some((name) => isAmon
 export const leftOut = (calls: readonly Pick<Call, 'text'>[]): string[] =>
   calls.map(({ text }) => `"${text}" is left out of the command that starts the program`)
 
-function seedsOf(site: Site): Call[] {
+function seedsOf(site: PackageContext): Call[] {
   const calls = scripted(site, SEEDS)
   return calls.length > 0 ? calls : (decided(UNSCRIPTED_SEEDS, site) ?? [])
 }
 
 /** The commands that write the SQL for a schema in code. */
-export const WITHOUT_MIGRATIONS: readonly Decision<Site, string>[] = [
+export const WITHOUT_MIGRATIONS: readonly Decision<PackageContext, string>[] = [
   {
     name: 'prisma-without-migrations',
     reason: 'Projects that use `prisma db push` commit no SQL. Version 7 has renamed the option.',
@@ -246,7 +250,7 @@ export const WITHOUT_MIGRATIONS: readonly Decision<Site, string>[] = [
 ]
 
 /** Returns the notes about steps that cannot run, and about a schema that exists only as code. */
-function unusable(site: Site, calls: readonly Call[], hasSchema: boolean): string[] {
+function unusable(site: PackageContext, calls: readonly Call[], hasSchema: boolean): string[] {
   const { own, kinds, servers, sources } = site
   const server = servers.find(({ kind }) => isSql(kind))
   const command = sqlIn(sources).length === 0 ? decided(WITHOUT_MIGRATIONS, site) : undefined
@@ -267,7 +271,7 @@ function unusable(site: Site, calls: readonly Call[], hasSchema: boolean): strin
 }
 
 /** Returns the commands of the best script with these words. */
-function scripted({ own, shell, kinds, servers }: Site, rules: readonly Listing[]): Call[] {
+function scripted({ own, shell, kinds, servers }: PackageContext, rules: readonly Listing[]): Call[] {
   const databases = servers.map(({ kind }) => kind).filter(isDatabase)
   const lists = [...own.scripts.keys()]
     .map((name) => ({ name, words: wordsIn(name), kinds, databases }))
@@ -285,12 +289,12 @@ function isBeforeSeven({ folder }: Package, name: string): boolean {
 }
 
 const NATIVE_PRISMA = `Prisma's native engine cannot run in a simulation: use Prisma 7, or engineType = "client" with a driver adapter`
-const hasNativePrisma = ({ own, sources }: Site): boolean =>
+const hasNativePrisma = ({ own, sources }: PackageContext): boolean =>
   sources.prisma !== '' &&
   isBeforeSeven(own, '@prisma/client') &&
   !/"(client|queryCompiler)"/.test(sources.prisma)
 
-const lacksPrismaClient = ({ own, sources }: Site): boolean =>
+const lacksPrismaClient = ({ own, sources }: PackageContext): boolean =>
   sources.prisma.includes('prisma-client-js') &&
   !isFile(join(installedAt(own.folder, '.prisma/client') ?? own.folder, 'schema.prisma'))
 

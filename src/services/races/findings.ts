@@ -9,7 +9,7 @@ import type { RaceFinding, RaceKind, RaceOutcome } from './result.js'
 import { withoutValues } from '../../hosting/node/waits/places.js'
 import { placesOf, stepsOf } from './steps.js'
 import { shownAnswer, statusText } from './trials/http.js'
-import type { Step } from './trials/line.js'
+import type { StatementInFlight } from './trials/line.js'
 
 /** Returns the requests of a trial as text. */
 export const subjectOf = ([request, other]: readonly HttpRequest[], how: Disturbance): string =>
@@ -108,10 +108,17 @@ function effectsOnRequest({
 }
 
 /** Returns the step that was reset, refused or never sent, or else the write that comes after another request has changed what its own request has read. */
-export function decisiveOf({ trial, tables, kind, failed, leak, starvation }: Difference): Step | undefined {
+export function decisiveOf({
+  trial,
+  tables,
+  kind,
+  failed,
+  leak,
+  starvation,
+}: Difference): StatementInFlight | undefined {
   const { steps } = trial.outcome
-  const byOf = ({ cause }: Step): number => cause.owner.by
-  const isOutdated = (step: Step, at: number): boolean =>
+  const byOf = ({ cause }: StatementInFlight): number => cause.owner.by
+  const isOutdated = (step: StatementInFlight, at: number): boolean =>
     steps
       .slice(0, at)
       .some(
@@ -138,8 +145,8 @@ export function decisiveOf({ trial, tables, kind, failed, leak, starvation }: Di
 }
 
 /** Returns the statement of a request during which the other one has begun to run, or else its first. */
-function heldIn(steps: readonly Step[], by: number): Step | undefined {
-  const isOwn = ({ cause }: Step): boolean => cause.owner.by === by
+function heldIn(steps: readonly StatementInFlight[], by: number): StatementInFlight | undefined {
+  const isOwn = ({ cause }: StatementInFlight): boolean => cause.owner.by === by
   return (
     steps.find((step, at) => isOwn(step) && at + 1 < steps.length && !isOwn(steps[at + 1])) ??
     steps.find(isOwn)
@@ -147,7 +154,7 @@ function heldIn(steps: readonly Step[], by: number): Step | undefined {
 }
 
 /** Returns the innermost lines of a step, and the one that has asked for it if those are only helpers. */
-function linesOf(step: Step, steps: readonly Step[]): string[] {
+function linesOf(step: StatementInFlight, steps: readonly StatementInFlight[]): string[] {
   const { lines, isInPackage } = placesOf(steps)(step)
   return isInPackage
     ? lines.slice(0, 2)

@@ -3,12 +3,12 @@ import { readHttp } from '../../engine/trace/http-format.js'
 import { callersOf, placeOf } from '../../hosting/node/waits/places.js'
 import { linesIn } from '../../hosting/node/waits/source-maps.js'
 import type { RaceStep } from './result.js'
-import type { Step } from './trials/line.js'
+import type { StatementInFlight } from './trials/line.js'
 
 /** Returns the statements of a trial as a finding shows them: each with its own answer, and the line that has asked for it. */
 export function stepsOf(
-  steps: readonly Step[],
-  decisive: Step | undefined,
+  steps: readonly StatementInFlight[],
+  decisive: StatementInFlight | undefined,
   formats: ReadonlyMap<string, MessageFormat>,
 ): RaceStep[] {
   const placeOf = placesOf(steps)
@@ -28,7 +28,7 @@ export function stepsOf(
 }
 
 /** Returns the texts of the messages that answer a step. A server answers the statements of a round in their order. */
-export function answerOf({ sent, asked }: Step, format: MessageFormat | undefined): string[] {
+export function answerOf({ sent, asked }: StatementInFlight, format: MessageFormat | undefined): string[] {
   if (sent === undefined) return []
   const { round, at } = sent
   const textsOf = (messages: readonly { readonly text: string }[]): string[] =>
@@ -49,8 +49,10 @@ const WORDS = 3
  * Returns a function that gives the lines of a step, the innermost first. They begin in a package if the lines of the service do not tell its statements
  * apart, as when the service only starts a product.
  */
-export function placesOf(steps: readonly Step[]): (step: Step) => { lines: string[]; isInPackage: boolean } {
-  const inPackages = ({ cause, text }: Step): Pick<Step, 'cause' | 'text'> => ({
+export function placesOf(
+  steps: readonly StatementInFlight[],
+): (step: StatementInFlight) => { lines: string[]; isInPackage: boolean } {
+  const inPackages = ({ cause, text }: StatementInFlight): Pick<StatementInFlight, 'cause' | 'text'> => ({
     cause: { ...cause, stack: cause.inPackages ?? [] },
     text,
   })
@@ -72,7 +74,7 @@ export function placesOf(steps: readonly Step[]): (step: Step) => { lines: strin
  * Returns lines from the one on that passes the name of the written table as a string, as in `adapter.create({ model: 'user' })`. The lines inside it serve all
  * tables, even if the trial has used them only once.
  */
-function fromTableOn(lines: readonly string[], { writes, server }: Step): readonly string[] {
+function fromTableOn(lines: readonly string[], { writes, server }: StatementInFlight): readonly string[] {
   if (writes.length === 0) return lines
   const table = writes[0].slice(server.length + 1)
   const codes = lines.map((line) => codeAt(line, /[({`]\s*$/))

@@ -3,7 +3,7 @@ import { InputError, formatValue } from '../../engine/input/index.js'
 import { envelopeOf } from './calls/written-graphql.js'
 import { atLine, bytesOf, nameOf, textOf } from './documents.js'
 import { append } from './operation.js'
-import { headerName, Omissions, type Step, UPLOAD } from './steps.js'
+import { headerName, Omissions, type ScriptedRequest, UPLOAD } from './steps.js'
 import { sampleFor, type Upload } from './uploads.js'
 import { type Program, programOf } from './written/expressions.js'
 import { NamedFiles } from './written/files.js'
@@ -60,7 +60,7 @@ export function readHttpFile(
   file: string,
   folder: string,
   environment: ReadonlyMap<string, string>,
-): { steps: Step[]; notes: string[]; unsent: Map<string, string>; errors: InputError[] } {
+): { steps: ScriptedRequest[]; notes: string[]; unsent: Map<string, string>; errors: InputError[] } {
   const reader = new HttpFile(file, folder, environment)
   for (const block of blocksOf(textOf(file))) reader.read(block)
   const { name, steps, notes, files, omissions } = reader
@@ -77,7 +77,7 @@ export function readHttpFile(
 /** Reads the parts of a file. Its methods take the lines that they have read from the list. */
 class HttpFile {
   readonly name: string
-  readonly steps: Step[] = []
+  readonly steps: ScriptedRequest[] = []
   readonly notes: string[] = []
   readonly omissions = new Omissions()
   readonly files: NamedFiles
@@ -128,7 +128,7 @@ class HttpFile {
     })
   }
 
-  private step(lines: Line[]): Omit<Step, 'before' | 'after'> {
+  private step(lines: Line[]): Omit<ScriptedRequest, 'before' | 'after'> {
     const [{ number }] = lines
     const { method: verb, url } = this.request(lines)
     const headers = this.headers(lines)

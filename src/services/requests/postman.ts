@@ -1,7 +1,7 @@
 import { InputError, isObject } from '../../engine/input/index.js'
 import { type Fields, fieldsOf, textIn } from './operation.js'
 import type { Document } from './references.js'
-import type { Step } from './steps.js'
+import type { ScriptedRequest } from './steps.js'
 import { type Program, programOf } from './written/expressions.js'
 import { NamedFiles } from './written/files.js'
 import { pairsIn, requestOf, urlOf } from './written/postman-request.js'
@@ -46,8 +46,8 @@ export function readCollection(
   { name, value, file }: Document,
   folder: string,
   environment: ReadonlyMap<string, string>,
-): { steps: Step[]; notes: string[] } {
-  const steps: Step[] = []
+): { steps: ScriptedRequest[]; notes: string[] } {
+  const steps: ScriptedRequest[] = []
   const unsupported = new Set<string>()
   const files = new NamedFiles(file, folder)
   let hasScripts = false

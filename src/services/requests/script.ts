@@ -9,7 +9,7 @@ import { Player } from './player.js'
 import { isEntry, isShared, roleOf, usesMail } from './roles.js'
 import type { HttpAnswer, HttpRequest, RequestOptions, Sending, Session, Source } from './source.js'
 import { toldApart, withPath } from './step-urls.js'
-import { Omissions, type Prepared, prepared, type Step, withCall } from './steps.js'
+import { Omissions, type Prepared, prepared, type ScriptedRequest, withCall } from './steps.js'
 import { User } from './user.js'
 import { acorn } from './written/expressions.js'
 import { asOther, requestOf } from './written/step-request.js'
@@ -25,7 +25,7 @@ const UNDONE = 2
  */
 export function scriptSource(
   name: string,
-  steps: readonly Step[],
+  steps: readonly ScriptedRequest[],
   left: Pick<Source, 'notes' | 'unsent'>,
   options: RequestOptions,
 ): Source {

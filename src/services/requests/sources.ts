@@ -24,7 +24,7 @@ import { DOCUMENT_TOOL } from './words/files.js'
 import { API_PREFIX } from './words/routes.js'
 
 /** The service whose requests are wanted. */
-export interface Site {
+export interface ServiceContext {
   /** The folder in which documents are searched. Given paths are relative to the working directory instead. */
   readonly folder: string
   /** The inputs that the clients of the scenario would send. Those of `visitors` are requests. */
@@ -43,7 +43,7 @@ const MAX_FOUND = 10
  *
  * @throws InputError when there is none, or one is invalid
  */
-export async function sourcesOf(given: RequestOptions, site: Site): Promise<Source[]> {
+export async function sourcesOf(given: RequestOptions, site: ServiceContext): Promise<Source[]> {
   const headers = Object.entries(given.headers ?? {}).map(
     ([name, value]) => [name.toLowerCase(), value] as const,
   )
@@ -70,7 +70,7 @@ export async function sourcesOf(given: RequestOptions, site: Site): Promise<Sour
 async function ofSchema(
   files: GraphqlFiles,
   { url, ...options }: RequestOptions,
-  site: Site,
+  site: ServiceContext,
 ): Promise<Source> {
   const code = filesIn(site.folder)
   const endpoints =
@@ -85,7 +85,7 @@ async function ofUrls(
   urls: readonly string[],
   reader: Reader,
   options: RequestOptions,
-  site: Site,
+  site: ServiceContext,
 ): Promise<Source[]> {
   const code = filesIn(site.folder)
   const { served, observed } = await site.visit(async (session, inspect) => {
@@ -107,7 +107,7 @@ async function ofUrls(
 
 const isUrl = (text: string): boolean => /^https?:\/\//i.test(text) && URL.canParse(text)
 
-async function searched(options: RequestOptions, site: Site): Promise<Source[]> {
+async function searched(options: RequestOptions, site: ServiceContext): Promise<Source[]> {
   const reader = new Reader(options, site.folder, false, site.flow === 'saving')
   const files = filesIn(site.folder)
   const written = reader.files([

@@ -22,7 +22,7 @@ import { CREDENTIAL_HEADER, PREFIX_VARIABLE, WRITTEN_ID } from './words/fields.j
 import type { Program } from './written/expressions.js'
 
 /** A request of a Postman collection or a `.http` file. Its texts may contain variables. */
-export interface Step {
+export interface ScriptedRequest {
   /** Its place in messages. */
   readonly place: string
   /** The name by which later steps refer to its answer. */
@@ -55,7 +55,7 @@ export interface Step {
 /** Stands for a file in a body that is written as text. */
 export const UPLOAD = '\0file\0'
 
-/** Returns the name of a header in the form of `Step.headers`. */
+/** Returns the name of a header in the form of `ScriptedRequest.headers`. */
 export const headerName = (name: string): string =>
   name.trim().replace(/\{\{.*?\}\}|[A-Z]/g, (part) => (part.length > 1 ? part : part.toLowerCase()))
 
@@ -85,7 +85,7 @@ export class Omissions {
 /** The headers that the client sets, whatever a document says. */
 export const TRANSPORT_HEADERS = ['host', 'content-length', 'accept-encoding', 'connection']
 
-export interface Prepared extends Step {
+export interface Prepared extends ScriptedRequest {
   readonly operation: Operation
   /** The path and the query. */
   readonly target: string
@@ -97,7 +97,7 @@ const HOST = /\{\{|[.:]|^localhost$|^$/
 const STRING_OR_VARIABLE = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\{[^{}]*\}\}/g
 const ID_VARIABLE = /^"\{\{[^{}]*id\}\}"$/i
 
-export function prepared(step: Step): Prepared {
+export function prepared(step: ScriptedRequest): Prepared {
   const { method, place } = step
   const fixed = (text: string): string => expanded(text, (name) => step.declared(name) || undefined, place)
   const headers = Object.fromEntries(
@@ -179,7 +179,7 @@ export function withCall(step: Prepared): Prepared {
 }
 
 /** Returns a body as an example. A value with an unknown variable becomes null, unless it is an id. */
-function bodyOf({ body, headers }: Step, fixed: (text: string) => string): Operation['body'] {
+function bodyOf({ body, headers }: ScriptedRequest, fixed: (text: string) => string): Operation['body'] {
   if (body === undefined) return undefined
   const type = fixed(headers['content-type'] ?? 'application/json')
   if (body instanceof Upload) return { type, schema: { type: 'file' } }
@@ -208,7 +208,7 @@ const QUERY_OF_ENVELOPE = /^\{"query":("[^"\\]*(?:\\.[^"\\]*)*")/
 /** Returns a body with the values of its variables. */
 export function textWith(
   body: string,
-  isEnvelope: Step['isEnvelope'],
+  isEnvelope: ScriptedRequest['isEnvelope'],
   fill: (text: string) => string,
 ): string {
   const match = isEnvelope ? QUERY_OF_ENVELOPE.exec(body) : null

@@ -100,7 +100,7 @@ interface Form {
 }
 
 /** Returns the text that stands for an occurrence of a value. */
-export type Replacement = (of: PrivateValue, found: string, ending: string) => string
+export type Redactor = (of: PrivateValue, found: string, ending: string) => string
 
 /** Replaces private values in texts. */
 export class PrivateText {
@@ -123,7 +123,7 @@ export class PrivateText {
 
   hidden(
     text: string,
-    replacement: Replacement = ({ name }, _found, ending) => name + (ending && `+${ending}`),
+    replacement: Redactor = ({ name }, _found, ending) => name + (ending && `+${ending}`),
   ): string {
     let result = text
     for (const form of this.forms) {

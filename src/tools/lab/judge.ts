@@ -102,7 +102,7 @@ async function judgeRuns(
   const doubts = new Set<string>()
 
   /** Returns the first run of a seed that does not pass. */
-  async function lostRun(first: Trial, index: number): Promise<Lost | undefined> {
+  async function lostRun(first: LabTrial, index: number): Promise<Lost | undefined> {
     // The effects of a solution do not depend on the values that the seed determines.
     for (const trial of trialsOf(first, server, index === 0 ? CRASH_POINTS : 0)) {
       const result = await run(trial.scenario, runOf(index))
@@ -150,13 +150,13 @@ async function assertUsesSolution({ name }: Property, test: Test, options: RunOp
 }
 
 /** A test with its scenario for the judged servers. */
-interface Trial {
+interface LabTrial {
   readonly test: Test
   readonly scenario: Scenario
 }
 
 /** Returns the runs of one seed: the test, and then its crash points if it has called `crashDuring`. Each must run before the next is taken. */
-function* trialsOf(first: Trial, server: ProcessFactory, points: number): Generator<Trial> {
+function* trialsOf(first: LabTrial, server: ProcessFactory, points: number): Generator<LabTrial> {
   yield first
   const afterSteps = crashingAfter(first.scenario, Infinity)
   if (afterSteps === undefined) return
@@ -170,7 +170,7 @@ function* trialsOf(first: Trial, server: ProcessFactory, points: number): Genera
 }
 
 interface Lost {
-  readonly trial: Trial
+  readonly trial: LabTrial
   readonly result: RunResult
 }
 
@@ -232,7 +232,7 @@ async function missingField(
 
 async function failure(
   property: Property,
-  { test, scenario }: Trial,
+  { test, scenario }: LabTrial,
   server: ProcessFactory,
   result: RunResult,
   options: JudgeOptions,

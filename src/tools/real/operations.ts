@@ -18,15 +18,15 @@ interface Result {
   readonly output: unknown
 }
 
-interface Operation {
+interface RealOperation {
   readonly input: unknown
   readonly resolve: (result: Result) => void
 }
 
 /** The operations of a client, which it carries out one after the other. */
 export class Operations {
-  private readonly waiting: Operation[] = []
-  private current: Operation | undefined
+  private readonly waiting: RealOperation[] = []
+  private current: RealOperation | undefined
   private number: number | undefined
 
   /** @param position - of the client in the option `clients`; -1 for a guest */

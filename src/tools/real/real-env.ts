@@ -38,7 +38,7 @@ interface Surroundings {
 }
 
 /** The fields of a call and of its reply, as in the simulator. */
-interface Envelope extends ErrorReplyFields {
+interface CallEnvelope extends ErrorReplyFields {
   readonly type?: unknown
   readonly id: number
   readonly body?: unknown
@@ -54,7 +54,7 @@ export class RealEnv implements ClientEnv, ErrorTolerantEnv {
   private readonly roles: Roles
   private readonly timers = new Map<string, Alarm>()
   private readonly streams = new Map<string, RandomStream>()
-  private readonly calls = new Map<string, (reply: Envelope) => void>()
+  private readonly calls = new Map<string, (reply: CallEnvelope) => void>()
   /** A late reply to an earlier process on this node must not fit a new call. */
   private nextCall = randomInt(RANDOM_VALUES)
 
@@ -163,7 +163,7 @@ export class RealEnv implements ClientEnv, ErrorTolerantEnv {
       body: request,
       ...(requestId !== undefined && { requestId }),
     })
-    let settle: (reply?: Envelope) => void
+    let settle: (reply?: CallEnvelope) => void
     const alarm = this.after(timeout, `call to ${to}`, () => settle())
     return new Promise((resolve, reject) => {
       settle = (reply) => {
@@ -192,7 +192,7 @@ export class RealEnv implements ClientEnv, ErrorTolerantEnv {
 
   /** Handles a message in its event. */
   deliver(message: unknown, from: string): unknown {
-    const envelope = message as Envelope | undefined
+    const envelope = message as CallEnvelope | undefined
     if (envelope?.type === 'seedbed/reply')
       return this.calls.get(`${from} ${getErrorMessage(envelope.id)}`)?.(envelope)
     return envelope?.type === 'seedbed/request'
@@ -200,7 +200,7 @@ export class RealEnv implements ClientEnv, ErrorTolerantEnv {
       : this.node.process.receive?.(message, from)
   }
 
-  private async serve({ id, body, requestId }: Envelope, from: string): Promise<void> {
+  private async serve({ id, body, requestId }: CallEnvelope, from: string): Promise<void> {
     const { process } = this.node
     try {
       if (process.serve === undefined) throw new Error(`${this.id} serves no requests`)

@@ -18,7 +18,7 @@ export interface RealNode<P = any> {
 }
 
 /** The parts of a process that only a real node uses. */
-export interface Member extends Process {
+export interface RealProcess extends Process {
   readonly firstMembers?: readonly string[]
   admitted?(): void
 }

@@ -20,7 +20,7 @@ import { Operations } from './operations.js'
 import { type RealNodeOptions, type RealTransport, type Roles, rolesOf } from './options.js'
 import { RealDisk } from './real-disk.js'
 import { type Outcome, RealEnv } from './real-env.js'
-import type { Member, RealNode } from './real-node.js'
+import type { RealProcess, RealNode } from './real-node.js'
 import { TcpTransport } from './tcp-transport.js'
 import { warningsTo } from './warnings.js'
 
@@ -59,7 +59,7 @@ const GRACE = 5000
 const MAX_WAITING = 100_000
 
 class RunningNode implements RealNode {
-  process!: Member
+  process!: RealProcess
   readonly roles: Roles
   readonly mayCopy: boolean
   readonly events = new Events((error) => this.abort(error))
@@ -134,7 +134,7 @@ class RunningNode implements RealNode {
 
   private startProcess(factory: ProcessFactory): unknown {
     const { identity, greetings, transport, roles, options } = this
-    const process: Member = (this.process = createProcess(factory, this.env))
+    const process: RealProcess = (this.process = createProcess(factory, this.env))
     assertProcess(process)
     const isGuest = this.env.id !== options.id
     // This is probably a server with a misspelt name.

@@ -5,7 +5,7 @@ import type { ViewValue } from '../../../src/engine/trace/view.js'
 import type { LabFiles, LessonFiles } from '../../../src/tools/lab/page-data.js'
 import type { Inspected } from '../../../src/tools/report/html/inspected-data.js'
 import type { HistoryShown } from '../../../src/tools/report/views/history.js'
-import type { Cut, Progress } from '../../../src/tools/report/views/scene.js'
+import type { CutLink, Progress } from '../../../src/tools/report/views/scene.js'
 import type { Move } from './moves.js'
 
 /** The subject of a play: a lesson or a scenario of the package, a module that exports one, or the solution of a lab. */
@@ -73,7 +73,7 @@ export interface Frame {
   readonly cards: readonly Card[]
   /** The reading of the clock of each node, ms. */
   readonly clocks: readonly number[]
-  readonly cuts: readonly Cut[]
+  readonly cuts: readonly CutLink[]
   readonly history: HistoryShown | undefined
   /** The way to this frame: a number of the viewer's moves, and then a number of events. */
   place: { readonly moves: number; readonly events: number } | undefined

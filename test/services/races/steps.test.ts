@@ -8,7 +8,7 @@ import { findRaces } from 'seedbed/races'
 import { redis } from 'seedbed/redis'
 import { redisMessages } from '../../../servers/redis/describe.js'
 import { stepsOf } from '../../../src/services/races/steps.js'
-import type { Step } from '../../../src/services/races/trials/line.js'
+import type { StatementInFlight } from '../../../src/services/races/trials/line.js'
 
 async function stepsWith(STORE: string, db: ProcessFactory) {
   const system = scenario({
@@ -27,8 +27,8 @@ async function stepsWith(STORE: string, db: ProcessFactory) {
   }
 }
 
-function stepOf(text: string, stack: readonly string[], more: object = {}): Step {
-  return { text, server: 'db', cause: { owner: { by: 0 }, stack }, ...more } as unknown as Step
+function stepOf(text: string, stack: readonly string[], more: object = {}): StatementInFlight {
+  return { text, server: 'db', cause: { owner: { by: 0 }, stack }, ...more } as unknown as StatementInFlight
 }
 
 describe('the steps of a finding', () => {

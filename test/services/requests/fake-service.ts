@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { DataTables } from '../../../src/hosting/server/index.js'
-import { playAll, type Site, sourcesOf } from '../../../src/services/requests/index.js'
+import { playAll, type ServiceContext, sourcesOf } from '../../../src/services/requests/index.js'
 import type {
   HttpAnswer,
   HttpRequest,
@@ -99,7 +99,11 @@ export function folderWith(files: Record<string, unknown>): string {
   return folder
 }
 
-export const siteOf = (folder: string, service = new FakeService({}), inputs: unknown[] = []): Site => ({
+export const siteOf = (
+  folder: string,
+  service = new FakeService({}),
+  inputs: unknown[] = [],
+): ServiceContext => ({
   folder,
   inputs,
   visit: (act) => act(service),

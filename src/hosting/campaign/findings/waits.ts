@@ -3,7 +3,7 @@ import { routeOf } from '../../runs/smoke/traffic.js'
 import { fileOf, firstPlace, serviceOf } from './wording.js'
 import type { PendingProgramCall } from '../../../checks/check/open-call.js'
 
-interface Wait {
+interface BlockedRequest {
   readonly node: string
   readonly server: string
   /** ms */
@@ -23,7 +23,7 @@ function callOf(request: string): string[] {
   return /^[A-Z]+ \//.test(request) ? [routeOf(request)] : []
 }
 
-function waitsIn(calls: readonly PendingProgramCall[]): Wait[] {
+function waitsIn(calls: readonly PendingProgramCall[]): BlockedRequest[] {
   return calls.flatMap(({ node, server, since, request, needsLock, ...sent }) => {
     if (BLOCKING.test(request)) return []
     const place = firstPlace(sent.place)
@@ -52,7 +52,7 @@ export function stuckCalls(
   calls: readonly PendingProgramCall[],
   program: string,
   span: Readonly<Record<'from' | 'until', number>>,
-): Pick<Wait, 'text' | 'group' | 'detail'>[] {
+): Pick<BlockedRequest, 'text' | 'group' | 'detail'>[] {
   const all = waitsIn(calls).filter(({ since }) => since >= Math.floor(span.from) && since <= span.until)
   const reached = new Set([program])
   for (const node of reached) for (const wait of all) if (wait.node === node) reached.add(wait.server)

@@ -1,11 +1,11 @@
 /** A test program that can start processes, and these processes. Each is an instance of a module, and all run on one node. */
 import path from 'node:path'
 import type { Running } from '../../machine/program.js'
-import type { Machine } from '../../machine/runtime.js'
+import type { ProgramMachine } from '../../machine/runtime.js'
 import { EXIT_OF_PANIC } from '../internals.js'
 import { type Calls, type Descriptor, ERRNO, Inbox, TYPE } from '../memory.js'
 import type { GoModule } from '../module.js'
-import { GoRuntime, type Invocation, SIGNALS } from '../runtime.js'
+import { GoRuntime, type ProgramInvocation, SIGNALS } from '../runtime.js'
 import type { TestRun } from '../tests/test-run.js'
 import { WAITS } from '../waiting.js'
 import { type Commands, TEST_PROGRAM } from './commands.js'
@@ -19,21 +19,21 @@ const closed = (): Descriptor => ({ type: TYPE.unknown, flags: 0, isReadable: tr
 
 /** Returns the runtime of a test program. */
 export const testProcess = (
-  machine: Machine,
+  machine: ProgramMachine,
   options: Running,
   test: TestRun,
   commands: Commands,
 ): GoRuntime =>
   commands.test.hasProcesses
-    ? new Process(new ProcessTable(machine, test, commands), commands.test, options, TEST_PROGRAM)
+    ? new GoProcess(new ProcessTable(machine, test, commands), commands.test, options, TEST_PROGRAM)
     : new GoRuntime(machine, commands.test, options, test)
 
-class Process extends GoRuntime {
+class GoProcess extends GoRuntime {
   readonly pid: number
 
   /** @param file - the path of its program as processes see it */
   constructor(
-    protected readonly table: ProcessTable<Process>,
+    protected readonly table: ProcessTable<GoProcess>,
     module: GoModule,
     options: Running,
     protected readonly file: string,
@@ -56,7 +56,7 @@ class Process extends GoRuntime {
     return [...this.table.versions].join(', ')
   }
 
-  protected override invocation(): Invocation {
+  protected override invocation(): ProgramInvocation {
     const { args, environ } = super.invocation()
     return { args: args.with(0, this.file), environ }
   }
@@ -115,12 +115,12 @@ class Process extends GoRuntime {
 }
 
 /** The arguments, variables and streams that a process gets from its parent. */
-interface Inheritance extends Invocation {
+interface Inheritance extends ProgramInvocation {
   readonly parent: number
   readonly streams: readonly Descriptor[]
 }
 
-class Child extends Process {
+class Child extends GoProcess {
   /** Its exit code and the number of the signal that has ended it, as two bytes for its parent. */
   readonly status = Object.assign(new Inbox(() => this.table.wake()), { close: () => this.forget() })
   private state: 'new' | 'running' | 'ended' = 'new'
@@ -129,7 +129,7 @@ class Child extends Process {
 
   constructor(
     readonly given: Inheritance,
-    ...rest: ConstructorParameters<typeof Process>
+    ...rest: ConstructorParameters<typeof GoProcess>
   ) {
     super(...rest)
     // It may be killed before it starts, and must close them then.
@@ -148,7 +148,7 @@ class Child extends Process {
 
   protected override openStreams(): void {}
 
-  protected override invocation(): Invocation {
+  protected override invocation(): ProgramInvocation {
     return this.given
   }
 

@@ -1,4 +1,4 @@
-import type { Machine } from '../../machine/runtime.js'
+import type { ProgramMachine } from '../../machine/runtime.js'
 import type { TestRun } from '../tests/test-run.js'
 import type { Commands } from './commands.js'
 import { Streams } from './streams.js'
@@ -19,7 +19,7 @@ export class ProcessTable<Process extends { proceed(): void }> {
   private instant = 0
 
   constructor(
-    readonly machine: Machine,
+    readonly machine: ProgramMachine,
     readonly test: TestRun,
     readonly commands: Commands,
   ) {}

@@ -4,7 +4,7 @@ import type { CheckResult } from '../../../checks/check/index.js'
 import type { GoTestDetails } from '../../../engine/faults/kinds/settings.js'
 import { Output } from '../../machine/output.js'
 import { loggedRefusal } from '../../machine/refusal.js'
-import type { Machine } from '../../machine/runtime.js'
+import type { ProgramMachine } from '../../machine/runtime.js'
 import { type Frame, parseReport } from '../internals.js'
 import type { Calls, Memory } from '../memory.js'
 import type { GoModule } from '../module.js'
@@ -32,7 +32,7 @@ export interface TestOptions extends Scale {
   readonly folder: string
 }
 
-interface Written {
+interface TestOutput {
   readonly text: string
   /** ms of virtual time. */
   readonly at: number
@@ -66,7 +66,7 @@ export class TestRun implements Supervisor {
   earlier = 0
   /** The panic of each process whose parent has not waited for it, by process ID. */
   private readonly panics = new Map<number, TestRun['failure']>()
-  private readonly written: Written[] = []
+  private readonly written: TestOutput[] = []
   private readonly output = new Output((text) => this.add({ text, at: this.now }))
   private readonly delays: LineDelays
   private failure: { readonly message: string; readonly at: number } | undefined
@@ -76,7 +76,7 @@ export class TestRun implements Supervisor {
   private code: number | undefined
 
   constructor(
-    private readonly machine: Machine,
+    private readonly machine: ProgramMachine,
     private module: GoModule,
     options: TestOptions,
   ) {
@@ -207,11 +207,11 @@ export class TestRun implements Supervisor {
     }
   }
 
-  private add(line: Written): void {
+  private add(line: TestOutput): void {
     if (this.written.push(line) === 2 * MAX_LINES) this.written.splice(0, MAX_LINES)
   }
 
-  private lines(): Written[] {
+  private lines(): TestOutput[] {
     const { rest } = this.output
     const all = rest === '' ? this.written : [...this.written, { text: rest, at: this.now }]
     return all.filter(({ text }) => !FRAMING.test(text))

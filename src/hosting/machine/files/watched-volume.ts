@@ -6,7 +6,7 @@ import { Volume } from './volume.js'
 export type Kind = 'rename' | 'change'
 
 /** A watch on a file or a folder. As in Linux, it follows the file when that is renamed. */
-export interface Watch {
+export interface FileWatch {
   readonly inode: Inode
   /** The name that events of the watched file itself have. */
   readonly name: string
@@ -17,10 +17,10 @@ export interface Watch {
 /** A volume that reports its changes, with the events that Node makes from those of Linux's inotify. */
 export class WatchedVolume extends Volume {
   /** Undefined before the first watch, because the constructor of `Volume` already writes. */
-  private watches: Set<Watch> | undefined
+  private watches: Set<FileWatch> | undefined
 
   /** Starts a watch. Returns a function that ends it. */
-  watch(watch: Watch): () => void {
+  watch(watch: FileWatch): () => void {
     const watches = (this.watches ??= new Set())
     watches.add(watch)
     return () => void watches.delete(watch)

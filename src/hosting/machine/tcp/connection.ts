@@ -1,6 +1,6 @@
 import { type Bare, Incoming, type Numbered, type Segment, type Transfer, WINDOW } from './segment.js'
 import { type Clock, KeepAlive, type Probing, Retry } from './retry.js'
-import { type Cut, Outgoing } from './outgoing.js'
+import { type SegmentSplitter, Outgoing } from './outgoing.js'
 
 /** The user of a connection: a socket. Its methods are called when something happens. */
 export interface User {
@@ -22,7 +22,7 @@ export interface ConnectionHost {
   /** The number of this connection, unique within its node. */
   readonly number: number
   send(segment: Segment): void
-  readonly cut: Cut
+  readonly cut: SegmentSplitter
   /** Requests a call of `flush` at the end of the event. */
   flushLater(connection: Connection): void
   /** Calls the program after its current code: in the next turn of its event loop, or with `isNext` before all other callbacks. */

@@ -40,7 +40,7 @@ function responseOf(error: HttpError, request: string): string {
 }
 
 /** The parts of a machine's TCP that these faults use. */
-interface Machine {
+interface TcpFaultTarget {
   readonly connections: ReadonlyMap<string, Connection>
   /** Calls `act` as the machine, which informs the program in a later event. */
   behindProgram(act: () => void): void
@@ -54,7 +54,7 @@ export class Mishaps implements ConnectionFaults {
 
   constructor(
     private readonly effects: Effects,
-    private readonly machine: Machine,
+    private readonly machine: TcpFaultTarget,
   ) {}
 
   closeIdle(client: NodeId | undefined): number {

@@ -20,12 +20,12 @@ interface Sent {
 }
 
 /** Decides how many of `most` bytes the next segment has. */
-export type Cut = (most: number) => ReturnType<WriteSplitter['next']>
+export type SegmentSplitter = (most: number) => ReturnType<WriteSplitter['next']>
 
 /** The functions of the connection that it uses to send. */
 interface Line {
   readonly clock: Clock
-  readonly cut: Cut
+  readonly cut: SegmentSplitter
   send(segment: Numbered): void
   /** Called when the other side has not answered for too long. */
   giveUp(): void

@@ -1,5 +1,5 @@
 /** A message of a simulated TCP connection. Data is text with one character per byte, which is readable in a trace and immutable. */
-export type Segment = Opening | Answer | Refusal | Transfer
+export type Segment = Opening | Answer | ResetSegment | Transfer
 
 interface Common {
   /** Identifies the connection by its two ends and a number. It is never used again, not even after a restart. */
@@ -19,7 +19,7 @@ interface Answer extends Common {
 }
 
 /** A reset: the connection does not exist on the other side, or was closed there. */
-interface Refusal extends Common {
+interface ResetSegment extends Common {
   readonly type: 'tcp rst'
 }
 

@@ -14,11 +14,11 @@ export interface Datagram extends Header {
 }
 
 /** The ICMP message "port unreachable", with the header of the refused datagram. */
-interface Refusal extends Header {
+interface PortUnreachable extends Header {
   readonly type: 'udp refused'
 }
 
-export type UdpMessage = Datagram | Refusal
+export type UdpMessage = Datagram | PortUnreachable
 
 export function isUdp(message: unknown): message is UdpMessage {
   const { type, toPort } = (message ?? {}) as Partial<UdpMessage>
@@ -26,7 +26,7 @@ export function isUdp(message: unknown): message is UdpMessage {
 }
 
 /** Returns a machine's answer to a message if that is a datagram for a closed port. */
-export function refusalOfDatagram(message: unknown): Refusal | undefined {
+export function refusalOfDatagram(message: unknown): PortUnreachable | undefined {
   if (!isUdp(message) || message.type !== 'udp') return undefined
   const { source, fromPort, target, toPort, connected } = message
   return connected && isUnicast(target)

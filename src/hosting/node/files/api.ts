@@ -3,7 +3,7 @@ import path from 'node:path/posix'
 import { promisify } from 'node:util'
 import { inContext } from '../../machine/effects.js'
 import { AbortError } from '../../machine/errors.js'
-import { Calls, delayOfDisk, FileHandle, type Host, type Operation, type Steps } from './calls.js'
+import { Calls, delayOfDisk, FileHandle, type Host, type FileOperation, type Steps } from './calls.js'
 import { copiesOf, withStreams } from './copies.js'
 import type { FileSystem } from '../../machine/files/file-system.js'
 import { globOf } from './glob.js'
@@ -165,7 +165,7 @@ function callable(callback: unknown): Done {
 /** Returns a function such as `read`, which also passes the buffer to its callback. */
 function withBuffer(
   name: string,
-  operation: Operation,
+  operation: FileOperation,
   start: (name: string, given: readonly unknown[], done: Done) => void,
 ): AnyFunction {
   const counted = name.startsWith('read') ? 'bytesRead' : 'bytesWritten'

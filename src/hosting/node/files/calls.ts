@@ -16,7 +16,7 @@ import { FILE_CONSTANTS } from '../../machine/linux.js'
  * before the first `yield` checks the arguments. A yielded promise is awaited.
  */
 export type Steps<T = unknown> = Generator<unknown, T, any>
-export type Operation = (...given: any[]) => Steps
+export type FileOperation = (...given: any[]) => Steps
 
 /** The parts of a program that its files use. */
 export interface Host {

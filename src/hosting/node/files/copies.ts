@@ -11,7 +11,7 @@ import {
   pathOf,
 } from './arguments.js'
 import { Failure, nodeError } from '../../machine/errors.js'
-import type { Calls, Operation, Steps } from './calls.js'
+import type { Calls, FileOperation, Steps } from './calls.js'
 import { Folder, type Inode, Link } from '../../machine/files/inodes.js'
 import { ERROR_NUMBERS, FILE_CONSTANTS } from '../../machine/linux.js'
 
@@ -24,7 +24,7 @@ interface CopyOptions {
 }
 
 /** Returns the functions of `fs` that copy or remove several files, by their names without `Sync`. */
-export function copiesOf(calls: Calls): Record<string, Operation> {
+export function copiesOf(calls: Calls): Record<string, FileOperation> {
   const copy = (file: Path, to: Path, mode: number): void =>
     calls.call(
       'copyfile',
@@ -199,7 +199,7 @@ function refused(
 }
 
 /** Returns the functions of `fs` that read or write a whole file. */
-export function wholeFilesOf(calls: Calls): Record<string, Operation> {
+export function wholeFilesOf(calls: Calls): Record<string, FileOperation> {
   function* using<T>(given: unknown, flags: number, mode: number, act: (fd: number) => Steps<T>): Steps<T> {
     if (typeof given === 'number') return yield* act(fdOf(given))
     const fd = calls.open(pathOf(given), flags, mode)
@@ -230,7 +230,7 @@ export function wholeFilesOf(calls: Calls): Record<string, Operation> {
     }
   }
 
-  const writing = (defaultFlag: string, takesStreams = false): Operation =>
+  const writing = (defaultFlag: string, takesStreams = false): FileOperation =>
     function* (given: unknown, data: unknown, options: unknown) {
       const { encoding, flag, mode } = optionsOf(options)
       const flushes = flushOf(optionsOf(options))

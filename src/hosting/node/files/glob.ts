@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import path from 'node:path/posix'
 import { pathOf } from './arguments.js'
-import type { Calls, Operation } from './calls.js'
+import type { Calls, FileOperation } from './calls.js'
 import { entryOf, Folder, type Inode } from '../../machine/files/inodes.js'
 
 interface GlobOptions {
@@ -17,7 +17,7 @@ const { globSync } = fs as unknown as { globSync: (patterns: unknown, options?: 
 const { matchesGlob } = path as unknown as { matchesGlob: (file: string, pattern: string) => boolean }
 
 /** Returns the function `glob` of `fs`. Node's own one cannot be used: it keeps the functions of `fs` that it finds when it is first loaded. */
-export function globOf(calls: Calls): Operation {
+export function globOf(calls: Calls): FileOperation {
   return function* (given: unknown, options: GlobOptions | undefined) {
     const patterns = [given].flat()
     // Node's own function throws the errors. Without a pattern, it reads no files.

@@ -1,7 +1,7 @@
 import type { Dirent } from 'node:fs'
 import { inContext } from '../../machine/effects.js'
 import { fileError, nodeError } from '../../machine/errors.js'
-import type { Calls, Host, Operation } from './calls.js'
+import type { Calls, Host, FileOperation } from './calls.js'
 import path from 'node:path/posix'
 import { bytesOf, encoded, fdOf, flagsOf, modeOf, optionsOf, type Path, pathOf, spanOf } from './arguments.js'
 import { entryOf, Folder, type Inode, statfsOf, statsOf } from '../../machine/files/inodes.js'
@@ -19,8 +19,8 @@ interface StatOptions {
 }
 
 /** Returns the functions of `fs` that make one or two system calls, by their names without `Sync`. */
-export function operationsOf(calls: Calls): Record<string, Operation> {
-  const statAt = (syscall: string, follow: boolean): Operation =>
+export function operationsOf(calls: Calls): Record<string, FileOperation> {
+  const statAt = (syscall: string, follow: boolean): FileOperation =>
     function* (given: unknown, options?: StatOptions) {
       const file = pathOf(given)
       yield
@@ -35,8 +35,8 @@ export function operationsOf(calls: Calls): Record<string, Operation> {
   const setters = (
     [name, syscall]: readonly [string, string],
     valueOf: (...given: any[]) => (inode: Inode, file: string) => void,
-  ): Record<string, Operation> => {
-    const ofPath = (prefix: string): Operation =>
+  ): Record<string, FileOperation> => {
+    const ofPath = (prefix: string): FileOperation =>
       function* (given: unknown, ...values: unknown[]) {
         const file = pathOf(given)
         const set = valueOf(...values)
@@ -56,7 +56,7 @@ export function operationsOf(calls: Calls): Record<string, Operation> {
   }
 
   /** Returns a function that makes one system call with one or two paths. */
-  const simple = (syscall: string, act: (file: Path, to: Path) => unknown, takesTwo = false): Operation =>
+  const simple = (syscall: string, act: (file: Path, to: Path) => unknown, takesTwo = false): FileOperation =>
     function* (given, second) {
       const file = pathOf(given)
       const to = takesTwo ? pathOf(second) : file
@@ -64,13 +64,13 @@ export function operationsOf(calls: Calls): Record<string, Operation> {
       return calls.call(syscall, () => act(file, to), file, takesTwo ? to : undefined)
     }
 
-  const flush: Operation = function* (given) {
+  const flush: FileOperation = function* (given) {
     const fd = fdOf(given)
     yield
     calls.call('fsync', (files) => files.flush(fd))
   }
 
-  const realpath = (syscall: string): Operation =>
+  const realpath = (syscall: string): FileOperation =>
     function* (given: unknown, options?: StatOptions) {
       const file = pathOf(given)
       yield
@@ -78,7 +78,7 @@ export function operationsOf(calls: Calls): Record<string, Operation> {
       return encoded(Buffer.from(found), { encoding: 'utf8', ...optionsOf(options) })
     }
 
-  const operations: Record<string, Operation> = {
+  const operations: Record<string, FileOperation> = {
     *access(given, mode = F_OK) {
       const file = pathOf(given)
       yield

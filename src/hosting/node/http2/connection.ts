@@ -22,7 +22,7 @@ import {
 import { isRequest } from './headers.js'
 import { changed, FIRST_WINDOW, INITIAL, LARGEST_WINDOW, ReceiveWindow, type Settings } from './settings.js'
 import type { Loop } from '../../machine/loop.js'
-import { Transport, type TransportUser } from './transport.js'
+import { Http2Transport, type TransportUser } from './transport.js'
 
 /** The session of a program, which gets the events of a connection. */
 export interface ConnectionUser {
@@ -40,7 +40,7 @@ export interface ConnectionUser {
 }
 
 /** The options of a session that limit its connection. */
-export interface Limits {
+export interface ConnectionLimits {
   readonly maxHeaderListPairs?: number
   readonly maxSendHeaderBlockLength?: number
   readonly peerMaxConcurrentStreams?: number
@@ -66,7 +66,7 @@ export class Connection implements ChannelHost, TransportUser {
   lastAccepted = 0
   sendWindow = FIRST_WINDOW
   readonly receiveWindow = new ReceiveWindow(FIRST_WINDOW)
-  readonly transport: Transport
+  readonly transport: Http2Transport
   private readonly channels = new Map<number, Channel>()
   /** Frames wait in these queues, the most urgent first. Requests also wait until the peer allows another stream. */
   private readonly urgent: Queued[] = []
@@ -81,13 +81,13 @@ export class Connection implements ChannelHost, TransportUser {
   constructor(
     socket: Duplex,
     private readonly isClient: boolean,
-    private readonly limits: Limits,
+    private readonly limits: ConnectionLimits,
     private readonly user: ConnectionUser,
     readonly loop: Loop,
   ) {
     this.remote = { ...INITIAL, maxConcurrentStreams: limits.peerMaxConcurrentStreams ?? 100 }
     this.nextStream = isClient ? 1 : 2
-    this.transport = new Transport(socket, !isClient, this, loop)
+    this.transport = new Http2Transport(socket, !isClient, this, loop)
     this.transport.reader.largest = INITIAL.maxFrameSize
     if (isClient) this.urgent.push({ bytes: PREFACE })
   }

@@ -7,7 +7,7 @@ import { nodeError } from '../../machine/errors.js'
 import type { Incarnation } from '../incarnation.js'
 import type { Channel } from './channel.js'
 import { socketKey } from './compatibility.js'
-import { Connection, type ConnectionUser, type Limits } from './connection.js'
+import { Connection, type ConnectionUser, type ConnectionLimits } from './connection.js'
 import {
   CANCEL,
   http2Error,
@@ -34,7 +34,7 @@ export interface Socket extends Duplex {
   unref?(): unknown
 }
 
-export interface SessionOptions extends Limits {
+export interface SessionOptions extends ConnectionLimits {
   readonly settings?: http2.Settings
   readonly maxOutstandingPings?: number
   readonly maxOutstandingSettings?: number

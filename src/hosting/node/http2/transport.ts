@@ -15,7 +15,7 @@ export interface TransportUser {
  * Moves the frames of a connection over its socket, at the times at which Node does. Node runs the callbacks of the program between two received frames. It
  * writes after the last received frame, or in the next turn of the event loop.
  */
-export class Transport {
+export class Http2Transport {
   readonly reader: FrameReader
   /** The steps that come before the next frame, and those that come after the last one. */
   private readonly first: (() => void)[] = []

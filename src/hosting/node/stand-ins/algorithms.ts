@@ -67,7 +67,7 @@ export function inverse(number: bigint, modulus: bigint): bigint {
 }
 
 /** The parameters of all Web Crypto algorithms. */
-export interface Algorithm {
+export interface CryptoAlgorithm {
   readonly name: string
   readonly hash?: string | { readonly name: string }
   readonly length?: number
@@ -87,7 +87,7 @@ export interface Algorithm {
 }
 
 /** Returns OpenSSL's name of the hash function: `sha256` for `SHA-256`. */
-export function hashOf({ hash }: Algorithm): string {
+export function hashOf({ hash }: CryptoAlgorithm): string {
   const name = typeof hash === 'object' ? hash.name : hash
   return name!.toLowerCase().replace('sha-', 'sha')
 }
@@ -99,14 +99,14 @@ export const aes = /^AES-(GCM|CBC|CTR)$/i
 
 /** Returns the arguments with which `node:crypto` uses the cipher of an algorithm. */
 function cipherOf(
-  { name, iv, counter }: Algorithm,
+  { name, iv, counter }: CryptoAlgorithm,
   key: KeyObject,
 ): readonly [string, KeyObject, Uint8Array] {
   const mode = aes.exec(name)![1]
   return [`aes-${key.symmetricKeySize! * 8}-${mode.toLowerCase()}`, key, bytesOf((iv ?? counter)!)]
 }
 
-export function encrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
+export function encrypt(algorithm: CryptoAlgorithm, key: KeyObject, data: Buffer): Buffer {
   const { additionalData, tagLength = 128 } = algorithm
   const cipher = crypto.createCipheriv(...cipherOf(algorithm, key), {
     authTagLength: tagLength / 8,
@@ -116,7 +116,7 @@ export function encrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buf
   return Buffer.concat(/GCM/i.test(algorithm.name) ? [...encrypted, cipher.getAuthTag()] : encrypted)
 }
 
-export function decrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buffer {
+export function decrypt(algorithm: CryptoAlgorithm, key: KeyObject, data: Buffer): Buffer {
   const { additionalData, tagLength = 128 } = algorithm
   const tag = /GCM/i.test(algorithm.name) ? tagLength / 8 : 0
   const decipher = crypto.createDecipheriv(...cipherOf(algorithm, key), {
@@ -134,7 +134,7 @@ export function decrypt(algorithm: Algorithm, key: KeyObject, data: Buffer): Buf
   }
 }
 
-export function derive(algorithm: Algorithm, key: KeyObject, length: number | null): Buffer {
+export function derive(algorithm: CryptoAlgorithm, key: KeyObject, length: number | null): Buffer {
   const { name, salt, info, iterations } = algorithm
   const bytes = (length ?? 0) / 8
   if (name === 'PBKDF2')

@@ -120,11 +120,11 @@ function markOf({ effects }: Incarnation, ...given: MarkArguments): PerformanceE
 
 type Callback = (list: EntryList, observer: Observer) => void
 /** The name of a mark, or a time. */
-type Moment = string | number | undefined
+type MarkOrTime = string | number | undefined
 
 interface Span {
-  readonly start?: Moment
-  readonly end?: Moment
+  readonly start?: MarkOrTime
+  readonly end?: MarkOrTime
   readonly duration?: number
   readonly detail?: unknown
 }
@@ -167,7 +167,7 @@ class Timeline extends EntryList {
     return this.add(markOf(this.incarnation, ...given))
   }
 
-  measure(name: string, from?: Moment | Span, to?: Moment): PerformanceEntry {
+  measure(name: string, from?: MarkOrTime | Span, to?: MarkOrTime): PerformanceEntry {
     const { start, end, duration, detail = null } = typeof from === 'object' ? from : { start: from, end: to }
     const begun = start !== undefined && end === undefined && duration !== undefined
     const until = begun ? this.at(start) + duration : this.at(end ?? this.incarnation.effects.uptime())

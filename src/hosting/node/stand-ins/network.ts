@@ -5,7 +5,7 @@ import { counter } from '../../../engine/kernel/index.js'
 import { outsideHandlers } from '../../../engine/kernel/guard/index.js'
 import type { Socket, WhenWritten } from '../tcp/handle.js'
 import { setIdleTimeout, touch } from '../tcp/idle.js'
-import { beginTracking, normalized, type Callback, type Written } from '../tcp/internals.js'
+import { beginTracking, normalized, type Callback, type WriteArguments } from '../tcp/internals.js'
 import { listenAt, prepare } from '../tcp/server-handle.js'
 import { routeHttp2 } from './http2.js'
 import { routeTls } from './tls.js'
@@ -50,7 +50,14 @@ export function routeNetwork(): void {
     _unrefTimer(this: Socket) {
       touch(this)
     },
-    _writeGeneric(this: Socket, _life, several: boolean, data: Written, encoding: BufferEncoding, callback) {
+    _writeGeneric(
+      this: Socket,
+      _life,
+      several: boolean,
+      data: WriteArguments,
+      encoding: BufferEncoding,
+      callback,
+    ) {
       // Node's own function waits for the connection, or reports that the socket is closed.
       if (this.connecting || this._handle === null)
         return void sockets._writeGeneric.call(this, several, data, encoding, callback)

@@ -9,10 +9,10 @@ import { unsupportedCall } from '../../machine/refusal.js'
 import { type Answer, route, routeProperties } from './route.js'
 
 /** A text, or a function that makes one from the arguments of the call. */
-type Reason = string | ((...given: unknown[]) => string)
+type UnsupportedReason = string | ((...given: unknown[]) => string)
 
 /** Functions that are not simulated: their module or object, their names, and the reason or an alternative. Some versions of Node do not have all of them. */
-type Refused = readonly (readonly [where: string, functions: string, because: Reason])[]
+type Refused = readonly (readonly [where: string, functions: string, because: UnsupportedReason])[]
 
 const whole = 'it would change the process that runs the simulation'
 const memory = 'the memory is that of the process that runs the simulation'

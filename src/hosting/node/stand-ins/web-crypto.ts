@@ -1,16 +1,16 @@
 import crypto, { KeyObject, type webcrypto } from 'node:crypto'
 import type { Incarnation } from '../incarnation.js'
-import { aes, type Algorithm, bytesOf, decrypt, derive, encrypt, hashOf } from './algorithms.js'
+import { aes, type CryptoAlgorithm, bytesOf, decrypt, derive, encrypt, hashOf } from './algorithms.js'
 import { unsupportedCall } from '../../machine/refusal.js'
 import { type Answer, type AnyFunction, promiseLater, refuseLater, route } from './route.js'
 
 type CryptoKey = webcrypto.CryptoKey
 
-type Named = string | Algorithm
+type Named = string | CryptoAlgorithm
 
 const hashes = new Set(crypto.getHashes().map((name) => name.toLowerCase()))
 
-const algorithmOf = (given: Named): Algorithm => (typeof given === 'string' ? { name: given } : given)
+const algorithmOf = (given: Named): CryptoAlgorithm => (typeof given === 'string' ? { name: given } : given)
 
 const bufferOf = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer
 
@@ -51,7 +51,7 @@ export function routeWebCryptography(): void {
       const algorithm = algorithmOf(given)
       if (aes.test(algorithm.name))
         return promiseLater(incarnation, () => bufferOf(work(algorithm, keyFor(use, key), bytesOf(data))))
-      const own = key.algorithm as unknown as Algorithm
+      const own = key.algorithm as unknown as CryptoAlgorithm
       if (own.name === 'RSA-OAEP')
         return promiseLater(incarnation, () =>
           bufferOf(withRsa(use, own, keyFor(use, key), algorithm, bytesOf(data))),
@@ -78,15 +78,15 @@ export function routeWebCryptography(): void {
     ),
     encrypt: withAes('encrypt', encrypt),
     decrypt: withAes('decrypt', decrypt),
-    deriveBits: at((_life, algorithm: Algorithm, key: CryptoKey, length: number | null) =>
+    deriveBits: at((_life, algorithm: CryptoAlgorithm, key: CryptoKey, length: number | null) =>
       bufferOf(derive(algorithm, keyFor('deriveBits', key), length)),
     ),
     async deriveKey(
       this: SubtleCrypto,
       incarnation,
-      algorithm: Algorithm,
+      algorithm: CryptoAlgorithm,
       key: CryptoKey,
-      of: Algorithm,
+      of: CryptoAlgorithm,
       extractable: boolean,
       uses: webcrypto.KeyUsage[],
     ) {
@@ -97,7 +97,7 @@ export function routeWebCryptography(): void {
     async generateKey(
       this: SubtleCrypto,
       _life,
-      algorithm: Algorithm,
+      algorithm: CryptoAlgorithm,
       extractable: boolean,
       uses: webcrypto.KeyUsage[],
     ) {
@@ -145,37 +145,37 @@ const publicUses = new Set<webcrypto.KeyUsage>(['verify', 'encrypt', 'wrapKey'])
 
 function withRsa(
   use: 'encrypt' | 'decrypt',
-  own: Algorithm,
+  own: CryptoAlgorithm,
   key: KeyObject,
-  { label }: Algorithm,
+  { label }: CryptoAlgorithm,
   data: Buffer,
 ): Buffer {
   const options = { key, oaepHash: hashOf(own), oaepLabel: label && bytesOf(label) }
   return use === 'encrypt' ? crypto.publicEncrypt(options, data) : crypto.privateDecrypt(options, data)
 }
 
-function sign(algorithm: Algorithm, key: CryptoKey, data: Buffer): Buffer {
+function sign(algorithm: CryptoAlgorithm, key: CryptoKey, data: Buffer): Buffer {
   const object = keyFor('sign', key)
-  const own = key.algorithm as unknown as Algorithm
+  const own = key.algorithm as unknown as CryptoAlgorithm
   if (own.name === 'HMAC') return crypto.createHmac(hashOf(own), object).update(data).digest()
   return crypto.sign(digestFor(algorithm, own), data, { key: object, ...paddingOf(algorithm) })
 }
 
-function verify(algorithm: Algorithm, key: CryptoKey, signature: Buffer, data: Buffer): boolean {
+function verify(algorithm: CryptoAlgorithm, key: CryptoKey, signature: Buffer, data: Buffer): boolean {
   const object = keyFor('verify', key)
-  const own = key.algorithm as unknown as Algorithm
+  const own = key.algorithm as unknown as CryptoAlgorithm
   if (own.name !== 'HMAC')
     return crypto.verify(digestFor(algorithm, own), data, { key: object, ...paddingOf(algorithm) }, signature)
   const expected = crypto.createHmac(hashOf(own), object).update(data).digest()
   return expected.length === signature.length && crypto.timingSafeEqual(expected, signature)
 }
 
-const digestFor = (algorithm: Algorithm, own: Algorithm): string | null => {
+const digestFor = (algorithm: CryptoAlgorithm, own: CryptoAlgorithm): string | null => {
   const named = algorithm.hash === undefined ? own : algorithm
   return named.hash === undefined ? null : hashOf(named)
 }
 
-const paddingOf = ({ name, saltLength }: Algorithm): object =>
+const paddingOf = ({ name, saltLength }: CryptoAlgorithm): object =>
   name === 'RSA-PSS'
     ? { padding: crypto.constants.RSA_PKCS1_PSS_PADDING, saltLength }
     : name === 'ECDSA'
@@ -183,7 +183,7 @@ const paddingOf = ({ name, saltLength }: Algorithm): object =>
       : {}
 
 /** Returns the length of a secret key in bits. Returns undefined for key pairs. */
-function secretLength(algorithm: Algorithm): number | undefined {
+function secretLength(algorithm: CryptoAlgorithm): number | undefined {
   if (algorithm.name === 'HMAC') return algorithm.length ?? (/512|384/.test(hashOf(algorithm)) ? 1024 : 512)
   return algorithm.name.startsWith('AES-') ? algorithm.length : undefined
 }
@@ -193,7 +193,7 @@ function kindOf({
   namedCurve,
   modulusLength,
   publicExponent,
-}: Algorithm): ['ec', { namedCurve: string }] {
+}: CryptoAlgorithm): ['ec', { namedCurve: string }] {
   const kind = name.startsWith('RSA') ? 'rsa' : name.startsWith('EC') ? 'ec' : name.toLowerCase()
   const exponent =
     publicExponent === undefined

@@ -6,7 +6,7 @@ import type { Connection, User } from '../../machine/tcp/connection.js'
 import { errnoOf, statusOf, systemError } from '../../machine/errors.js'
 import { addressInfo, canonical, type Endpoint } from '../../machine/ip.js'
 import { forgetTimeout } from './idle.js'
-import { onReadOf, owner, type SocketOfNode, type Written } from './internals.js'
+import { onReadOf, owner, type SocketOfNode, type WriteArguments } from './internals.js'
 import type { Probing } from '../../machine/tcp/retry.js'
 import { Reader } from './reader.js'
 import { pushToServer } from './request-parser.js'
@@ -146,7 +146,7 @@ export class SocketHandle implements User {
   }
 
   /** Writes data of the socket. The callback is called at once if there is room for more. */
-  write(data: Written, encoding: BufferEncoding, callback: WhenWritten): void {
+  write(data: WriteArguments, encoding: BufferEncoding, callback: WhenWritten): void {
     const bytes =
       typeof data === 'string' || data instanceof Uint8Array
         ? latin1(data, encoding)

@@ -25,7 +25,7 @@ export const PARSER = {
 }
 
 /** The arguments of `_writeGeneric`: one chunk with its encoding, or a list of them. */
-export type Written =
+export type WriteArguments =
   | string
   | Uint8Array
   | readonly { readonly chunk: string | Uint8Array; readonly encoding: BufferEncoding }[]

@@ -8,15 +8,15 @@ export const withoutValues = (text: string): string =>
   text.replace(/'(?:[^']|'')*'|"[^"]*"(?!\s*[:.,=)])|[\da-f-]*\d[\da-f-]*/g, '?')
 
 /** A stack, and the statements that it has sent, without their values. */
-interface Caller {
+interface CallerStack {
   readonly stack: readonly string[]
   readonly statements: Set<string>
 }
 
 export function callersOf(
   sent: readonly { readonly cause: Cause; readonly text: string }[],
-): Map<string, Caller> {
-  const callers = new Map<string, Caller>()
+): Map<string, CallerStack> {
+  const callers = new Map<string, CallerStack>()
   for (const { cause, text } of sent) {
     const caller = callers.get(cause.stack.join()) ?? { stack: cause.stack, statements: new Set() }
     caller.statements.add(withoutValues(text))
@@ -26,7 +26,7 @@ export function callersOf(
 }
 
 /** Returns a stack without its helpers. A line is a helper if it sends other statements for another caller: the caller then decides what is sent. */
-export function placeOf(stack: readonly string[], callers: ReadonlyMap<string, Caller>): string[] {
+export function placeOf(stack: readonly string[], callers: ReadonlyMap<string, CallerStack>): string[] {
   const own = callers.get(stack.join())!.statements
   let helpers = 0
   for (const other of callers.values())

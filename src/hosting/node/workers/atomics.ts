@@ -5,7 +5,7 @@ import { type AnyFunction, route } from '../stand-ins/route.js'
 import { SharedMemory, type Waiter } from './shared-memory.js'
 import { Workers } from './workers.js'
 
-type Outcome = 'ok' | 'not-equal' | 'timed-out'
+type AtomicWaitResult = 'ok' | 'not-equal' | 'timed-out'
 
 /** How far workers may run ahead of the clock during a wait without a time limit, ms. */
 const HORIZON = 60_000
@@ -70,7 +70,7 @@ function refuseSpinning(thread: Incarnation, call: 'wait' | 'load', ...read: unk
     )
 }
 
-function block(thread: Incarnation, place: ReturnType<typeof placeOf>, ms: number): Outcome {
+function block(thread: Incarnation, place: ReturnType<typeof placeOf>, ms: number): AtomicWaitResult {
   const memory = SharedMemory.of(thread)
   const workers = Workers.of(thread)
   const refuse = (because: string): Error => unsupportedCall(thread, 'Atomics.wait', because)
@@ -95,11 +95,15 @@ function block(thread: Incarnation, place: ReturnType<typeof placeOf>, ms: numbe
 }
 
 /** Returns the promise of `waitAsync`. Callbacks of its `then` run directly, so that they also run while the main thread is blocked. */
-function waitLater(thread: Incarnation, place: ReturnType<typeof placeOf>, ms: number): Promise<Outcome> {
+function waitLater(
+  thread: Incarnation,
+  place: ReturnType<typeof placeOf>,
+  ms: number,
+): Promise<AtomicWaitResult> {
   const { waiters } = SharedMemory.of(thread)
-  const reactions: ((outcome: Outcome) => void)[] = []
-  const promise = new Promise<Outcome>((resolve) => reactions.push(resolve))
-  const settle = (outcome: Outcome): void => {
+  const reactions: ((outcome: AtomicWaitResult) => void)[] = []
+  const promise = new Promise<AtomicWaitResult>((resolve) => reactions.push(resolve))
+  const settle = (outcome: AtomicWaitResult): void => {
     Reflect.deleteProperty(promise, 'then')
     for (const react of reactions) react(outcome)
   }
@@ -119,10 +123,10 @@ function waitLater(thread: Incarnation, place: ReturnType<typeof placeOf>, ms: n
       : thread.timers.after(Math.ceil(ms), () => (leave(), settle('timed-out'))).unref()
   waiters.add(waiter)
   thread.leftovers.add(waiter)
-  const then = (act?: (outcome: Outcome) => unknown): Promise<unknown> =>
+  const then = (act?: (outcome: AtomicWaitResult) => unknown): Promise<unknown> =>
     new Promise((resolve) => {
       // The inner promise turns an error of `act` into a rejection.
-      const react = (outcome: Outcome): void =>
+      const react = (outcome: AtomicWaitResult): void =>
         resolve(new Promise((done) => done(act ? act(outcome) : outcome)))
       reactions.push(inContext(react))
     })

@@ -10,14 +10,14 @@ export interface Race {
 }
 
 /** An access, with the statement that made it. */
-interface Step extends Access {
+interface StatementAccess extends Access {
   readonly by: Statement
 }
 
-const stepsOf = ({ statements }: Unit): readonly Step[] =>
+const stepsOf = ({ statements }: Unit): readonly StatementAccess[] =>
   statements.flatMap((by) => by.accesses.map((access) => ({ ...access, by })))
 
-const isWrite = ({ kind, by }: Step): boolean => kind !== 'read' && by.visible < Infinity
+const isWrite = ({ kind, by }: StatementAccess): boolean => kind !== 'read' && by.visible < Infinity
 
 /** Returns whether two statements may concern the same row: they share a constant, or one of them names none. */
 const concernSameRow = ({ constants: a }: Access, { constants: b }: Access): boolean =>
@@ -25,15 +25,15 @@ const concernSameRow = ({ constants: a }: Access, { constants: b }: Access): boo
 
 /** A read of the victim, and a change of the other request that it did not see. */
 interface Missed {
-  readonly read: Step
-  readonly change: Step
+  readonly read: StatementAccess
+  readonly change: StatementAccess
   /** The later steps of the victim. */
-  readonly later: readonly Step[]
+  readonly later: readonly StatementAccess[]
   /** Everything that the other request did. */
-  readonly others: readonly Step[]
+  readonly others: readonly StatementAccess[]
 }
 
-interface Anomaly {
+interface RaceAnomaly {
   readonly name: string
   readonly happened: (missed: Missed) => boolean
   /** Describes it. The victim is `a`. */
@@ -41,7 +41,7 @@ interface Anomaly {
 }
 
 /** The anomalies that transactions can have, the most specific ones first. */
-const anomalies: readonly Anomaly[] = [
+const anomalies: readonly RaceAnomaly[] = [
   {
     name: 'lost update',
     happened: ({ read, change, later }) =>
@@ -105,10 +105,10 @@ const anomalies: readonly Anomaly[] = [
 ]
 
 /** Returns whether a step of the victim writes, and becomes visible after a change of the other request. */
-const writesAfter = (step: Step, change: Step): boolean =>
+const writesAfter = (step: StatementAccess, change: StatementAccess): boolean =>
   isWrite(step) && step.by.visible > change.by.visible
 
-const overwrites = (later: readonly Step[], change: Step): readonly Step[] =>
+const overwrites = (later: readonly StatementAccess[], change: StatementAccess): readonly StatementAccess[] =>
   later.filter((step) => step.table === change.table && writesAfter(step, change))
 
 /** Describes the deadlock with the other request that has ended a statement of the victim, if there is one. */

@@ -3,7 +3,7 @@ import type { Fault } from '../../../engine/faults/index.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
 import { clientIds, type ScenarioOptions, serverIds } from '../../../runs/scenario/index.js'
 import type { Plan, PlannedOperation } from '../../../runs/run/plan.js'
-import type { Dependency, Survey } from './survey.js'
+import type { ServerDependency, Survey } from './survey.js'
 
 /** The place and the time of an incident. */
 export interface Scene {
@@ -14,7 +14,7 @@ export interface Scene {
   readonly operations: readonly PlannedOperation[]
   readonly server: string
   /** Those of the server's dependants that it affects. */
-  readonly links: readonly Dependency[]
+  readonly links: readonly ServerDependency[]
   /** ms. */
   readonly at: number
 }

@@ -49,7 +49,7 @@ export const affordable = ({ survey }: Scene, runs: number, least: number): numb
   Math.round(Math.min(LONGEST, Math.max(least, runs * survey.idleTimeOfRun)))
 
 /** The state of a server while a crowd needs it. */
-export interface Trouble {
+export interface ServerTrouble {
   /** A `slow` server delays each answer by `delay`, and a `paused` one answers at the end. */
   readonly is: 'slow' | 'paused' | Absence
   /** ms. */
@@ -58,7 +58,7 @@ export interface Trouble {
   readonly delay?: number
 }
 
-function faultsOf(scene: Scene, { is, length, delay = 0 }: Trouble): Fault[] {
+function faultsOf(scene: Scene, { is, length, delay = 0 }: ServerTrouble): Fault[] {
   const { at, server: node } = scene
   if (is === 'slow') return [slowness([node], at, at + length, delay)]
   if (is === 'paused') return [{ at, until: at + length, fault: 'pause', node }]
@@ -70,7 +70,7 @@ function faultsOf(scene: Scene, { is, length, delay = 0 }: Trouble): Fault[] {
 const restAfterCrowd = (scene: Scene): number => Math.min(2 * MINUTE, affordable(scene, 2, 10 * SECOND))
 
 /** Sends a crowd to a server in trouble. */
-export function crowded(scene: Scene, size: number, trouble: Trouble): Plan {
+export function crowded(scene: Scene, size: number, trouble: ServerTrouble): Plan {
   const length = (trouble.delay ?? 0) + trouble.length + restAfterCrowd(scene)
   return { faults: faultsOf(scene, trouble), ...interlude(scene, length, burst(size, scene.at + 1)) }
 }

@@ -16,7 +16,7 @@ import {
   reconnecting,
   SLOW,
   timeLimitsOf,
-  type Trouble,
+  type ServerTrouble,
 } from './load.js'
 
 export interface NamedKind {
@@ -45,7 +45,8 @@ function anyTime({ survey: { delaysUnderLoad = [] } }: Scene, random: RandomStre
 /** Returns a time after which those who wait for a connection have given up, ms. */
 const beyondTimeLimits = (scene: Scene): number => Math.min(1.5 * MINUTE, affordable(scene, 10, SHORT))
 
-const standardCrowd = (scene: Scene, trouble: Trouble): Plan => crowded(scene, crowdSize(scene), trouble)
+const standardCrowd = (scene: Scene, trouble: ServerTrouble): Plan =>
+  crowded(scene, crowdSize(scene), trouble)
 
 const crowds: NamedKind = {
   summary: 'crowds larger than a pool',
@@ -61,7 +62,7 @@ const crowds: NamedKind = {
     const length = Math.min(anyTime(scene, random, 2 * MINUTE), affordable(scene, 2, SHORT))
     const is = anyAbsence(random)
     const delay = Math.round(drawLogUniform(random, SLOW / 4, 16 * SLOW))
-    const troubles: readonly Trouble[] = [
+    const troubles: readonly ServerTrouble[] = [
       { is, length },
       { is: 'slow', length, delay },
       { is, length, delay },

@@ -3,7 +3,7 @@ import { type RandomStream, RandomStreams } from '../../../engine/kernel/index.j
 import type { ScenarioOptions } from '../../../runs/scenario/index.js'
 import * as plans from './incidents.js'
 import { namedKindsOf } from './named.js'
-import type { Dependency, Survey } from './survey.js'
+import type { ServerDependency, Survey } from './survey.js'
 import type { Plan } from '../../../runs/run/plan.js'
 import { swarm } from '../../../runs/run/strategies/scheduled.js'
 import type { Strategy } from '../../../runs/run/strategies/strategy.js'
@@ -11,14 +11,14 @@ import { fullSurveyOf, surveyOf } from './survey-run.js'
 
 interface Kind {
   /** Returns the servers that it can strike, each with a dependant if it needs one. */
-  readonly targets: (survey: Survey) => readonly (Dependency | string)[]
+  readonly targets: (survey: Survey) => readonly (ServerDependency | string)[]
   readonly plan: (scene: plans.Scene, random: RandomStream, turn: number) => Plan
 }
 
 /** An outage of programs that poll costs as much as this number of runs, at most. */
 const MAX_RUNS = 4
 
-const all = ({ dependencies }: Survey): readonly Dependency[] => dependencies
+const all = ({ dependencies }: Survey): readonly ServerDependency[] => dependencies
 /** Many programs trust the first answer that they get, or fail if a server is down at their start. */
 const perhapsFirst = ({ at }: plans.Scene, random: RandomStream, chance: number): number =>
   random.chance(chance) ? 0 : at

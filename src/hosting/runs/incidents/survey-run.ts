@@ -7,7 +7,7 @@ import { burst, interlude } from './crowd.js'
 import { usualStart } from './incidents.js'
 import { canBeCrowded, FILLING, SLOW, slowness, WAVES } from './load.js'
 import { namedKindsOf } from './named.js'
-import { type Dependency, IDLE, type Survey } from './survey.js'
+import { type ServerDependency, IDLE, type Survey } from './survey.js'
 import { type ScenarioInstance, instantiateScenario } from '../../../runs/run/scenario-instance.js'
 import { observedIn } from '../observed.js'
 
@@ -65,7 +65,7 @@ async function underLoad(subject: ScenarioInstance, survey: Survey): Promise<Sur
 }
 
 /** A program has a pool if its connections grow clearly less than the number of clients. */
-function withPool(link: Dependency, ...waves: readonly Survey[]): Dependency {
+function withPool(link: ServerDependency, ...waves: readonly Survey[]): ServerDependency {
   const seen = waves.map(({ dependencies }) =>
     dependencies.find(({ client, server }) => client === link.client && server === link.server),
   )
@@ -77,7 +77,7 @@ function withPool(link: Dependency, ...waves: readonly Survey[]): Dependency {
 }
 
 /** Each waiting request starts the timer of its time limit. So that timer is frequent in a crowd, unlike those of connections and of periodic work. */
-function timeLimitsOfWaiting(crowded: Dependency | undefined, filledBy: number): number[] {
+function timeLimitsOfWaiting(crowded: ServerDependency | undefined, filledBy: number): number[] {
   const { timers = [], connections = 0 } = crowded ?? {}
   const waiting = (connections * (WAVES[1] - filledBy)) / Math.max(1, filledBy)
   return timers

@@ -5,7 +5,7 @@ import type { ScenarioOptions } from '../../../runs/scenario/index.js'
 import { type Connections, type Link, recordOf } from '../smoke/connections.js'
 
 /** A program, and a server that has answered it. */
-export interface Dependency {
+export interface ServerDependency {
   readonly client: string
   readonly server: string
   readonly isHttp: boolean
@@ -33,7 +33,7 @@ export interface Pool {
 
 export interface Survey {
   /** The most used come first. */
-  readonly dependencies: readonly Dependency[]
+  readonly dependencies: readonly ServerDependency[]
   /** The servers that have equal ones beside them, and that no client asks itself. The most used come first. */
   readonly replicas: readonly string[]
   /** The time of the first success of a client, or else of the first request of a program, ms. */

@@ -5,7 +5,7 @@ import { statusesText } from './traffic.js'
 import { type Traffic, type RouteAnswers, OTHER_ROUTES } from '../../../runs/run/traffic.js'
 
 /** A reason why the smoke test does not pass. */
-export interface Problem {
+export interface SmokeProblem {
   readonly verdict: 'fail' | 'undecided'
   readonly sentence: string
   /** The programs whose output may explain it. Default: all. */
@@ -44,7 +44,7 @@ export class Requests {
   }
 
   /** Returns the problem, if no request has succeeded or a route has only server errors. */
-  problem(): Problem | undefined {
+  problem(): SmokeProblem | undefined {
     if (this.history.length === 0) return undefined
     const broken = this.routes.filter((route) => this.isBroken(route))
     const isServerError = (one: Operation): boolean => (getHttpStatus(one) ?? 0) >= 500

@@ -6,7 +6,7 @@ import { type Connections, isPassive, recordOf } from './connections.js'
 import { getClusterMetadata } from '../../../engine/kernel/member-state.js'
 import type { ScenarioOptions } from '../../../runs/scenario/index.js'
 import { Obstacles } from './obstacles.js'
-import { listed, type Problem, Requests, statusesOf } from './requests.js'
+import { listed, type SmokeProblem, Requests, statusesOf } from './requests.js'
 import type { Traffic } from '../../../runs/run/traffic.js'
 
 /** The findings of the smoke test in addition to its verdict. */
@@ -62,7 +62,7 @@ export class SmokeTest {
   }
 
   /** Returns the reasons why the test would not pass now, with the most basic one first. */
-  problems(): Problem[] {
+  problems(): SmokeProblem[] {
     const programs = this.programs.filter(({ id }) => !this.isOptional(id))
     const requestProblem = this.requests().problem()
     const all = [
@@ -170,7 +170,7 @@ export class SmokeTest {
     return this.connections.links.some(({ to, isAnswered }) => to === node && isAnswered)
   }
 
-  private notStarted(node: SimNode): Problem | undefined {
+  private notStarted(node: SimNode): SmokeProblem | undefined {
     const ends = this.ends.get(node)
     if (ends?.failed !== true || (recordOf(node)!.mayFail && this.hasAnswered(node))) return undefined
     // A program may try to connect for a long time before it gives up again.
@@ -188,7 +188,7 @@ export class SmokeTest {
   }
 
   /** Returns the problem of a program that runs, but cannot do its work. */
-  private notWorking(node: SimNode): Problem | undefined {
+  private notWorking(node: SimNode): SmokeProblem | undefined {
     if (this.notStarted(node) !== undefined) return undefined
     return (
       this.notConnected(node) ?? this.notQuerying(node) ?? this.notConsuming(node) ?? this.notServing(node)
@@ -196,7 +196,7 @@ export class SmokeTest {
   }
 
   /** Tools for migrations try statements that may fail, so only repeated and recent errors count. */
-  private notQuerying(node: SimNode): Problem | undefined {
+  private notQuerying(node: SimNode): SmokeProblem | undefined {
     const link = this.connections.links.find(
       ({ from, invalid }) => from === node && invalid && invalid.times >= 3 && this.now - invalid.at < UP,
     )
@@ -210,7 +210,7 @@ export class SmokeTest {
   }
 
   /** Returns the problem of a worker whose last command to a broker was rejected, such as a subscription to a missing queue. */
-  private notConsuming(node: SimNode): Problem | undefined {
+  private notConsuming(node: SimNode): SmokeProblem | undefined {
     const link = this.connections.links.find(({ from, isRejected }) => from === node && isRejected)
     if (link === undefined || recordOf(node)!.ports.size > 0) return undefined
     return {
@@ -222,7 +222,7 @@ export class SmokeTest {
   }
 
   /** Judges the answers of a program to other programs. Without clients, these are all requests. */
-  private notServing(node: SimNode): Problem | undefined {
+  private notServing(node: SimNode): SmokeProblem | undefined {
     const routes = this.traffic().answers.filter(({ server }) => server === node.id)
     const statuses = routes.flatMap(statusesOf)
     if (statuses.length === 0 || routes.some(({ from }) => from === 'clients')) return undefined
@@ -237,7 +237,7 @@ export class SmokeTest {
     }
   }
 
-  private notConnected(node: SimNode): Problem | undefined {
+  private notConnected(node: SimNode): SmokeProblem | undefined {
     const { connections, world } = this
     const missed = this.obstacles.missedBy(node)
     const isWorker = recordOf(node)!.ports.size === 0 && connections.isIsolated(node)
@@ -267,7 +267,7 @@ export class SmokeTest {
   }
 
   /** Returns the problems, the facts that may explain them, and what to do. */
-  private describe(problems: readonly Problem[]): string {
+  private describe(problems: readonly SmokeProblem[]): string {
     const [first] = problems
     const named = problems.flatMap(({ programs = [] }) => programs)
     const all = first.programs === undefined ? this.programs.map(({ id }) => id) : []
@@ -353,7 +353,7 @@ export class SmokeTest {
   }
 }
 
-const isFailure = ({ verdict }: Problem): boolean => verdict === 'fail'
+const isFailure = ({ verdict }: SmokeProblem): boolean => verdict === 'fail'
 
 const ifOptional = (name: string): string =>
   `if this is expected, add smokeTest({ optional: ['${name}'] }) to the checks, or use seedbed node --optional ${name}`

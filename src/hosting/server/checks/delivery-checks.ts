@@ -98,7 +98,7 @@ export function deliveryChecks<M extends SentMessage>(delivery: Delivery<M>): De
   const check = (
     name: string,
     needs: Sometimes,
-    problem: (seen: Deliveries<M>, history: readonly Operation[]) => Problem | undefined,
+    problem: (seen: Deliveries<M>, history: readonly Operation[]) => DeliveryProblem | undefined,
     waits = (seen: Deliveries<M>): boolean => seen.waits(),
   ): Check => ({
     name,
@@ -150,13 +150,13 @@ const EVERY = 'processes-every-message'
 const TWICE = 'processes-no-message-twice'
 const ORDER = 'processes-messages-in-order'
 
-interface Problem {
+interface DeliveryProblem {
   readonly id: string
   readonly text: string
 }
 
 /** Returns the result of a check. The details of a failure contain the operations that name the message. */
-function resultOf(problem: Problem | undefined, history: readonly Operation[]): CheckResult {
+function resultOf(problem: DeliveryProblem | undefined, history: readonly Operation[]): CheckResult {
   if (problem === undefined) return PASS
   const operations = history.filter(({ input }) => JSON.stringify(input)?.includes(problem.id))
   return { verdict: 'fail', message: problem.text, details: { operations } }
@@ -218,7 +218,7 @@ class Deliveries<M extends SentMessage> {
     return this.isWaiting
   }
 
-  unprocessed(): Problem | undefined {
+  unprocessed(): DeliveryProblem | undefined {
     const [message] = this.missing(new Set(this.processed()))
     if (message === undefined) return undefined
     const { id } = message
@@ -228,7 +228,7 @@ class Deliveries<M extends SentMessage> {
     }
   }
 
-  lost(history: readonly Operation[]): Problem | undefined {
+  lost(history: readonly Operation[]): DeliveryProblem | undefined {
     const { accepted, describe, place = 'the server' } = this.delivery
     if (accepted === undefined) return undefined
     const setAside = this.sent().filter(({ status }) => status === 'set-aside')
@@ -241,7 +241,7 @@ class Deliveries<M extends SentMessage> {
     return { id, text: text ?? `${id} was accepted but never processed: ${reason}` }
   }
 
-  twice(): Problem | undefined {
+  twice(): DeliveryProblem | undefined {
     const done = new Set<string>()
     const id = this.processed().find((one) => done.size === done.add(one).size)
     if (id === undefined) return undefined
@@ -251,7 +251,7 @@ class Deliveries<M extends SentMessage> {
     return { id, text: text ?? `${id} was processed twice: ${reason}` }
   }
 
-  outOfOrder(): Problem | undefined {
+  outOfOrder(): DeliveryProblem | undefined {
     const wrong = this.pairs().find(({ isInOrder }) => !isInOrder)
     if (wrong === undefined) return undefined
     const { id, earlier, key } = wrong

@@ -13,7 +13,7 @@ import {
   type Project,
   projectIn,
   scenarioText,
-  type Step,
+  type SetUpProgram,
   type System,
 } from '../../init/index.js'
 import type { FoundFlow } from '../../races/flow/find-flow.js'
@@ -170,7 +170,7 @@ function asJson(
   { name, files, invented }: Project,
   { programs, companions, requests: guessed, found, notes }: Draft,
 ): object {
-  const command = ({ file, args = [] }: Step): object => ({ file: nameOf(file), args })
+  const command = ({ file, args = [] }: SetUpProgram): object => ({ file: nameOf(file), args })
   const own = Object.entries(programs).map(([host, { setUp = [], ...program }]) => ({
     name: host,
     ...command(program),

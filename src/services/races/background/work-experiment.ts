@@ -5,7 +5,7 @@ import { canonical, compared } from '../judge/normalise.js'
 import type { HttpRequest } from '../../requests/index.js'
 import { tablesOf } from '../set-up.js'
 import { isRequest, isSuccess } from '../trials/http.js'
-import type { Step } from '../trials/line.js'
+import type { StatementInFlight } from '../trials/line.js'
 import type { Service } from '../trials/service.js'
 import { type Outcome, Trial, type Turn } from '../trials/trial.js'
 import { SHORT } from '../walk.js'
@@ -218,7 +218,7 @@ export class WorkExperiment extends Experiment {
   }
 
   /** Returns whether a statement of the work concerns only its queue. */
-  private isPoll(step: Step): boolean {
+  private isPoll(step: StatementInFlight): boolean {
     const tables = tablesOf([step])
     const isOfWork = !isRequest(this.setting.requests[step.cause.owner.by])
     return (

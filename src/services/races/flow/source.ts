@@ -11,7 +11,7 @@ import {
   readFlow,
   type RequestOptions,
   type Session,
-  type Site,
+  type ServiceContext,
   type Source,
   sourcesOf,
   textOf,
@@ -27,7 +27,11 @@ import { blocksIn } from './text.js'
  *
  * @throws InputError when there is none, or one is invalid
  */
-export async function sourcesWith(own: string, options: RequestOptions, site: Site): Promise<Source[]> {
+export async function sourcesWith(
+  own: string,
+  options: RequestOptions,
+  site: ServiceContext,
+): Promise<Source[]> {
   const named = [options.requests ?? []].flat()
   // These options ask for other requests than the saved ones.
   const isReplaced = options.values !== undefined || options.url !== undefined

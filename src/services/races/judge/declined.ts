@@ -1,7 +1,7 @@
 /** Recognises a request that does nothing and says so with a status below 400, as after a try-lock. Statuses and words do not decide. */
 import type { HttpRequest } from '../../requests/index.js'
 import { isSuccess } from '../trials/http.js'
-import type { Step } from '../trials/line.js'
+import type { StatementInFlight } from '../trials/line.js'
 import type { Normal, Race, Reply } from './normalise.js'
 import { meet } from './schedules.js'
 
@@ -25,7 +25,7 @@ function repeatsWrites({ outcome }: Normal, by: number, alone: Normal): boolean 
   const writes = alone.outcome.steps.filter((step) => step.commits === true || meet(step.writes, tables))
   const own = outcome.steps.filter(({ cause }) => cause.owner.by === by)
   // If two requests send at once on one connection, the later step gets both answers.
-  const isRepeated = ({ writes: written, answer }: Step): boolean =>
+  const isRepeated = ({ writes: written, answer }: StatementInFlight): boolean =>
     own.some(
       (step) => (step.answer === '' || step.answer.includes(answer)) && step.writes.join() === written.join(),
     )

@@ -1,7 +1,7 @@
 /** Recognises a request that a race makes fail: by a deadlock, or with a server error. */
 import { withoutValues } from '../../../hosting/node/waits/places.js'
 import { isSuccess } from '../trials/http.js'
-import type { Step } from '../trials/line.js'
+import type { StatementInFlight } from '../trials/line.js'
 import type { Race } from './normalise.js'
 import { meet } from './schedules.js'
 
@@ -17,10 +17,10 @@ const TRY_AGAIN = 503
 export interface Failed {
   readonly kind: 'deadlock' | 'error'
   readonly by: number
-  readonly step: Step | undefined
+  readonly step: StatementInFlight | undefined
 }
 
-export const isRefused = ({ answer }: Step): boolean => ERROR.test(answer)
+export const isRefused = ({ answer }: StatementInFlight): boolean => ERROR.test(answer)
 
 /** Returns the request that a deadlock has ended, or else one that gets a server error although it succeeds in all serial orders. */
 export function failedIn({ trial: { outcome }, serial }: Race): Failed | undefined {
@@ -40,7 +40,7 @@ export function failedIn({ trial: { outcome }, serial }: Race): Failed | undefin
 }
 
 /** Returns whether a request has returned to a statement or its tables. Its failure then has another reason, such as a new version of a row. */
-function isRetried(step: Step, steps: readonly Step[]): boolean {
+function isRetried(step: StatementInFlight, steps: readonly StatementInFlight[]): boolean {
   return steps
     .slice(steps.indexOf(step) + 1)
     .filter((later) => !isRefused(later))

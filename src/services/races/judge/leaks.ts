@@ -1,7 +1,7 @@
 /** Recognises an answer with a value that belongs to the other request, as after a variable that both requests use. */
 import { rowIdOf } from '../trials/changes.js'
 import { isSuccess } from '../trials/http.js'
-import type { Step } from '../trials/line.js'
+import type { StatementInFlight } from '../trials/line.js'
 import type { Normal, NormalRow, Race, Reply } from './normalise.js'
 import { meet } from './schedules.js'
 
@@ -59,7 +59,7 @@ function isSharedData(value: string, by: number, { outcome }: Normal, alone: rea
     change !== 'added' &&
     alone[by].rows.some((own) => own.table === table && rowIdOf(own.row) === rowIdOf(row))
   if (alone[1 - by].rows.some((row) => isAlsoOwn(row) && row.text.includes(value))) return true
-  const isOwn = ({ cause }: Step): boolean => cause.owner.by === by
+  const isOwn = ({ cause }: StatementInFlight): boolean => cause.owner.by === by
   const firstWrite = outcome.steps.findIndex((step) => !isOwn(step) && step.writes.length > 0)
   const written = alone[1 - by].outcome.changes.map(({ table }) => table)
   const later = firstWrite === -1 ? [] : outcome.steps.slice(firstWrite).filter(isOwn)

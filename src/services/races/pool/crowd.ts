@@ -4,7 +4,7 @@ import type { Owner } from '../../../hosting/node/waits/owners.js'
 import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
 import { isRefused } from '../judge/failures.js'
 import { FOR_EVER, isSuccess } from '../trials/http.js'
-import type { Step } from '../trials/line.js'
+import type { StatementInFlight } from '../trials/line.js'
 import type { Service } from '../trials/service.js'
 import type { Outcome, Pace } from '../trials/trial.js'
 import { changesConnection, holdingIn } from './second-connection.js'
@@ -17,7 +17,7 @@ export interface Starvation {
   /** The number of requests that had a connection. */
   readonly size: number
   /** The statement that gets no connection, as the request sends it when it is alone. */
-  readonly step: Step
+  readonly step: StatementInFlight
   /** The time for which nothing has happened, ms. */
   readonly waited: number
 }
@@ -74,7 +74,7 @@ export async function crowded(
 class Crowd {
   readonly answers: (HttpAnswer | undefined)[] = []
   private readonly owners: Owner[] = []
-  private steps: readonly Step[]
+  private steps: readonly StatementInFlight[]
 
   constructor(
     private readonly service: Service,
@@ -85,7 +85,7 @@ class Crowd {
     this.steps = service.board.steps
   }
 
-  stepsOf(by: number, sent = this.steps.length): Step[] {
+  stepsOf(by: number, sent = this.steps.length): StatementInFlight[] {
     return this.steps.slice(0, sent).filter(({ cause }) => cause.owner === this.owners[by])
   }
 
@@ -94,7 +94,7 @@ class Crowd {
     const { service } = this
     service.board.holds = true
     const by = this.send()
-    const due = (): Step | undefined =>
+    const due = (): StatementInFlight | undefined =>
       this.stepsOf(by).find(({ state }) => state === 'waiting' || state === 'answered')
     const isThere = (): boolean => this.stepsOf(by).length > statement
     while (await service.until(() => isThere() || due() !== undefined, ms)) {
@@ -116,7 +116,7 @@ class Crowd {
     if (service.board.holds) await service.until(() => false, this.pace.patience)
     await service.releaseAll()
     const open = (): number[] => [...answers.keys()].filter((by) => answers[by] === undefined)
-    const running = (): Step[] => this.steps.filter(({ state }) => state === 'running')
+    const running = (): StatementInFlight[] => this.steps.filter(({ state }) => state === 'running')
     const progress = (): string => [this.steps.length, running().length, open().length].join()
     const standstills: Standstill[] = []
     while (open().length > 0) {
@@ -144,11 +144,15 @@ class Crowd {
   }
 
   /** Returns the statement on a second connection before which a request has stood still, if it has then failed without sending it. */
-  awaitedBy(by: number, { ms, sent }: Standstill, alone: readonly Step[]): Step | undefined {
+  awaitedBy(
+    by: number,
+    { ms, sent }: Standstill,
+    alone: readonly StatementInFlight[],
+  ): StatementInFlight | undefined {
     const { status } = this.answers[by]!
     const before = this.stepsOf(by, sent)
     const all = this.stepsOf(by)
-    const isLike = (a: Step, b: Step | undefined): boolean =>
+    const isLike = (a: StatementInFlight, b: StatementInFlight | undefined): boolean =>
       b !== undefined && withoutValues(a.text) === withoutValues(b.text)
     const next = alone.at(before.length)
     if (next === undefined || (status > 0 && status < 500) || all.some(isRefused)) return undefined
@@ -167,7 +171,7 @@ class Crowd {
   }
 
   /** Returns a request that starves as A, and another one as B. */
-  outcomeOf(by: number, { sent }: Standstill, awaited: Step): Outcome {
+  outcomeOf(by: number, { sent }: Standstill, awaited: StatementInFlight): Outcome {
     const failed = this.answers.findIndex((answer, one) => one !== by && !isSuccess(answer))
     const shown = [by, failed === -1 ? Number(by === 0) : failed]
     const steps = shown.flatMap((one, i) =>

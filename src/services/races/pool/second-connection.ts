@@ -1,4 +1,4 @@
-import type { Step } from '../trials/line.js'
+import type { StatementInFlight } from '../trials/line.js'
 
 const SQL =
   /^\s*(?:\/\*[^]*?\*\/\s*)?(?:begin|start transaction|select\s|with\s|call\s|insert\s+(?:ignore\s+)?into|delete\s+from|update\s[^]*\sset\s)/i
@@ -14,17 +14,17 @@ export interface Holding {
 }
 
 /** Returns whether a statement uses another connection than the last one to its server. Only clients of SQL servers keep a connection of a pool. */
-export function changesConnection(steps: readonly Step[], at: number): boolean {
+export function changesConnection(steps: readonly StatementInFlight[], at: number): boolean {
   const { server, line } = steps[at]
   const last = steps.slice(0, at).findLast((step) => step.server === server)
   return last !== undefined && last.line !== line && SQL.test(steps[at].text)
 }
 
 /** Returns the begin of a transaction during which a request uses another connection, or else the last statement before it changes its connection. */
-export function holdingIn(steps: readonly Step[]): Holding | undefined {
+export function holdingIn(steps: readonly StatementInFlight[]): Holding | undefined {
   const changes = [...steps.keys()].filter((at) => changesConnection(steps, at))
   for (const at of changes) {
-    const isOpen = (begin: Step, i: number): boolean =>
+    const isOpen = (begin: StatementInFlight, i: number): boolean =>
       BEGIN.test(begin.text) &&
       begin.server === steps[at].server &&
       begin.line !== steps[at].line &&

@@ -10,7 +10,7 @@ export interface Round {
 }
 
 /** A statement of a request, on its way to a server and back. */
-export interface Step extends DataStatement {
+export interface StatementInFlight extends DataStatement {
   readonly cause: Cause
   readonly line: Line
   readonly server: string
@@ -36,14 +36,14 @@ export interface Board {
   /** Returns the cause under which a statement is held; undefined if it passes. */
   claim(line: Line, cause: Cause | undefined, statement: DataStatement): Cause | undefined
   /** A step is new, or has another state. */
-  changed(step: Step): void
+  changed(step: StatementInFlight): void
   /** Records that a program has sent data to a server, and the cause. */
   sent(line: Line, cause: Cause | undefined, statement: DataStatement | undefined): void
 }
 
 interface Piece {
   readonly bytes: string
-  readonly step?: Step | undefined
+  readonly step?: StatementInFlight | undefined
   /** Whether it is no statement, and a request has sent it. It then continues the last statement, as the data of COPY does. */
   readonly continues?: boolean
 }
@@ -56,7 +56,7 @@ export class Line implements TappedLine {
   private unread = ''
   private passed = 0
   /** The last statement of a request that was sent. Arriving data is held for it. */
-  private running: Step | undefined
+  private running: StatementInFlight | undefined
   private round: Round = { asked: [], answer: '' }
   private isClosed = false
 
@@ -112,7 +112,7 @@ export class Line implements TappedLine {
   }
 
   /** Sends what is not held, and everything up to this step. */
-  send(upTo?: Step): void {
+  send(upTo?: StatementInFlight): void {
     for (const { bytes, step, continues } of this.take(this.up, upTo)) {
       this.connection.write(bytes)
       if (this.round.answer !== '' && continues !== true) this.round = { asked: [], answer: '' }
@@ -125,7 +125,7 @@ export class Line implements TappedLine {
   }
 
   /** Gives the program the answers that are not held, and everything up to the answer of this step. */
-  deliver(upTo?: Step): void {
+  deliver(upTo?: StatementInFlight): void {
     const pieces = this.take(this.down, upTo)
     for (const { step } of pieces) if (step?.state === 'answered') this.set(step, 'delivered')
     this.program.loop.each(pieces, ({ bytes, step }) => this.isOpen && this.enter(step).received(bytes))
@@ -171,7 +171,7 @@ export class Line implements TappedLine {
   }
 
   /** Removes the pieces from a queue that may pass now. */
-  private take(queue: Piece[], upTo: Step | undefined): Piece[] {
+  private take(queue: Piece[], upTo: StatementInFlight | undefined): Piece[] {
     const released = upTo === undefined ? -1 : queue.findLastIndex(({ step }) => step === upTo)
     const held = queue.findIndex(({ step }, i) => i > released && step?.cause.owner.isOver === false)
     return queue.splice(0, this.board.holds && held !== -1 ? held : queue.length)
@@ -183,18 +183,18 @@ export class Line implements TappedLine {
     return { ...statement, reads: named(statement.reads), writes: named(statement.writes) }
   }
 
-  private stepOf(statement: DataStatement, cause: Cause, asked: string): Step {
+  private stepOf(statement: DataStatement, cause: Cause, asked: string): StatementInFlight {
     const server = this.connection.peer
     return { ...statement, cause, line: this, server, asked, answer: '', state: 'waiting' }
   }
 
-  private set(step: Step, state: Step['state']): void {
+  private set(step: StatementInFlight, state: StatementInFlight['state']): void {
     step.state = state
     this.board.changed(step)
   }
 
   /** Returns the socket, after the callbacks that it will call have got their cause. */
-  private enter(step?: Step): User {
+  private enter(step?: StatementInFlight): User {
     const { owners, causes } = this.board
     owners.delivers(this.scope, step?.cause ?? causes.get(this.connection.id))
     return this.socket

@@ -1,5 +1,5 @@
 /** Replaces private values in plain data, such as requests and findings. */
-import { PrivateText, type PrivateValue, type Replacement } from '../../../tools/files/private-text.js'
+import { PrivateText, type PrivateValue, type Redactor } from '../../../tools/files/private-text.js'
 import { type HttpRequest, withValues } from '../../requests/index.js'
 import { isEdit } from './edits.js'
 
@@ -51,7 +51,7 @@ const ENCODINGS = ['', '|url', '|form', '|bytes'].flatMap((outer) =>
 )
 
 /** Returns a reference that gives the found text again, or else another spelling of it. */
-const referenceTo: Replacement = ({ name, value }, found, ending) => {
+const referenceTo: Redactor = ({ name, value }, found, ending) => {
   const written = (encodings: string): string => `{{${name}${ending && `+${ending}`}${encodings}}}`
   const isIn = (sign: RegExp): boolean => found.split(sign).length > value.split(sign).length
   return (

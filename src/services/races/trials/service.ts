@@ -15,7 +15,7 @@ import { WITHOUT_PAUSES } from '../../../hosting/server/installed/pauses.js'
 import type { HttpAnswer, HttpRequest, Inspect } from '../../requests/index.js'
 import { applyEdit, isEdit } from './edits.js'
 import { ask, FOR_EVER } from './http.js'
-import type { Step } from './line.js'
+import type { StatementInFlight } from './line.js'
 import type { Sender } from './sender.js'
 import { callsIn, listsIn, readCall, type Stubbed } from './stubs.js'
 import { Switchboard } from './switchboard.js'
@@ -254,7 +254,7 @@ export class Service {
   }
 
   /** Acts on the connection of a step, in an event of its program. */
-  async atLine({ line }: Step, command: string, act: () => void): Promise<void> {
+  async atLine({ line }: StatementInFlight, command: string, act: () => void): Promise<void> {
     const node = line.program.effects.env.id
     this.env.actOn(node, command, (program: Program) => program.act(() => line.isOpen && act()))
     await sleep(0)

@@ -1,7 +1,7 @@
 import type { Connection, User } from '../../../hosting/machine/tcp/connection.js'
 import type { Tap, Tapped } from '../../../hosting/machine/tcp/tap.js'
 import type { DataStatement, StatementReader } from '../../../hosting/server/index.js'
-import { type Board, Line, type Step } from './line.js'
+import { type Board, Line, type StatementInFlight } from './line.js'
 import { type Cause, type Owner, Owners } from '../../../hosting/node/waits/owners.js'
 
 /** The end of a program. */
@@ -43,8 +43,8 @@ export class Switchboard implements Tap, Board {
   /** The tables that statements of no request have named, in the whole run. */
   readonly inBackground = new Set<string>()
   /** The steps in the order in which programs have sent them, and in which they have left for their servers. */
-  steps: Step[] = []
-  executed: Step[] = []
+  steps: StatementInFlight[] = []
+  executed: StatementInFlight[] = []
   deaths: Death[] = []
   /** The servers that were asked to commit a transaction in this trial. */
   committers = new Set<string>()
@@ -84,7 +84,7 @@ export class Switchboard implements Tap, Board {
     return cause
   }
 
-  changed(step: Step): void {
+  changed(step: StatementInFlight): void {
     if (step.state === 'waiting') this.steps.push(step)
     if (step.state === 'running') this.executed.push(step)
     const now = step.line.program.effects.now()

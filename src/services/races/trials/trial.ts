@@ -2,7 +2,7 @@ import type { DataTables } from '../../../hosting/server/index.js'
 import type { HttpAnswer, HttpRequest } from '../../requests/index.js'
 import { type Change, changesBetween, sentBetween } from './changes.js'
 import { ask, FOR_EVER, isRequest, isSuccess, NEVER_ANSWERED } from './http.js'
-import type { Step } from './line.js'
+import type { StatementInFlight } from './line.js'
 import type { Owner } from '../../../hosting/node/waits/owners.js'
 import { type Service, sleep } from './service.js'
 import type { Death } from './switchboard.js'
@@ -34,7 +34,7 @@ export interface Outcome {
   /** The answer to each request; undefined if it was not sent. */
   readonly answers: readonly (HttpAnswer | undefined)[]
   readonly changes: readonly Change[]
-  readonly steps: readonly Step[]
+  readonly steps: readonly StatementInFlight[]
   readonly death: Death | undefined
   /** The answers to requests that were sent afterwards. */
   readonly reads?: readonly HttpAnswer[]
@@ -154,7 +154,7 @@ export class Trial {
     this.service.send(owner, this.requests[by], this.answers)
   }
 
-  private stepOf(by: number, state: Step['state']): Step | undefined {
+  private stepOf(by: number, state: StatementInFlight['state']): StatementInFlight | undefined {
     return this.service.board.steps.find(
       (step) => step.cause.owner.by === by && step.state === state && step.line.isOpen,
     )
@@ -175,9 +175,9 @@ export class Trial {
   }
 
   /** Delivers the answers of a request, until it sends its next statement. */
-  private async next(by: number): Promise<Step | undefined> {
+  private async next(by: number): Promise<StatementInFlight | undefined> {
     const { service } = this
-    const due = (): Step | undefined => this.stepOf(by, 'answered') ?? this.stepOf(by, 'waiting')
+    const due = (): StatementInFlight | undefined => this.stepOf(by, 'answered') ?? this.stepOf(by, 'waiting')
     while (await service.until(() => due() !== undefined, this.pace.patience)) {
       const step = due()
       if (step?.state !== 'answered') return step

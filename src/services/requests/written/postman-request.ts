@@ -1,7 +1,7 @@
 /** Reads the `request` of an item of a Postman collection, as newman does. */
 import { InputError, isObject } from '../../../engine/input/index.js'
 import { type Fields, fieldsOf, itemsOf, textIn } from '../operation.js'
-import { headerName, type Step } from '../steps.js'
+import { headerName, type ScriptedRequest } from '../steps.js'
 import { escaped, written } from '../styles.js'
 import { splitAround, VARIABLE } from '../variables.js'
 import type { NamedFiles } from './files.js'
@@ -41,7 +41,7 @@ export function requestOf(
   request: Fields,
   auth: Fields,
   { place, files, unsupported }: Reading,
-): Omit<Step, 'declared' | 'before' | 'after'> {
+): Omit<ScriptedRequest, 'declared' | 'before' | 'after'> {
   const method = textIn(request.method ?? 'GET').toUpperCase()
   if (!/^[A-Z]+$/.test(method))
     throw new InputError(`${place}.request.method`, 'expected a method such as GET')
@@ -108,7 +108,7 @@ export function urlOf(url: unknown): string {
   return `${origin}${path}${query.length > 0 ? `?${query.join('&')}` : ''}`
 }
 
-type Content = Pick<Step, 'body' | 'encoding' | 'isEnvelope'> & { readonly type?: string }
+type Content = Pick<ScriptedRequest, 'body' | 'encoding' | 'isEnvelope'> & { readonly type?: string }
 
 /** @param stated - the value of the header `Content-Type` */
 function bodyOf(body: Fields, stated: string | undefined, files: NamedFiles): Content {

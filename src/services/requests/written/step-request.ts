@@ -3,7 +3,7 @@ import { callIn } from '../calls/written.js'
 import { asBytes, type Body, encoded } from '../encoding.js'
 import { HEADER_NAME, jsonIn, mapValues } from '../operation.js'
 import type { HttpRequest, RequestOptions } from '../source.js'
-import { mapped, type Prepared, type Step, textWith, TRANSPORT_HEADERS, UPLOAD } from '../steps.js'
+import { mapped, type Prepared, type ScriptedRequest, textWith, TRANSPORT_HEADERS, UPLOAD } from '../steps.js'
 import { escaped } from '../styles.js'
 import { Upload } from '../uploads.js'
 import type { User } from '../user.js'
@@ -42,7 +42,7 @@ function filled(
 }
 
 function contentOf(
-  { body, encoding, files = [], isEnvelope }: Step,
+  { body, encoding, files = [], isEnvelope }: ScriptedRequest,
   type: string,
   fill: Fill,
 ): { content?: Body; data: unknown } {

@@ -1,4 +1,4 @@
-import type { Coverage } from './coverage.js'
+import type { BranchCoverage } from './coverage.js'
 
 /** A function, or a part of one, that only some runs have executed. */
 export interface Branch {
@@ -11,9 +11,9 @@ export interface Branch {
 }
 
 /** Lists the branches in which runs differ. Of branches that the same runs execute, it lists the first one. */
-export function branchesOf(batches: readonly Coverage[]): Branch[] {
+export function branchesOf(batches: readonly BranchCoverage[]): Branch[] {
   const runs = batches.flatMap((batch) => batch.runs)
-  const functions: Coverage['places'] = {}
+  const functions: BranchCoverage['places'] = {}
   for (const { places } of batches)
     for (const [key, found] of Object.entries(places)) functions[key] = { ...functions[key], ...found }
   const distinct = new Map<string, Branch>()

@@ -20,7 +20,7 @@ export interface CoverageTask extends Subject {
 /** The functions that a run has called, each with the parts that it has skipped, as offsets of their start and end. */
 export type Calls = Record<string, readonly (readonly [number, number])[]>
 
-export interface Coverage {
+export interface BranchCoverage {
   readonly runs: readonly Calls[]
   /** For each function, the places of its start and of the parts that a run has skipped, by their offset. */
   readonly places: Record<string, Record<number, string>>
@@ -30,8 +30,8 @@ export interface Coverage {
  * Repeats runs without their checks, and records which code under test each of them runs. It is called in a new process without V8's optimizer,
  * because V8 does not report all calls of optimized functions.
  */
-export async function recordCoverage({ runs, ...subject }: CoverageTask): Promise<Coverage> {
-  const recorder = await Recorder.start()
+export async function recordCoverage({ runs, ...subject }: CoverageTask): Promise<BranchCoverage> {
+  const recorder = await CoverageRecorder.start()
   const { scenario, strategy, ...options } = await loaded(subject)
   const planOf = seedPlanner(scenario, { ...options, strategy })
   const all: Calls[] = []
@@ -72,19 +72,19 @@ interface Seen {
 }
 
 /** Reads the counters that V8 keeps for each function and branch. */
-class Recorder {
+class CoverageRecorder {
   private readonly scripts = new Map<string, Script | undefined>()
   private readonly functions = new Map<string, Seen>()
 
   private constructor(private readonly session: Session) {}
 
   /** Only code that is loaded after this call gets counters. */
-  static async start(): Promise<Recorder> {
+  static async start(): Promise<CoverageRecorder> {
     const session = new Session()
     session.connect()
     await session.post('Profiler.enable')
     await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true })
-    return new Recorder(session)
+    return new CoverageRecorder(session)
   }
 
   /** Returns the calls since the last time. */
@@ -111,9 +111,9 @@ class Recorder {
     return calls
   }
 
-  async places(): Promise<Coverage['places']> {
+  async places(): Promise<BranchCoverage['places']> {
     await this.session.post('Debugger.enable')
-    const places: Coverage['places'] = {}
+    const places: BranchCoverage['places'] = {}
     for (const [key, { script, scriptId, name, offsets }] of this.functions) {
       const { scriptSource: code } = await this.session.post('Debugger.getScriptSource', { scriptId })
       const within = /^[\w$#]/.test(name) ? ` in ${name}` : ''

@@ -5,7 +5,7 @@ import { InputError } from '../../../engine/input/index.js'
 import { builtFile } from '../../system/own-package.js'
 import type { Subject } from '../../load/subject.js'
 import { type Branch, branchesOf } from './branches.js'
-import type { Coverage, CoverageTask } from './coverage.js'
+import type { BranchCoverage, CoverageTask } from './coverage.js'
 import { groupByCause } from './group-by-cause.js'
 import { conditionFlags } from '../../system/conditions.js'
 
@@ -77,7 +77,7 @@ function batchesOf({ subject, runs }: Sample): CoverageTask[] {
 async function inNewProcesses(
   tasks: readonly CoverageTask[],
   { processes, signal, onProgress }: Examination,
-): Promise<Coverage[] | undefined> {
+): Promise<BranchCoverage[] | undefined> {
   const pool = new Tinypool({
     filename: builtFile('cli/worker.js'),
     runtime: 'child_process',
@@ -90,7 +90,7 @@ async function inNewProcesses(
   let done = 0
   const work = Promise.all(
     tasks.map(async (task) => {
-      const coverage = (await pool.run(task, { name: 'recordCoverage' })) as Coverage
+      const coverage = (await pool.run(task, { name: 'recordCoverage' })) as BranchCoverage
       done += task.runs.length
       return coverage
     }),

@@ -17,7 +17,7 @@ export interface Group {
 /** The failures per run that each branch causes, for one kind. */
 type Rates = ReadonlyMap<Branch, number>
 
-interface Model {
+interface CauseModel {
   readonly suspects: readonly Branch[]
   /** One for each kind. */
   readonly rates: readonly Rates[]
@@ -48,13 +48,13 @@ export function groupByCause(kinds: readonly Runs[], branches: readonly Branch[]
   const common: Branch = { place: '', ran: new Uint8Array(runs).fill(1), runs }
   // Among many branches, one fits by chance.
   const penaltyPerSuspect = Math.log(branches.length + 1)
-  const modelOf = (suspects: readonly Branch[]): Model => {
+  const modelOf = (suspects: readonly Branch[]): CauseModel => {
     const rates = kinds.map((kind) => fitted(kind, common, suspects))
     const score = sum(kinds, (kind, i) => scoreOf(kind, rates[i])) - penaltyPerSuspect * suspects.length
     return { suspects, rates, score }
   }
   /** Adds a suspect, and removes those that it makes unnecessary. */
-  const extended = ({ suspects }: Model, added: Branch): Model =>
+  const extended = ({ suspects }: CauseModel, added: Branch): CauseModel =>
     suspects.reduce(
       (model, old) => better(model, modelOf(model.suspects.filter((suspect) => suspect !== old))),
       modelOf([...suspects, added]),
@@ -67,7 +67,7 @@ export function groupByCause(kinds: readonly Runs[], branches: readonly Branch[]
   }
 }
 
-function better(one: Model, other: Model): Model {
+function better(one: CauseModel, other: CauseModel): CauseModel {
   return other.score > one.score + 1e-6 ? other : one
 }
 
@@ -98,7 +98,7 @@ function scoreOf(kind: Runs, rates: Rates): number {
 }
 
 /** Returns the branches that would improve a model most if the other rates kept their proportions. */
-function promising(kinds: readonly Runs[], branches: readonly Branch[], model: Model): Branch[] {
+function promising(kinds: readonly Runs[], branches: readonly Branch[], model: CauseModel): Branch[] {
   const totals = kinds.map((kind, i) => kind.map((run) => rateOf(run, model.rates[i])))
   const gainOf = ({ ran, runs }: Branch): number =>
     sum(kinds, (kind, k) => {
@@ -116,7 +116,7 @@ function promising(kinds: readonly Runs[], branches: readonly Branch[], model: M
 }
 
 /** Assigns each failure to the executed branch with the highest rate for its kind. */
-function groupsOf(kinds: readonly Runs[], { suspects, rates }: Model, common: Branch): Group[] {
+function groupsOf(kinds: readonly Runs[], { suspects, rates }: CauseModel, common: Branch): Group[] {
   const roots = rootsOf(suspects, kinds.flat())
   const groups = new Map<Branch | Runs, { suspect?: Branch; runs: number[] }>()
   for (const [i, kind] of kinds.entries()) {

@@ -14,14 +14,17 @@ import { since, type HistoryJudge, type Judged } from './judged.js'
 import { assertInputs } from './stock-model.js'
 
 /** The options for judging linearizability. */
-export interface JudgeOptions {
+export interface HistoryCheckSettings {
   readonly every: boolean
   readonly verify: boolean
   readonly steps?: number
 }
 
 /** Judges histories by linearizability. */
-export function linearizabilityJudge(model: Model, { every, verify, steps }: JudgeOptions): HistoryJudge {
+export function linearizabilityJudge(
+  model: Model,
+  { every, verify, steps }: HistoryCheckSettings,
+): HistoryJudge {
   return (source, history) => {
     assertInputs(model, history, source)
     const begun = performance.now()

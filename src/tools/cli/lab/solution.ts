@@ -24,7 +24,7 @@ export function importedFile(path: string): string | undefined {
 }
 
 /** The modules and global variables of one server. */
-interface Machine {
+interface ServerModules {
   readonly modules: Map<string, { exports: Record<string, unknown> }>
   readonly globals: object
 }
@@ -96,7 +96,7 @@ export class Solution {
   }
 
   /** Runs a module, unless this server has it already. */
-  private instance(path: string, machine: Machine): Record<string, unknown> {
+  private instance(path: string, machine: ServerModules): Record<string, unknown> {
     const { modules, globals } = machine
     const known = modules.get(path)
     if (known !== undefined) return known.exports
@@ -107,7 +107,7 @@ export class Solution {
     return module.exports
   }
 
-  private imported(name: string, from: string, machine: Machine): unknown {
+  private imported(name: string, from: string, machine: ServerModules): unknown {
     const refuse = (reason: string): never => {
       throw new InputError('', `${this.nameOf(from)} imports ${name}${reason}`)
     }

@@ -36,7 +36,7 @@ export async function serve({
   overdueAfter()
   const store = await QueueStore.connect(queue)
   const interrupt = new Interrupt()
-  const machine = new Machine(store, workers)
+  const machine = new QueueWorkerHost(store, workers)
   printNote(`worker ${machine.name} is ready, with ${workers} ${workers === 1 ? 'thread' : 'threads'}`)
   try {
     let lastWork = performance.now()
@@ -55,7 +55,7 @@ export async function serve({
 }
 
 /** Decides which campaigns this process works on. */
-class Machine {
+class QueueWorkerHost {
   /** Containers may have the same host name and process id. */
   readonly name = `${hostname()}-${randomUUID().slice(0, 4)}`
   private readonly assignments = new Map<string, Assignment>()

@@ -20,10 +20,10 @@ export function overdueAfter(): number {
 }
 
 /** Called with the seed that runs now, or null. Reports a seed that does not end. */
-export type Watch = (seed: number | null) => void
+export type SeedWatcher = (seed: number | null) => void
 
 /** Watches runs of this thread. The main thread reports them, because a handler that loops forever blocks this one. */
-export function watchThisThread(scenario: string): Watch {
+export function watchThisThread(scenario: string): SeedWatcher {
   const asked = overdueAfter()
   return (seed) => {
     const activity = seed === null ? null : { what: `seed ${seed} of ${scenario}`, patience: asked }
@@ -32,7 +32,7 @@ export function watchThisThread(scenario: string): Watch {
 }
 
 /** Watches runs of another thread from this one. */
-function watchAnother(scenario: string, commandOf: (seed: number) => string): Watch {
+function watchAnother(scenario: string, commandOf: (seed: number) => string): SeedWatcher {
   const asked = overdueAfter()
   let waiting: NodeJS.Timeout | undefined
   return (seed) => {

@@ -7,7 +7,7 @@ import { type Cycle, cycleOf } from './cycle.js'
 import { type Past, pastOf } from './past.js'
 import { findSourceLines, type SourceLine } from './source-lines.js'
 import { listSteps, type StepList } from './step-list.js'
-import type { Step, Steps } from './steps.js'
+import type { TraceStep, Steps } from './steps.js'
 
 /** The facts about a failed run that do not depend on the selection of its steps. */
 export interface Analysis extends StepList {
@@ -17,7 +17,7 @@ export interface Analysis extends StepList {
   readonly wire: Wire
   readonly run: Steps
   readonly past: Past
-  readonly lineOf: (step: Step) => SourceLine | undefined
+  readonly lineOf: (step: TraceStep) => SourceLine | undefined
   /** Whether the time limit of a liveness check has passed. */
   readonly isStuck: boolean
   /** One round of the steps that a stuck system repeats. */

@@ -1,11 +1,11 @@
 import { grouped } from '../values.js'
 import { triggerOf } from './step-kinds.js'
-import type { Step } from './steps.js'
+import type { TraceStep } from './steps.js'
 
 /** One turn of what a system repeats until the end of its run. */
 export interface Cycle {
   /** One step of each kind, in the order of time. */
-  readonly steps: readonly Step[]
+  readonly steps: readonly TraceStep[]
   /** The number of further kinds. */
   readonly omitted: number
   /** The length of the turn, ms. */
@@ -19,15 +19,16 @@ const OF_CLIENTS = 3
 const FEWEST = 3
 
 /** Returns a text that is equal for steps that any nodes take in the same way. */
-const actionOf = (step: Step): string =>
+const actionOf = (step: TraceStep): string =>
   `${triggerOf(step)} ${step.received?.isOfProgram ? '' : step.sent.at(0)?.name}`
 
-const kindOf = (step: Step): string => `${step.event.node} ${actionOf(step)}`
+const kindOf = (step: TraceStep): string => `${step.event.node} ${actionOf(step)}`
 
 /** Returns the mean time between the steps of a series, ms. */
-const gapOf = (own: readonly Step[]): number => (own.at(-1)!.event.at - own[0].event.at) / (own.length - 1)
+const gapOf = (own: readonly TraceStep[]): number =>
+  (own.at(-1)!.event.at - own[0].event.at) / (own.length - 1)
 
-const slowestOf = (series: readonly Step[][]): Step[] =>
+const slowestOf = (series: readonly TraceStep[][]): TraceStep[] =>
   series.reduce((a, b) => (gapOf(b) > 1.2 * gapOf(a) ? b : a))
 
 /**
@@ -38,7 +39,7 @@ const slowestOf = (series: readonly Step[][]): Step[] =>
  * @param servers - the nodes that are no clients
  */
 export function cycleOf(
-  all: readonly Step[],
+  all: readonly TraceStep[],
   from: number,
   end: number,
   servers: ReadonlySet<string | undefined>,
@@ -48,7 +49,7 @@ export function cycleOf(
     (own) => own.length >= FEWEST && end - own.at(-1)!.event.at < FEWEST * gapOf(own),
   )
   if (recurring.length === 0) return undefined
-  const isAmongServers = ({ event: { node, peer = node } }: Step): boolean =>
+  const isAmongServers = ({ event: { node, peer = node } }: TraceStep): boolean =>
     servers.has(node) && servers.has(peer)
   // A turn reads best if it begins with a timer or a request of a client. But it must be long enough for what the servers do.
   const drivers = recurring.filter(([{ received }]) => received === undefined)
@@ -73,7 +74,7 @@ export function cycleOf(
 }
 
 /** Divides steps into the first one of each action, and those in which further nodes do the same. */
-function differentFirst(steps: readonly Step[]): { different: Step[]; alike: Step[] } {
+function differentFirst(steps: readonly TraceStep[]): { different: TraceStep[]; alike: TraceStep[] } {
   const different = [...grouped(steps, actionOf).values()].map(([first]) => first)
   return { different, alike: steps.filter((step) => !different.includes(step)) }
 }

@@ -4,12 +4,12 @@ import { momentsOf } from '../html/focus.js'
 import { wireOf } from '../trace-reader.js'
 import { type Analysis, analyze } from './analysis.js'
 import { selectSteps } from './select-steps.js'
-import { type Step, Steps } from './steps.js'
+import { type TraceStep, Steps } from './steps.js'
 
 /** The steps that explain the violation of a run, and what is needed to describe them. */
 export interface Explanation extends Analysis {
   /** The steps to show, in the order of time. */
-  readonly shown: readonly Step[]
+  readonly shown: readonly TraceStep[]
   /** Whether every step and every effect is wanted. */
   readonly hasAll: boolean
 }

@@ -3,27 +3,27 @@ import type { Operation } from '../../../checks/history/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { stallOf } from '../html/stall.js'
 import { namedOperations, nodeOf, probesIn } from '../operations.js'
-import type { Step } from './steps.js'
+import type { TraceStep } from './steps.js'
 
 /** The part of a run that can have caused a violation. */
 export interface Past {
   /** The steps in which the violation showed. Empty if it is about the end of the run, such as something that never happened. */
-  readonly ends: readonly Step[]
+  readonly ends: readonly TraceStep[]
   /** The steps that happened before them, in Lamport's sense. Without `ends`, all steps. */
-  readonly steps: ReadonlySet<Step>
+  readonly steps: ReadonlySet<TraceStep>
   /** The steps that lead to `ends` directly: each has sent the message of the next one, or set its timer. */
-  readonly chain: ReadonlySet<Step>
+  readonly chain: ReadonlySet<TraceStep>
   /** The first steps of the operations that the violation is about. */
-  readonly named: ReadonlySet<Step>
+  readonly named: ReadonlySet<TraceStep>
   /** The first steps of the operations that only test whether the system has recovered. */
-  readonly probes: ReadonlySet<Step>
+  readonly probes: ReadonlySet<TraceStep>
   /** The id of the last event that can have caused the violation. */
   readonly lastEvent: number
 }
 
 /** Finds the causal past of a violation, or of the operations of its counterexample. */
 export function pastOf(
-  all: readonly Step[],
+  all: readonly TraceStep[],
   result: RunResult,
   violation: Violation,
   isStuck: boolean,
@@ -34,7 +34,7 @@ export function pastOf(
       step.event.kind === 'invoke' ? [[`${step.event.node} ${step.event.at}`, step]] : [],
     ),
   )
-  const stepsOf = (operations: Iterable<Operation>): Set<Step> =>
+  const stepsOf = (operations: Iterable<Operation>): Set<TraceStep> =>
     new Set(
       [...operations].flatMap(({ process, invoked }) => begins.get(`${nodeOf(process)} ${invoked}`) ?? []),
     )
@@ -54,7 +54,11 @@ export function pastOf(
   return { ends, steps, chain, named, probes: stepsOf(probesIn(history, plan)), lastEvent }
 }
 
-function endsOf(all: readonly Step[], { at, node }: Violation, judged: readonly Operation[]): Step[] {
+function endsOf(
+  all: readonly TraceStep[],
+  { at, node }: Violation,
+  judged: readonly Operation[],
+): TraceStep[] {
   if (at !== undefined) {
     const before = all.filter(({ event }) => event.at <= at)
     const last = before.findLast(({ event }) => node !== undefined && event.node === node) ?? before.at(-1)

@@ -8,7 +8,7 @@ import type { Explanation } from './explanation.js'
 import { MAX_STATES } from './select-steps.js'
 import { type Detail, StepTexts } from './step-text.js'
 import type { SourceLine } from './source-lines.js'
-import type { Step } from './steps.js'
+import type { TraceStep } from './steps.js'
 
 /** One entry of an explanation, as the terminal, the HTML report and diagrams show it. */
 export interface Row {
@@ -28,7 +28,7 @@ export interface Row {
   /** Whether the violation has occurred in this step. */
   readonly isViolating?: boolean
   /** Absent for the end of the faults, for a cycle, and for the state of a process at the end of the run. */
-  readonly step?: Step
+  readonly step?: TraceStep
 }
 
 /** The largest number of characters of a node's state. */
@@ -47,7 +47,7 @@ export function rowsOf(explanation: Explanation, end: number, isCompact = false)
   const detail: Detail = hasAll ? 'all' : isCompact ? 'compact' : 'usual'
   const round = hasAll ? [] : (explanation.cycle?.steps ?? [])
   const texts = new StepTexts(explanation, [...shown, ...round], detail)
-  const rows = (steps: readonly Step[]): Row[] => stepRows(steps, explanation, texts)
+  const rows = (steps: readonly TraceStep[]): Row[] => stepRows(steps, explanation, texts)
   const steps = withStory(rows(shown.filter((step) => !round.includes(step))), explanation)
   if (past.ends.length > 0) return withFairPhase(steps, explanation, past.ends.at(-1)!.event.at)
   return [
@@ -62,7 +62,7 @@ function cycleHeading({ steps, omitted, period }: Cycle): Row {
   return heading(steps[0].event.at, `these steps repeat every ${Math.round(period)} ms until the end${more}:`)
 }
 
-function stepRows(steps: readonly Step[], { lineOf, past, run }: Explanation, texts: StepTexts): Row[] {
+function stepRows(steps: readonly TraceStep[], { lineOf, past, run }: Explanation, texts: StepTexts): Row[] {
   const rows: Row[] = []
   for (const step of steps) {
     const { at, node } = step.event
@@ -87,12 +87,21 @@ function stepRows(steps: readonly Step[], { lineOf, past, run }: Explanation, te
 }
 
 /** Returns whether a message or timer has reached a node whose changes would be visible. */
-const isOfProcess = ({ event, received }: Step, { lastFields }: Explanation['run']): boolean =>
+const isOfProcess = ({ event, received }: TraceStep, { lastFields }: Explanation['run']): boolean =>
   received === undefined ? event.kind === 'timeout' && lastFields.has(event.node!) : !received.isOfProgram
 
 /** Returns whether one broadcast or command has the same effect on two nodes. */
-function isAlike(a: Step, b: Step): boolean {
-  const factsOf = ({ event, received, changes, writes, refusals, results, logs, sent }: Step): unknown => [
+function isAlike(a: TraceStep, b: TraceStep): boolean {
+  const factsOf = ({
+    event,
+    received,
+    changes,
+    writes,
+    refusals,
+    results,
+    logs,
+    sent,
+  }: TraceStep): unknown => [
     received === undefined ? [event.kind, event.at, event.payload] : [received.name, received.content],
     [changes, writes, refusals, results.map(({ payload }) => payload), logs.map(({ text }) => text)],
     sent.map(({ name, content, to, arrival }) => [name, content, to, arrival?.kind]),
@@ -174,7 +183,7 @@ function stateRows(
     })
 }
 
-function waiting(steps: readonly Step[], timers: readonly string[]): string {
+function waiting(steps: readonly TraceStep[], timers: readonly string[]): string {
   const since = steps.findLastIndex(({ event }) => event.kind === 'start')
   const call = steps
     .slice(since)

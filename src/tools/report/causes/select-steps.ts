@@ -5,7 +5,7 @@ import type { Analysis } from './analysis.js'
 import { fieldOf } from './changes.js'
 import { greetingsIn, kindOf, triggerOf } from './step-kinds.js'
 import { changesSomething, hasEffect, hasError, SMALL_PLAN } from './step-list.js'
-import type { Step } from './steps.js'
+import type { TraceStep } from './steps.js'
 
 /** The default number of rows. The state of a program is not visible, so its shrunk failure needs more messages. */
 const MAX_ROWS = { processes: 40, programs: 72 }
@@ -26,7 +26,7 @@ const MAX_DISTANCE = 9
 const COST = { doubling: 3, client: 2, noChange: 2, noEffect: 2, outsidePast: 2, clue: -4 }
 
 /** Returns the selected steps in the order of time. @param most - the largest number of steps */
-export function selectSteps(analysis: Analysis, most?: number): Step[] {
+export function selectSteps(analysis: Analysis, most?: number): TraceStep[] {
   const { listed, past, isStuck, cycle } = analysis
   if (listed.length <= Math.min(most ?? Infinity, SHORT_RUN)) return [...listed]
   const witnesses = [...witnessesOf(analysis), ...(isStuck ? lastChangesOf(analysis) : [])]
@@ -47,7 +47,7 @@ export function selectSteps(analysis: Analysis, most?: number): Step[] {
 }
 
 interface Candidate {
-  readonly step: Step
+  readonly step: TraceStep
   readonly kind: string
   readonly cost: number
 }
@@ -58,7 +58,11 @@ interface Candidate {
  * @param origins - the steps from which distances are counted
  * @param restarts - further origins. The steps whose changes they have lost are clues
  */
-function rankSteps(analysis: Analysis, origins: readonly Step[], restarts: readonly Step[]): Candidate[] {
+function rankSteps(
+  analysis: Analysis,
+  origins: readonly TraceStep[],
+  restarts: readonly TraceStep[],
+): Candidate[] {
   const links = new Links(analysis.run.all)
   const distances = links.distancesFrom([...origins, ...restarts])
   const lost = new Set(restarts.flatMap((step) => links.writersOf(step)))
@@ -76,7 +80,12 @@ function rankSteps(analysis: Analysis, origins: readonly Step[], restarts: reado
 }
 
 /** Adds candidates until the budget is used, but only a few that are alike. */
-function fill(selected: Set<Step>, ranked: readonly Candidate[], budget: number, analysis: Analysis): void {
+function fill(
+  selected: Set<TraceStep>,
+  ranked: readonly Candidate[],
+  budget: number,
+  analysis: Analysis,
+): void {
   const counts = new Map<string, number>()
   const isWithin = (key: string, limit: number): boolean =>
     counts.set(key, (counts.get(key) ?? 0) + 1).get(key)! <= limit
@@ -99,8 +108,8 @@ function defaultBudgetOf({ run, past, cycle, trace, isShrunk }: Analysis): numbe
 }
 
 /** Returns the steps that a reader expects in any case: faults, the operations of the violation, and restarts. */
-function landmarksOf({ listed, run, past, isFault, isOperation }: Analysis): Step[] {
-  const isNamed = (step: Step): boolean => past.named.has(step.ends ?? step)
+function landmarksOf({ listed, run, past, isFault, isOperation }: Analysis): TraceStep[] {
+  const isNamed = (step: TraceStep): boolean => past.named.has(step.ends ?? step)
   const lifecycle = listed.filter(
     ({ event }) => ['exit', 'start', 'resume', 'operate'].includes(event.kind) && event.payload !== 1,
   )
@@ -117,8 +126,8 @@ function landmarksOf({ listed, run, past, isFault, isOperation }: Analysis): Ste
 }
 
 /** Returns the steps whose results the check has compared. */
-function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): Step[] {
-  const isServer = ({ event }: Step): boolean => run.serverIds.has(event.node)
+function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): TraceStep[] {
+  const isServer = ({ event }: TraceStep): boolean => run.serverIds.has(event.node)
   const ofOperations = [...past.named]
     .slice(-4)
     .map(
@@ -130,7 +139,7 @@ function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): Step[
   if (ofOperations.length > 0 || isStuck) return [...past.ends, ...ofOperations]
   // A check often compares two nodes, and its message names their values.
   const words = wordsOf(violation.message)
-  const score = ({ event, changes, results }: Step): number => {
+  const score = ({ event, changes, results }: TraceStep): number => {
     const values = [...changes.map(({ to }) => to), ...results.map(({ payload }) => payload)]
     return [...wordsOf(`${event.node} ${plain(values, 600)}`)].filter((word) => words.has(word)).length
   }
@@ -147,9 +156,9 @@ function witnessesOf({ listed, run, past, violation, isStuck }: Analysis): Step[
 const wordsOf = (text: string): Set<string> => new Set(text.match(/[\p{L}\p{N}]+/gu))
 
 /** Returns for each server the last steps that gave a field the value that it has kept for the second half of the stall. */
-function lastChangesOf({ listed, run, trace, isClock }: Analysis): Step[] {
+function lastChangesOf({ listed, run, trace, isClock }: Analysis): TraceStep[] {
   const middle = (trace.processes.fairPhase!.from + (listed.at(-1)?.event.at ?? 0)) / 2
-  const lastWriters = new Map<string, Step>()
+  const lastWriters = new Map<string, TraceStep>()
   for (const step of listed)
     for (const change of run.serverIds.has(step.event.node) ? step.changes : [])
       if (!isClock(change)) lastWriters.set(`${step.event.node} ${normalizeLogLine(change.path)}`, step)
@@ -161,7 +170,7 @@ function lastChangesOf({ listed, run, trace, isClock }: Analysis): Step[] {
 }
 
 /** Follows the messages that have led to a step back to a timer or a client. */
-function chainTo(last: Step, { run, isStuck }: Analysis): Step[] {
+function chainTo(last: TraceStep, { run, isStuck }: Analysis): TraceStep[] {
   const chain = [last]
   for (let step = last; chain.length < (isStuck ? 1 : MAX_CHAIN); step = step.cause) {
     const { event, received, cause } = step
@@ -178,10 +187,10 @@ function chainTo(last: Step, { run, isStuck }: Analysis): Step[] {
 
 /** Links each step to its cause, to the receivers of its messages, and to the earlier steps of its node that it depends on. */
 class Links {
-  private readonly writers = new Map<Step, Step[]>()
+  private readonly writers = new Map<TraceStep, TraceStep[]>()
 
-  constructor(all: readonly Step[]) {
-    const lastWriters = new Map<string, Step>()
+  constructor(all: readonly TraceStep[]) {
+    const lastWriters = new Map<string, TraceStep>()
     for (const step of all) {
       const keys = step.changes.map((one) =>
         [one.path, fieldOf(one)].map((name) => `${step.event.node} ${name}`),
@@ -193,11 +202,11 @@ class Links {
   }
 
   /** Returns the last earlier steps that have changed the same fields. */
-  writersOf(step: Step): readonly Step[] {
+  writersOf(step: TraceStep): readonly TraceStep[] {
     return this.writers.get(step) ?? []
   }
 
-  distancesFrom(steps: readonly Step[]): Map<Step, number> {
+  distancesFrom(steps: readonly TraceStep[]): Map<TraceStep, number> {
     const distances = new Map(steps.map((step) => [step, 0]))
     for (const [step, distance] of distances) {
       if (distance + 1 >= MAX_DISTANCE) break
@@ -212,7 +221,7 @@ class Links {
 }
 
 /** Returns a text that is equal for steps with the same trigger that change the same fields, and send and report the same kinds of things. */
-function signatureOf(step: Step, { isLate, isClock }: Analysis): string {
+function signatureOf(step: TraceStep, { isLate, isClock }: Analysis): string {
   const { received, changes, results, logs, sent } = step
   const parts = [
     ...changes.flatMap((change) => (isClock(change) ? [] : fieldOf(change))),
@@ -224,7 +233,7 @@ function signatureOf(step: Step, { isLate, isClock }: Analysis): string {
 }
 
 /** Returns a text that is equal for the steps of one node that differ only in their time. */
-function repeatKeyOf(step: Step, { isClock }: Analysis): string {
+function repeatKeyOf(step: TraceStep, { isClock }: Analysis): string {
   const { event, received, changes, results, logs, sent, operation } = step
   const effects = [
     changes.filter((change) => !isClock(change)),
@@ -236,7 +245,7 @@ function repeatKeyOf(step: Step, { isClock }: Analysis): string {
   return plain([event.node, event.peer, triggerOf(step), operation?.event.id, effects, content], 1_000)
 }
 
-function surchargeOf(step: Step, { run, past, isLate, isClock }: Analysis): number {
+function surchargeOf(step: TraceStep, { run, past, isLate, isClock }: Analysis): number {
   const { event, received, logs } = step
   const isClue = hasError(step) || logs.some(({ severity }) => severity) || (received && isLate(received))
   const changes = step.changes.filter((change) => !isClock(change))
@@ -252,7 +261,7 @@ function surchargeOf(step: Step, { run, past, isLate, isClock }: Analysis): numb
 }
 
 /** Returns a function that rejects the routine of programs: the greetings of connections, and the gossip among servers such as databases. */
-function relevanceIn({ listed, run: { servers } }: Analysis): (step: Step) => boolean {
+function relevanceIn({ listed, run: { servers } }: Analysis): (step: TraceStep) => boolean {
   const greetings = greetingsIn(listed)
   return (step) => {
     const { node, peer = node } = step.event

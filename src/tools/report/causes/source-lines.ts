@@ -2,7 +2,7 @@
 import { parseStackFrame } from '../../../engine/input/index.js'
 import { getUserFrames } from '../../../engine/kernel/guard/calling-line.js'
 import type { Trace } from '../../../engine/trace/index.js'
-import type { Step, Steps } from './steps.js'
+import type { TraceStep, Steps } from './steps.js'
 
 /** A line of the user's code. */
 export interface SourceLine {
@@ -30,7 +30,7 @@ interface Frame {
 
 /** The steps of a sample that reach a place, and their kinds. */
 interface Usage {
-  readonly steps: Set<Step>
+  readonly steps: Set<TraceStep>
   readonly kinds: Set<string>
 }
 
@@ -38,7 +38,7 @@ interface Usage {
 const SAMPLE_SIZE = 20
 
 /** Returns a function that finds the source line of a step. It returns undefined if no line was observed. */
-export function findSourceLines(trace: Trace, run: Steps): (step: Step) => SourceLine | undefined {
+export function findSourceLines(trace: Trace, run: Steps): (step: TraceStep) => SourceLine | undefined {
   const findFrame = findSourceFrames(trace, run)
   return (step) => {
     const frame = parseStackFrame(findFrame(step) ?? '')
@@ -50,7 +50,7 @@ export function findSourceLines(trace: Trace, run: Steps): (step: Step) => Sourc
  * Returns a function that finds the stack frame of a step's source line: the innermost line that no other kind of step reaches. This skips
  * wrappers such as `send`. If all lines are shared, it takes the one that the fewest kinds reach.
  */
-export function findSourceFrames(trace: Trace, run: Steps): (step: Step) => string | undefined {
+export function findSourceFrames(trace: Trace, run: Steps): (step: TraceStep) => string | undefined {
   const effects = groupEffects(trace, run)
   const parsed = new Map<Error, Frame[]>()
   const framesOf = ({ stack }: Effect): Frame[] => {
@@ -76,8 +76,8 @@ export function findSourceFrames(trace: Trace, run: Steps): (step: Step) => stri
   }
 }
 
-function groupEffects({ gaps, processes }: Trace, run: Steps): Map<Step, Effect[]> {
-  const effects = new Map<Step, Effect[]>()
+function groupEffects({ gaps, processes }: Trace, run: Steps): Map<TraceStep, Effect[]> {
+  const effects = new Map<TraceStep, Effect[]>()
   // The ids of events do not apply to an excerpt with gaps.
   if (gaps.length > 0) return effects
   const assignments = (processes.assignments ?? []).map((one) => ({ ...one, kind: 'assignment' as const }))
@@ -98,7 +98,7 @@ function parseFrames(stack: Error): Frame[] {
 
 function sampleUsages(
   trace: Trace,
-  effects: ReadonlyMap<Step, readonly Effect[]>,
+  effects: ReadonlyMap<TraceStep, readonly Effect[]>,
   framesOf: (effect: Effect) => readonly Frame[],
 ): Map<string, Usage> {
   const usages = new Map<string, Usage>()
@@ -111,7 +111,7 @@ function sampleUsages(
     // A step includes the messages that its node sends to itself, but their handlers do not belong to its kind.
     const direct = own.filter(({ event }) => event === step.event.id || trace.get(event).kind !== 'deliver')
     for (const { place } of direct.flatMap(framesOf)) {
-      const { steps, kinds } = usages.get(place) ?? { steps: new Set<Step>(), kinds: new Set<string>() }
+      const { steps, kinds } = usages.get(place) ?? { steps: new Set<TraceStep>(), kinds: new Set<string>() }
       usages.set(place, { steps: steps.add(step), kinds: kinds.add(kindOf(step)) })
     }
   }
@@ -119,7 +119,7 @@ function sampleUsages(
 }
 
 /** Returns the trigger of a step without its data. Numbers in the name of a timer are durations or ids. */
-function kindOf({ event, received }: Step): string {
+function kindOf({ event, received }: TraceStep): string {
   if (received !== undefined) return received.isOfProgram ? 'data' : `message ${received.name}`
   const timer = event.kind === 'timeout' ? String(event.payload).replace(/\(.*\)|[\d., ]+/gs, '') : ''
   return `${event.kind} ${timer}`

@@ -2,7 +2,7 @@ import { normalizeLogLine } from '../../../engine/trace/log-level.js'
 import { typeIn } from '../text/shorten.js'
 import { grouped } from '../values.js'
 import type { Change } from './changes.js'
-import type { Message, Step } from './steps.js'
+import type { Message, TraceStep } from './steps.js'
 import { getTimerName } from '../../../engine/kernel/storage-event.js'
 
 /** The smallest number of comparisons, and the share of them that must agree, for a statement about a field. */
@@ -12,7 +12,7 @@ const MAX_OF = 0.7
 const OF_NAME = 80
 
 /** Returns a function that recognises changes of clock fields: numbers that grow as time passes, such as a deadline or the time of a heartbeat. */
-export function clockFields(steps: readonly Step[]): (change: Change) => boolean {
+export function clockFields(steps: readonly TraceStep[]): (change: Change) => boolean {
   const last = new Map<string, { readonly at: number; readonly value: number }>()
   const votes = new Map<string, boolean[]>()
   for (const { event, changes } of steps)
@@ -42,7 +42,7 @@ export function kindOf({ name, content, isOfProgram }: Message): string {
 export const isNameless = (name: string): boolean => name === 'message' || name === 'request'
 
 /** Returns a text that is equal for steps that begin in the same way. */
-export function triggerOf({ event: { kind, payload }, received }: Step): string {
+export function triggerOf({ event: { kind, payload }, received }: TraceStep): string {
   if (received !== undefined) return kindOf(received)
   return kind === 'timeout' ? `timer ${normalizeLogLine(getTimerName(payload))}` : kind
 }
@@ -51,13 +51,13 @@ export function triggerOf({ event: { kind, payload }, received }: Step): string 
 const OF_GREETING = 4
 
 /** Finds the requests with which programs begin their connections: the same requests and answers have begun another one, outside of any operation. */
-export function greetingsIn(steps: readonly Step[]): Set<Step> {
+export function greetingsIn(steps: readonly TraceStep[]): Set<TraceStep> {
   const requests = steps.filter(({ received }) => received?.isOfProgram && !received.isAnswer)
   const first = [...grouped(requests, ({ received }) => received!.connection).values()].flatMap((own) =>
     own.slice(0, OF_GREETING),
   )
   // Several requests may arrive in one step.
-  const partsOf = ({ event, received, sent }: Step): string[] =>
+  const partsOf = ({ event, received, sent }: TraceStep): string[] =>
     [received!, ...sent].flatMap(({ name }) =>
       name.split('; ').map((part) => `${event.node} ${normalizeLogLine(part).slice(0, OF_NAME)}`),
     )
@@ -65,7 +65,7 @@ export function greetingsIn(steps: readonly Step[]): Set<Step> {
   for (const step of first.filter(({ operation }) => operation === undefined))
     for (const part of partsOf(step))
       connections.set(part, (connections.get(part) ?? new Set()).add(step.received!.connection))
-  const isKnown = (step: Step): boolean =>
+  const isKnown = (step: TraceStep): boolean =>
     partsOf(step).every((part) =>
       [...(connections.get(part) ?? [])].some((other) => other !== step.received!.connection),
     )

@@ -3,18 +3,18 @@ import type { Plan } from '../../../runs/run/index.js'
 import type { Change } from './changes.js'
 import type { Past } from './past.js'
 import { clockFields } from './step-kinds.js'
-import type { Message, Step, Steps } from './steps.js'
+import type { Message, TraceStep, Steps } from './steps.js'
 
 /** The steps of a failed run from which a report selects. */
 export interface StepList {
   /** The steps up to the violation, and the later ones of a small plan. Each received message has its sender among them. */
-  readonly complete: readonly Step[]
+  readonly complete: readonly TraceStep[]
   /** Those of them that need their own row. */
-  readonly listed: readonly Step[]
+  readonly listed: readonly TraceStep[]
   /** Returns whether a step is a fault of a small plan, or is affected by one of its delays or losses. */
-  readonly isFault: (step: Step) => boolean
+  readonly isFault: (step: TraceStep) => boolean
   /** Returns whether a step begins or ends an operation of a small plan, or one that the violation names. */
-  readonly isOperation: (step: Step) => boolean
+  readonly isOperation: (step: TraceStep) => boolean
   /** Whether the plan is small. */
   readonly isShrunk: boolean
   readonly isClock: (change: Change) => boolean
@@ -34,12 +34,12 @@ export function listSteps(run: Steps, past: Past, plan: Plan): StepList {
   const planned = new Set(decided.map(({ link, n }) => `${link} ${n}`))
   const isPlanned = ({ arrival }: Message): boolean =>
     arrival !== undefined && planned.has(`${arrival.peer}>${arrival.node} ${arrival.n}`)
-  const isFault = ({ event, received, sent }: Step): boolean =>
+  const isFault = ({ event, received, sent }: TraceStep): boolean =>
     ['fault', 'crash', 'pause'].includes(event.kind)
       ? faults.length <= SMALL_PLAN
       : (received !== undefined && isPlanned(received)) ||
         sent.some((message) => message.arrival?.kind === 'drop' && isPlanned(message))
-  const isOperation = (step: Step): boolean => {
+  const isOperation = (step: TraceStep): boolean => {
     const begin = step.event.kind === 'invoke' ? step : step.ends
     if (begin === undefined) return false
     return past.named.has(begin) || (operations.length <= SMALL_PLAN && !past.probes.has(begin))
@@ -52,7 +52,7 @@ export function listSteps(run: Steps, past: Past, plan: Plan): StepList {
   const lateAfter = Math.max(LATE_MS, LATE_FACTOR * transits.sort((a, b) => a - b)[transits.length >> 1])
   const isLate = (message: Message): boolean => transitOf(message) > lateAfter || isPlanned(message)
   const fatal = new Set(steps.map(({ event, previous }) => (event.kind === 'exit' ? previous : undefined)))
-  const needsRow = (step: Step): boolean => {
+  const needsRow = (step: TraceStep): boolean => {
     const { event, sent } = step
     if (past.ends.includes(step) || hasError(step)) return true
     const isHost = run.hosts.has(event.node)
@@ -79,14 +79,14 @@ export function listSteps(run: Steps, past: Past, plan: Plan): StepList {
 }
 
 /** An operation of the plan may end after the violation, so its answer may lack a sender. */
-function withSenders(steps: readonly Step[]): Step[] {
+function withSenders(steps: readonly TraceStep[]): TraceStep[] {
   const closed = new Set(steps)
   for (const { received } of closed) if (received?.sender) closed.add(received.sender)
   return [...closed].sort((a, b) => a.event.id - b.event.id)
 }
 
 /** Returns whether a step only receives a reply, which the row of its request shows. */
-function isInRowOfRequest({ received, sent }: Step, isLate: StepList['isLate']): boolean {
+function isInRowOfRequest({ received, sent }: TraceStep, isLate: StepList['isLate']): boolean {
   if (received?.isAnswer !== true || received.sender === undefined || isLate(received)) return false
   // The receivers of its messages show these.
   return sent.every(
@@ -95,7 +95,7 @@ function isInRowOfRequest({ received, sent }: Step, isLate: StepList['isLate']):
 }
 
 /** Returns whether a process gets an error from `env`, or a program gets only a part of a write or cannot connect. */
-export const hasError = ({ received, unknownHosts, refusals }: Step): boolean =>
+export const hasError = ({ received, unknownHosts, refusals }: TraceStep): boolean =>
   refusals !== undefined ||
   unknownHosts !== undefined ||
   received?.isSplit === true ||
@@ -103,13 +103,13 @@ export const hasError = ({ received, unknownHosts, refusals }: Step): boolean =>
 
 const transitOf = ({ arrival, sentAt }: Message): number => (arrival?.at ?? sentAt) - sentAt
 
-export const changesSomething = ({ changes, writes, results, logs }: Step): boolean =>
+export const changesSomething = ({ changes, writes, results, logs }: TraceStep): boolean =>
   changes.length + writes.length + results.length + logs.length > 0
 
-export const hasEffect = (step: Step): boolean => changesSomething(step) || step.sent.length > 0
+export const hasEffect = (step: TraceStep): boolean => changesSomething(step) || step.sent.length > 0
 
 /** Returns whether a program's timer only does background work that other steps show, or a connection is closed while no operation is under way. */
-function isIdle({ event, received, sent, open, operation }: Step): boolean {
+function isIdle({ event, received, sent, open, operation }: TraceStep): boolean {
   const isClosing = open === 0 && sent.every((message) => message.isClosing)
   if (event.kind !== 'timeout') return isClosing && received?.isClosing === true
   const onlyAsks = operation === undefined && sent.every(({ receiver, isAnswer }) => receiver && !isAnswer)
@@ -117,7 +117,7 @@ function isIdle({ event, received, sent, open, operation }: Step): boolean {
 }
 
 /** Returns whether a step is the beginning or the end of a fault that another step shows. */
-function isDuplicate(steps: readonly Step[], index: number): boolean {
+function isDuplicate(steps: readonly TraceStep[], index: number): boolean {
   const { kind, payload } = steps[index].event
   if (kind !== 'fault') return false
   const fault = payload as Fault & { readonly ended?: Fault }

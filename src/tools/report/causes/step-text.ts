@@ -11,7 +11,7 @@ import type { Explanation } from './explanation.js'
 import { type Effect, joinEffects, Priority, priorityOf } from './effects.js'
 import { isNameless, kindOf } from './step-kinds.js'
 import { changesSomething } from './step-list.js'
-import type { Message, Step, Write } from './steps.js'
+import type { Message, TraceStep, Write } from './steps.js'
 import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
 /** `compact` is for rows that would not fit on one line. `all` leaves out no effect of a step. */
@@ -35,7 +35,7 @@ type Context = Pick<Explanation, 'trace' | 'wire' | 'run' | 'isClock' | 'isLate'
 
 /** Describes the steps of one list. A message is written once: where it arrives if that step is in the list, and else where it is sent. */
 export class StepTexts {
-  private readonly shown: ReadonlySet<Step | undefined>
+  private readonly shown: ReadonlySet<TraceStep | undefined>
   private readonly times: readonly number[]
   private readonly shortener: Shortener
   private readonly limits: (typeof LIMITS)[Detail]
@@ -44,7 +44,7 @@ export class StepTexts {
 
   constructor(
     private readonly context: Context,
-    steps: readonly Step[],
+    steps: readonly TraceStep[],
     private readonly detail: Detail = 'usual',
   ) {
     this.shown = new Set(steps)
@@ -66,7 +66,7 @@ export class StepTexts {
   }
 
   /** Returns what has reached the process, such as `← n1 vote {term: 2}`. */
-  trigger(step: Step): string {
+  trigger(step: TraceStep): string {
     const { event, received } = step
     const { trace, wire } = this.context
     if (received !== undefined) return this.arrival(step, received)
@@ -83,7 +83,7 @@ export class StepTexts {
     return `gets ${command}${given === undefined ? '' : ` ${this.show(given)}`}`
   }
 
-  private arrival(step: Step, message: Message): string {
+  private arrival(step: TraceStep, message: Message): string {
     const { trace, wire, isLate } = this.context
     const { event } = step
     const when = isLate(message) ? ` (sent at ${rounded(message.sentAt)} ms)` : ''
@@ -93,7 +93,7 @@ export class StepTexts {
   }
 
   /** Returns whether a compact row has only the type of its message, because its changes show what matters of the content. */
-  private isSummarized(step: Step): boolean {
+  private isSummarized(step: TraceStep): boolean {
     const message = step.received!
     if (this.detail !== 'compact' || message.isOfProgram || this.isViolating(step)) return false
     if (isNameless(kindOf(message)) || message.isAnswer) return false
@@ -102,29 +102,29 @@ export class StepTexts {
   }
 
   /** Returns the time at which a message was sent, unless its row says so or another row shows its sender. */
-  sendingTime({ received }: Step): number | undefined {
+  sendingTime({ received }: TraceStep): number | undefined {
     // The row of a program's request stands for its sending too.
     if (received?.sender === undefined || received.isOfProgram || this.shown.has(received.sender))
       return undefined
     return this.context.isLate(received) ? undefined : received.sentAt
   }
 
-  private isViolating(step: Step): boolean {
+  private isViolating(step: TraceStep): boolean {
     return this.context.past?.ends.includes(step) === true
   }
 
   /** Numbers the connection of a request, if the list has several from this program to this server: `app#2`. */
-  private sender({ event, received }: Step): string {
+  private sender({ event, received }: TraceStep): string {
     const connections = this.connections.get(`${event.peer} ${event.node}`) ?? []
     const index = connections.length > 1 ? connections.indexOf(received!.connection) : -1
     return index === -1 ? event.peer! : `${event.peer}#${index + 1}`
   }
 
-  effects(step: Step): string {
+  effects(step: TraceStep): string {
     return joinEffects(this.listEffects(step))
   }
 
-  listEffects(step: Step): Effect[] {
+  listEffects(step: TraceStep): Effect[] {
     const { event, ends, refusals = [], unknownHosts = [], logs } = step
     const { isClock } = this.context
     // A client only stores and forgets its request when an operation begins and ends.
@@ -199,7 +199,7 @@ export class StepTexts {
   }
 
   /** Describes the writes of a step. A `Durable` in a field needs no text, because the changes of the fields show it. */
-  private writes(step: Step): string[] {
+  private writes(step: TraceStep): string[] {
     const isInField = step.changes.some(({ isOnDisk }) => isOnDisk)
     const textOf = (write: Write): string => {
       if (write.key !== undefined) return this.stored(write)
@@ -221,7 +221,7 @@ export class StepTexts {
   }
 
   /** Describes notes and outcomes. A compact row has only the first and the last of a series of notes. */
-  private results(step: Step): string[] {
+  private results(step: TraceStep): string[] {
     const seriesOf = (event: TraceEvent): unknown =>
       this.detail === 'compact' && event.kind === 'note'
         ? (event.payload as { readonly kind: string }).kind
@@ -247,7 +247,10 @@ export class StepTexts {
   }
 
   /** Describes a write. Its record is left out if it only copies fields that the step has changed. */
-  private write({ operation, file, payload, changes }: Write, { fields, changes: ofFields }: Step): string {
+  private write(
+    { operation, file, payload, changes }: Write,
+    { fields, changes: ofFields }: TraceStep,
+  ): string {
     if (operation !== 'append' && operation !== 'replace')
       return `${operation}s ${file}${payload === undefined ? '' : ` to ${this.show(payload)}`}`
     const held = new Set(
@@ -261,7 +264,7 @@ export class StepTexts {
     return `writes ${file} ${changes === undefined ? this.show(payload) : `(${this.changesText(changes)})`}`
   }
 
-  private result(event: TraceEvent, { received }: Step): string {
+  private result(event: TraceEvent, { received }: TraceStep): string {
     const { trace, wire } = this.context
     const text = (eventText(event, trace, wire, { show: this.show }) ?? '').replace(/^note /, 'notes ')
     // The answer of a program is already in the line.
@@ -274,7 +277,7 @@ export class StepTexts {
   }
 
   /** Describes messages. A broadcast is one entry. */
-  private sent(step: Step): Effect[] {
+  private sent(step: TraceStep): Effect[] {
     const isCompact = this.detail === 'compact' && !this.isViolating(step)
     // The content of a message matters only where it has an effect. A caller may keep a reply without any.
     const isNamed = ({ isOfProgram, isAnswer }: Message): boolean => isCompact && !isOfProgram && !isAnswer
@@ -350,7 +353,7 @@ function shortenFrames(text: string): string {
 const rounded = (ms: number): number => Number(ms.toFixed(3))
 
 /** Describes the end of a sleep, or of the time limit of a call. */
-function wakeText({ event, cause }: Step): string {
+function wakeText({ event, cause }: TraceStep): string {
   const open = (cause?.sent ?? []).filter(
     ({ isCall, reply }) => isCall && (reply?.arrival?.kind !== 'deliver' || reply.arrival.id > event.id),
   )

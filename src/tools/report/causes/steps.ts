@@ -10,7 +10,7 @@ import { getStorageLabel } from '../../../engine/kernel/storage-event.js'
 
 /** A message between two steps. For a program, it is a whole request or answer, and not a segment. */
 export interface Message {
-  readonly sender: Step | undefined
+  readonly sender: TraceStep | undefined
   readonly to: string
   /** Its type. For a program, its whole text. */
   readonly name: string
@@ -30,7 +30,7 @@ export interface Message {
   readonly sentAt: number
   /** The event of its arrival or its loss. Absent if the run ended first. */
   arrival?: TraceEvent
-  receiver?: Step
+  receiver?: TraceStep
 }
 
 /** A write to a file, and its difference from the former content if it replaces that. */
@@ -46,19 +46,19 @@ export interface Write {
 }
 
 /** One call of a process: what reached it, what it changed, and what it sent. A fault is a step without a process. */
-export interface Step {
+export interface TraceStep {
   /** The event with which it begins. */
   readonly event: TraceEvent
   /** The step that sent its message or set its timer. */
-  readonly cause: Step | undefined
+  readonly cause: TraceStep | undefined
   /** The step of the same node before it. */
-  readonly previous: Step | undefined
+  readonly previous: TraceStep | undefined
   /** The step in which a client began the operation that has caused it. */
-  operation: Step | undefined
+  operation: TraceStep | undefined
   /** The number of operations that are under way. */
   readonly open: number
   /** The first step of the operation that it ends. */
-  ends?: Step | undefined
+  ends?: TraceStep | undefined
   readonly received: Message | undefined
   changes: readonly Change[]
   /** The fields of its process after it, if it has changed them. */
@@ -95,7 +95,7 @@ const MEMBER_START = 'to start'
 const MEMBER_STORE = 'store'
 
 /** Returns whether a timer only continues a program, or starts the code of a member. */
-const isInternalTimer = (name: unknown, cause: Step | undefined): boolean =>
+const isInternalTimer = (name: unknown, cause: TraceStep | undefined): boolean =>
   /^of 0 ms/.test(String(name)) || (name === MEMBER_START && cause?.event.kind === 'start')
 
 const isStoreRecord = (record: unknown): record is { readonly key: string; readonly value?: unknown } =>
@@ -106,7 +106,7 @@ const isStoreRecord = (record: unknown): record is { readonly key: string; reado
 /** Divides the events of a run into steps. */
 export class Steps {
   /** The steps in the order of time. */
-  readonly all: Step[] = []
+  readonly all: TraceStep[] = []
   /** The nodes that host a program or a server for programs. */
   readonly hosts = new Set<string | undefined>()
   /** The nodes that are no clients. */
@@ -119,11 +119,11 @@ export class Steps {
   readonly lastFields = new Map<string, ProcessSnapshot['fields']>()
   readonly policyNotes: PolicyNotes
   /** The step of each event. An event that a program does not notice has the step that has led to it. */
-  private readonly ofEvent: (Step | undefined)[] = []
+  private readonly ofEvent: (TraceStep | undefined)[] = []
   /** The operation of each client that has not ended. */
-  private readonly open = new Map<string | undefined, Step>()
-  private readonly last = new Map<string | undefined, Step>()
-  private readonly current = new Map<string | undefined, Step>()
+  private readonly open = new Map<string | undefined, TraceStep>()
+  private readonly last = new Map<string | undefined, TraceStep>()
+  private readonly current = new Map<string | undefined, TraceStep>()
   private readonly messages = new Map<number, Message>()
   /** The fields of each process before its current step. */
   private readonly fieldsBefore = new Map<string, ProcessSnapshot['fields'] | undefined>()
@@ -133,7 +133,7 @@ export class Steps {
   private readonly files = new Map<string | undefined, Map<string, unknown>>()
   /** The second files of `Durable`s, which hold only their answers. */
   private readonly internalFiles = new Set<string>()
-  private readonly flushing = new Set<Step | undefined>()
+  private readonly flushing = new Set<TraceStep | undefined>()
   private readonly logs: LogEntries
 
   constructor(
@@ -159,7 +159,7 @@ export class Steps {
   }
 
   /** Returns the step that contains an event. */
-  stepOf(eventId: number): Step | undefined {
+  stepOf(eventId: number): TraceStep | undefined {
     return this.ofEvent[eventId]
   }
 
@@ -188,13 +188,13 @@ export class Steps {
     if (step?.event.node === event.node && step !== undefined) this.current.set(event.node, step)
   }
 
-  private begin(event: TraceEvent, cause: Step | undefined): Step | undefined {
+  private begin(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
     const { kind, node } = event
     const received = kind === 'deliver' ? this.arrive(event) : undefined
     const continued = received === undefined ? this.continued(event, cause) : this.continuedBy(received)
     if (continued !== undefined) return continued
     const previous = node === undefined ? undefined : this.last.get(node)
-    const step: Step = {
+    const step: TraceStep = {
       event,
       cause: received?.sender ?? cause,
       previous,
@@ -216,7 +216,7 @@ export class Steps {
   }
 
   /** Returns the operation of a step's cause. The timer of a protocol's server has none, because any step may set it anew. */
-  private operationOf({ event, cause }: Step): Step | undefined {
+  private operationOf({ event, cause }: TraceStep): TraceStep | undefined {
     if (event.kind === 'deliver') return this.ofEvent[this.wire.causeOf(event) ?? -1]?.operation
     const isOwn = event.kind === 'wake' || this.hosts.has(event.node) || !this.serverIds.has(event.node)
     const operation = cause?.operation
@@ -224,7 +224,10 @@ export class Steps {
   }
 
   /** Returns the step that an event only continues: no time has passed for the process, or it has waited for its disk or its sockets. */
-  private continued({ kind, node, at, payload }: TraceEvent, cause = this.last.get(node)): Step | undefined {
+  private continued(
+    { kind, node, at, payload }: TraceEvent,
+    cause = this.last.get(node),
+  ): TraceStep | undefined {
     if (kind === 'deliver') return cause
     if (kind !== 'timeout' && kind !== 'wake') return undefined
     if (getStorageLabel(payload) !== undefined) return this.continuedByStorage(node, cause)
@@ -236,14 +239,14 @@ export class Steps {
   }
 
   /** Once the storage calls of a node overlap with its other steps, each gets its own step, because their order may be the race. */
-  private continuedByStorage(node: TraceEvent['node'], cause: Step | undefined): Step | undefined {
+  private continuedByStorage(node: TraceEvent['node'], cause: TraceStep | undefined): TraceStep | undefined {
     return this.last.get(node) === cause && getStorageLabel(cause?.event.payload) === undefined
       ? cause
       : undefined
   }
 
   /** Returns the step that a message continues, if its process has sent it to itself in that step. */
-  private continuedBy(message: Message): Step | undefined {
+  private continuedBy(message: Message): TraceStep | undefined {
     const { sender, to, arrival } = message
     const last = this.last.get(to)
     if (sender === undefined || sender !== last || message.isOfProgram || last.event.at !== arrival!.at)
@@ -252,7 +255,7 @@ export class Steps {
     return last
   }
 
-  private addEffect(event: TraceEvent, cause: Step | undefined): Step | undefined {
+  private addEffect(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
     const { kind, node, payload } = event
     if (kind === 'drop') return void this.arrive(event)
     if (kind === 'send' && isOfConnection(payload)) return cause
@@ -270,7 +273,7 @@ export class Steps {
   }
 
   /** Returns the step of an effect. A note or a log line is a step of its own if it comes much later, or if an excerpt lacks its cause. */
-  private ownerOf(event: TraceEvent, cause: Step | undefined): Step | undefined {
+  private ownerOf(event: TraceEvent, cause: TraceStep | undefined): TraceStep | undefined {
     const last = this.last.get(event.node)
     const step = cause?.event.node === event.node ? cause : last
     const isReport = event.kind === 'log' || (event.kind === 'note' && !this.isRedundant(event))
@@ -283,7 +286,7 @@ export class Steps {
     return REDUNDANT_NOTE.test(kind) || (this.servers.has(node) && (at === 0 || kind === 'view'))
   }
 
-  private send({ id, at, node, peer, payload }: TraceEvent, sender: Step): void {
+  private send({ id, at, node, peer, payload }: TraceEvent, sender: TraceStep): void {
     // A host sends messages to itself to order its own work.
     if (node === peer && this.hosts.has(node)) return
     const message = { ...protocolMessage(payload), sender, to: peer!, sentAt: at }
@@ -352,7 +355,7 @@ export class Steps {
     connection: string,
     up: boolean,
     sending: number | undefined,
-  ): Step | undefined {
+  ): TraceStep | undefined {
     // A server answers a request that has waited, such as one for a lock, in the step of another request.
     const asked = up || !this.servers.has(event.peer) ? undefined : this.requests.get(connection)
     const origin =
@@ -362,7 +365,7 @@ export class Steps {
     return origin
   }
 
-  private write(write: Write, step: Step): void {
+  private write(write: Write, step: TraceStep): void {
     const { node } = step.event
     // The files of programs and servers consist of pages and bytes. Their messages show the content.
     if (this.hosts.has(node)) return

@@ -9,7 +9,7 @@ import type { Change } from './changes.js'
 import { explain, type Explanation, stepsOf } from './explanation.js'
 import { clockFields, kindOf } from './step-kinds.js'
 import { StepTexts } from './step-text.js'
-import type { Step, Steps } from './steps.js'
+import type { TraceStep, Steps } from './steps.js'
 
 /** The largest number of experiments. Each is a run. A plan with more faults has not been shrunk far enough for them to say much. */
 const MOST = 12
@@ -121,7 +121,7 @@ function parting(failing: Explanation, passing: RunResult): string {
   return effects === '' ? gets : `${gets} ⇒ ${brief(effects, OF_EFFECTS)}`
 }
 
-function arrivalText(step: Step, texts: StepTexts): string {
+function arrivalText(step: TraceStep, texts: StepTexts): string {
   const { event, received } = step
   if (received !== undefined) return `${texts.message(received)} from ${event.peer}`
   return event.kind === 'timeout' ? `its ${texts.trigger(step)}` : `to "${texts.trigger(step)}"`
@@ -129,7 +129,7 @@ function arrivalText(step: Step, texts: StepTexts): string {
 
 /** A step with an effect, and a text that is equal for steps with the same effect at any time. */
 interface Effect {
-  readonly step: Step
+  readonly step: TraceStep
   readonly key: string
 }
 
@@ -165,10 +165,10 @@ function arrivalsIn({ all }: Steps): Map<string | undefined, Effect[]> {
 
 /** The first step of a node that only one of two runs has at this place. */
 interface Difference {
-  readonly step: Step
+  readonly step: TraceStep
   readonly isOnlyFailing: boolean
   /** The step that comes first in the failing run, if both runs have both. */
-  readonly before?: Step | undefined
+  readonly before?: TraceStep | undefined
 }
 
 function firstDifference(failing: readonly Effect[], passing: readonly Effect[]): Difference | undefined {
@@ -178,7 +178,7 @@ function firstDifference(failing: readonly Effect[], passing: readonly Effect[])
   const there = passing.at(i)?.step
   if (there === undefined || (here !== undefined && here.event.at < there.event.at))
     return here && { step: here, isOnlyFailing: true }
-  const arrival = ({ event, received }: Step): string =>
+  const arrival = ({ event, received }: TraceStep): string =>
     plain([event.peer, received?.name, received?.content], 400)
   const comesLater =
     there.received && failing.slice(i + 1).some(({ step }) => arrival(step) === arrival(there))

@@ -4,7 +4,7 @@
 export type Place = readonly [file: number, line: number]
 
 /** A part of the state, such as `log[3]`, with its new text. A part without a text no longer exists. */
-export type StateChange = readonly [path: string, text?: number]
+export type InspectedChange = readonly [path: string, text?: number]
 
 export interface Effect {
   /** A text such as `sends vote to n2`. */
@@ -33,9 +33,9 @@ export interface InspectedStep {
   /** The source line that its row in the table of steps names. */
   readonly line?: { readonly file: string; readonly line: number } | undefined
   readonly effects: readonly Effect[]
-  readonly changes: readonly StateChange[]
+  readonly changes: readonly InspectedChange[]
   /** The changes by the omitted steps before it. */
-  readonly earlier?: readonly StateChange[] | undefined
+  readonly earlier?: readonly InspectedChange[] | undefined
   /** The lines that have assigned fields. */
   readonly assignments: readonly (readonly [...place: Place, field: string])[]
 }

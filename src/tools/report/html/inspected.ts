@@ -2,12 +2,12 @@
 import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { HandlerCall, ProcessFields, FieldWrite, ProcessLog } from '../../../engine/trace/process-log.js'
 import type { Explanation } from '../causes/explanation.js'
-import type { Message, Step, Write } from '../causes/steps.js'
+import type { Message, TraceStep, Write } from '../causes/steps.js'
 import { isOfConnection, messageContent, messageName } from '../messages.js'
 import { logText } from '../text/log-text.js'
 import { eventText } from '../text/trace-lines.js'
 import { brief, nearest } from '../values.js'
-import type { Effect, Inspected, InspectedStep, StateChange } from './inspected-data.js'
+import type { Effect, Inspected, InspectedStep, InspectedChange } from './inspected-data.js'
 import { type Code, Sources } from './sources.js'
 import { differences, wholeText } from './whole-values.js'
 
@@ -29,15 +29,15 @@ const isInternalToHost = ({ kind, node, peer, payload }: TraceEvent, stack: Hand
   kind === 'send' ? isOfConnection(payload) || peer === node : kind === 'write' && stack === undefined
 
 class Inspection {
-  private readonly all: readonly Step[]
-  private readonly decisive: ReadonlySet<Step | undefined>
-  private readonly indexes: ReadonlyMap<Step | undefined, number>
+  private readonly all: readonly TraceStep[]
+  private readonly decisive: ReadonlySet<TraceStep | undefined>
+  private readonly indexes: ReadonlyMap<TraceStep | undefined, number>
   private readonly texts = new Map<string, number>()
   private charactersLeft = MAX_CHARACTERS
-  private readonly effects = new Map<Step, Effect[]>()
-  private readonly assignments = new Map<Step, InspectedStep['assignments'][number][]>()
+  private readonly effects = new Map<TraceStep, Effect[]>()
+  private readonly assignments = new Map<TraceStep, InspectedStep['assignments'][number][]>()
   /** The variables of a closure after each step that has changed them. */
-  private readonly variables = new Map<Step | undefined, ProcessFields>()
+  private readonly variables = new Map<TraceStep | undefined, ProcessFields>()
   /** The messages, by the id of the event that has sent them. */
   private readonly messages = new Map<number | undefined, Message>()
 
@@ -90,7 +90,7 @@ class Inspection {
     const known: Partial<ProcessLog> = trace.gaps.length === 0 ? trace.processes : {}
     const { calls = [], assignments = [], closures } = known
     const snapshots = closures?.snapshots ?? []
-    const current = new Map<string | undefined, Step>()
+    const current = new Map<string | undefined, TraceStep>()
     let step = 0
     let call = 0
     let snapshot = 0
@@ -121,21 +121,25 @@ class Inspection {
         this.add(one, undefined, () => this.sending(one, message))
   }
 
-  private add(step: Step | undefined, stack: HandlerCall['stack'], effectOf: () => Effect | undefined): void {
+  private add(
+    step: TraceStep | undefined,
+    stack: HandlerCall['stack'],
+    effectOf: () => Effect | undefined,
+  ): void {
     const effects = step && this.effects.get(step)
     if (effects === undefined || effects.length > MAX_EFFECTS) return
     const effect = effects.length === MAX_EFFECTS ? { text: 'further effects are left out' } : effectOf()
     if (effect) effects.push({ ...effect, places: stack && this.sources.placesOf(stack) })
   }
 
-  private addAssignment(step: Step | undefined, { field, stack }: FieldWrite): void {
+  private addAssignment(step: TraceStep | undefined, { field, stack }: FieldWrite): void {
     if (step === undefined || !this.indexes.has(step)) return
     const own = this.assignments.get(step) ?? []
     const place = own.length < MAX_EFFECTS && this.sources.placesOf(stack).at(0)
     if (place) this.assignments.set(step, [...own, [...place, field]])
   }
 
-  private effectOf({ id, kind, peer, payload }: TraceEvent, step: Step): Effect | undefined {
+  private effectOf({ id, kind, peer, payload }: TraceEvent, step: TraceStep): Effect | undefined {
     const effect = (text: string, value: unknown): Effect => ({ text, value: this.valueOf(value, step) })
     switch (kind) {
       case 'send': {
@@ -160,7 +164,7 @@ class Inspection {
     }
   }
 
-  private sending(step: Step, message: Pick<Message, 'name' | 'to'> & Partial<Message>): Effect {
+  private sending(step: TraceStep, message: Pick<Message, 'name' | 'to'> & Partial<Message>): Effect {
     const { name, content, to, arrival, receiver } = message
     const lost = arrival?.kind === 'drop' ? ` (lost: ${String(arrival.payload)})` : ''
     return {
@@ -171,14 +175,14 @@ class Inspection {
   }
 
   private stepOf(
-    step: Step,
+    step: TraceStep,
     kept: ProcessFields,
     before: ProcessFields,
     after: ProcessFields,
   ): InspectedStep {
     const { event, received, cause } = step
     const { id, at, kind, node = '' } = event
-    const indexed = (found: ReturnType<typeof differences>): StateChange[] =>
+    const indexed = (found: ReturnType<typeof differences>): InspectedChange[] =>
       found.map(([path, text]) => (text === undefined ? [path] : [path, this.indexOf(text, step)]))
     const earlier = differences(kept, before)
     const changes = differences(before, after)
@@ -199,11 +203,11 @@ class Inspection {
     }
   }
 
-  private valueOf(value: unknown, step: Step): number | undefined {
+  private valueOf(value: unknown, step: TraceStep): number | undefined {
     return value === undefined ? undefined : this.indexOf(wholeText(value), step)
   }
 
-  private indexOf(whole: string, step: Step): number {
+  private indexOf(whole: string, step: TraceStep): number {
     const fits = this.charactersLeft > 0 || whole.length <= SHORT || this.decisive.has(step)
     const text = fits || this.texts.has(whole) ? whole : `${whole.slice(0, SHORT)}… (cut)`
     if (!this.texts.has(text)) {

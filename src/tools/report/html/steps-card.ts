@@ -1,5 +1,5 @@
 import { escape } from './escape.js'
-import type { Step, Story } from './story-data.js'
+import type { ReportStep, Story } from './story-data.js'
 
 const CONTROLS = `<input type="search" placeholder="Filter" aria-label="Filter steps"><label><input type="checkbox"> all steps</label>`
 const HEAD = `<thead><tr>${['ms', 'node', 'trigger', 'change', 'source'].map((name) => `<th>${name}</th>`).join('')}</tr></thead>`
@@ -20,7 +20,7 @@ export function stepsCard(story: Story, all?: Pick<Story, 'steps' | 'omitted'>):
 <div class="list"><table>${HEAD}${bodies.join('')}</table></div></div></div>`
 }
 
-function formatRow(step: Step): string {
+function formatRow(step: ReportStep): string {
   const { at, nodes, trigger, change = '', source = '', ids = [], number, isOnChain, isViolating } = step
   const classes = [isOnChain && 'on-chain', isViolating && 'violated'].filter(Boolean).join(' ')
   const mark = isViolating ? '<i role="img" aria-label="violating step">✗</i>' : ''

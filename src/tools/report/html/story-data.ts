@@ -13,7 +13,7 @@ export interface Missing {
 export type NoteLine = readonly [at: number, node: number, text: string]
 
 /** One step on the way to the violation, or an event of a run that passed. */
-export interface Step {
+export interface ReportStep {
   readonly at: number
   readonly nodes: readonly string[]
   readonly trigger: string
@@ -64,7 +64,7 @@ export interface Story {
     readonly node?: string
   }
   /** The steps that led to the violation, in the order of time. */
-  readonly steps: readonly Step[]
+  readonly steps: readonly ReportStep[]
   /** A sentence that counts what `steps` omits. */
   readonly omitted?: string
   /** The messages and waits that lead directly to the violation. */

@@ -2,7 +2,7 @@ import type { TraceEvent } from '../../../engine/trace/index.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { explain, type Explanation } from '../causes/explanation.js'
 import { type Row, rowsOf } from '../causes/rows.js'
-import type { Step } from '../causes/steps.js'
+import type { TraceStep } from '../causes/steps.js'
 import { namedOperations } from '../operations.js'
 import type { Steps } from './eventful-steps.js'
 import { violatingOperations } from './focus.js'
@@ -75,9 +75,13 @@ function explainedSteps(
 }
 
 /** Converts a row to plain data. One row stands for all receivers of a broadcast, and any of them may be on the chain. */
-function toTableRow(row: Row, shown: readonly Step[], chain: ReadonlySet<Step>): Story['steps'][number] {
+function toTableRow(
+  row: Row,
+  shown: readonly TraceStep[],
+  chain: ReadonlySet<TraceStep>,
+): Story['steps'][number] {
   const { at, nodes, trigger, change, place, isViolating, step } = row
-  const nextStepOf = (node: string): Step | undefined =>
+  const nextStepOf = (node: string): TraceStep | undefined =>
     shown.find(({ event }) => event.node === node && event.id > step!.event.id)
   const steps = step && [step, ...nodes.slice(1).map((node) => nextStepOf(node) ?? step)]
   return {
@@ -98,28 +102,28 @@ export function listAllSteps(result: RunResult, { steps }: Inspected): Story['st
 }
 
 /** Returns the causal chain. If the violation names one operation and has no step of its own, the chain leads to the end of that operation. */
-function chainOf({ past, run, violation }: Explanation): ReadonlySet<Step> {
+function chainOf({ past, run, violation }: Explanation): ReadonlySet<TraceStep> {
   if (past.chain.size > 0 || stallOf(violation) !== undefined) return past.chain
   const chain = new Set(run.all.filter(({ ends }) => ends !== undefined && past.named.has(ends)))
   for (const { cause, event } of chain) if (cause && event.kind !== 'invoke') chain.add(cause)
   return chain
 }
 
-const lossesOf = ({ sent }: Step): TraceEvent[] =>
+const lossesOf = ({ sent }: TraceStep): TraceEvent[] =>
   sent.flatMap(({ arrival }) => (arrival?.kind === 'drop' ? arrival : []))
 
-const isDisruption = (step: Step): boolean =>
+const isDisruption = (step: TraceStep): boolean =>
   ['fault', 'crash', 'exit', 'pause', 'operate'].includes(step.event.kind) || lossesOf(step).length > 0
 
 /** Returns whether a reader looks for a step in the picture: a fault strikes it, the violation names it, or its process then stops. */
-function isLandmark(step: Step, { past, isLate }: Explanation): boolean {
+function isLandmark(step: TraceStep, { past, isLate }: Explanation): boolean {
   const { event, received } = step
   if (isDisruption(step) || (event.kind === 'start' && event.payload !== 1)) return true
   return past.named.has(step) || (received !== undefined && isLate(received))
 }
 
 /** Returns the way from the cause of a step to it. A client begins an operation without a cause, and a fault has no lane. */
-function linkTo({ event, cause, received }: Step, nodes: readonly string[]): ChainLink[] {
+function linkTo({ event, cause, received }: TraceStep, nodes: readonly string[]): ChainLink[] {
   if (cause === undefined || event.kind === 'invoke') return []
   const [from, to] = [cause, { event }].map((step) => nodes.indexOf(step.event.node ?? ''))
   return from < 0 || to < 0 ? [] : [[cause.event.at, from, received?.sentAt ?? event.at, to, event.at]]

@@ -20,7 +20,7 @@ import { drawMessages, thinned } from './messages.js'
 import { drawNotices, type Notice, noticesOf } from './notices.js'
 
 /** The choices of the reader. */
-interface View {
+interface DiagramSettings {
   readonly from: number
   readonly to: number
   readonly selected: number
@@ -40,7 +40,7 @@ export interface Drawing {
 }
 
 /** Draws all layers of a period. Texts take their room in the order of their importance, and one without room is left out. */
-export function draw(root: SVGSVGElement, story: Story, size: Size, view: View): Drawing {
+export function draw(root: SVGSVGElement, story: Story, size: Size, view: DiagramSettings): Drawing {
   const { from, to, selected, node, mark } = view
   const { width, left } = size
   const x = positionsIn(size, from, to)

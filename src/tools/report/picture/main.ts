@@ -3,7 +3,7 @@ import type { Inspected } from '../html/inspected-data.js'
 import type { Story } from '../html/story-data.js'
 import { Inspector } from './inspector.js'
 import { type Shared, toHash } from './link.js'
-import { Moment } from './moment.js'
+import { SelectedTimePanel } from './moment.js'
 import { Picture } from './picture.js'
 import { onRowSelected } from './rows.js'
 import { StepTable } from './step-table.js'
@@ -17,7 +17,7 @@ let hasStarted = false
 const screen = find('.screen')
 const table = new StepTable(find('.steps'))
 const isShown = (type: string): boolean => !picture.hidden.has(type)
-const moment = new Moment(find('#moment'), story, {
+const moment = new SelectedTimePanel(find('#moment'), story, {
   move: (at) => select(findNearestStep(at), at),
   logs: find('.logs'),
 })

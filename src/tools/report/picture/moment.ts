@@ -30,7 +30,7 @@ export interface MomentOptions {
 }
 
 /** Details of the selected time: the state of each node, and the notes, log lines and messages around it. */
-export class Moment {
+export class SelectedTimePanel {
   private readonly title: HTMLElement
   private readonly states: HTMLElement
   private readonly lines: HTMLElement

@@ -3,7 +3,7 @@ import { isSameData } from '../../../engine/trace/same-data.js'
 import type { RunResult } from '../../../runs/run/index.js'
 import { IMPLICIT_CHECKS } from '../../../runs/run/violations.js'
 import { explain } from '../causes/explanation.js'
-import type { Step } from '../causes/steps.js'
+import type { TraceStep } from '../causes/steps.js'
 
 /** Returns a hint if a server that takes no request id has treated a repeated request as a new one before a violation. */
 export function repeatLines(result: RunResult): string[] {
@@ -12,7 +12,7 @@ export function repeatLines(result: RunResult): string[] {
   if (explanation === undefined || explanation.isStuck) return []
   if (IMPLICIT_CHECKS.includes(explanation.violation.check)) return []
   const { run, past } = explanation
-  const firstSteps = new Map<string, Step>()
+  const firstSteps = new Map<string, TraceStep>()
   for (const step of run.all) {
     const { kind, node = '', peer = '', payload, at } = step.event
     if (kind !== 'deliver' || !ignoreIds!.has(node) || run.serverIds.has(peer)) continue
@@ -33,6 +33,6 @@ export function repeatLines(result: RunResult): string[] {
   return []
 }
 
-const hasEffect = ({ changes, writes }: Step): boolean => changes.length + writes.length > 0
+const hasEffect = ({ changes, writes }: TraceStep): boolean => changes.length + writes.length > 0
 
-const answerIn = ({ sent }: Step): unknown => sent.find(({ isAnswer }) => isAnswer)?.content
+const answerIn = ({ sent }: TraceStep): unknown => sent.find(({ isAnswer }) => isAnswer)?.content

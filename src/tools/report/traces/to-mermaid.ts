@@ -2,7 +2,7 @@ import type { RunResult } from '../../../runs/run/index.js'
 import type { Change } from '../causes/changes.js'
 import { explain, type Explanation } from '../causes/explanation.js'
 import { StepTexts } from '../causes/step-text.js'
-import type { Message, Step } from '../causes/steps.js'
+import type { Message, TraceStep } from '../causes/steps.js'
 import { lostText } from '../text/trace-lines.js'
 import { brief, grouped, wellFormed } from '../values.js'
 
@@ -60,7 +60,7 @@ function nodesIn({ trace, shown }: Explanation): string[] {
 }
 
 /** Returns the losses and answers of a step that no other step draws. The receivers of a lost broadcast share one arrow. */
-function arrowsOf({ sent }: Step, shown: readonly (Step | undefined)[]): (readonly Message[])[] {
+function arrowsOf({ sent }: TraceStep, shown: readonly (TraceStep | undefined)[]): (readonly Message[])[] {
   const own = sent.filter(
     ({ arrival, isAnswer, receiver }) => arrival?.kind === 'drop' || (isAnswer && !shown.includes(receiver)),
   )

@@ -1,10 +1,10 @@
 import type { Fault } from '../../../engine/faults/index.js'
 import { cutsOf } from '../../../engine/network/index.js'
-import type { Cut } from './scene.js'
+import type { CutLink } from './scene.js'
 
 /** Follows the partitions of a run through the faults of its trace. */
 export class Partitions {
-  cuts: readonly Cut[] = []
+  cuts: readonly CutLink[] = []
   private readonly active = new Set<Extract<Fault, { fault: 'partition' }>>()
 
   follow(payload: unknown): void {

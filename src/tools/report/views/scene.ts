@@ -38,17 +38,17 @@ export function keptOnDisk(values: Server['values'], onDisk: readonly string[] =
 }
 
 /** A link that carries no messages from its first node to its second. */
-export type Cut = readonly [from: string, to: string]
+export type CutLink = readonly [from: string, to: string]
 
 /** A system at one moment. */
 export interface Scene {
   readonly servers: readonly Server[]
-  readonly cuts: readonly Cut[]
+  readonly cuts: readonly CutLink[]
   readonly history?: HistoryShown | undefined
 }
 
 /** Returns the groups whose servers reach each other, and no others. Returns undefined if the cuts form no such groups. */
-export function groupsOf(ids: readonly string[], cuts: readonly Cut[]): string[][] | undefined {
+export function groupsOf(ids: readonly string[], cuts: readonly CutLink[]): string[][] | undefined {
   const reaches = (a: string, b: string): boolean => !cuts.some(([from, to]) => from === a && to === b)
   const groups: string[][] = []
   for (const id of ids) if (!groups.find(([first]) => reaches(first, id))?.push(id)) groups.push([id])
