@@ -22,7 +22,7 @@ const modulesOf = {
     // Errors about invalid input.
     input: [],
     kernel: ['input'],
-    network: ['kernel'],
+    network: ['input', 'kernel'],
     storage: ['kernel'],
     faults: ['input', 'kernel', 'network', 'storage'],
     // Observes the kernel: types only, see below.

@@ -214,9 +214,7 @@ export class Simulation implements WorldListener {
     if (unusable !== undefined) throw unusable
     const { missing, used } = this.world.software
     if (missing !== undefined) throw new InputError('plan.software', missing)
-    const { counts: thrown } = this.thrown
-    const { skippedRules = [] } = this.parts
-    const skipped = [...skippedRules.map(({ name }) => name), ...this.layout.skipped()]
+    const skipped = [...(this.parts.skippedRules ?? []).map(({ name }) => name), ...this.layout.skipped()]
     return {
       verdict: violations.length > 0 ? 'fail' : undecided.length > 0 ? 'undecided' : 'pass',
       violations: violations.map((one) => markConformance(one, this.parts.checks)),
@@ -241,7 +239,7 @@ export class Simulation implements WorldListener {
       ...(optionalStates.length > 0 && { optionalStates }),
       ...(skipped.length > 0 && { skippedRules: skipped }),
       history: this.history.operations(),
-      ...(thrown.length > 0 && { thrown }),
+      ...(this.thrown.counts.length > 0 && { thrown: this.thrown.counts }),
       ...(this.world.silence?.dropped && { silenced: true as const }),
       ...toUnusedField({ ...this.network.unusedDecisions, overrides: this.streams.unused }),
       trace: this.recorder.trace,
@@ -253,9 +251,8 @@ export class Simulation implements WorldListener {
   }
 
   private async drive(): Promise<void> {
-    const { guard } = this
+    const { guard, story, programs } = this
     try {
-      const { story, programs } = this
       if (story !== undefined && (await story.play())) this.beginPlan(story.end.at)
       if (story?.isDiscarded) return await guard.rest()
       await this.world.run((story?.end.at ?? 0) + this.parts.duration)

@@ -36,7 +36,10 @@ describe('the load after the faults', () => {
     const shop = (env) => {
       const stock = new Durable(env, 'stock', 15)
       return {
-        serve: () => (stock.value > 0 ? stock.set(stock.value - 1) : Promise.reject(new Refusal('sold out'))),
+        serve() {
+          if (stock.value === 0) throw new Refusal('sold out')
+          stock.set(stock.value - 1)
+        },
       }
     }
     expect(await underLoad(shopWith(shop, [recovers({ within: 1000 })]))).toMatchObject({

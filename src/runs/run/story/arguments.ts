@@ -1,6 +1,7 @@
 /** Checks the arguments of a story's calls, because test runners do not check types. */
 import {
   InputError,
+  invalidArgument,
   invalidValue,
   rejectUnknownFields,
   formatValue,
@@ -34,8 +35,7 @@ export function checkString(field: string, text: unknown, expected: string): voi
 
 /** Validates the string that follows the node in a call. */
 export function checkSecondArgument(field: string, found: unknown, name: string): void {
-  if (typeof found !== 'string')
-    throw new InputError(field, invalidValue(`the ${name} after the node`, 'a string', found).message)
+  if (typeof found !== 'string') throw invalidArgument(field, `the ${name} after the node`, 'a string', found)
 }
 
 export function validateTime(field: string, ms: number): number {
@@ -109,4 +109,20 @@ export function checkPremise(premise: unknown): void {
         : Array.isArray(premise) && premise.length === 0 && 'an empty array; write array.length > 0'
   if (found)
     throw new InputError('sim.assume', `the premise would always count as true, because it is ${found}`)
+}
+
+export function checkFaultFields(fields: unknown): void {
+  if (typeof fields !== 'object' || fields === null)
+    throw invalidArgument('sim.inject', 'the second argument', "an object with the fault's fields", fields)
+  for (const time of ['at', 'until'])
+    if (time in fields)
+      throw new InputError(
+        `sim.inject.${time}`,
+        'remove this field. The fault begins now, and lasts until you call end() on the return value',
+      )
+}
+
+export function checkGroupCount({ length }: readonly unknown[]): void {
+  if (length < 2)
+    throw new InputError('sim.partition', `at least two arrays of nodes are required, but got ${length}`)
 }

@@ -2,13 +2,7 @@ import { assertFunction } from '../../../checks/check/return-values.js'
 import type { NodeView, Note } from '../../../checks/check/index.js'
 import type { Operation } from '../../../checks/history/index.js'
 import { at, type FaultDefinition, type FaultKind, type Written } from '../../../engine/faults/index.js'
-import {
-  InputError,
-  invalidArgument,
-  invalidValue,
-  formatValue,
-  withCode,
-} from '../../../engine/input/index.js'
+import { InputError, invalidArgument, formatValue, withCode } from '../../../engine/input/index.js'
 import {
   type Process,
   type RandomStream,
@@ -28,7 +22,9 @@ import type {
 } from '../../scenario/sim.js'
 import {
   validateTime,
+  checkFaultFields,
   checkFields,
+  checkGroupCount,
   checkPremise,
   checkSecondArgument,
   checkString,
@@ -255,31 +251,15 @@ export class DrivenSim implements Sim {
   }
 
   partition(...groups: readonly (readonly NodeRef[])[]): FaultHandle {
-    if (groups.length < 2)
-      throw new InputError(
-        'sim.partition',
-        `at least two arrays of nodes are required, but got ${groups.length}`,
-      )
-    return this.#inject(
-      'partition',
-      at(this.now).partition(...groups.map((group) => this.#nodes.ids(group, 'partition'))),
-    )
+    checkGroupCount(groups)
+    const ids = groups.map((group) => this.#nodes.ids(group, 'partition'))
+    return this.#inject('partition', at(this.now).partition(...ids))
   }
 
   inject(kind: FaultKind | FaultDefinition, fields: object): FaultHandle {
-    if (typeof fields !== 'object' || fields === null)
-      throw new InputError(
-        'sim.inject',
-        invalidValue('the second argument', "an object with the fault's fields", fields).message,
-      )
+    checkFaultFields(fields)
     const { node } = fields as { readonly node?: NodeRef }
     const named = node === undefined ? fields : { ...fields, node: this.#nodes.one(node, 'inject').id }
-    for (const time of ['at', 'until'])
-      if (time in fields)
-        throw new InputError(
-          `sim.inject.${time}`,
-          'remove this field. The fault begins now, and lasts until you call end() on the return value',
-        )
     return this.#inject('inject', at(this.now).fault(kind as FaultKind, named))
   }
 
