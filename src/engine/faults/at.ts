@@ -28,7 +28,7 @@ export interface LinkDirection {
   readonly to?: readonly string[]
 }
 
-/** The methods that describe faults in hand-written plans; see `at`. @public */
+/** The builder that `at(ms)` returns. Each method creates one fault that starts at that time, for a hand-written fault plan. @public */
 export class FaultsAt {
   constructor(private readonly ms: number) {}
 
@@ -91,8 +91,8 @@ export class FaultsAt {
   }
 
   /**
-   * Lets an operator give a node a command, such as `repair`. The process receives it by `operate(command, given)`. This is not a fault,
-   * but shrinking removes it like one.
+   * Sends an admin command, such as `repair`, to a node by calling its process's method `operate(command, given)`. A command is not a
+   * fault, but shrinking removes it like one.
    */
   operate(node: string, command: string, given?: unknown): Written {
     return this.write('operate', { node, command, ...(given !== undefined && { given }) })

@@ -14,7 +14,7 @@ interface Strobe {
 interface FaultyClock {
   readonly clock: NodeClock
   readonly strobes: Set<Strobe>
-  /** The functions that end each active fault. */
+  /** For each active clock fault, keyed by its description, the function that ends it. */
   readonly ends: Map<string, (now: Micros) => void>
 }
 
@@ -35,7 +35,7 @@ export class ClockReplay {
     if (end !== undefined) node.ends.set(describeEffect(fault), end)
   }
 
-  /** Ends a fault at a time, ms. */
+  /** Ends a clock fault at the virtual time `at`, ms. */
   end(fault: Fault, at: number): void {
     const node = isClockFault(fault) ? this.nodes.get(fault.node) : undefined
     if (node === undefined) return
@@ -72,7 +72,7 @@ function startStrobe(
   }
 }
 
-/** Applies the jumps of `clock-strobe` faults up to now. Two consecutive jumps cancel each other out. */
+/** Brings `clock-strobe` faults up to date. They move the clock forward and back in turn, so only the parity of the jump count matters. */
 function applyStrobeJumps({ clock, strobes }: FaultyClock, now: Micros): void {
   for (const strobe of strobes) {
     const shifted = Math.floor((now - strobe.from) / strobe.every) % 2 === 0 ? strobe.by : 0

@@ -27,7 +27,7 @@ export function readFaults(
 ): readonly Fault[] {
   if (!Array.isArray(faults)) throw invalidValue('faults', 'an array of faults', faults)
   assertPlanSize(faults, 'faults')
-  // A fault may still name a group here. Its nodes are validated against the definition's `nodes` when the run begins.
+  // Group names are not yet resolved to node ids, so each custom fault's allowed targets (`nodes`) are checked later, when the run begins.
   const customFaults = (nodes.customFaults ?? []).map(({ nodes: _, ...definition }) => definition)
   const bounds = { nodes: listNodeNames(nodes), duration, customFaults }
   const read = faults.flatMap((fault: unknown, i) =>
@@ -36,21 +36,21 @@ export function readFaults(
   return resolveFaultNodes(read, nodes)
 }
 
-/** Strips the methods that `at` adds to faults. A user-defined nemesis may return such faults. */
+/** Strips the builder methods `until()` and `lasting()` from faults created with `at(…)`. A user-defined nemesis may return such faults. */
 export function toPlainFaults(faults: readonly Fault[]): readonly Fault[] {
   return faults.map((fault) => (typeof fault.until === 'function' ? { ...fault } : fault))
 }
 
 const sourcesByNemesis = shareAcrossCopies('combined-faults', new WeakMap<object, readonly FaultSource[]>())
 
-/** Returns the nemeses and hand-written faults that a scenario lists, also after they were combined. */
+/** Flattens a scenario's `faults` option into individual nemeses and hand-written faults, unwrapping the results of `combine()`. */
 export function listFaultSources(faults: FaultSource | readonly FaultSource[] = []): FaultSource[] {
   return [faults]
     .flat()
     .flatMap((one) => sourcesByNemesis.get(one)?.flatMap((part) => listFaultSources(part)) ?? one)
 }
 
-/** Returns the `setting` entries in a scenario's `faults`. */
+/** Returns the entries of a scenario's `faults` that pin a configuration value which the seed would otherwise choose. */
 export const listSettingFaults = (faults?: FaultSource | readonly FaultSource[]): SettingFault[] =>
   listFaultSources(faults).filter((one): one is SettingFault => 'fault' in one && one.fault === 'setting')
 

@@ -16,7 +16,7 @@ import { getFaultSpec, type Fault } from './fault.js'
 export function describeFault(fault: Fault | Written): string {
   // In a hand-written fault without an end time, `until` is a method instead of a number.
   const { until: end, restartAfter } = fault as { until?: unknown; restartAfter?: number }
-  // After "restart it", the word "until" would seem to describe the restart.
+  // "crash n1 and restart it at once until 900 ms" would be misleading, so faults with a restart use other wording.
   const ends = restartAfter === undefined ? ' until' : '; the fault ends at'
   const until = typeof end === 'number' ? `${ends} ${end} ms` : ''
   return `at ${fault.at} ms ${describeEffect(fault as Fault)}${until}`

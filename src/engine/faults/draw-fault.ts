@@ -11,7 +11,7 @@ export interface FaultTargets {
   readonly clients: readonly string[]
 }
 
-/** Draws the parameters of one fault. A few kinds produce several plan entries. */
+/** Generates a random fault of one kind. A few kinds yield several faults: a torn write comes with a crash. */
 export function drawFault(
   random: RandomStream,
   kind: FaultKind,
@@ -44,16 +44,16 @@ interface TargetOptions {
 interface TargetSelection {
   readonly servers: readonly NodeId[]
   readonly clients: readonly NodeId[]
-  /** All nodes that the option `spare` does not exclude. */
+  /** All nodes whose links faults may affect: those not listed in the nemesis option `spare`. */
   readonly reach: readonly NodeId[]
-  /** Whether the option `spare` excludes any node. */
+  /** Whether the nemesis option `spare` protects any node from faults. */
   readonly spares: boolean
-  /** Whether every server is either a target or listed in `spare`. */
+  /** Whether every server is either a fault target or explicitly protected by the nemesis option `spare`. */
   readonly everyServer: boolean
 }
 
 /**
- * Resolves the options `nodes` and `spare` to target nodes. By default, all servers are targets.
+ * Resolves the nemesis options `nodes` (include) and `spare` (exclude) to the nodes that faults target. Default: all servers.
  *
  * @throws InputError for an unknown name, and if no node is left
  */
@@ -82,7 +82,7 @@ export function selectTargets({ nodes, spare = [] }: TargetOptions, site: NamedN
 }
 
 /**
- * Like `drawFault`, but targets only the selected nodes, their links and their connections. The links of spared nodes stay intact.
+ * Like `drawFault`, but targets only the selected nodes, their links and their connections. Nodes in the option `spare` keep intact links.
  */
 export function drawFaultOn(
   random: RandomStream,
@@ -120,7 +120,7 @@ function drawTargetPartition(
   ]
 }
 
-/** Limits a link fault to links that begin or end at a target node and do not touch a spared node. */
+/** Limits a link fault to links that begin or end at a target node, and that do not touch a node protected by the option `spare`. */
 function restrictToTargetLinks(
   random: RandomStream,
   chosen: readonly string[],

@@ -30,20 +30,23 @@ export interface FaultModel {
    * 0.3, overlapping drifts multiply, and a plan may have any rate.
    */
   readonly mostDrift?: number
-  /** Whether some seeds simulate a production incident instead of the nemesis's faults. Copies of a model lack this property. @internal */
+  /**
+   * Whether some seeds replace the nemesis's random faults by an incident: a fault sequence modelled on a production outage. The property is
+   * lost when the model object is copied. @internal
+   */
   readonly hasIncidents?: boolean
-  /** Returns the model's default checks that a scenario does not have yet. The engine layer cannot import the type `Check`. @internal */
+  /** Returns the checks that this fault model adds to a scenario by default. Typed as `object`, since the engine cannot import `Check`. @internal */
   defaultChecks?(options: object): readonly object[]
-  /** Enables or disables the optional kinds of incidents. Copies of a model lack this property. @internal */
+  /** Switches optional outage patterns, such as `reconnects`, on or off. The property is lost when the model object is copied. @internal */
   readonly namedIncidents?: { readonly [Name in IncidentName]?: boolean }
 }
 
-/** The opt-in kinds of production incidents. */
+/** The names of the optional incidents: fault and load patterns that are modelled on production outages. */
 export type IncidentName = 'crowds' | 'quietTimes' | 'reconnects'
 
 /**
- * Returns a fault model with all faults except these kinds and families. `new-disk`, `twins` and the machine faults are not included: name
- * them in `survives`, as in `{ survives: [...everyFaultBut('byzantine').survives, 'new-disk'] }`.
+ * Returns a fault model with all faults except these kinds and families. `new-disk`, `twins` and the machine faults (`exit`, `dns-failure`
+ * and so on) are opt-in: name them in `survives`, as in `{ survives: [...everyFaultBut('byzantine').survives, 'new-disk'] }`.
  *
  * @throws InputError for an unknown kind or family
  * @public
@@ -65,9 +68,9 @@ export function onlyFaults(...included: readonly (FaultKind | FaultFamily)[]): F
 }
 
 /**
- * Expands names of fault kinds and families to kinds. A family name does not include `new-disk`, `twins` or the machine faults.
+ * Expands names of fault kinds and families, such as `disks`, to kinds. A family omits opt-in kinds, such as `new-disk`, `twins` and `exit`.
  *
- * @param field - the field that contains the names
+ * @param field - the option name to show in error messages
  * @throws InputError for an unknown name
  */
 export function resolveFaultKinds(field: string, names: readonly string[]): ReadonlySet<FaultKind> {
@@ -128,7 +131,7 @@ export function validateMostDown(field: string, mostDown: unknown): void {
  * Returns the kinds of faults in a plan that are outside the model, without duplicates: all kinds that the model does not name, and the
  * kind of the first fault with which too many servers may be down.
  *
- * @param servers - the nodes that count as down
+ * @param servers - the nodes to which the model's `mostDown` limit applies
  * @public
  */
 export function outsideModel(
@@ -145,21 +148,21 @@ export function outsideModel(
   )
 }
 
-/** Returns whether a fault model allows a kind. Operator commands, settings and the scenario's custom faults are always allowed. */
+/** Returns whether a fault model allows a fault kind. Admin commands, configuration values and custom faults are always allowed. */
 const isKindAllowed = (kind: FaultKind, survives: readonly FaultKind[]): boolean =>
   kind === 'operate' || kind === 'setting' || kind === 'custom' || survives.includes(kind)
 
 /**
- * Returns whether a plan may contain a kind that the model does not name. Such kinds are missing from a model only so that a nemesis does not
- * draw them: the machine faults, and all new kinds if the scenario has no model of its own.
+ * Returns whether a hand-written plan may use a fault kind that the fault model omits only to keep it out of random generation. That is true
+ * of machine faults, such as `dns-failure`, and of all opt-in (`isNew`) kinds under the default model.
  */
 const isAllowedInWrittenPlan = (kind: FaultKind, model: FaultModel): boolean =>
   Object.hasOwn(machineFaults, kind) || (model === defaultFaultModel && getFaultSpec(kind).isNew === true)
 
 /**
- * Rejects a plan with faults outside the model, because the protocol does not claim to survive them. Machine faults are always allowed.
+ * Rejects a plan with faults that the protocol does not claim to survive. Machine faults, such as `exit` or `dns-failure`, are always allowed.
  *
- * @param servers - the nodes that count as down
+ * @param servers - the nodes to which the model's `mostDown` limit applies
  * @throws InputError naming the first such fault.
  * @public
  */
@@ -194,7 +197,7 @@ export function refuseOutsideModel(
   )
 }
 
-/** The fault model of most protocols: honest machines whose disks keep all flushed writes. @public */
+/** The fault model of most protocols: no Byzantine nodes, and disks that keep all flushed writes. @public */
 export const defaultFaultModel: FaultModel = everyFaultBut(
   'byzantine',
   'lying-flush',

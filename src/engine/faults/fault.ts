@@ -23,14 +23,14 @@ export type Fault =
   | SettingFault
   | CustomFault
 
-/** @public */
+/** The name of a kind of fault, such as `crash` or `partition`. @public */
 export type FaultKind = Fault['fault']
 
-/** Returns a fault family's kinds in declaration order. Existing seeds depend on this order. */
+/** Returns a fault family's kinds in declaration order. Reordering them would change which faults a given seed generates. */
 const listKinds = <K extends string>(records: Readonly<Record<K, unknown>>): readonly K[] =>
   Object.keys(records) as K[]
 
-/** All fault kinds, by family. Operator commands, settings and custom faults are not included. @public */
+/** All built-in fault kinds, grouped by what they affect. The plan entries `operate`, `setting` and `custom` are not included. @public */
 export const faultFamilies = {
   links: listKinds(linkFaults),
   partitions: ['partition'],
@@ -72,23 +72,23 @@ export function canEndProcess(kind: FaultKind): boolean {
 export const getMessageImpact = (fault: Fault): MessageImpact | undefined =>
   getFaultSpec(fault.fault).harm?.(fault)
 
-/** Returns whether a fault can be injected right after an effect of its node, such as a send or a write. */
+/** Returns whether a fault supports `afterEffects`, which defers it until its node has done a given number of sends or writes. */
 export const canFollowEffects = (fault: Fault): fault is WithField<Fault, 'afterEffects'> =>
   hasField(fault.fault, 'afterEffects')
 
-/** @public */
+/** The name of a group of related fault kinds, such as `links` or `disks`. @public */
 export type FaultFamily = keyof typeof faultFamilies
 
-/** @public */
+/** The names of all built-in fault kinds. @public */
 export const faultKinds: readonly FaultKind[] = Object.values(faultFamilies).flat()
 
-/** All kinds that `plan.faults` may contain. */
+/** All kinds of entries in a fault plan: built-in faults, admin commands, configuration values and custom faults. */
 export const PLAN_FAULT_KINDS: readonly FaultKind[] = [...faultKinds, 'operate', 'setting', 'custom']
 
 /** Returns the kind of a fault. For a custom fault, that is the kind of its definition. */
 export const getFaultKind = (fault: Fault): string => (fault.fault === 'custom' ? fault.kind : fault.fault)
 
-/** Returns the name under which a fault is counted: its kind, with the shape of a partition and the type of a crash. @public */
+/** Returns a fault's key in the fault statistics, such as `loss`, `partition:halves` or `crash:between-effects`. @public */
 export function countedAs(fault: Fault): string {
   if (fault.fault === 'partition') return `partition:${fault.shape}`
   if (fault.fault === 'operate') return `operate:${fault.command}`
@@ -101,7 +101,7 @@ export function countedAs(fault: Fault): string {
 
 /** Returns a fault's end time, ms; undefined if it lasts until fault injection ends. */
 export function getFaultEnd(fault: Fault): number | undefined {
-  // A crash with `afterEffects` happens some time after `at`, so the time of the restart is unknown.
+  // A crash with `afterEffects` waits for the node's next sends or writes, so its restart time cannot be computed in advance.
   if (fault.fault !== 'crash' || fault.restartAfter === undefined || fault.afterEffects !== undefined)
     return fault.until
   return Math.min(fault.until ?? Infinity, fault.at + fault.restartAfter)

@@ -1,4 +1,7 @@
-/** Finds `nemesis()` options that have no effect in a scenario. They are only warnings, because a variant may have another fault model or fewer nodes. */
+/**
+ * Finds `nemesis()` options that have no effect in a scenario. These are warnings rather than errors, because scenario variants with
+ * different fault models or node counts may share one nemesis.
+ */
 import { formatValue, withCode } from '../input/index.js'
 import { RandomStreams } from '../kernel/index.js'
 import { isFaultDefinition } from './custom/definition.js'
@@ -16,7 +19,7 @@ import {
 type NemesisSetup = Omit<NemesisSite, 'random' | 'duration'>
 type OnlyEntry = NonNullable<NemesisOptions['only']>[number]
 
-/** The number of plans to sample before a fault is reported as never drawn. A fault that can be drawn is in at least half of the plans. */
+/** How many random fault plans to sample before warning that a fault kind never occurs. A possible kind is in at least half of all plans. */
 const SAMPLED_PLAN_COUNT = 40
 
 /** Returns a warning for each nemesis option, or array entry, that has no effect. */
@@ -39,7 +42,7 @@ export function listNemesisWarnings(options: NemesisOptions, site: NemesisSetup)
 
 const formatEntry = (entry: OnlyEntry): string => formatValue(isFaultDefinition(entry) ? entry.kind : entry)
 
-/** Returns whether an entry of `only` is ever drawn. It samples the nemesis, so that the rules for drawing are not duplicated here. */
+/** Returns whether a fault listed in `nemesis({ only })` is ever generated. Sampling plans avoids duplicating the nemesis's rules here. */
 function isDrawn(entry: OnlyEntry, options: NemesisOptions, site: NemesisSetup): boolean {
   const draw = nemesis({ ...options, only: [entry], most: 2 })
   const random = new RandomStreams(0).get('plan/faults')

@@ -16,11 +16,11 @@ import { canNodeRun, restartIfAllowed, type Site, type EffectCounter } from './k
 export interface FaultCount {
   readonly injected: number
   readonly effective: number
-  /** The number of injections that could not reach their node, such as damage to the files of an installed server; absent if there were none. */
+  /** The number of injections that were impossible, such as disk damage at a real server binary with real files; absent if there were none. */
   readonly notApplied?: number
 }
 
-/** Counts by the name of the fault; see `countedAs`. @public */
+/** Injection statistics, keyed by fault name, such as `partition:halves`; see `countedAs`. @public */
 export type FaultCounts = Readonly<Record<string, FaultCount>>
 
 interface ActiveFault {
@@ -41,20 +41,20 @@ interface CustomFaultContext extends NamedNodes {
 /** An upper bound on the number of faults that are added to a run in progress. */
 const MAX_ADDED_FAULTS = 2 ** 20
 
-/** Injects the faults of a plan into a world, and counts their effects. @public */
+/** Injects planned faults into a running simulation, and counts how many had an effect. @public */
 export class Injector {
   private readonly begun: ActiveFault[] = []
-  /** The effect counter of each planned fault, in plan order. */
+  /** For each planned fault, in plan order, a count of the messages, writes or nodes that it has affected. */
   private readonly $planned: EffectCounter[] = []
   private over = false
-  /** The status of each fault that a story (scripted test) injects, keyed by its effect counter. */
+  /** Whether each fault injected by a scripted test is still active. A fault is identified by its `EffectCounter` object. */
   private readonly byHand = new Map<EffectCounter, 'lasts' | 'ended'>()
-  /** The scheduler sequence number of the next added fault. It orders simultaneous events. */
+  /** The scheduler sequence number for the next fault that is added mid-run. Sequence numbers break ties between simultaneous events. */
   private sequence = 0
   /** For each server, the latest end time of any fault that has stopped it, ms. */
   private readonly downUntil = new Map<string, number>()
 
-  /** Returns whether a planned fault is skipped now. @internal */
+  /** An optional filter, called when a planned fault is due. Returning true skips the fault. @internal */
   $skips: ((fault: Fault) => boolean) | undefined
 
   /** @param model - decides which running servers still count as down because they are recovering */
@@ -87,7 +87,7 @@ export class Injector {
     this.sequence = world.scheduler.reserve(MAX_ADDED_FAULTS)
   }
 
-  /** Adds a fault for a later time of the run. The run continues exactly as if the fault were the last of its plan. @internal */
+  /** Schedules an extra fault mid-run. The run continues exactly as if the fault had been the last entry of the initial plan. @internal */
   add(fault: Fault): void {
     const begin = (): void => this.begin(fault)
     this.site.world.scheduler.push(
@@ -116,7 +116,7 @@ export class Injector {
     }
   }
 
-  /** Records that a process has read a setting. @internal */
+  /** Records in the trace and the fault statistics that a process has read a seed-chosen configuration value. @internal */
   note(fault: Fault): void {
     this.site.world.record(EventKind.fault, NONE, NONE, seal(fault), fault)
     this.begun.push({ fault, touch: { touched: 1 }, end: null })
@@ -177,7 +177,7 @@ export class Injector {
   ): () => void {
     const { world } = this.site
     const definition = getFaultDefinition('faults', planned.kind, customFaults)
-    // Reports see only the event, and must know whether the fault has a duration.
+    // Reports read the trace and have no access to the fault's definition, so the traced fault itself says whether it has a duration.
     const fault = { ...planned, ...(hasDuration(definition) && { lasts: true }) }
     const caused = expandCausedFaults(fault, definition, nodes, this.model.mostDown !== undefined)
     const inject = (): (() => void) | undefined => {
@@ -208,7 +208,7 @@ export class Injector {
     if (until !== undefined) world.schedule(toMicros(until), () => this.finish(active))
   }
 
-  /** Returns false if too many servers would be down or recovering. A plan cannot know how long a recovery takes. */
+  /** Returns false if a fault would leave too many servers down or recovering. This is checked mid-run, as recovery times are unpredictable. */
   private mayStrike(fault: Fault): boolean {
     const { mostDown = Infinity, isRecovering } = this.model
     if (isRecovering === undefined) return true

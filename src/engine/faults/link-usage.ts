@@ -1,4 +1,4 @@
-/** Aims faults at the links that carry messages. */
+/** Helpers for injecting faults only on network links that the protocol actually uses. */
 import type { NodeId, RandomStream } from '../kernel/index.js'
 import type { PartitionFault } from './kinds/partitions.js'
 import { excludeNodes } from './named-nodes.js'
@@ -21,7 +21,7 @@ export function listPeers({ pairs }: LinkUsage, node: NodeId): NodeId[] {
   return [...new Set(peers)].filter((id) => id !== node)
 }
 
-/** Returns whether servers exchange messages. If not, their clients coordinate them. */
+/** Returns whether servers send messages to each other. In some protocols they only talk to clients. */
 export const hasServerTraffic = ({ pairs }: LinkUsage, servers: NodeIds): boolean =>
   pairs.some(([a, b]) => servers.includes(a[0]) && servers.includes(b[0]))
 
@@ -35,10 +35,10 @@ export function isCuttingUsedLink({ pairs }: LinkUsage, { groups }: PartitionFau
 }
 
 /**
- * Draws a partition of links that are used. Returns nothing if none of them may be cut.
+ * Generates a random partition that cuts links which carry traffic. Returns an empty array if no such link may be cut.
  *
  * @param targets - each cut link has one of these nodes at one end
- * @param reach - the nodes that are not spared
+ * @param reach - the nodes that the nemesis option `spare` does not protect
  */
 export function drawUsedCut(
   random: RandomStream,

@@ -1,7 +1,7 @@
 import { getFaultEnd, type Fault, getFaultSpec } from './fault.js'
 import type { NamedNodes } from './named-nodes.js'
 
-/** The first fault in a plan that exceeds `mostDown`, and the servers that may be down at that time. */
+/** The first fault in a plan that takes more servers down at once than allowed, and the servers that may be down at that time. */
 interface TooManyDown {
   readonly fault: Fault
   readonly down: readonly string[]
@@ -9,10 +9,10 @@ interface TooManyDown {
 
 /**
  * Finds a time at which too many servers may be down: crashed, killed, paused, or stopped by a full or damaged disk. A node counts as down
- * from the beginning to the end of its fault, both included. This also applies to a crash that waits for an effect, because its time is
- * unknown.
+ * from the beginning to the end of its fault, both included. This also applies to a crash with `afterEffects`, which waits for a send or write
+ * and so may happen at any time in that interval.
  *
- * @param servers - the nodes that are counted
+ * @param servers - the nodes to which the limit applies
  */
 export function findTooManyDown(
   faults: readonly Fault[],
@@ -48,9 +48,9 @@ export function getDowntime(fault: Fault, servers: readonly string[]): Downtime 
 }
 
 /**
- * Omits the faults with which too many servers may be down.
+ * Filters out the faults that could take more than `mostDown` servers down at once.
  *
- * @param kept - faults that are never omitted, and are not part of the result
+ * @param kept - other faults of the run, which count towards the limit but are not returned
  */
 export function limitServersDown(
   faults: readonly Fault[],
@@ -72,9 +72,9 @@ function getDowntimeEnd(fault: Fault): number | undefined {
 }
 
 /**
- * Omits permanent faults, so that a majority of the servers, a quorum and one client can always recover.
+ * Filters out excess permanent faults, such as `kill`, so that a majority of the servers, a quorum and one client can always recover.
  *
- * @param kept - faults that are never omitted, and are not part of the result
+ * @param kept - other faults of the run, which count towards the limit but are not returned
  */
 export function limitPermanentLosses(
   faults: readonly Fault[],

@@ -1,7 +1,7 @@
 import type { NodeId } from '../kernel/index.js'
 import type { Fault } from './fault.js'
 
-/** The nodes of a run, and the names that a scenario defines for some of them. @public */
+/** The ids of a run's servers and clients, and the scenario's named groups of servers. @public */
 export interface NamedNodes {
   readonly servers: readonly NodeId[]
   readonly clients: readonly NodeId[]

@@ -41,15 +41,15 @@ export interface Nemesis {
   readonly mostDown?: number
   /** Whether the nemesis keeps `servers.quorum` servers available for recovery. Otherwise it keeps only a majority. @internal */
   readonly keepsQuorum?: boolean
-  /** Whether this is a single `nemesis()` without options. Only then may production incidents replace its faults. @internal */
+  /** Whether this is a single `nemesis()` without options. Only then may some seeds replace its faults by a predefined outage pattern. @internal */
   readonly isPlain?: boolean
-  /** The component nemeses whose faults a search strategy may draw during the run instead of in advance. @internal */
+  /** The `nemesis()` calls within this one whose faults may be generated during the run instead of in advance. @internal */
   readonly open?: readonly DeferrableNemesis[]
   /** The options of each `nemesis()` call that this nemesis consists of. @internal */
   readonly builtIn?: readonly NemesisOptions[]
 }
 
-/** A `nemesis()` without a low `most` limit. Its faults may be drawn during the run, within its options. @internal */
+/** A `nemesis()` whose faults may be generated during the run, because its fault limit (`most`) is unset or above 24. @internal */
 export interface DeferrableNemesis {
   readonly options: NemesisOptions
 }
@@ -58,7 +58,7 @@ export interface DeferrableNemesis {
 export interface NemesisSite extends NamedNodes {
   /** The number of servers that recovery needs. Undefined if the scenario has no liveness check. @internal */
   readonly quorum?: number | undefined
-  /** The roles of a `cluster`. @internal */
+  /** The server roles of a scenario that was defined with `cluster()`. @internal */
   readonly clusterRoles?: readonly ClusterRole[] | undefined
   readonly random: RandomStream
   /** The time during which faults are injected, ms. */
@@ -70,29 +70,29 @@ export interface NemesisSite extends NamedNodes {
   readonly streamOf?: (kind: FaultKind) => RandomStream
   /** Whether all fault families are equally likely. Otherwise each run draws its own weights. Default: false. */
   readonly evenly?: boolean
-  /** The nemesis to skip, because its faults are drawn during the run. @internal */
+  /** A nemesis that must not generate its built-in faults in advance, because they will be generated during the run. @internal */
   readonly leftOut?: DeferrableNemesis
   /** The traffic measured in a trial run, so that partitions can cut links that are in use. @internal */
   readonly usage?: LinkUsage | undefined
 }
 
-/** @public */
+/** Options of `nemesis`, the random fault generator. @public */
 export interface NemesisOptions {
   /**
    * The kinds and families to use, as far as the fault model contains them. Torn and partial writes also cause the crash that reveals them,
    * if the model has crashes. A custom fault is given by its definition. Default: all faults of the model, and all custom faults.
    */
   readonly only?: readonly (FaultKind | FaultFamily | FaultDefinition)[]
-  /** The kinds and families to leave out, named as in `only`. Default: none. */
+  /** The fault kinds and families to exclude, in the same format as `only`. Default: none. */
   readonly except?: readonly (FaultKind | FaultFamily | FaultDefinition)[]
   /**
-   * Skips all drawn faults until this time in ms, or until this function has once returned true. It gets the views of all members, or the processes of all
-   * servers: `(views) => views.some(({ role }) => role === 'leader')`. Default: 0.
+   * Skips all random faults until this time in ms, or until this predicate first returns true. It receives the state that each cluster member
+   * exposes (its view), or else each server's process: `(views) => views.some(({ role }) => role === 'leader')`. Default: 0.
    */
   readonly after?: number | ((states: any[]) => boolean)
   /**
-   * The largest number of faults in one run. With 24 or fewer, all strategies draw separate faults before the run. Default: 24 for such faults,
-   * and 500 for those that are drawn during the run.
+   * The maximum number of faults in one run. With 24 or fewer, independent faults are generated before the run, whatever the search strategy.
+   * Default: 24 if the faults are generated before the run, and 500 if they are generated during it.
    */
   readonly most?: number
   /**
@@ -122,7 +122,7 @@ const NEMESIS_OPTION_KEYS: Record<keyof NemesisOptions, true> = {
   restartAfter: true,
 }
 
-/** The default of `most` for faults that are drawn before a run. */
+/** The default maximum number of faults that are generated before a run starts. */
 const DEFAULT_MAX_FAULTS = 24
 
 const builtInNemeses = shareAcrossCopies('built-in-nemeses', new WeakSet<object>())
@@ -130,7 +130,7 @@ const builtInNemeses = shareAcrossCopies('built-in-nemeses', new WeakSet<object>
 /** Returns whether a scenario's `faults` is a built-in `nemesis()`. A user-defined nemesis may draw invalid faults. */
 export const isBuiltInNemesis = (faults: unknown): boolean => builtInNemeses.has(faults as object)
 
-/** The names that stand for any node of a role. */
+/** The wildcard node names: `server` means all servers, and `client` all clients. */
 const ROLE_NAMES: readonly string[] = ['server', 'client']
 
 /**
@@ -154,7 +154,7 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
   const chosen = nodes === undefined && spare === undefined ? undefined : { nodes, spare }
   const choosesNodes = [...(nodes ?? []), ...(spare ?? [])].some((name) => !ROLE_NAMES.includes(name))
   const open: DeferrableNemesis = { options }
-  // If `only` names `kill`, the nemesis kills servers even if the quorum needs all of them.
+  // A user who explicitly lists a permanent fault such as `kill` in `only` gets it, even if too few servers remain for a quorum.
   const keepsQuorum = ![...(only ?? [])].some(
     (kind) => getFaultSpec(kind).losesNode && options.only?.includes(kind),
   )
@@ -211,10 +211,10 @@ export function nemesis(options: NemesisOptions = {}): Nemesis {
   })
 }
 
-/** The fraction of partitions that may stay on unused links, because a fault may bring a link into use. */
+/** The probability of keeping a partition that cuts only idle links. Some are kept, because another fault may bring such a link into use. */
 const IDLE_PARTITION_SHARE = 0.05
 
-/** Replaces a partition that would cut no link in use. */
+/** Replaces a random partition that cuts only idle links by one that cuts links with traffic. */
 function aimAtUsedLinks(
   drawn: readonly Fault[],
   span: { readonly at: number; readonly until: number },
@@ -229,7 +229,7 @@ function aimAtUsedLinks(
   return drawUsedCut(random, usage, { targets: [...servers, ...clients], reach }, span)
 }
 
-/** The kinds that a nemesis draws together with a crash. */
+/** The disk faults that only take effect in a crash, so that a nemesis generates a crash with each. */
 export const KINDS_DRAWN_WITH_CRASH: readonly FaultKind[] = ['torn-write', 'partial-write']
 
 /** Returns the built-in kinds that `only` and `except` allow; undefined without these options. @throws InputError for an unknown name */
@@ -246,7 +246,7 @@ export function getAllowedKinds(options: NemesisOptions): ReadonlySet<FaultKind>
   return new Set([...(only ?? faultKinds)].filter((kind) => !isExcluded(kind)))
 }
 
-/** If the model bounds the drift, half of the runs have clocks at that bound all the time. A protocol that relies on the bound is weakest there. */
+/** In half of the runs, makes each target's clock drift at the fault model's maximum rate throughout: the worst case for, say, a lease. */
 function drawSteadyDrifts(options: NemesisOptions, site: NemesisSite): Fault[] {
   const { mostDrift, survives } = site.model
   if (mostDrift === undefined || !survives.includes('clock-drift')) return []
@@ -317,7 +317,7 @@ function drawExpendableNodes(random: RandomStream, among: FaultTargets, all: Fau
   }
 }
 
-/** Replaces a fault's `until` by `restartAfter`, if its kind supports that. A crash with `afterEffects` keeps its `until`. */
+/** Gives a crash-like fault a fixed downtime instead of an end time. A crash that waits for sends or writes keeps its end time too. */
 export function applyRestartAfter(fault: Fault, restartAfter: number): Fault {
   if (!hasField(fault.fault, 'restartAfter')) return fault
   if ('afterEffects' in fault && fault.afterEffects !== undefined) return { ...fault, restartAfter }

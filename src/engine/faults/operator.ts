@@ -3,12 +3,12 @@ import type { Fault } from './fault.js'
 import { resolveFaultNodes } from './named-nodes.js'
 import type { Nemesis, NemesisSite } from './nemesis.js'
 
-/** A command that an operator gives. @public */
+/** An admin command, such as `repair`, that a simulated operator sends to a node. @public */
 export interface Command {
-  /** The node, or the name of a group, whose nodes all receive the command. */
+  /** The id of the receiving node, or a group name to send the command to every node of that group. */
   readonly node: string
   readonly command: string
-  /** The data of the command, as plain data. */
+  /** The command's argument, as plain data. */
   readonly given?: unknown
 }
 
@@ -16,7 +16,7 @@ export interface Command {
 export interface OperatorOptions {
   /** The shortest and the longest time between two commands, ms. */
   readonly every: readonly [least: number, most: number]
-  /** Draws a command. */
+  /** Returns the next admin command. Use `site.random` for random choices. */
   readonly gives: (site: NemesisSite) => Command
 }
 

@@ -21,8 +21,8 @@ export interface FaultProfile {
 const RANDOM_PARTITION_SHAPES = partitionShapes.filter((shape) => shape !== 'custom')
 
 /**
- * Draws a profile: it disables some families, and gives the kinds of the others very different weights (Groce et al., Swarm Testing, ISSTA
- * 2012).
+ * Chooses a run's mix of faults. It disables some fault families, and gives the remaining kinds very different weights (Groce et al., Swarm
+ * Testing, ISSTA 2012).
  *
  * @param most - the largest number of faults in a run
  */
@@ -56,7 +56,7 @@ export function drawProfile(
   }
 }
 
-/** Returns a fault profile in which all families are enabled, with equal weights. */
+/** Chooses a run's mix of faults, with all fault families (links, nodes, disks, …) enabled and equally likely. */
 export function drawEvenProfile(
   random: RandomStream,
   kinds: readonly FaultKind[],
@@ -76,7 +76,7 @@ export function drawEvenProfile(
   }
 }
 
-/** @throws InputError for an infinite limit, with which drawing the faults would not end */
+/** Chooses the number of faults in a run. @throws InputError if the limit `most` is infinite, since generating faults would never end */
 function drawCount(random: RandomStream, kinds: readonly FaultKind[], most: number): number {
   if (most === Infinity && kinds.length > 0)
     throw invalidValue('nemesis.most', 'a finite number of faults', most)

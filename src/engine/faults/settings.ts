@@ -3,25 +3,25 @@ import type { SettingsSource, SettingValue } from '../kernel/settings.js'
 import type { Fault } from './fault.js'
 import type { SettingFault } from './kinds/settings.js'
 
-/** The possible probabilities of an enabled `rarely` path. */
+/** When a seed enables a code path guarded by `rarely()`, it picks the probability of taking that path from these. */
 const RARE_PATH_RATES = [0.02, 0.1, 0.25, 0.6]
 
-/** A possible value of a `setting`, or a possible probability of a `rarely` path. */
+/** One alternative that a seed can choose: a return value for `setting()`, or a probability that `rarely()` returns true. */
 export type SettingChoice = Pick<SettingFault, 'value' | 'probability'>
 
 /** The dependencies of `SeededSettings` on the current run. */
 interface SettingsContext {
-  /** The random streams for settings that the plan does not fix. Without them, such settings keep their default values. */
+  /** The random streams for choosing configuration values that the plan does not specify. If undefined, such values keep their defaults. */
   readonly streams: RandomStreams | undefined
-  /** Returns whether fault injection is active now, so that this `rarely` path may be taken. */
+  /** Returns whether fault injection is still active. `rarely(env, path)` can return true only while it is. */
   readonly faultsLast: (path: string) => boolean
-  /** Called when a process first reads a setting that has a non-default value. */
+  /** Called when a process first reads a configuration value that the plan or the seed has overridden. */
   readonly used: (fault: SettingFault, isDrawn: boolean) => void
 }
 
-/** Gives processes the settings of the plan, and draws the others when they are first read, as FoundationDB's BUGGIFY does. */
+/** Decides the results of `setting()` and `rarely()`: from the fault plan, or else at random on first use, like FoundationDB's BUGGIFY. */
 export class SeededSettings implements SettingsSource {
-  /** For each setting and rare path that was read, the choices that this run has not made. */
+  /** For each name passed to `setting()` or `rarely()`, the values or probabilities that this run did not use. */
   readonly untried = new Map<string, readonly SettingChoice[]>()
   private readonly planned: readonly SettingFault[]
   private readonly values = new Map<string, SettingValue | undefined>()
@@ -36,7 +36,7 @@ export class SeededSettings implements SettingsSource {
 
   valueOf(name: string, values: readonly SettingValue[]): SettingValue {
     if (!this.values.has(name)) {
-      // Ignore a value from a stored plan if the code no longer offers it.
+      // A saved plan may be older than the code, so ignore its value if that is no longer among the allowed `values`.
       const planned = this.planned.find((one) => one.name === name && values.includes(one.value!))
       const others = values.slice(1).map((value) => ({ value }))
       const chosen = this.decide(name, planned, others)?.value

@@ -2,11 +2,11 @@ import { invalidValue, rejectUnknownFields } from '../input/index.js'
 import { drawTwins } from './kinds/twins.js'
 import type { Nemesis } from './nemesis.js'
 
-/** Options of `twins`. @public */
+/** Options of `twins`, which simulates Byzantine servers by running them twice. @public */
 export interface TwinsOptions {
-  /** The shortest and the longest time for which the other servers communicate with the same instances, ms. */
+  /** The shortest and the longest time until the other servers are divided anew between a duplicated server's two instances, ms. */
   readonly every: readonly [least: number, most: number]
-  /** The number of servers with a twin. Default: 1. */
+  /** The number of servers that get a second instance. Default: 1. */
   readonly most?: number
 }
 
@@ -32,7 +32,7 @@ export function twins(options: TwinsOptions): Nemesis {
   if (!(Number.isInteger(least) && least > 0 && Number.isInteger(longest) && longest >= least))
     throw invalidValue('twins.every', '[min, max] in whole milliseconds, such as [50, 500]', every)
   if (!(Number.isInteger(most) && most >= 0)) throw invalidValue('twins.most', 'a non-negative integer', most)
-  // `mixes` is not set: copying these faults to the plan of another seed could give too many servers a twin.
+  // Do not set `Nemesis.mixes`, which allows copying faults between seeds' plans: that could duplicate more than `most` servers.
   return ({ random, servers, duration }) =>
     random
       .shuffle(servers)

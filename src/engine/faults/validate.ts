@@ -25,13 +25,13 @@ export function listFieldNames(kind: FaultKind): string[] {
   return ['fault', ...Object.keys(getFaultSpec(kind).fields)]
 }
 
-/** The limits of a valid plan. @public */
+/** The nodes, duration and custom fault kinds that a fault plan is validated against. @public */
 export interface PlanBounds {
   /** All nodes of the run. */
   readonly nodes: readonly string[]
   /** The time during which faults are injected, ms. */
   readonly duration: number
-  /** The kinds of faults that the scenario defines, with ids in their `nodes`. Default: none. */
+  /** The scenario's custom fault definitions, with their `nodes` already resolved to node ids. Default: none. */
   readonly customFaults?: readonly FaultDefinition[]
 }
 
@@ -65,7 +65,7 @@ export function createCachedValidator(): (faults: readonly Fault[], bounds: Plan
   }
 }
 
-/** Like `validateFaults`, but faster for faults from a built-in nemesis. Among these, only custom faults have values from the user's code. */
+/** Like `validateFaults`, but skips schema validation for faults that seedbed generated itself. Custom faults are still fully validated. */
 export const validateDrawnFaults = (faults: readonly Fault[], bounds: PlanBounds): readonly Fault[] =>
   faults.map((fault, index) =>
     fault.fault === 'custom' || fault.fault === 'setting' || !isWithinBounds(fault, bounds)
@@ -75,7 +75,7 @@ export const validateDrawnFaults = (faults: readonly Fault[], bounds: PlanBounds
 
 /** Validates one fault. @throws InputError as `validateFaults` does */
 export function validateFault(given: unknown, bounds: PlanBounds, field: string): Fault {
-  // Faults that were written with `at` have methods. The copy contains only their data.
+  // Faults created with `at(…)` have non-enumerable builder methods, such as `until()`. The copy drops these.
   const data = isObject(given) ? { ...given } : given
   const kind = (data as { fault?: unknown } | null)?.fault
   if (bounds.customFaults?.some((definition) => definition.kind === kind))
@@ -120,20 +120,20 @@ export function validateFault(given: unknown, bounds: PlanBounds, field: string)
   if (unknown !== undefined)
     throw unknownWord(`${field}.${unknown[0]}`, unknown[1], bounds.nodes, 'a node of this run')
   if (fault.fault === 'custom') return validateCustomFault(fault, bounds.customFaults, field)
-  // JSON drops fields whose value is undefined, so the result omits them too.
+  // Drop undefined fields, so that the fault stays equal to itself after a round trip through JSON.
   if (!Object.values(fault).includes(undefined)) return fault
   return Object.fromEntries(
     Object.entries(fault).filter(([, value]) => value !== undefined),
   ) as unknown as Fault
 }
 
-/** Returns the same as `validateFault` for a fault that is known to be valid. A run may draw hundreds of these. */
+/** Copies a fault that is known to be valid, with its fields in schema order. It gives the same result as `validateFault`, only faster. */
 export function normalizeFault(fault: Fault, bounds: PlanBounds): Fault {
   const copy: Record<string, unknown> = { fault: fault.fault }
   for (const field in getFaultSpec(fault.fault).fields) {
     const value: unknown = Reflect.get(fault, field)
     if (Array.isArray(value)) copy[field] = copyNestedArray(value)
-    // Only the schema knows the order of nested fields.
+    // For a nested object, fall back to the schema parser, which also puts the nested fields in order.
     else if (isObject(value)) return validateFault(fault, bounds, 'faults')
     else if (value !== undefined) copy[field] = value
   }
@@ -143,7 +143,7 @@ export function normalizeFault(fault: Fault, bounds: PlanBounds): Fault {
 const copyNestedArray = (list: readonly unknown[]): unknown[] =>
   list.map((item) => (Array.isArray(item) ? copyNestedArray(item) : item))
 
-/** Returns whether the times and the nodes of a fault are within the bounds. */
+/** Returns whether a fault starts within the run, ends after it starts, and names only existing nodes. */
 const isWithinBounds = (fault: Fault, bounds: PlanBounds): boolean =>
   fault.at <= bounds.duration &&
   (fault.until === undefined || fault.until > fault.at) &&
@@ -154,7 +154,7 @@ const nodeSets = new WeakMap<PlanBounds, ReadonlySet<string>>()
 
 type UnknownNode = [path: string, id: string] | undefined
 
-/** Returns the first node of a fault that the run does not have, and its field. */
+/** Returns the first node id in a fault that does not exist in the run, with the path of the field that contains it. */
 function findUnknownNode(fault: Fault, bounds: PlanBounds): UnknownNode {
   let nodes = nodeSets.get(bounds)
   if (nodes?.size !== bounds.nodes.length) nodeSets.set(bounds, (nodes = new Set(bounds.nodes)))

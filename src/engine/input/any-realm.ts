@@ -24,7 +24,7 @@ export const isError = (value: unknown): value is Error =>
   isFromOtherRealm(value, '[object Error]') ||
   isFromOtherRealm(value, '[object DOMException]')
 
-// Test runners may take `Uint8Array` and `ArrayBuffer` from another realm than `Object`.
+// Unlike above, `instanceof Object` is no shortcut: a test runner may take `Uint8Array` and `ArrayBuffer` from another realm than `Object`.
 export const isUint8Array = (value: unknown): value is Uint8Array =>
   ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array'
 

@@ -1,4 +1,4 @@
-/** Reads variables as Docker Compose does. */
+/** Parses `.env` files and expands `${NAME}` references, as Docker Compose does. */
 
 type VariableLookup = (name: string) => string | undefined
 
@@ -49,7 +49,7 @@ export function substituteVariable(operator: string, value: string | undefined, 
   return !isSet && operator.endsWith('-') ? other : (value ?? '')
 }
 
-/** Matches one variable. A value in quotes may have several lines. */
+/** Matches one `NAME=value` entry of a `.env` file. A quoted value may span several lines. */
 const ENV_ENTRY_PATTERN =
   /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:][ \t]*(?:"((?:\\[^]|[^"\\])*)"|'((?:\\[^]|[^'\\])*)'|(.*))/gm
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', $: '$$', '"': '"', '\\': '\\' }

@@ -1,4 +1,4 @@
-/** A process may load this package twice, such as by `import` and by `require`. A scenario of one copy then runs in the other. */
+/** Shares state between copies of this package. A process may load it twice, by `import` and by `require`, and pass objects between the two. */
 
 /** Returns a value that all loaded copies of this package share. The first copy to register the name provides the value. */
 export function shareAcrossCopies<T extends object>(name: string, value: T): T {

@@ -8,7 +8,7 @@ const FROZEN_VALUE_HINT =
 /**
  * Returns a hint at the usual cause of an uncaught error, if the error's own message does not name it.
  *
- * @param isHosted - whether a hosted program threw the error. Its messages are bytes, which are not frozen
+ * @param isHosted - whether an ordinary Node.js program threw the error. It sends bytes, so the hint about frozen messages does not apply
  */
 function findErrorHint(error: unknown, isHosted: boolean): string | undefined {
   try {
@@ -22,7 +22,7 @@ function findErrorHint(error: unknown, isHosted: boolean): string | undefined {
   }
 }
 
-/** Returns the class of the emitter that threw an error for lack of a listener. Node adds a method to such errors, with which it prints them. */
+/** Returns the class name of the EventEmitter behind an unhandled 'error' event. It is read from a hidden method that Node adds to the error. */
 export function findEmitterClass(error: unknown): string | undefined {
   try {
     const key = Object.getOwnPropertySymbols(error).find(({ description }) =>

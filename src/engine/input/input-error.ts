@@ -29,10 +29,10 @@ export class InputError extends Error {
   override readonly name = 'InputError'
 
   constructor(
-    /** The field, such as `faults[2].node` or `--seed`. */
+    /** The path of the invalid field or option, such as `faults[2].node` or `--seed`. */
     readonly field: string,
     problem: string,
-    /** The prefix of the message. Default: the field. */
+    /** The prefix of the error message. Default: `field`. */
     place = field,
   ) {
     super(place === '' ? problem : `${place}: ${problem}`)
@@ -90,13 +90,13 @@ export function unknownWord(
   return new InputError(field, problem, stripLastSegment(field, found))
 }
 
-/** Returns the field without its last part if that is the unknown word, so that the message does not repeat it. */
+/** Removes an unknown key from the end of its path, so that the error does not name it twice: `nemesis.onyl` becomes `nemesis`. */
 function stripLastSegment(field: string, word: unknown): string {
   if (field === word) return ''
   return typeof word === 'string' && field.endsWith(`.${word}`) ? field.slice(0, -word.length - 1) : field
 }
 
-/** Returns a list as text for a message. Long lists are cut. */
+/** Joins words with commas for an error message. After `most` words, it ends with "and N more". */
 function formatWordList(words: readonly string[], most: number): string {
   return words.length <= most
     ? words.join(', ')
@@ -127,7 +127,7 @@ export function stringifyValue(value: unknown, replace = summarizeBytes): string
 }
 
 /**
- * Checks that options have no unknown fields. Most of these are misspelt and would otherwise be ignored silently.
+ * Rejects unknown keys in an options object. They are usually typos, and would otherwise be ignored silently.
  *
  * @param place - the function with these options, such as `nemesis`
  * @param known - the valid fields

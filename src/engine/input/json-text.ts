@@ -29,7 +29,7 @@ class JsonScanner {
     if (this.next() !== undefined) this.fail('the end of the file')
   }
 
-  /** Reads a value. Returns whether the scan was stopped. */
+  /** Scans one JSON value. Returns true if the visitor has asked to stop. */
   private value(): boolean {
     const first = this.next()
     if (this.visit(this.path, this.at)) return true

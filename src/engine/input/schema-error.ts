@@ -7,19 +7,19 @@ interface SchemaShape {
   readonly entries?: Readonly<Record<string, SchemaShape>>
   readonly item?: SchemaShape
   readonly wrapped?: SchemaShape
-  /** The field that selects one of the options of a variant. */
+  /** The discriminator field of a `variant` (tagged union) schema. */
   readonly key?: unknown
   readonly options?: readonly SchemaShape[]
   readonly literal?: unknown
 }
 
-/** How errors name the parts of a value. */
+/** The names that validation errors use for the validated value and its nested objects. */
 export interface SchemaLabels {
-  /** The path of the whole value, such as `plan.faults[2]`. */
+  /** The path of the validated value, such as `plan.faults[2]`. */
   readonly field: string
-  /** The name of the whole value, such as `a plan`. */
+  /** What error messages call the validated value, such as `a plan`. */
   readonly whole: string
-  /** The names of the objects in its fields, such as `{ operations: 'an operation' }`. Default: the name of the field. */
+  /** What error messages call nested objects, by field name, such as `{ operations: 'an operation' }`. Default: the field name. */
   readonly parts?: Readonly<Record<string, string>>
 }
 
@@ -44,7 +44,7 @@ export function toSchemaError(schema: object, issue: BaseIssue<unknown>, naming:
   }, schema)
   const entries = parent?.entries ?? {}
   const outer = keys.slice(0, -1)
-  // A missing field is usually misspelt.
+  // A required field is usually missing because it is misspelt, so report an unknown key first if there is one.
   const unknown = Object.keys(last.input as object).find((key) => !Object.hasOwn(entries, key))
   if (issue.type === 'strict_object' && unknown !== undefined && !Array.isArray(last.input)) {
     const name = outer.findLast((key) => typeof key === 'string')
@@ -57,7 +57,7 @@ export function toSchemaError(schema: object, issue: BaseIssue<unknown>, naming:
   return invalid(keys, expected, undefined)
 }
 
-/** Returns the schema that applies to a value, without optional and alternative parts. */
+/** Returns the concrete schema for a value: unwraps `optional`, and selects the matching case of a tagged union. */
 function resolveSchema(shape: SchemaShape, value: unknown): SchemaShape | undefined {
   const { wrapped, key, options } = shape
   if (wrapped !== undefined) return resolveSchema(wrapped, value)

@@ -19,7 +19,7 @@ export function formatFrameLocation({ path, line }: StackFrame): string {
   return `${path.slice(path.lastIndexOf('/') + 1)}:${line}`
 }
 
-/** Returns the path of a module. It may be a URL or a path, depending on how the module was loaded. Vite adds a query. */
+/** Converts a stack frame's file URL or path to a path with forward slashes, without the query string that Vite appends. */
 function normalizeModulePath(name: string): string {
   if (!name.startsWith('file://'))
     return name

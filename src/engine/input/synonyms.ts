@@ -1,4 +1,4 @@
-/** For each word of seedbed, the words that other tools use for the same thing, in lower case. Earlier entries take precedence. */
+/** For "did you mean" hints: maps seedbed's option and fault names to other tools' names for them, in lower case. Earlier entries win. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   latency: ['delay', 'delays', 'lag', 'jitter'],
   loss: ['drop', 'drops', 'lose', 'packetloss'],

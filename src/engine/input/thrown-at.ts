@@ -15,8 +15,8 @@ const MAX_FRAMES = 5
 const PACKAGE_ROOT = /^(.*\/)(?:src|dist)\//.exec(parseFrames(new Error())[0]?.path ?? '')?.[1]
 
 /**
- * Finds the user's code in the stack of an error. Frames of seedbed, of Node and of installed packages are left out. In a clone of
- * seedbed, its servers, protocols and scenarios count as the user's code when nothing else is on the stack.
+ * Finds the user's code in an error's stack, skipping frames of seedbed, Node and installed packages. In a checkout of seedbed, frames in
+ * the folders `servers`, `protocols` and `scenarios` are used if no others remain.
  *
  * @returns undefined when the error has no stack, or none of its frames is left
  */
@@ -93,7 +93,7 @@ interface ErrorDetails {
 
 const detailsByError = shareAcrossCopies('remarks', new WeakMap<object, () => ErrorDetails>())
 
-/** Attaches details for the failure report to an error whose stack has no frame in the user's code. @internal */
+/** Attaches extra context for the failure report to an error, for cases where the stack trace does not show the user's code. @internal */
 export function attachErrorDetails(error: object, find: () => ErrorDetails): void {
   detailsByError.set(error, find)
 }

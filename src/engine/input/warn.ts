@@ -1,8 +1,8 @@
-/** Prints a warning where no result can carry it. Node and browsers both have a console. */
+/** Prints a warning to the console, in Node or a browser. Use it only if there is no result object to add the warning to. */
 export function warn(sentence: string): void {
   const host = globalThis as { readonly console?: { warn(text: string): void } }
   host.console?.warn(`seedbed: ${sentence}`)
 }
 
-/** Appends the stable code under which docs/reference/warnings.md explains a warning. */
+/** Appends a warning's stable id, such as `[fault-never-drawn]`, which users can look up in docs/reference/warnings.md. */
 export const withCode = (code: string, message: string): string => `${message} [${code}]`

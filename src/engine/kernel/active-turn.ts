@@ -4,8 +4,8 @@ import type { HostHooks } from './host-env.js'
 import type { StepBudget, Turn } from './turn.js'
 
 /**
- * The current event (`Turn`) of the running world. Any code that runs while it is set was called by that world. It is stored on the global
- * object because a process may load this module twice: once as it is, and once transformed by a test runner.
+ * The event that the running simulation is handling. Any code that runs while it is set was called by that simulation. It is stored on the
+ * global object because a process may load this module twice: once as it is, and once transformed by a test runner.
  */
 const activeTurn = shareAcrossRealms('turn', (realm) =>
   Object.assign(new realm.Object(), { turn: null as Turn | null }),
@@ -14,18 +14,21 @@ const activeTurn = shareAcrossRealms('turn', (realm) =>
 /** The name of the global step counter, which instrumented code uses to detect infinite loops. @internal */
 export const COUNTER = '$seedbedSteps'
 
-/** The number of steps that instrumented code may take between two checks of the step limit. */
+/** The number of steps (such as loop iterations) that instrumented code may take between two checks for an infinite loop. */
 export const STEP_BATCH_SIZE = 100_000
 
 /** A position in compiled code: the number of its file, its line and its column. */
 type CodePosition = [file: number, line: number, column: number]
 
-/** The step counter. Instrumented code subtracts its steps from `left`. Below 0, it calls `refill` with the source offset of the loop or function. */
+/**
+ * Detects infinite loops. Instrumented code decrements `left` as it runs. When that drops below 0, the code calls `refill` with the source
+ * offset of its loop or function, which checks the step limit.
+ */
 class StepCounter {
   left = STEP_BATCH_SIZE
-  /** The step limit of a handler that runs outside a `World`, as in model checking. */
+  /** Enforces the infinite-loop limit for handlers that run without a `World`, as in the model checker. */
   withoutWorld: Pick<StepBudget, 'refill'> | undefined = undefined
-  /** An optional observer of the branch conditions and caught errors in hosted programs. */
+  /** An optional observer to which instrumented programs report the branches that they take and the errors that they catch. */
   watcher:
     | { took(holds: boolean, ...at: CodePosition): void; caught(error: unknown, ...at: CodePosition): void }
     | undefined = undefined
@@ -36,7 +39,7 @@ class StepCounter {
     return value
   }
 
-  /** Charges steps for a slow operation and for the length of its string or buffer, and returns the value. The next loop checks the limit. */
+  /** Counts an expensive operation as `steps` steps, plus some for the length of `value`, towards the infinite-loop limit. Returns `value`. */
   spend<T>(steps: number, value: T): T {
     this.left -=
       steps + (typeof value === 'string' ? 2 * value.length : isUint8Array(value) ? value.length >>> 4 : 0)
@@ -53,7 +56,7 @@ class StepCounter {
 
 if (!(COUNTER in globalThis)) Object.defineProperty(globalThis, COUNTER, { value: new StepCounter() })
 
-/** The step counter of this thread. @internal */
+/** This thread's counter of executed steps, which detects infinite loops in instrumented code. @internal */
 export const counter = Reflect.get(globalThis, COUNTER) as StepCounter
 
 /** Sets the event in progress, or clears it with null. Returns the previous value. */
@@ -63,12 +66,12 @@ export function setActiveTurn(turn: Turn | null): Turn | null {
   return before
 }
 
-/** Returns the event in progress in the running world; null if no world is running. @internal */
+/** Returns the event that the running simulation is handling; null if no simulation is running. @internal */
 export const actingTurn = (): Turn | null => activeTurn.turn
 
 /**
- * Returns the host of the program whose code is running, if there is one. The host stays available after its node has gone down during the
- * event. @internal
+ * Returns the hooks of the adapter that runs the current node's Node.js program; null if the node runs none. They are returned even if the
+ * node has crashed during the current event. @internal
  */
 export function actingHost(): HostHooks | null {
   return activeTurn.turn?.node?.lastEnv?.host ?? null

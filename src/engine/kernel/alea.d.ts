@@ -1,4 +1,4 @@
-/** Types for the only generator of seedrandom that is used. The package has types for its root only, which loads Node's crypto. */
+/** Types for seedrandom's Alea generator. It is imported directly, because the package's typed entry point would load Node's `crypto`. */
 declare module 'seedrandom/lib/alea.js' {
   export type State = Readonly<Record<'c' | 's0' | 's1' | 's2', number>>
   export default function alea(

@@ -10,7 +10,7 @@ class EventHistogram {
 
   constructor(private readonly nodes: readonly SimNode[]) {}
 
-  /** Counts all waiting events, including those that wait at nodes. */
+  /** Counts all pending events: those in the scheduler's queue, and those in the backlogs of paused or busy nodes. */
   static fromWaitingEvents(scheduler: Scheduler, nodes: readonly SimNode[]): EventHistogram {
     const busiest = new EventHistogram(nodes)
     scheduler.forEach((kind, node, peer, payload) => busiest.add(kind, node, peer, payload))
@@ -56,7 +56,7 @@ function describeEvent(
   }
 }
 
-/** Returns the type of a message; for a call, the type of its request. */
+/** Returns a short label for a message, such as `message "ping"`, `request "get"` or `reply`. */
 function describeMessage(message: unknown): string {
   const { type, body } = (message ?? {}) as { type?: unknown; body?: { type?: unknown } | null }
   if (type === 'seedbed/reply') return 'reply'
@@ -68,8 +68,8 @@ function describeMessage(message: unknown): string {
 const RATE_SAMPLE_INTERVAL = 10_000
 
 /**
- * The number of events that a run may handle at any rate: several times what the built-in scenarios need. It grows with the number of nodes
- * and client operations, because these make bursts larger.
+ * The number of events (per run, per node and per client operation) below which a run is never stopped for its event rate. It is several times
+ * what the built-in scenarios need. More nodes and operations cause larger legitimate bursts.
  */
 const EVENT_ALLOWANCE = { run: 50_000, node: 6_000, operation: 100 }
 
@@ -79,7 +79,7 @@ const EVENT_ALLOWANCE = { run: 50_000, node: 6_000, operation: 100 }
  */
 const MAX_EVENT_RATE = { growing: 3_000, steady: 100_000 }
 
-/** Finds runs whose messages or timers multiply, so that these end within seconds and not after `limits.events`. */
+/** Detects runaway growth in the number of messages or timers, so that such a run is aborted long before it reaches `limits.events`. */
 class EventStormDetector {
   /** The number of client operations planned so far. */
   operations = 0
@@ -89,7 +89,8 @@ class EventStormDetector {
   constructor(private readonly nodes: readonly SimNode[]) {}
 
   /**
-   * Returns whether events multiply: half of them fell into the last third of the time, or virtual time hardly passes. Call it after each `RATE_SAMPLE_INTERVAL` events.
+   * Returns whether the event rate is out of control; see `MAX_EVENT_RATE`. The rate counts as growing if half of all events happened in the
+   * last third of the virtual time. Call it after every `RATE_SAMPLE_INTERVAL` events.
    *
    * @param now - the time of the last event
    */
@@ -113,24 +114,24 @@ class EventStormDetector {
   }
 }
 
-/** The number of events before the limit that are counted by kind: enough to distinguish a loop from unrelated events. */
+/** How many of the last events before the event limit are tallied for the error message: enough to make a message loop stand out. */
 const HISTOGRAM_EVENT_COUNT = 1000
 
 /** Counts a run's events and virtual time, and ends the run when it reaches a limit. */
 export class RunBudget {
   events = 0
-  /** The event storm detector. Absent if the scenario sets `limits.events`. */
+  /** Detects runaway growth of the event rate. Undefined if the scenario sets its own `limits.events`. */
   private readonly storm: EventStormDetector | undefined
-  /** Set when a limit was reached, because a handler may have caught the error. */
+  /** The error thrown when a run limit was reached. It is kept here in case a handler catches and swallows it. */
   exhausted: LimitError | null = null
   readonly scheduler: Scheduler
   private limits: Limits
-  /** The number of the next event at which the limits are checked. */
+  /** The event count at which the event limit and the event rate are next checked. */
   private nextCheck: number
-  /** The time at which events began to multiply, ms; undefined if they did not. */
+  /** The virtual time at which runaway growth of the event rate began, ms; undefined if none was detected. */
   private raging: number | undefined
   private readonly roster: NodeRegistry
-  /** The events just before the limit, and the time from which they were counted. */
+  /** A tally of the last events before the event limit, for the error message, and the time at which the tally began. */
   private last: { readonly since: Micros; readonly busiest: EventHistogram } | null = null
 
   constructor(limits: Partial<Limits> | undefined, roster: NodeRegistry) {
@@ -147,7 +148,7 @@ export class RunBudget {
     if (ms > virtualMs) throw new LimitError('virtualMs', virtualMs, toMillis(this.scheduler.now))
   }
 
-  /** Counts an event. The last events before the limit are also counted by kind, to name what keeps the run from ending. */
+  /** Counts an event towards the run's event limit. Near the limit, it also tallies event types, so that the error can name the most frequent. */
   count(payload: unknown): void {
     if (++this.events >= this.nextCheck) this.look(payload)
   }
@@ -156,19 +157,19 @@ export class RunBudget {
     const { storm, scheduler, events } = this
     if (events > this.limits.events - HISTOGRAM_EVENT_COUNT) return this.nearLimit(payload)
     if (storm?.rages(scheduler.now)) {
-      // The last events of the run show which messages or timers multiply.
+      // Allow a few more events before aborting, and tally them, so that the error can name the runaway messages or timers.
       this.raging = toMillis(storm.halfTime)
       this.limits = { ...this.limits, events: events + HISTOGRAM_EVENT_COUNT }
     }
     this.nextCheck = Math.min(events + RATE_SAMPLE_INTERVAL, this.limits.events - HISTOGRAM_EVENT_COUNT + 1)
   }
 
-  /** Raises the event storm threshold for one more client operation. */
+  /** Counts a client operation. Each one lets the run handle more events before its event rate is checked. */
   asked(): void {
     if (this.storm !== undefined) this.storm.operations++
   }
 
-  /** Checks the number of waiting events, including those at this node, against its limit. */
+  /** @throws LimitError if the event backlog of a paused or busy node exceeds `limits.pending` */
   parked(node: SimNode): void {
     if (node.parked.length > this.limits.pending) this.exceeded('pending')
   }

@@ -8,12 +8,12 @@ import { formatCallId, REQUEST_ID } from './request-id.js'
 import type { SimNode, WorldListener } from './sim-node.js'
 import type { Turn } from './turn.js'
 
-/** Only V8 has this property. In other engines the stack trace cannot be avoided. */
+/** `Error`, typed with V8's `stackTraceLimit`. Engines without that property always capture a stack trace. */
 const errorConstructor = Error as unknown as { stackTraceLimit?: number }
 
 /**
- * Creates an error without a stack trace, which costs more than the rest of the error. Use it for errors of the simulation, whose stack
- * would show only the loop of the kernel. Errors of processes keep their stacks.
+ * Creates an error without capturing a stack trace, which is the expensive part. Use it for simulated errors, such as RPC timeouts, whose
+ * stack would show only the simulator's event loop.
  */
 export function createWithoutStack<E extends Error>(make: () => E): E {
   const before = setStackTraceLimit(0)
@@ -31,7 +31,7 @@ export function setStackTraceLimit(frames: number | undefined): number | undefin
   return before
 }
 
-/** The messages that carry `env.call` and its reply. The network treats them like all others. */
+/** The request message of an RPC (`env.call`). The network treats it, and the reply, like any other message. */
 interface CallRequest {
   readonly type: 'seedbed/request'
   readonly id: number
@@ -47,7 +47,7 @@ interface CallReply extends ErrorReplyFields {
 
 type CallMessage = CallRequest | CallReply
 
-/** Returns whether a message is a call or its reply. @internal */
+/** Returns whether a message is the request or the reply of an RPC (`env.call`). @internal */
 export function isCallMessage(message: unknown): message is CallMessage {
   const type = (message as { type?: unknown } | null)?.type
   return type === 'seedbed/request' || type === 'seedbed/reply'
@@ -59,13 +59,13 @@ export const createCallRequest = (id: number, body: unknown, options: CallOption
     ? { type: 'seedbed/request', id, body }
     : { type: 'seedbed/request', id, body, [REQUEST_ID]: options.id }
 
-/** Returns the id that `serve` gets with a request. */
+/** Returns the id by which the server's `serve` handler can recognise duplicates of a request: the caller's id, or else a default. */
 export const getRequestId = (request: CallRequest, from: NodeId): string =>
   request[REQUEST_ID] ?? formatCallId(from, request.id)
 
 /** Handles both ends of `env.call`: nodes that serve requests, and callers that wait for replies. */
 export class CallHandler {
-  /** Whether any node has made a call. Until then, messages are not checked for being part of a call. */
+  /** Whether any node has used `env.call`. Until then, message delivery skips the test for RPC requests and replies. */
   hasCalls = false
   private kept: Promise<void> | undefined
 
@@ -95,8 +95,8 @@ export class CallHandler {
   }
 
   /**
-   * Returns a resolved promise, which all synchronous responses share. It is created lazily within a handler, because the determinism guard
-   * expects that of all promises.
+   * Returns a shared resolved promise, used to defer synchronous RPC responses by one microtask. It is created lazily, inside a handler, because
+   * the determinism guard expects a run's promises to be created by its handlers.
    */
   private atOnce(): Promise<void> {
     return (this.kept ??= Promise.resolve())
@@ -141,7 +141,7 @@ export class CallHandler {
       }
     }
     if (process.serve === undefined) return failed(`${node.id} serves no requests`)
-    // The reply may resume other code of this process that waits for it, as part of this event.
+    // Keep the event open until microtasks have run: the reply is sent in one, and `serve` may resolve promises that other code awaits.
     this.turn.unsettled = true
     let answer: unknown
     try {

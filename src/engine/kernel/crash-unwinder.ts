@@ -1,23 +1,23 @@
 import { NONE } from './observer.js'
 import { RandomStreams } from './random.js'
 
-/** The number of caught crash errors after which the code is assumed to be a retry loop. */
+/** How many `env` calls of a crashed process throw in a row. After that, it is assumed to be in a retry loop, and its calls seem to succeed. */
 const MAX_CONSECUTIVE_THROWS = 32
-/** The number of `env` calls after which they throw again, because some loops end only with an error. */
+/** After this many `env` calls by a crashed process, the calls start to throw again, because some loops exit only on an error. */
 const THROW_CYCLE_LENGTH = 100_000
 
 /**
- * Unwinds a handler that has caught its node's crash signal. JavaScript cannot stop such code from outside. Each `env` call throws again,
- * which unwinds most handlers. A retry loop ends only with success, so later calls seem to succeed and have no effect. The same applies to
- * code that uses `env` outside of its handlers, whose first error has violated `determinism`.
+ * Stops a handler that keeps running after its node has crashed, because it caught the crash exception. At first, each `env` call throws
+ * again, which unwinds most handlers. A retry loop exits only on success, so later calls seem to succeed but do nothing. Code that uses
+ * `env` outside of its handlers is stopped in the same way, after its first use was reported as a `determinism` violation.
  */
 export class CrashUnwinder {
-  /** A random stream for crashed code. It does not affect the run. */
+  /** The dummy stream that `env.random` returns to a handler that keeps running after its node has crashed. It does not affect the run. */
   readonly random = new RandomStreams(0).get('crashed')
   private event = NONE
   private uses = 0
 
-  /** Counts a use of the environment during an event, and returns whether it must throw. */
+  /** Counts an `env` call by a crashed process during an event, and returns whether the call must throw rather than do nothing. */
   throwsIn(event: number): boolean {
     if (event !== this.event) this.uses = 0
     this.event = event

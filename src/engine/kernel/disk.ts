@@ -46,8 +46,8 @@ export interface Disk {
 }
 
 /**
- * An optional property of the array passed to `replace`: substitute records that the digest hashes instead. Built-in classes such as
- * `Durable` can then store more than an earlier version did, and stored failures keep their digests.
+ * The key of an optional property on the array passed to `disk.replace`. It holds records to hash into the run's digest instead of the real
+ * ones, so that built-in classes such as `Durable` can change their storage format without changing the digests of saved failures.
  */
 export const DIGEST_RECORDS_KEY = Symbol.for('seedbed.hashed-as')
 
@@ -59,7 +59,7 @@ export function checkTruncateLength(length: number): void {
     )
 }
 
-/** @throws TypeError for a single record, which would silently empty the file */
+/** @throws TypeError if `disk.replace` was given something other than an array, such as one record, which would silently empty the file */
 export function checkRecords(records: unknown): void {
   if (!Array.isArray(records))
     throw new TypeError(
@@ -67,13 +67,13 @@ export function checkRecords(records: unknown): void {
     )
 }
 
-/** The disk of a process that hosts programs, with the functions of an operating system. @public */
+/** A `Disk` with the extra operations needed to simulate a file system for ordinary Node.js programs. @public */
 export interface HostDisk extends Disk {
   /** @param needsSpace - false for a record that a full disk accepts too, such as the removal of a file. Default: true */
   append(file: string, record: unknown, needsSpace?: boolean): void
   /** Like `flush`, but only for these files. */
   flushOnly(files: readonly string[]): void
-  /** Flushes a file without blocking the node, because an asynchronous write has already waited. @internal */
+  /** Flushes a file in zero virtual time. It is for asynchronous writes, whose delay has already been simulated. @internal */
   completeFlush(file: string): void
   /** @throws DiskFullError if a write would fail now @internal */
   assertSpace(file: string): void
@@ -126,7 +126,7 @@ export interface LostWrite {
   readonly record: unknown
 }
 
-/** The disk device as the kernel uses it: the operations of `Disk`, with times as arguments. @internal */
+/** The simulator's side of a node's disk: the operations of `Disk`, with explicit virtual times, plus crashes. @internal */
 export interface DiskDevice extends Omit<Disk, 'flush' | 'append' | 'truncate' | 'replace'> {
   /** @param safeFrom - the time from which this write is durable even without a flush, microseconds. Default: never. */
   append(file: string, record: unknown, safeFrom?: number, needsSpace?: boolean): void
@@ -142,7 +142,7 @@ export interface DiskDevice extends Omit<Disk, 'flush' | 'append' | 'truncate' |
   flush(now: number, files?: readonly string[], isInstant?: boolean): number
   /** @throws DiskFullError if the disk is full @internal */
   refuseWhenFull?(file: string): void
-  /** All records of a file, without the side effects of a reader. Only checks use this. */
+  /** Returns all records of a file without side effects, so that checks can inspect the disk without changing the run. */
   peek<R>(file: string): readonly R[]
   /** A number that grows with each crash, and whenever the result of `peek` may change. */
   readonly version: number

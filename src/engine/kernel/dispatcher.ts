@@ -17,7 +17,7 @@ import type { TimerScheduler } from './timers.js'
 import type { DelayedSend, MessageRouter } from './message-router.js'
 import type { Turn } from './turn.js'
 
-/** The components of a world that the dispatcher passes events to. */
+/** The components of the simulation that the dispatcher passes events to. */
 export interface DispatcherParts {
   readonly turn: Turn
   readonly scheduler: Scheduler
@@ -27,11 +27,11 @@ export interface DispatcherParts {
   readonly lifecycle: Lifecycle
   readonly handling: EventRunner
   readonly listener: WorldListener
-  /** Checks the number of waiting events, including those at this node, against its limit. */
+  /** Called when an event has joined the backlog of a paused or busy node. Throws if the backlog exceeds its size limit. */
   parked(node: SimNode): void
 }
 
-/** Passes each event that the scheduler returns to the part of the world that handles it. */
+/** Routes each event from the scheduler's queue to its handler, by kind: message delivery, timer, client operation and so on. */
 export class Dispatcher {
   constructor(private readonly parts: DispatcherParts) {}
 
@@ -59,7 +59,7 @@ export class Dispatcher {
     }
   }
 
-  /** Handles a delivery. This is by far the most frequent event, so the loop of the world calls this method directly. */
+  /** Handles the arrival of a message. This is by far the most frequent event, so the event loop calls it directly, bypassing `dispatch`. */
   delivery(payload: unknown): void {
     const { scheduler, roster, traffic, handling } = this.parts
     if (traffic.intercept?.(scheduler.popped)) return
@@ -77,7 +77,7 @@ export class Dispatcher {
       this.answerFor(node, from, cause, payload)
   }
 
-  /** Sends the response of a running machine whose process is down. */
+  /** Responds on behalf of a node whose process is down while its machine is up, as an operating system refuses a connection. */
   private answerFor(node: SimNode, from: number, cause: number, message: unknown): void {
     const { turn, traffic, roster } = this.parts
     const answer = node.whileDown!(message, roster.nodes[from].name)
@@ -138,8 +138,8 @@ export class Dispatcher {
   }
 
   /**
-   * Returns whether an event has to wait because its node is paused or busy. The node keeps such events in order. A message that waits
-   * there has already passed the network.
+   * Adds an event to its node's FIFO backlog if the node is paused or busy, and returns true in that case. A message in the backlog has already
+   * arrived, so network faults no longer affect it.
    */
   private mustWait(node: SimNode, payload: unknown): boolean {
     return node.hindered && this.waits(node, payload)
@@ -166,7 +166,7 @@ export class Dispatcher {
     return true
   }
 
-  /** Handles the first event that has waited at a node. The next one follows when that event has ended. */
+  /** Handles the oldest event in the backlog of a node that was paused or busy. The next one is scheduled when this one has ended. */
   private resumeWaiting(): void {
     const { scheduler, roster } = this.parts
     const node = roster.nodes[scheduler.node]
@@ -178,7 +178,7 @@ export class Dispatcher {
     }
   }
 
-  /** Handles an event that has waited at its node. Returns false for a timer that was cancelled or reset meanwhile. */
+  /** Handles an event from the backlog of a node that was paused or busy. Returns false for a timer that was cancelled or reset meanwhile. */
   private handleParked(node: SimNode, { kind, peer, cause, payload, sequence }: ParkedEvent): boolean {
     const { scheduler, handling } = this.parts
     switch (kind) {

@@ -8,7 +8,7 @@ import { seal } from './seal.js'
 /** The maximum size of a message on a real network, bytes. @internal */
 export const LARGEST_MESSAGE = 16 * 2 ** 20
 
-/** The maximum nesting depth, the same as in `seal`. */
+/** The maximum nesting depth of an encoded value. It equals the limit for simulated messages in `seal.ts`. */
 const MAX_NESTING_DEPTH = 64
 
 /** The globals for encoding bytes: `Buffer` in Node, and the others in browsers. */
@@ -43,10 +43,10 @@ function toTaggedString(value: unknown): string | undefined {
 const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
   typeof value === 'object' && value !== null && 'toJSON' in value && typeof value.toJSON === 'function'
 
-/** Returns whether plain JSON cannot represent a value. @param withTexts - whether strings that begin with `~` need a tag too */
+/** Returns whether plain JSON cannot represent a value. @param withTexts - whether to also count strings that begin with the tag marker `~` */
 function needsTags(given: unknown, withTexts: boolean): boolean {
   if (isUint8Array(given)) return true
-  // JSON writes only the result of `toJSON`. The fields of such an object may have cycles.
+  // Inspect the result of `toJSON`, as `JSON.stringify` does. The object's own fields are irrelevant, and may contain cycles.
   const value = hasToJson(given) ? given.toJSON() : given
   if (typeof value === 'string' && !withTexts) return false
   if (typeof value !== 'object' || value === null) return toTaggedString(value) !== undefined
@@ -58,7 +58,7 @@ function needsTags(given: unknown, withTexts: boolean): boolean {
 }
 
 function replaceWithTag(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  // A Buffer has already been converted by its `toJSON`.
+  // Try the raw `this[key]` first: `value` is the result of `toJSON`, in which a Buffer is no longer recognisable.
   return toTaggedString(this[key]) ?? toTaggedString(value) ?? value
 }
 
@@ -72,7 +72,7 @@ export function encode(value: unknown): string {
   return stringifyWithTags(value)
 }
 
-/** A fast path for `seal` and `needsTags`: freezes a value in one walk, without hashing. Returns false at the first part that is not plain JSON. */
+/** The fast path of `encode`: deep-freezes a value, without hashing it. Returns false at the first part that needs more than plain JSON. */
 function freezeIfJson(value: unknown, depth: number): boolean {
   if (typeof value !== 'object')
     return typeof value !== 'function' && typeof value !== 'symbol' && toTaggedString(value) === undefined
@@ -93,7 +93,7 @@ const TAG_DECODERS: Readonly<Record<string, (text: string) => unknown>> = {
   n: Number,
   i: BigInt,
   b: fromBase64,
-  // A small Buffer of Node's pool would share its memory with others.
+  // Wrap a fresh ArrayBuffer, because Node would otherwise allocate a small Buffer from a shared pool.
   B: (text) => encodingGlobals.Buffer?.from(fromBase64(text).buffer) ?? fromBase64(text),
   u: () => undefined,
 }
@@ -121,7 +121,7 @@ export function decode(text: string): unknown {
   return deepFreeze(text.includes('"~') ? decodeTags(value) : value, 0)
 }
 
-/** The prefix of a snapshot that contains tagged values. Any other snapshot is ordinary JSON, as in version 1.0. */
+/** Marks a snapshot with encoded non-JSON values, such as bytes or bigints. A snapshot without this prefix is ordinary JSON. */
 const TAGGED_SNAPSHOT_PREFIX = '["~",'
 
 /** Encodes a snapshot of plain data without loss. It freezes nothing, because the state may keep changing. @internal */
@@ -136,13 +136,13 @@ export function encodeSnapshot(content: unknown): string {
 export const decodeSnapshot = (text: string): unknown =>
   text.startsWith(TAGGED_SNAPSHOT_PREFIX) ? decodeTags((JSON.parse(text) as unknown[])[1]) : JSON.parse(text)
 
-/** Returns the bytes that a value takes on a real network. @internal */
+/** Returns the size of a value when it is encoded for a real network, bytes. @internal */
 export function encodedSize(value: unknown): number {
   const text = stringifyWithTags(value)
   return encodingGlobals.Buffer?.byteLength(text) ?? new encodingGlobals.TextEncoder().encode(text).length
 }
 
-/** Returns whether a value takes at most so many bytes on a real network. For a much smaller value, this is faster than `encodedSize`. @internal */
+/** Returns whether a value's encoded size is at most `bytes`. It tries a cheap upper bound first, to avoid encoding small values. @internal */
 export const fitsIn = (value: unknown, bytes: number): boolean =>
   estimateMaxSize(value) <= bytes || encodedSize(value) <= bytes
 

@@ -15,7 +15,7 @@ export type NodeId = string
 export interface Env<M = any> {
   /** This node's name. */
   readonly id: NodeId
-  /** The other nodes of the same role, in a fixed order. */
+  /** The other nodes with this node's role (`server` or `client`), in a fixed order. */
   readonly peers: readonly NodeId[]
   /** All nodes of a role, such as `server` or `client`, in a fixed order. */
   nodes(role: string): readonly NodeId[]
@@ -42,7 +42,7 @@ export interface Env<M = any> {
   readonly disk: Disk
   /** Adds a human-readable line to the run's log. */
   log(text: string, data?: unknown): void
-  /** Records a fact for checks, such as `('decided', { value })`. A real environment ignores it. */
+  /** Emits a fact that the scenario's checks can inspect, as in `note('decided', { value })`. Outside a simulation, it does nothing. */
   note(kind: string, data?: unknown): void
   /** Resolves after `ms` by this node's clock. Never resolves if the node crashes first. */
   sleep(ms: number): Promise<void>
@@ -59,11 +59,11 @@ export interface Env<M = any> {
 export interface CallOptions {
   /** The longest time to wait for the reply, ms by this node's clock. */
   readonly timeout: number
-  /** The request id that `serve` gets. Give the same one to each attempt, or to a request that you forward. Default: a new id. */
+  /** The deduplication id that the server's `serve` handler receives. Reuse it when you retry or forward a request. Default: a new id. */
   readonly id?: string
 }
 
-/** The error of a call that got no reply in time. It is unknown whether the request was executed. @public */
+/** The error of an `env.call` that got no reply in time. It is unknown whether the request was executed. @public */
 export class CallTimeoutError extends Error {
   override readonly name = 'CallTimeoutError'
 
@@ -76,10 +76,13 @@ export class CallTimeoutError extends Error {
 }
 shareClassIdentity('CallTimeoutError', CallTimeoutError)
 
-/** The error of a call whose `serve` threw an error that is not a bug, such as `new Error('out of stock')`. @public */
+/** The error of an `env.call` whose remote `serve` handler threw an application error, such as `new Error('out of stock')`. @public */
 export class RemoteError extends Error {
   override readonly name = 'RemoteError'
-  /** Present if `serve` threw a `Refusal`. `isCertain` is false if the network may have duplicated the request, because the duplicate may be executed. */
+  /**
+   * Present if the server rejected the request without executing it, by throwing a `Refusal`. `isCertain` is false if the network may have
+   * duplicated the request, because the duplicate may still be executed.
+   */
   declare readonly refusal?: { readonly isCertain: boolean; readonly leader?: NodeId }
 
   constructor(
@@ -101,21 +104,21 @@ export interface ClientEnv<M = any> extends Env<M> {
   info(reason?: unknown): void
 }
 
-/** Reports that a waiting request is now processed, or was rejected. @internal */
+/** A callback that reports that a request has left a server's queue, to be processed or rejected. @internal */
 export type TurnTaken = (refused: boolean) => void
 
-/** An environment that reports the queue of its process to observers of the run. */
+/** An `Env` through which a process can tell observers of the run that it has queued a request. */
 export interface QueueingEnv extends Env {
   queued(): TurnTaken
 }
 
 /**
- * Reports to observers that the request of the current event has to wait. This has no effect on the run or its digest.
+ * Tells observers that the process has queued the request that it just received. This has no effect on the run or its digest.
  *
  * @returns a function that reports the end of the wait
  * @internal
  */
 export function queued(env: Env): TurnTaken {
-  // An environment that a test has created has no observers.
+  // A mock `Env` in a unit test may lack the method `queued`.
   return (env as Partial<QueueingEnv>).queued?.() ?? (() => undefined)
 }

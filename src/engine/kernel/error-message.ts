@@ -11,23 +11,23 @@ export function getErrorMessage(error: unknown): string {
 
 const BUG_ERROR_NAMES: ReadonlySet<string> = new Set(['TypeError', 'ReferenceError', 'AssertionError'])
 
-/** RangeErrors that the engine throws at a line of the program, not in one of its own functions. */
+/** Matches RangeErrors from the JavaScript engine whose top stack frame is in user code, so that only the message identifies them. */
 const ENGINE_RANGE_ERRORS =
   /^(Invalid (array|string|typed array) length|Maximum call stack size exceeded|Division by zero)/
 
 /**
- * Returns whether an error indicates a bug in the code that threw it. Other errors become error responses. Classes are recognised by name,
- * because a test runner may load code into a realm with its own classes.
+ * Returns whether an error indicates a programming mistake, such as a TypeError, rather than an application error to send to the caller.
+ * Error classes are compared by name, because a test runner may load code into a realm with its own classes.
  */
 export function isBug(error: unknown): boolean {
   if (Object.prototype.toString.call(error) !== '[object Error]') return false
   const { name, message } = error as Error
-  // `fetch` reports network errors as TypeErrors.
+  // `fetch` reports network errors as TypeErrors, but they are not bugs.
   if (/^(fetch failed|terminated)$/.test(message) && 'cause' in (error as Error)) return false
   if (name !== 'RangeError') return BUG_ERROR_NAMES.has(name)
   if (ENGINE_RANGE_ERRORS.test(message)) return true
-  // A program may throw a RangeError, for example for an amount that is too large. RangeErrors of the engine and of Node begin in their own
-  // functions.
+  // User code may throw a RangeError on purpose, such as for too large an amount. So it counts as a bug only if the top stack frame is a
+  // built-in function of JavaScript or Node.
   const { stack = '' } = error as Error
   const [innermost] = stack
     .slice(stack.indexOf(message) + message.length)

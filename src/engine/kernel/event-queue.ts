@@ -35,7 +35,7 @@ export class EventQueue {
     this.places.push({ time, sequence, slot })
   }
 
-  /** Removes the first event and returns its slot. The queue must not be empty. */
+  /** Removes the earliest event, and returns the `slot` number that it was pushed with. The queue must not be empty. */
   pop(): number {
     return this.places.pop()!.slot
   }

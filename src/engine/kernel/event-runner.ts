@@ -22,7 +22,7 @@ import type {
 } from './sim-node.js'
 import type { Turn } from './turn.js'
 
-/** The parts of a world that `EventRunner` uses. */
+/** The components of the simulation that `EventRunner` uses. */
 export interface EventRunnerParts {
   readonly turn: Turn
   readonly scheduler: Scheduler
@@ -36,7 +36,7 @@ export interface EventRunnerParts {
 /** The command by which a process is asked to end. */
 export const SIGTERM_COMMAND: OperatorCommand = Object.freeze({ command: 'SIGTERM', given: undefined })
 
-/** Lets a node handle an event, from its beginning to its end, including errors and returned promises. */
+/** Runs a process's handler for one event, catches its errors, and waits for the promise that it returns. */
 export class EventRunner {
   /** Called when a timer has expired. `name` is undefined for a sleep or a call timeout. */
   onTimer: ((node: SimNode, name?: string) => void) | undefined
@@ -47,7 +47,7 @@ export class EventRunner {
   deliverMessage(node: SimNode, from: number, cause: number, sent: unknown): void {
     const payload = copyIfHasBytes(sent)
     const { turn, listener } = this.parts
-    // The id of the send event serves as the message's hash, so the digest shows which of two messages came first.
+    // Pass the send event's id (`cause`) as the hash too, so that the run's digest depends on the order in which messages arrive.
     turn.begin(EventKind.deliver, node.index, from, cause, cause, payload)
     this.begin(node)
     if (listener.received !== undefined) this.notifyReceived(from, node, payload)
@@ -61,7 +61,7 @@ export class EventRunner {
   }
 
   /**
-   * Reports a received message. This is separate from `deliverMessage`, which would otherwise allocate the closure's variables for each message.
+   * Tells the listener about a received message. It is a separate method so that `deliverMessage` allocates no closure context per message.
    */
   private notifyReceived(from: number, node: SimNode, payload: unknown): void {
     outsideHandlers(() => this.parts.listener.received!(from, node.index, payload))
@@ -100,7 +100,7 @@ export class EventRunner {
     this.leave(node)
   }
 
-  /** Resumes the code that has waited for this event. */
+  /** Resumes async code whose `env.sleep` has ended, or whose `env.call` has timed out. */
   awaken(node: SimNode, cause: number, action: WakeCallback): void {
     const { turn } = this.parts
     turn.begin(EventKind.wake, node.index, NONE, cause, 0, null)
@@ -123,7 +123,7 @@ export class EventRunner {
       const returned = (value: unknown): void => {
         node.ignoredResult = value !== undefined || (process.receive ?? process.timeout) === undefined
       }
-      // A hosted program's operation continues after `invoke` has returned.
+      // A client that runs a Node.js program completes its operation after `invoke` has returned, so the return value is not inspected.
       if (node.lastEnv?.host) this.watch(node, result)
       else if (!this.watchPromise(node, result, returned)) returned(result)
     } catch (error) {
@@ -132,7 +132,7 @@ export class EventRunner {
     this.leave(node)
   }
 
-  /** Passes an operator's command to the process, or lets a custom fault act on it. */
+  /** Delivers an admin command or SIGTERM to a node's process, or runs a custom fault's callback on it. */
   operate(node: SimNode, cause: number, asked: OperatorCommand): void {
     const { turn } = this.parts
     const { run, ...command } = asked
@@ -171,7 +171,7 @@ export class EventRunner {
     return true
   }
 
-  /** Runs code of a node's simulated operating system. This is not an event of the node's process. */
+  /** Runs work of a node's simulated operating system, such as acknowledging TCP data, without calling a handler of its process. */
   actInBackground(node: SimNode, act: () => void): void {
     const { turn } = this.parts
     turn.node = node
@@ -242,7 +242,7 @@ export class EventRunner {
     listener.handled?.(node)
   }
 
-  /** Calls the hook `atRest` of a program's host at the end of an event. */
+  /** Notifies the adapter that runs a node's Node.js program that the current event has ended. */
   private rest(node: SimNode, host: HostHooks): void {
     try {
       host.atRest!()
@@ -252,8 +252,8 @@ export class EventRunner {
   }
 
   /**
-   * Ends the event after the time that it takes. If the node crashes before then, the event never took place, so checks do not see it
-   * earlier.
+   * Keeps a slow node busy for the virtual time that its handler took. Checks are notified only when that time is over, because a crash before
+   * then means that the event never completed.
    */
   private endLater(node: SimNode, event: number): void {
     const { scheduler, lifecycle } = this.parts

@@ -1,4 +1,4 @@
-/** 32-bit hashing for the digest, and for names that depend on content. */
+/** 32-bit hashing, for a run's digest (the fingerprint of its events) and for content-derived names. */
 
 /** Mixes a 32-bit word into a hash: one multiplication, then the high half is folded into the low half. @internal */
 export function mix(hash: number, word: number): number {
@@ -6,7 +6,7 @@ export function mix(hash: number, word: number): number {
   return product ^ (product >>> 15)
 }
 
-/** @internal */
+/** Returns a 32-bit hash of a string. @internal */
 export function hashString(text: string): number {
   const { length } = text
   let hash = length
@@ -17,7 +17,7 @@ export function hashString(text: string): number {
 /** A float64, and a view of its bits as two 32-bit words. */
 const floatBuffer = new Float64Array([1])
 const floatWords = new Int32Array(floatBuffer.buffer)
-/** The index of the word with the sign and the exponent. It depends on the machine's byte order. */
+/** Which 32-bit half of a float64 holds the sign and the exponent. It depends on the machine's byte order. */
 const HIGH_WORD_INDEX = floatWords[1] === 0 ? 0 : 1
 
 /**
@@ -29,7 +29,7 @@ const HIGH_WORD_INDEX = floatWords[1] === 0 ? 0 : 1
 export function hashNumber(hash: number, value: number, add = mix): number {
   const low = value | 0
   if (low === value) return add(hash, low)
-  // Engines may use different bit patterns for NaN.
+  // Hash NaN as a constant, because its bit pattern differs between JavaScript engines.
   if (Number.isNaN(value)) return add(hash, 0x4e614e)
   floatBuffer[0] = value
   return add(add(hash, floatWords[HIGH_WORD_INDEX]), floatWords[1 - HIGH_WORD_INDEX])

@@ -12,27 +12,27 @@ export interface ExitOptions<M = any> {
    * response. A crashed machine does not respond. Default: no responses.
    */
   readonly whileDown?: (message: M, from: NodeId) => M | undefined
-  /** The error that ends the process, if it violates `no-uncaught-errors`. */
+  /** The uncaught error that ends the process, if any. It is reported as a violation of the check `no-uncaught-errors`. */
   readonly error?: unknown
 }
 
-/** The state of a program as a deployment sees it. @public */
+/** The status of a node's program, which a simulated deployment (such as a rolling upgrade) reads. @public */
 export interface ProgramStatus {
   readonly up: boolean
-  /** The version that a deployment has installed. */
+  /** The program version that a simulated deployment has installed on the node. */
   readonly version: string | undefined
   /** The reason why the program ended, if it ended by itself. */
   readonly ended: string | null
 }
 
-/** A resource that belongs to a node's machine and outlives its processes. */
+/** A resource that belongs to a node's machine and survives process restarts, such as a real server's data directory. */
 export interface MachineResource {
   release(): void
   /** Whether the resource keeps data in real files, which simulated disk faults cannot damage. @internal */
   readonly hasRealFiles?: boolean
-  /** Called at the end of the run. Returns a reason if the run was not deterministic, which makes it undecided. @internal */
+  /** Called at the end of the run. If the resource behaved nondeterministically, it returns why, and the verdict becomes `undecided`. @internal */
   doubt?(): string | undefined
-  /** A way in which the simulation may have differed from reality. It is a warning if the run passes, and leaves a failed run undecided. @internal */
+  /** Describes how the simulation may have differed from reality. A passing run gets a warning; a failing run becomes `undecided`. @internal */
   readonly $inaccuracy?: string | undefined
   /** A warning about a possible mistake in the test. @internal */
   readonly $warning?: string | undefined
@@ -48,7 +48,7 @@ export interface NodeDefaults {
   readonly autoSelectFamilyAttemptTimeout?: number
   /** The value of `Buffer.poolSize`, bytes. */
   readonly bufferPoolSize?: number
-  /** The version of the asynchronous storage model of cluster members. In version 1, reads take no time. */
+  /** The version of seedbed's timing model for asynchronous storage calls. In version 1, reads take no virtual time. */
   readonly storageModel?: number
 }
 
@@ -58,46 +58,46 @@ export interface ConnectionFaults {
   closeIdle(client: NodeId | undefined): number
   /** Makes the connections to a server drop all TCP segments from now on: the nth connection, or all. */
   silence(server: NodeId, nth: number | undefined): number
-  /** Returns the reason why this server cannot simulate a failover that leaves the old writer in the state `old`; undefined if it can. */
+  /** Returns why this database cannot simulate a failover that leaves the old primary read-only or gone (`away`); undefined if it can. */
   refusesFailover(process: object, old: 'read-only' | 'away'): string | undefined
-  /** Simulates a failover: accepted connections stay with the old writer. If the old writer is `away`, they end. */
+  /** Simulates a database failover. Open connections stay with the old primary if it becomes read-only, and end if it is gone (`away`). */
   failOver(process: object, old: 'read-only' | 'away'): number
-  /** Handles the fault `demote`: fails over and leaves the old writer read-only, if the server supports this. */
+  /** Handles the fault `demote`: a database failover that leaves the old primary read-only, if the server supports this. */
   demote(process: object, count: (connections: number) => void): unknown
 }
 
-// Hosts pass their own process as the hooks object. A new hook must begin with `$`, so that it cannot collide with a method of a released host.
-/** Callbacks for the host of a program. @public */
+// Name new hooks with a `$` prefix. Implementers pass their whole process object as the hooks, so a plain name could collide with their methods.
+/** The callbacks of a host: an adapter process that runs an ordinary program on a simulated node, and acts as its operating system. @public */
 export interface HostHooks {
-  /** The state that a cluster member's `view` returned after its last event. It is used instead of the process's fields. @internal */
+  /** The state snapshot that the user's `view` function returned after the node's last event. It replaces the process's fields. @internal */
   readonly shownState?: Readonly<Record<string, unknown>> | undefined
-  /** Whether the program uses the modules of the test, and so shares them with other nodes. @internal */
+  /** Whether the program uses the test file's module instances, shared with other nodes, instead of loading its own. @internal */
   readonly sharesModules?: boolean
-  /** Whether the program sends its own values as messages, as a process does, and not only bytes. @internal */
+  /** Whether the program's messages are structured JavaScript values, rather than only raw bytes on sockets. @internal */
   readonly sendsValues?: boolean
-  /** The reason why a cluster member has no state. @internal */
+  /** Explains why a cluster member has not started far enough to expose its state. @internal */
   readonly $startProblem?: string | undefined
-  /** Restores the Maps, Sets and class instances in a cluster member's note or message, for checks. @internal */
+  /** Decodes a cluster member's message or `note` data for checks, restoring its Maps, Sets and class instances. @internal */
   $unpack?(data: unknown): unknown
-  /** Whether a member's `view` function is running, which only reads the program's state. @internal */
+  /** Whether the user's `view` function, which takes a read-only snapshot of the program's state, is running now. @internal */
   readonly isViewed?: boolean
-  /** Returns whether a message of this node to itself takes as long as one to another node. @internal */
+  /** Returns whether a message that this node sends to itself should get normal network latency. @internal */
   isLateToItself?(message: unknown): boolean
-  /** Returns the text with which traces show a timer, if the host has set it for a storage call. @internal */
+  /** Returns the label that traces show for a timer, if the timer simulates the latency of a storage call. @internal */
   $labelOfTimer?(name: string): string | undefined
-  /** The defaults of Node with which the program has started. @internal */
+  /** The version-dependent Node.js defaults, such as stream buffer sizes, that the program was started with. @internal */
   readonly nodeDefaults?: NodeDefaults | undefined
   /** The time zone of the program, such as `Europe/Berlin`. Default: UTC. */
   readonly timeZone?: string | undefined
   /** Long timers of the program, such as `a timer of 1440 min at report.js:8`, and whether they have fired. */
   readonly longTimers?: ReadonlyMap<string, boolean>
-  /** Returns what to use instead of a call such as `setTimeout()`, if the host does not implement it. The call then violates `determinism`. @internal */
+  /** Returns a suggested replacement if a call such as `setTimeout()` is not simulated for the program, and so breaks determinism. @internal */
   insteadOf?(call: string): string | undefined
   /** The number of modules that the program has loaded. @internal */
   readonly loadedModules?: number
   /**
-   * Called when an event of this process has ended and its promises have settled. Effects of this call belong to the event. They have no
-   * effect if the process went down during the event.
+   * Called at the end of each event of this process, after its promises have settled. Sends and writes in this hook count as part of the event,
+   * and are ignored if the process went down during it.
    */
   atRest?(): void
   /**
@@ -108,8 +108,8 @@ export interface HostHooks {
     event: { readonly message: unknown; readonly from: NodeId } | { readonly timer: string },
   ): (() => void) | undefined
   /**
-   * Called when the process has ended by a crash, an exit, or the end of the run. The host releases its resources here. The call has no
-   * effect on the simulation.
+   * Called when the process has ended by a crash, an exit, or the end of the run. Release resources here. The hook cannot affect the
+   * simulation.
    */
   atEnd?(): void
   /**
@@ -119,7 +119,7 @@ export interface HostHooks {
   killed?(): ExitOptions['whileDown']
   /** Called when a fault resets all connections. Returns their number. */
   resetConnections?(): number
-  /** @internal */
+  /** The hooks through which faults close, silence or fail over the program's connections. @internal */
   readonly connectionFaults?: ConnectionFaults | undefined
   /** Called when the program has an uncaught error or an unhandled rejection. Without this hook, that violates `no-uncaught-errors`. */
   uncaught?(
@@ -127,12 +127,12 @@ export interface HostHooks {
     origin: 'uncaughtException' | 'unhandledRejection',
     promise?: Promise<unknown>,
   ): void
-  /** Called when the program handles a rejection for which `uncaught` was called before. */
+  /** Called when the program handles a rejection that was already reported as unhandled, like Node's event `rejectionHandled`. */
   handledLate?(promise: Promise<unknown>): void
 }
 
 /**
- * The environment of a process that hosts other programs. It extends `Env` with the functions of an operating system.
+ * The environment of an adapter process that runs an ordinary program on a simulated node. It adds operating system functions to `Env`.
  *
  * @example
  * ```ts
@@ -152,8 +152,8 @@ export interface HostHooks {
 export interface HostEnv<M = any> extends Env<M> {
   readonly disk: HostDisk
   /**
-   * Makes this process the host of a program. The code of the process may then call functions that handlers must not call, such as
-   * `Math.random` or `setTimeout`. The host has to implement them.
+   * Declares that this process runs an ordinary program. Calls such as `Math.random` or `setTimeout` are then no longer rejected as
+   * nondeterministic, so the process must replace these functions by deterministic ones.
    */
   hosts(hooks: HostHooks): void
   /**
@@ -162,36 +162,36 @@ export interface HostEnv<M = any> extends Env<M> {
    */
   background(ms: number, act: () => void): void
   /**
-   * Returns a number that changes whenever a message from or to this node or the other one is lost, or one of the two goes
-   * down. Returns undefined while a fault may lose messages between them.
+   * Returns a counter for detecting connection trouble with the node `to`. It changes whenever either node loses a message or goes down. Returns
+   * undefined while a fault may drop messages between them.
    */
   contact(to: NodeId): number | undefined
   /**
-   * Selects one of the installed versions of a program, such as `PostgreSQL 15.18`: the recorded one if the plan contains it, otherwise the first.
+   * Selects one of a program's installed versions, such as `PostgreSQL 15.18`: the one recorded in a replayed plan, otherwise the first.
    */
   choose(available: readonly string[]): string
-  /** Returns the value of an active fault of this kind at a node, such as `dns-failure`; undefined if there is none. It counts as noticed. */
+  /** Looks up an active fault at a node, such as `dns-failure`, and counts it as having had an effect. Returns its parameter, or undefined. */
   suffers(node: NodeId, kind: string): unknown
-  /** The date at which programs see the run begin, in ISO 8601. */
+  /** The simulated calendar date and time at the start of the run, in ISO 8601. */
   readonly startDate: string
-  /** @internal */
+  /** Decides where socket writes are split into several chunks. @internal */
   readonly splits?: WriteSplitter
-  /** The defaults of Node that the plan has recorded. @internal */
+  /** The version-dependent Node.js defaults saved in the run's plan, so that a replay uses the same ones. @internal */
   readonly nodeDefaults: NodeDefaults | undefined
   /** Returns the time until all faults end, ms. @internal */
   faultsLeft(): number
-  /** Adds a call to a persisted store to the trace, if the run has one. The call is not an event. @internal */
+  /** Annotates the trace, if one is recorded, with a read or write of persistent storage. This adds no event to the run. @internal */
   $traceStorageCall?(describe: () => string, isWrite: boolean): void
   /** Returns how often a node has moved to another address. */
   movesOf(node: NodeId): number
   /** Gives this node another address, without a restart. @internal */
   move(): void
   /**
-   * Returns the resources of the host that belong to a node's machine and outlive its processes, by name, such as the files of a real server. `release` is
-   * called at the end of the run.
+   * Returns the named resources of a node's machine that survive process restarts, such as the files of a real server. Their `release`
+   * methods are called at the end of the run.
    */
   belongingsOf(node: NodeId): Map<string, MachineResource>
-  /** The version of its program that a deployment has installed on this machine; undefined before the first deployment. */
+  /** The program version that a simulated deployment has installed on this machine; undefined before the first deployment. */
   readonly version: string | undefined
   /** Stops the program of another machine, as a deployment does: SIGTERM, and SIGKILL after `grace` ms. It stays down until `launch` is called. */
   withdraw(node: NodeId, grace: number): void
@@ -199,7 +199,7 @@ export interface HostEnv<M = any> extends Env<M> {
   launch(node: NodeId, version?: string): void
   /** Pauses another node for `ms`, as if its machine were suspended. Its timers then fire late. @internal */
   suspend(node: NodeId, ms: number): void
-  /** Calls `act` in an event of another node, after the current one, unless that node is down. Event lists show `command`. @internal */
+  /** Schedules `act` to run on another node's process after the current event, unless that node is down. `command` labels it in traces. @internal */
   actOn(node: NodeId, command: string, act: (process: any) => unknown): void
   /** Ends the run after the current event. @internal */
   endRun(): void
@@ -212,9 +212,8 @@ export interface HostEnv<M = any> extends Env<M> {
 const CRASH_SIGNAL_MARK = Symbol.for('seedbed.is-crash')
 
 /**
- * The error that unwinds a handler whose node has crashed during the handler. A handler that catches it cannot act after its
- * crash: see `Remains`. All crashes share one object, because a stack trace would cost
- * more than the crash. @internal
+ * The error that aborts a handler when its node crashes in the middle of it. A handler that catches it still cannot send or write; see
+ * `CrashUnwinder`. All crashes share one object, because capturing a stack trace would cost more than the crash itself. @internal
  */
 export const CRASH_SIGNAL: Error = shareAcrossCopies(
   'crash-signal',
@@ -229,6 +228,6 @@ export const CRASH_SIGNAL: Error = shareAcrossCopies(
   ),
 )
 
-/** Returns whether an error is the `CRASH_SIGNAL` of any realm. In jest, the hosts of programs run outside the sandbox of the test. */
+/** Returns whether an error is `CRASH_SIGNAL`, from any copy of seedbed. Under jest, there is one inside the sandbox and one outside. */
 export const isCrashSignal = (error: unknown): boolean =>
   error === CRASH_SIGNAL || CRASH_SIGNAL_MARK in Object(error)

@@ -4,7 +4,7 @@ export const MAX_LABEL_LENGTH = 32
 /** The fields that commonly name the kind of a message. */
 export const MESSAGE_TYPE_FIELDS = ['type', 'kind', 'method', 'op', 'tag', 't'] as const
 
-/** Returns the kind of a message. A call has the kind of its request. */
+/** Returns a message's type name, such as `vote`, or `call vote` for the request of an `env.call`. */
 export function getMessageLabel(message: unknown): string {
   if (typeof message !== 'object' || message === null) return ''
   const fields = message as Readonly<Record<string, unknown>>
@@ -19,7 +19,7 @@ export function getMessageLabel(message: unknown): string {
     : Object.keys(fields).slice(0, 4).join()
 }
 
-/** Returns the fields of a process without its getters, which may have effects. */
+/** Returns the names of a process's own data properties. Getters are skipped, because reading them may have side effects. */
 export function listDataFields(process: object): string[] {
   return Object.keys(process).filter((field) => 'value' in Object.getOwnPropertyDescriptor(process, field)!)
 }

@@ -8,7 +8,7 @@ import type { TimerScheduler } from './timers.js'
 import type { MessageRouter } from './message-router.js'
 import type { Turn } from './turn.js'
 
-/** The longest time for which an event on a slow node may continue after the node has ceased to be slow. */
+/** How long a node may stay busy with its current event after a slowdown fault has ended. If more time remains, the event ends at once. */
 const MAX_SLOW_EVENT_OVERRUN: Micros = 1_000_000
 
 /** Starts, crashes, restarts, pauses and resumes nodes. */
@@ -29,7 +29,7 @@ export class Lifecycle {
   /** Starts a new process on a node that is down. */
   start(node: SimNode): void {
     if (node.up || node.withdrawn) return
-    // Only one event runs at a time, but several nodes may start at the same time.
+    // Another event, such as another node's start, is still waiting for its promises. Events must not overlap, so queue this start.
     if (this.turn.unsettled) return this.traffic.schedule(this.scheduler.now, () => this.start(node))
     node.whileDown = null
     node.incarnation++
@@ -75,7 +75,7 @@ export class Lifecycle {
     node.whileDown = whileDown
   }
 
-  /** Restarts a node whose process has ended at its own request, unless the node has changed its state meanwhile. */
+  /** Schedules the restart of a process that has exited. It is skipped if the node has restarted meanwhile, or a fault keeps it down. */
   restartAfter(node: SimNode, delay: Micros): void {
     const { incarnation } = node
     this.traffic.schedule(this.scheduler.now + delay, () => {
@@ -84,7 +84,7 @@ export class Lifecycle {
   }
 
   /**
-   * Lets the node crash right after its `effects`-th effect from now on, between two effects of one handler.
+   * Makes a node crash in the middle of a handler, right after `effects` more sends, writes or flushes.
    *
    * @param burnt - called after the crash
    * @returns a function that cancels the crash
@@ -95,13 +95,13 @@ export class Lifecycle {
     return () => void (node.fuses = node.fuses.filter((other) => other !== fuse))
   }
 
-  /** Counts an effect of a node that is to crash between two effects. Returns whether the node has crashed. */
+  /** Advances a node's crash countdowns after a send, write or flush, and crashes it if one reaches 0. Returns whether it has crashed. */
   burnFuses(node: SimNode): boolean {
     for (const fuse of node.fuses) fuse.left--
     const burnt = node.fuses.filter(({ left }) => left <= 0)
     if (burnt.length === 0) return false
     node.fuses = node.fuses.filter(({ left }) => left > 0)
-    // On a slow node or disk, the effects so far take place later than now. The crash comes after them.
+    // On a slow node or disk, the handler's sends and writes so far complete later than `now`. Place the crash after them.
     const until = this.scheduler.now + node.elapsed
     node.lastWords = { incarnation: node.incarnation, until }
     node.stopped = { at: this.scheduler.now, why: 'a crash between two effects' }
@@ -137,7 +137,7 @@ export class Lifecycle {
     }
   }
 
-  /** Schedules the handling of waiting events, if there are any, for when the node is no longer busy. */
+  /** Schedules a node to work off its event backlog, if it has one, as soon as it is no longer busy. */
   goOnLater(node: SimNode): void {
     if (node.goingOn || node.parked.length === 0 || node.pauses.length > 0) return
     node.goingOn = true
@@ -146,8 +146,8 @@ export class Lifecycle {
   }
 
   /**
-   * Called when the node is no longer slow. If its current event would take more than another second, the event ends now, and its later
-   * effects happen earlier by the same amount.
+   * Called when a slowdown fault ends. If the node's current event would take more than another second, it ends now, and the sends and timers
+   * that it caused are moved earlier.
    *
    * @returns whether the event ended
    */
@@ -156,7 +156,7 @@ export class Lifecycle {
     const by = node.busyUntil - now
     if (by <= MAX_SLOW_EVENT_OVERRUN) return false
     const { busyWith, index, incarnation } = node
-    // A timer or a sleep expires after the event has ended, not at the same time.
+    // Move timers and sleeps earlier too, but keep them at least 1 µs after the end of the event that set them.
     const afterwards = (time: Micros): Micros => Math.max(now + 1, time - by)
     this.scheduler.reschedule((event) => {
       const { kind, time } = event
@@ -212,7 +212,7 @@ export class Lifecycle {
     }
   }
 
-  /** Lets the host release its resources. The process can no longer act, and errors are ignored. */
+  /** Calls the cleanup hook `atEnd` of a process that has ended, and ignores its errors. */
   private over({ host }: IncarnationEnv): void {
     try {
       outsideHandlers(() => host?.atEnd?.())

@@ -1,20 +1,20 @@
 import { shareClassIdentity } from '../input/index.js'
 
-/** Limits of one run. A run that reaches a limit ends undecided, with a message that names the limit. @public */
+/** Resource limits of one run. A run that reaches one gets the verdict `undecided`, with a message that names the limit. @public */
 export interface Limits {
   /**
-   * The number of events handled. Default: 20,000,000. If messages or timers multiply, the limit is much lower: from 50,000 events on, plus
-   * 6,000 for each node, a run ends if half of its events happened in the last third of its time, at more than 3,000 for each node and
+   * The maximum number of events in a run. Default: 20,000,000. If this is not set, runaway message or timer growth also ends a run: after
+   * 50,000 events plus 6,000 per node, it ends if half of its events happened in the last third of its time, at more than 3,000 per node and
    * second.
    */
   readonly events: number
-  /** The number of messages, timers and other events that wait at the same time. */
+  /** The maximum number of messages, timers and other events that are queued at the same time. */
   readonly pending: number
-  /** Virtual time, ms. Default: 24 hours, or twice the duration of the scenario if that is longer. */
+  /** The maximum virtual time of a run, ms. Default: 24 hours, or twice the duration of the scenario if that is longer. */
   readonly virtualMs: number
   /**
-   * The number of steps that a handler may take for one event. A loop iteration is at least one step. For Go, the count runs from one wait to
-   * the next. A handler that takes more violates `handlers-return`, so this limit fails the run. Default: 2,000,000,000.
+   * The infinite-loop limit: how many steps a handler may take for one event, or Go code between two waits. A loop iteration is at least one
+   * step. Unlike the other limits, exceeding it fails the run, as a violation of `handlers-return`. Default: 2,000,000,000.
    */
   readonly steps?: number
 }
@@ -41,7 +41,7 @@ export class LimitError extends Error {
     busy: {
       readonly with: string
       readonly standsStill?: boolean
-      /** The time since which half of all events happened, ms; undefined if they did not multiply. */
+      /** Set if the run was aborted for runaway event growth: the time after which half of all events happened, ms. */
       readonly since?: number
     } = { with: '' },
   ) {

@@ -9,8 +9,8 @@ interface Port {
 const channelGlobals = globalThis as unknown as { MessageChannel: new () => { port1: Port; port2: Port } }
 
 /**
- * Calls back when all promises that can settle have settled: a macrotask runs only when the microtask queue is empty. The kernel uses the
- * host's event loop only here. Virtual time does not pass.
+ * Calls back in a new macrotask, and so after all pending microtasks have run. This is the simulator's only use of the real event loop.
+ * Virtual time does not pass.
  */
 export const afterMicrotasks: (callback: () => void) => void = findRealSetImmediate() ?? deferByMessageChannel
 
@@ -19,13 +19,13 @@ export function waitForMacrotask(): Promise<void> {
   return new Promise((resolve) => scheduleForOwners(batchOwners, () => afterMicrotasks(resolve)))
 }
 
-/** The owners of the `runInOwnMacrotasks` calls whose work is running in the current macrotask, the outermost first. */
+/** The hooks of the nested `runInOwnMacrotasks` calls that the current macrotask belongs to, the outermost first. */
 let batchOwners: readonly BatchHooks[] = []
 const activeOwners = new WeakSet<BatchHooks>()
 
 /**
- * Runs `work`, and calls `owner.begins` and `owner.ends` whenever the work gets and yields the thread. No unrelated code runs between these
- * two calls. They stop once the work has awaited anything other than `macrotask` and `repeatInMacrotasks`.
+ * Runs `work`, calling `owner.begins` whenever it resumes and `owner.ends` whenever it yields the thread. No unrelated code runs in between.
+ * The calls stop once `work` has awaited anything other than `waitForMacrotask` and `repeatInMacrotasks`.
  */
 export async function runInOwnMacrotasks<T>(work: () => Promise<T>, owner: BatchHooks): Promise<T> {
   activeOwners.add(owner)
@@ -41,7 +41,7 @@ export async function runInOwnMacrotasks<T>(work: () => Promise<T>, owner: Batch
   }
 }
 
-/** Surrounds the macrotasks that `request` schedules with two that call the owners' `begins` and `ends`. The runtime runs them consecutively. */
+/** Brackets the macrotasks that `request` schedules: one before them calls each hook's `begins`, and one after them calls `ends`. */
 function scheduleForOwners(these: readonly BatchHooks[], request: () => void): void {
   if (these.length === 0) return request()
   afterMicrotasks(() => {
@@ -57,7 +57,7 @@ function scheduleForOwners(these: readonly BatchHooks[], request: () => void): v
 
 /** The maximum number of macrotasks that are scheduled in one batch. */
 const MAX_BATCH_SIZE = 32
-/** The maximum batch size within `runInOwnMacrotasks`, where each batch is expensive. */
+/** The maximum number of macrotasks per batch within `runInOwnMacrotasks`. It is higher, because the hooks around each batch are expensive. */
 const MAX_OWNED_BATCH_SIZE = 1_024
 
 /**
@@ -113,8 +113,8 @@ const pendingCallbacks: (() => void)[] = []
 let afterTurnListener: (() => void) | undefined
 
 /**
- * Sets a listener that is called when a macrotask's promises have settled, before the browser runs other code. A browser settles promises
- * between two listeners of one message. Returns false if macrotasks do not use a MessageChannel.
+ * Sets a listener that runs after each of the simulator's macrotasks and its microtasks, before any other page code. It is a second `message`
+ * listener, since browsers drain microtasks between listeners. Returns false if macrotasks do not use a MessageChannel.
  */
 export function setAfterTurnListener(listener: () => void): boolean {
   afterTurnListener = listener

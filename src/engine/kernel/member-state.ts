@@ -1,4 +1,4 @@
-/** The interfaces through which the core reads hosted programs and the members of a cluster. */
+/** The interfaces through which the simulator inspects nodes that run ordinary Node.js code, such as those started with `cluster()`. */
 
 /** The fields of a node from which its state is read. */
 interface StatefulNode {
@@ -6,32 +6,32 @@ interface StatefulNode {
   readonly env?: { readonly host?: unknown } | null
 }
 
-/** Returns a node's observable state: the view of a cluster member, or else the process object. */
+/** Returns a node's observable state: the snapshot from the user's `view` function if there is one, or else the process object. */
 export const getNodeState = ({ process, env }: StatefulNode): object | null =>
   process && ((env?.host as { readonly shownState?: object } | null | undefined)?.shownState ?? process)
 
-/** Returns whether a process or a view says that it is the leader. */
+/** Returns whether a node's state has `role: 'leader'`, in upper or lower case. */
 export function isLeader(state: unknown): boolean {
   const role = (state as { readonly role?: unknown } | null | undefined)?.role
   return typeof role === 'string' && role.toLowerCase() === 'leader'
 }
 
-/** Marks a `HostedProcess`. It is registered, so that all copies of seedbed share it. */
+/** The brand of a `HostedProcess`. `Symbol.for` makes it the same in all loaded copies of seedbed. */
 export const HOSTED_MARK = Symbol.for('seedbed.hosted')
 
-/** The process of a hosted program or of a cluster's member, as the core sees it. */
+/** The adapter process that runs ordinary Node.js code on a simulated node. */
 export interface HostedProcess {
   readonly [HOSTED_MARK]: true
   /** The program's exports. Undefined until the program has loaded. */
   readonly exports: unknown
-  /** The observable state of a cluster member. Other hosted programs lack this field. */
+  /** The state snapshot of a node that was started with `cluster()`. Other programs lack this field. */
   readonly view?: unknown
-  /** Whether a member has no state yet. */
+  /** Whether the cluster member is still starting, and so exposes no state yet. */
   readonly isStarting?: boolean
   /** Runs a function in the program's context, as part of the current event. */
   act(work: () => unknown): Promise<void>
   readSource(): string
-  /** Calls a member's handler of membership changes, and reports whether it has accepted the change. */
+  /** Asks this cluster member to add or remove a node, and reports to `done` whether it has accepted the change. */
   changeMembership?(
     change: MembershipChange,
     done: (isAccepted: boolean, error?: string) => void,
@@ -45,15 +45,15 @@ export interface MembershipChange {
   readonly id: string
 }
 
-/** The members of one call of `cluster`. */
+/** The group of nodes that one `cluster()` call defines. */
 export interface ClusterRole {
   readonly names: readonly string[]
-  /** The number of members at the beginning of a run. Default: all. */
+  /** How many of these nodes belong to the cluster at the start of a run. Default: all. */
   readonly initial?: number | undefined
   readonly versions?: readonly string[] | undefined
 }
 
-/** The membership of one node. */
+/** Whether a node currently belongs to its cluster, and how it joined. */
 export interface MemberStatus {
   /** False before the node joins, and from the moment at which it begins to leave. */
   isMember: boolean
@@ -61,7 +61,7 @@ export interface MemberStatus {
   joinedWith?: readonly string[]
 }
 
-/** The key of `MemberStatus` in `SimNode.belongings`. */
+/** The key of a node's `MemberStatus` in `SimNode.belongings`, the per-node storage that survives restarts. */
 export const MEMBER_STATUS = 'member-status'
 
 export const findMemberStatus = (belongings: ReadonlyMap<string, object>): MemberStatus | undefined =>
@@ -70,15 +70,15 @@ export const findMemberStatus = (belongings: ReadonlyMap<string, object>): Membe
 /** The metadata that `cluster` attaches to its process factory. */
 export interface ClusterMetadata {
   readonly members: readonly string[]
-  /** One role for each nested call of `cluster`, the outermost last. */
+  /** The node group of each nested `cluster()` call, the outermost last. */
   readonly roles: readonly ClusterRole[]
   readonly hasView: boolean
-  /** The user's functions that start members. All members share the variables that these functions capture. */
+  /** The user's functions that start cluster members. Variables that these closures capture are shared by all members. */
   readonly starts: readonly object[]
   readonly views: readonly object[]
-  /** Starts to record the imports of `loadModule`, and returns the function that ends this. */
+  /** Starts recording which modules cluster members import through `loadModule`. Returns a function that stops and returns the list. */
   readonly logImports: () => () => MemberImport[]
-  /** Loads these files in two fresh members, and returns each member's exports directly after loading. */
+  /** Loads these modules in two fresh cluster members, and returns each member's exports before any other code has changed them. */
   readonly loadPristine: (files: readonly string[]) => Promise<ReadonlyMap<string, unknown>[]>
 }
 
@@ -86,9 +86,9 @@ export interface ClusterMetadata {
 export interface MemberImport {
   readonly from: string
   readonly id: string
-  /** A path, or a name with the prefix `node:`. */
+  /** The resolved module: a file path, or a built-in name such as `node:fs`. */
   readonly file: string
-  /** Returns the module's exports in the member that imported it last. */
+  /** Returns the module's exports. Each cluster member has its own instance of the module; this uses the one imported last. */
   readonly lastExports: () => unknown
   /** Returns whether Node's own loader has a mock for the module, such as one from `node:test`. */
   readonly isMockedInNode: () => boolean
@@ -98,14 +98,14 @@ export const getClusterMetadata = (factory: object): ClusterMetadata | undefined
   (factory as { readonly cluster?: ClusterMetadata }).cluster
 
 /**
- * Lets a run skip the isolation of globals and built-in objects in `loadModule`, which doubles the run's cost. If the globals have changed
- * by the end of the run, it is repeated with isolation.
+ * Tracks an optimistic shortcut. Giving each node its own globals and built-in objects doubles a run's cost, so a run may skip that. If any
+ * global has changed by its end, the run is repeated with isolation.
  */
 export interface GlobalsUse {
   readonly skipsIsolation: boolean
-  /** Whether the run has changed any globals. Undefined unless a member has loaded a module. */
+  /** Whether the run has changed any globals. Undefined if no node has loaded a module with `loadModule`. */
   hasChanges?: boolean
 }
 
-/** The key of a run's `GlobalsUse` in each `SimNode.belongings`. */
+/** The key of the run's `GlobalsUse` in `SimNode.belongings`, the per-node storage that survives restarts. */
 export const GLOBALS_USE = 'globals-use'

@@ -16,7 +16,7 @@ export interface DelayedSend {
   readonly hash: number
 }
 
-/** Carries messages from a node to the transport, and from there to the queue. */
+/** Passes sent messages to the network model (`Transport`), and schedules their delivery or records their loss. */
 export class MessageRouter implements Carrier {
   readonly twins = new TwinRouter()
   /** Sees each message that is about to arrive. If it returns true, the message does not arrive. */
@@ -54,7 +54,7 @@ export class MessageRouter implements Carrier {
     )
   }
 
-  /** Reports a sent message. This is separate from `transmit`, which would otherwise allocate the closure's variables for each message. */
+  /** Tells the listener about a sent message. It is a separate method so that `transmit` allocates no closure context per message. */
   private notifySent(from: number, to: number, message: unknown): void {
     outsideHandlers(() => this.listener.sent!(from, to, message))
   }
@@ -76,13 +76,13 @@ export class MessageRouter implements Carrier {
     else if (due === DROPPED) this.drop(from, to, sent, transport.reason)
   }
 
-  /** Sends a message while some nodes have twins: to one instance of the receiver, to both, or to none. */
+  /** Sends a message in a run where the `twins` fault duplicates nodes. It goes to one instance of the receiver, to both, or to neither. */
   private transmitToInstances(from: number, to: number, message: unknown, hash: number): void {
     const { nodes } = this.roster
     const sender = nodes[from]
     const receiver = nodes[to]
     const receivers = this.twins.receivers(sender, receiver)
-    // Consume the link's random number even if only the twin gets the message, so that the latencies of later messages do not change.
+    // Consume this link's random number even if the receiver's first instance gets nothing, so that later messages keep their latencies.
     if (!receivers.includes(receiver) && from !== to) this.transport.skip?.(from, to)
     if (this.listener.sent !== undefined) this.notifySent(from, to, message)
     for (const { index } of receivers)

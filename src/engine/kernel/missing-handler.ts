@@ -6,14 +6,14 @@ import { shareClassIdentity } from '../input/index.js'
 const SEND_ONLY_METHODS = ['start', 'invoke', 'timeout']
 
 /**
- * Returns whether a process without `receive` means to ignore messages. A process without any method stands for a node that does nothing. A
- * client may ignore replies, unless it has another method, which may be a handler with a wrong name.
+ * Returns whether a process lacks `receive` on purpose. That is assumed if it has no methods at all, or is a client with only `start`, `invoke`
+ * and `timeout`. Any other method might be a misnamed `receive`.
  */
 export function canIgnoreMessages(process: Process, role: string): boolean {
   return listMethods(process).every((name) => role === 'client' && SEND_ONLY_METHODS.includes(name))
 }
 
-/** Returns whether a process only serves calls, while other servers have `receive`. It may then ignore broadcasts to all servers. */
+/** Returns whether a process only handles RPCs (`serve`) while other servers handle plain messages. It may then ignore their broadcasts. */
 export function isServeOnlyNode(service: Process, nodes: readonly SimNode[]): boolean {
   const mayReceive = ({ role, process }: SimNode): boolean =>
     role === 'server' && (process === null || process.receive !== undefined)
@@ -29,7 +29,7 @@ function listMethods(object: object): string[] {
   return [...own, ...listMethods(inherited)]
 }
 
-/** Describes a message that a process has no method for. */
+/** Returns the error message for a process that got a message but has no `receive` method. */
 export function describeMissingReceive(id: string, from: string, process: Process): string {
   const remedy =
     process.serve === undefined
@@ -38,12 +38,12 @@ export function describeMissingReceive(id: string, from: string, process: Proces
   return `${id} got a message from ${from}, but its process has no method receive(message, from). ${remedy}`
 }
 
-/** Describes a timer that a process has no method for. */
+/** Returns the error message for a process whose timer expired but that has no `timeout` method. */
 export function describeMissingTimeout(id: string, name: string): string {
   return `the timer "${name}" of ${id} expired, but its process has no method timeout(name)`
 }
 
-/** The error for an event that a process has no method for. If it has a stack, that leads to the call that caused the event. @internal */
+/** The error for an event that a process has no handler for. Its stack, if any, points to the `send` or `setTimer` behind the event. @internal */
 export class MissingHandlerError extends Error {
   private constructor(
     message: string,

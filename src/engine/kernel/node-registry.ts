@@ -4,12 +4,12 @@ import type { ProcessFactory } from './process.js'
 import { SimNode } from './sim-node.js'
 import { twinOf } from './twins.js'
 
-/** The nodes of a world, by number, name and role. */
+/** The nodes of a simulation, with lookups by index, id and role. */
 export class NodeRegistry {
   readonly nodes: SimNode[] = []
   private readonly byId = new Map<NodeId, SimNode>()
   private readonly roles = new Map<string, NodeId[]>()
-  /** The names of all nodes and twins, by number. */
+  /** The ids of all nodes by index, including the second instances that the `twins` fault adds. */
   readonly ids: NodeId[] = []
 
   add(id: NodeId, role: string, factory: ProcessFactory, disk: DiskDevice): SimNode {
@@ -22,11 +22,11 @@ export class NodeRegistry {
     return node
   }
 
-  /** Adds a second instance of a node. Other nodes know both by the same name, so the names and roles of the roster do not contain it. */
+  /** Adds a second instance of a node for the `twins` fault. It poses as the original, so lookups by id or role do not return it. */
   addTwin(id: NodeId, disk: DiskDevice): void {
     const { role, factory } = this.named(id)
     const twin = new SimNode(this.nodes.length, twinOf(id), role, factory, disk, id)
-    // Both instances receive each other's replies, so they use separate ranges of call ids.
+    // The original node and its duplicate may receive each other's RPC replies, so give them disjoint ranges of call ids.
     twin.nextCall = 2 ** 30
     this.nodes.push(twin)
     this.ids.push(twin.id)

@@ -1,6 +1,6 @@
 import type { Micros } from './time.js'
 
-/** The kinds of recorded events. The numbers are part of every digest: add new kinds at the end, and never renumber. @internal */
+/** The kinds of recorded events. The numbers are hashed into each run's digest, so add new kinds at the end and never renumber. @internal */
 export const EventKind = {
   start: 0,
   send: 1,
@@ -25,13 +25,13 @@ export const EventKind = {
 /** @internal */
 export type EventKind = (typeof EventKind)[keyof typeof EventKind]
 
-/** The name of each kind, by its number. @internal */
+/** The name of each `EventKind`, indexed by its number. @internal */
 export const eventKindNames = Object.keys(EventKind) as readonly (keyof typeof EventKind)[]
 
-/** Stands for no node, no peer or no cause. @internal */
+/** The placeholder for an absent node index or event id. @internal */
 export const NONE = -1
 
-/** Receives every event of a world. An observer does not influence the world. @internal */
+/** Receives every event of a simulation, without influencing it. @internal */
 export interface Observer {
   /**
    * @param node - the node of the event, or NONE

@@ -6,7 +6,7 @@ export function findPackageFolder(own: string): string | undefined {
   return /^.*[/\\](?=(?:src|dist)[/\\])/.exec(own)?.[0]
 }
 
-/** Returns whether a path names the code of seedbed or of one of its servers. */
+/** Returns whether a file is part of seedbed, including its bundled simulated servers, rather than user code. */
 export function isOwnCode(file: string, packageFolder: string): boolean {
   return file.startsWith(packageFolder) && OWN_FILE_PATTERN.test(file.slice(packageFolder.length))
 }

@@ -28,28 +28,28 @@ export interface Process<M = any, R = M> {
   receive?(message: M, from: NodeId): void | Promise<void>
   /** Called when a timer that was set with `env.setTimer(name, ms)` expires. */
   timeout?(name: string): void | Promise<void>
-  /** Called when an operator gives a command, as the plan says: see `operate` in `seedbed/faults`. */
+  /** Called when the fault plan sends this node an admin command, such as `repair`; see `operator` in `seedbed/faults`. */
   operate?(command: string, given: any): void | Promise<void>
   /** Called when the process is asked to end, as by SIGTERM. It is killed after a grace period. Without this method, it is killed at once. */
   sigterm?(): void | Promise<void>
   /**
    * Called when a request sent with `env.call` arrives. The return value is the reply. An error that it throws rejects the call with a
-   * `RemoteError`. A TypeError, a ReferenceError, an AssertionError and a RangeError of the engine are bugs: they violate
+   * `RemoteError`. But a TypeError, ReferenceError, AssertionError or built-in RangeError counts as a bug, and fails the check
    * `no-uncaught-errors`.
    *
-   * @param id - the request id. It is the same for each copy that the network makes, and for each retry of `callers`
+   * @param id - the request id, for deduplication. Network duplicates share it, and so do retries by the built-in `callers` clients
    */
   serve?(request: R, from: NodeId, id?: string): unknown
-  /** Returns state that is not in fields, such as the variables of a closure. Reports show its changes. It must have no effects. */
+  /** Exposes state that is not in fields, such as closure variables, so that reports can show its changes. It must have no side effects. */
   toJSON?(...given: never[]): unknown
-  /** Returns what the studio and reports show of this process. It must have no effects. Default: its fields. */
+  /** Returns the state to display in reports and the studio (seedbed's browser UI). It must have no side effects. Default: all fields. */
   toView?(): View
-  /** Returns a few words about a message that this process sends or receives, such as `term 2`. Default: its first fields. */
+  /** Returns a short display label for a message that this process sends or receives, such as `term 2`. Default: the message's first fields. */
   toLabel?(message: any): string | undefined
 }
 
 /**
- * A process's state for display in reports and the studio: a role, and a few named values. The shape of a value decides how it is drawn.
+ * A process's state for display in reports and the studio (seedbed's browser UI): a role, and a few named values, each rendered by its shape.
  *
  * @example
  * ```ts
@@ -68,9 +68,9 @@ export interface Process<M = any, R = M> {
 export interface View {
   /** The process's role, such as `leader`. Diagrams show it as a bar on the node's timeline. */
   readonly role?: string | undefined
-  /** The names of the values that the process persists. A crash erases the others. Default: the node's files are shown. */
+  /** The names of this object's fields that survive a crash, to be displayed as stored on disk. Default: the node's files are displayed. */
   readonly onDisk?: readonly string[] | undefined
-  /** An array of objects is drawn as boxes. A box with `isFinal` is marked, as for a committed entry. A value that is undefined is left out. */
+  /** Any other value to display, unless undefined. An array of objects is rendered as a row of boxes, with `isFinal` (committed) ones marked. */
   readonly [name: string]:
     | string
     | number
@@ -101,12 +101,12 @@ export type ProcessFactory<M = any> = (new (env: any) => Process<M>) | ((env: an
 /** Creates the process of a client. @public */
 export type ClientFactory<M = any> = (new (env: any) => ClientProcess<M>) | ((env: any) => ClientProcess<M>)
 
-/** Creates a process from either kind of factory. @internal */
+/** Creates a process, using `new` if the factory is a class and a plain call otherwise. @internal */
 export function createProcess(factory: ProcessFactory, env: Env): Process {
   return isClass(factory) ? new factory(env) : factory(env)
 }
 
-/** @throws TypeError if a function has not returned a process */
+/** @throws TypeError if a process factory has returned null, undefined or a promise instead of a process */
 export function assertProcess(made: unknown): void {
   const isPromise = Object.prototype.toString.call(made) === '[object Promise]'
   if (made !== undefined && made !== null && !isPromise) return
@@ -115,7 +115,7 @@ export function assertProcess(made: unknown): void {
   )
 }
 
-/** Returns whether a factory is a class. If Babel or TypeScript has compiled it to a function, its prototype has methods or a parent, or is read-only. */
+/** Returns whether a process factory needs `new`. A class, even a transpiled one, has a read-only prototype, or one with methods or a parent. */
 function isClass(factory: ProcessFactory): factory is new (env: Env) => Process {
   const field = typeof factory === 'function' && Object.getOwnPropertyDescriptor(factory, 'prototype')
   if (!field) return false
@@ -125,32 +125,35 @@ function isClass(factory: ProcessFactory): factory is new (env: Env) => Process 
   return !field.writable || hasMethods || (parent !== null && Object.getPrototypeOf(parent) !== null)
 }
 
-/** Marks factories that host programs. It is a property instead of a WeakSet, because a process may load this module twice. */
+/** Marks process factories that run ordinary Node.js programs. Unlike a WeakSet, a global symbol works if this module is loaded twice. */
 const HOSTING_MARK = Symbol.for('seedbed.hosting')
 
 /**
- * Marks a factory whose processes host ordinary programs.
+ * Marks a process factory as one whose processes run ordinary Node.js programs.
  *
- * @param plugIn - adapts runs, campaigns and reports to these programs. The kernel only carries it
+ * @param plugIn - hooks that adapt runs and reports to these programs. Only higher layers use them, through `findHostingPlugIn`
  * @internal
  */
 export function hosting(factory: ProcessFactory, plugIn?: object): ProcessFactory {
   return Object.assign(factory, { [HOSTING_MARK]: plugIn })
 }
 
-/** @internal */
+/** Returns whether a process factory was marked by `hosting` as running ordinary Node.js programs. @internal */
 export const isHosting = (factory: ProcessFactory | undefined): boolean =>
   factory !== undefined && HOSTING_MARK in factory
 
 type PlugIn = { readonly isIsolated?: boolean }
 
-/** Returns the hosting plug-in of these factories. The plug-in for program files takes precedence, because it also supports functions from a test. */
+/**
+ * Returns the plug-in that `hosting()` attached to one of these process factories. It prefers the plug-in for programs loaded from files,
+ * because that one also supports programs given as functions.
+ */
 export function findHostingPlugIn(factories: readonly (ProcessFactory | undefined)[]): object | undefined {
   const all = factories.map((factory) => (factory as { [HOSTING_MARK]?: PlugIn } | undefined)?.[HOSTING_MARK])
   return all.find((one) => one?.isIsolated) ?? all.find(Boolean)
 }
 
-/** The key of a method with which a client changes the input of an operation, before the history records it. */
+/** The key of an optional client method that rewrites an operation's input before it is recorded in the operation history. */
 export const PREPARE_INPUT = Symbol.for('seedbed.prepares')
 
 export function prepareInput(process: unknown, input: unknown): unknown {

@@ -12,7 +12,7 @@ import alea, { type State } from 'seedrandom/lib/alea.js'
  * @public
  */
 export class RandomStream {
-  /** The number of values drawn so far, which identifies the next decision. */
+  /** The number of random values drawn so far, which is also the index of the next one. */
   drawn = 0
   private source: (() => number) | null = null
 
@@ -82,13 +82,13 @@ export interface Override {
 export type Steer = (stream: string, source: () => number) => () => number
 
 /**
- * All streams of one run. Each is derived from the seed and its own name with the Alea generator. Its seeding is not linear, so streams
- * with similar names are unrelated. Its arithmetic is exact, so all engines draw the same numbers.
+ * All random streams of one run. Each is an Alea generator, seeded with the run's seed and the stream's name. Alea's seeding is not linear, so
+ * similar names give unrelated streams. Its arithmetic is exact, so all JavaScript engines produce the same numbers.
  * @internal
  */
 export class RandomStreams {
   private readonly streams = new Map<string, RandomStream>()
-  /** The overrides that have not been used, by stream and position. */
+  /** The replacement values for random numbers that have not been drawn yet, by stream name and index. */
   private readonly overrides = new Map<string, Map<number, number>>()
 
   constructor(
@@ -112,7 +112,7 @@ export class RandomStreams {
     return stream
   }
 
-  /** Returns a stream from its beginning, and does not keep it. Use it for one of very many streams that are read only once. */
+  /** Like `get`, but returns a fresh random stream and does not cache it. This saves memory when very many streams are each read only once. */
   once(name: string): RandomStream {
     return this.derive(name, () => createGenerator(this.seed, name))
   }
@@ -122,12 +122,12 @@ export class RandomStreams {
     return this.derive(name, () => () => 0.5)
   }
 
-  /** The overrides of numbers that have not been drawn so far. */
+  /** The overrides that have had no effect so far, because the random number that they replace has not been drawn. */
   get unused(): readonly Override[] {
     return this.given.filter(({ stream, n }) => this.overrides.get(stream)!.has(n))
   }
 
-  /** Returns the same streams, from their beginning. */
+  /** Returns fresh random streams with the same seed and overrides, which produce the same numbers from the start. */
   again(): RandomStreams {
     return new RandomStreams(this.seed, this.given)
   }
@@ -140,7 +140,7 @@ export class RandomStreams {
   }
 }
 
-/** Wraps a source and replaces the numbers at the given positions. Removes each override that it has used. */
+/** Wraps a random number generator so that its n-th result is `overrides.get(n)`, if present. Used entries are deleted from the map. */
 function applyOverrides(source: () => number, overrides: Map<number, number>): () => number {
   let n = 0
   return () => {
@@ -153,7 +153,7 @@ function applyOverrides(source: () => number, overrides: Map<number, number>): (
 
 /** Caches the initial generator states of the latest seed. Shrinking runs one seed thousands of times, and hashing stream names takes 4 % of that. */
 let generatorCache = { seed: -1, states: new Map<string, State>() }
-/** The maximum number of cached generator states. A large cluster has a stream for nearly every message. */
+/** The maximum number of cached PRNG states. Without a limit, a large cluster would add one for nearly every message. */
 const MAX_CACHED_STATES = 1_000
 
 function createGenerator(seed: number, name: string): () => number {

@@ -7,9 +7,9 @@ import { shareClassIdentity } from '../input/copies.js'
 const REFUSAL_MARK = Symbol.for('seedbed.refusal')
 
 /**
- * The error with which `serve` rejects a request that it has not executed, and never will. `callers` then try another server, the `leader`
- * first. If all servers reject the request, the operation ends as `fail`. After any other error, its outcome is unknown. A Raft or
- * Multi-Paxos state machine throws it to reject a command, before it changes anything.
+ * The error that a `serve` handler throws to reject a request that it has not executed, and never will. The built-in clients (`callers`) then
+ * try another server, the `leader` first. If all servers reject the request, the operation ends as `fail`. After any other error, its outcome
+ * is unknown. A Raft or Multi-Paxos state machine throws it to reject a command, before it changes anything.
  *
  * @example
  * ```ts
@@ -43,23 +43,23 @@ export class Refusal extends Error {
 }
 shareClassIdentity('Refusal', Refusal)
 
-/** The key of an error's `code` in a reply. It is a symbol, so that the digest ignores it. */
+/** The key under which an RPC reply carries the thrown error's `code`. Symbol keys are not hashed, so it does not change the run's digest. */
 const ERROR_CODE = Symbol.for('seedbed.error-code')
 
-/** Returns the field that carries the `code` of an error in a reply. */
+/** Returns an error's `code` as a property to spread into an RPC reply; an empty object if it has none. */
 export function extractErrorCode(error: unknown): ErrorReplyFields {
   const { code } = Object(error) as { readonly code?: unknown }
   return typeof code === 'string' || typeof code === 'number' ? { [ERROR_CODE]: code } : {}
 }
 
-/** The fields of a reply that carries an error. */
+/** The fields of an RPC reply that describe an error thrown by the server. */
 export interface ErrorReplyFields {
   readonly [ERROR_CODE]?: string | number
   readonly error?: string
   readonly refusal?: { readonly leader?: NodeId }
 }
 
-/** Returns the field that marks a reply as a refusal; undefined for other errors. @internal */
+/** If an error is a `Refusal` (the request was not executed), returns the `refusal` property to spread into the RPC reply. @internal */
 export function refusalIn(error: unknown): Pick<ErrorReplyFields, 'refusal'> | undefined {
   if (!(REFUSAL_MARK in Object(error))) return undefined
   const { leader } = error as Refusal
@@ -69,7 +69,7 @@ export function refusalIn(error: unknown): Pick<ErrorReplyFields, 'refusal'> | u
 /** The reason why a state machine has not executed a command. @internal */
 export interface Rejection {
   readonly reason: string
-  /** Whether the command certainly had no effect. After a bug, it may have had a part of its effect. */
+  /** Whether the command certainly changed nothing. False if the state machine threw an unexpected error, possibly halfway through. */
   readonly isCertain: boolean
 }
 
@@ -79,8 +79,8 @@ export interface ErrorTolerantEnv extends Env {
 }
 
 /**
- * Returns the response for the client whose command has made a state machine throw an error. Any error but a `Refusal` is a bug. It fails a
- * simulation, and a real server only logs it. So call this only where the error cannot make the state differ from that of other servers.
+ * Converts an error thrown by a replicated state machine to the response for the client. Any error but a `Refusal` is a bug: a simulation
+ * fails, but a real server logs it and continues. So call this only where continuing cannot make the replicas diverge.
  * @internal
  */
 export function rejectionOf(env: Env, error: unknown): Rejection {

@@ -1,17 +1,17 @@
-/** The ids by which a server recognises a request that arrives again. */
+/** Request ids, with which servers detect duplicated and retried requests. */
 import { formatValue } from '../input/input-error.js'
 import type { CallOptions, NodeId } from './env.js'
 
 /**
- * The key under which the message of a call carries the id that its caller has chosen. Digests leave out symbols, so the digests of stored
- * failures do not depend on it.
+ * The key under which an RPC request carries the id that its caller has chosen. Symbol keys are not hashed, so the id does not change the
+ * digests of saved failures.
  */
 export const REQUEST_ID = Symbol.for('seedbed.request-id')
 
-/** Returns the default request id of a call. Duplicates of its message share the id. */
+/** Returns the default request id of an `env.call`, such as "call 3 of n1". Network duplicates of the request share it. */
 export const formatCallId = (from: NodeId, call: number): string => `call ${call} of ${from}`
 
-/** Matches the client name in a request id. The quotes distinguish an id of the client `web` from a derived id, such as `${id}-credit`. */
+/** Matches the client name that ends a request id: `c1`, or a quoted name such as `"web"`. It rejects ids with a suffix, such as `c1-credit`. */
 const CLIENT_NAME_PATTERN = /^(c\d+|"[^"]+")$/
 
 /** Returns the request id of a client operation. A client has one operation at a time, with increasing serial numbers. */
@@ -21,7 +21,7 @@ export const formatOperationId = (client: NodeId, serial: number): string =>
 interface ParsedOperationId {
   readonly client: string
   readonly serial: number
-  /** False for a derived id, which only begins like an operation's id. Session tables of version 1.1 have entries for such ids too. */
+  /** False if a suffix was appended to a client's request id, as in "request 3 of c1-credit". Session tables from seedbed 1.1 contain such ids. */
   readonly isOfClient: boolean
 }
 
@@ -33,13 +33,13 @@ export function parseOperationId(id: string): ParsedOperationId | undefined {
     : { client: found[2], serial: Number(found[1]), isOfClient: CLIENT_NAME_PATTERN.test(found[2]) }
 }
 
-/** Returns an error message if the option `id` is invalid. */
+/** Returns an error message if the `id` option of `env.call` is given and is not a string. */
 export const describeInvalidId = ({ id }: CallOptions): string | undefined =>
   id === undefined || typeof id === 'string'
     ? undefined
     : `env.call: found the id ${formatValue(id)}; expected a string`
 
-/** @throws TypeError unless the id is a string. Without this test, all requests would count as one */
+/** @throws TypeError unless a request id is a string. If ids were undefined, all requests would look like duplicates of each other */
 export function checkRequestId(method: string, id: unknown): void {
   if (typeof id !== 'string')
     throw new TypeError(

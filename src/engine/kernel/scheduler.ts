@@ -14,7 +14,7 @@ export const QueuedKind = {
   command: 8,
 } as const
 
-/** The metadata of a queued event. Deliveries have no incarnation. */
+/** The metadata of a queued event. `incarnation` counts the node's starts, to discard events from before a crash; it is 0 for deliveries. */
 export interface WaitingEvent {
   readonly time: Micros
   readonly kind: number
@@ -99,22 +99,22 @@ export class Scheduler {
     return this.sequence++
   }
 
-  /** Returns a sequence number that comes before all ordinary ones. */
+  /** Returns a negative sequence number, which puts an event before all ordinary events of the same time. */
   nextUrgent(): number {
     return this.urgent++
   }
 
-  /** Whether the next event has a sequence number from `nextUrgent`. */
+  /** Whether the next event has priority over ordinary events of the same time; see `nextUrgent`. */
   get hasUrgent(): boolean {
     return (this.queue.peek()?.sequence ?? 0) < 0
   }
 
-  /** The waiting events, in no particular order. `toArray` would sort them. */
+  /** The queued events, in no particular order. It reads the heap's internal array, to avoid the sorting in `Heap.toArray`. */
   get waiting(): QueuedEvent[] {
     return (this.queue as unknown as { readonly items: QueuedEvent[] }).items
   }
 
-  /** Sets aside this many sequence numbers, and returns the first. */
+  /** Reserves a block of sequence numbers (the tie-breakers of simultaneous events) for later use, and returns the first. */
   reserve(count: number): number {
     return (this.sequence += count) - count
   }
@@ -133,7 +133,7 @@ export class Scheduler {
     this.queue.push({ time, sequence, kind, node, peer, incarnation, cause, payload })
   }
 
-  /** Like `push`, with the next sequence number. */
+  /** Queues an event behind all events that are already queued for the same time. */
   add(
     time: Micros,
     kind: number,
@@ -152,14 +152,13 @@ export class Scheduler {
     this.queue.push(event)
   }
 
-  /** Like `add`, for a message. */
+  /** Queues the delivery of a message. */
   pushDelivery(time: Micros, to: number, from: number, cause: number, message: unknown): void {
     this.push(time, this.sequence++, QueuedKind.delivery, to, from, 0, cause, message)
   }
 
   /**
-   * Removes the next event: sets the fields of this object, moves the clock to its time, and returns its payload. The queue must not be
-   * empty.
+   * Removes the earliest event, stores it in `popped`, advances the clock to its time, and returns its payload. The queue must not be empty.
    */
   pop(): unknown {
     const event = this.queue.pop()!

@@ -3,24 +3,24 @@ import { hashNumber, hashString, mix } from './hash.js'
 
 const MAX_NESTING_DEPTH = 64
 
-/** The sealed values that contain a Uint8Array. Typed arrays cannot be frozen, so each receiver gets its own copy of such a value. */
+/** The deep-frozen values that contain a Uint8Array. Typed arrays cannot be frozen, so each receiver gets its own copy of such a value. */
 const valuesWithBytes = new WeakSet<object>()
 let hasSealedBytes = false
 let foundBytes = false
 
-/** The array length from which item hashes are cached. Many programs write or send their whole log repeatedly. */
+/** The minimum array length for caching the hashes of its items. This helps programs that write or send their whole log repeatedly. */
 const MIN_CACHED_ARRAY_LENGTH = 8
-/** Caches the 32-bit words that each item of a long array adds to a hash. Mixing them again is much faster than a walk, and gives the same hash. */
+/** For each item of a long array, the 32-bit words that it feeds into the hash. Replaying them is much faster than traversing the item again. */
 const itemHashCache = new WeakMap<object, { readonly words: readonly number[]; readonly depth: number }>()
-/** Collects the hash words of the array item that is being sealed; null if they are not cached. */
+/** Collects the 32-bit words hashed for the current array item, to store in `itemHashCache`; null if the item will not be cached. */
 let recordedHashWords: number[] | null = null
 
-/** The object that was sealed last. A broadcast sends one message several times. */
+/** The most recently frozen object and its hash. This avoids hashing a broadcast message again for each receiver. */
 const lastSealed: { value: unknown; hash: number } = { value: {}, hash: 0 }
 
 /**
- * Deep-freezes a message or a record and returns a hash of its content, in one walk. Nodes share no data: writing to a sealed value throws
- * an error at that line. Bytes cannot be frozen: see `copyIfHasBytes`.
+ * Deep-freezes a message or disk record and returns a hash of its content, in one traversal. Freezing keeps nodes from sharing mutable data:
+ * a later write to the value throws. Byte arrays cannot be frozen; see `copyIfHasBytes`.
  *
  * @throws TypeError when the value holds something that is not plain data (a function, a class instance, a Map, a
  * cycle), naming the path to it.
@@ -44,7 +44,7 @@ export function seal(value: unknown): number {
   }
 }
 
-/** A sentinel that the traversal throws, since it tracks no path. `createNotPlainError` finds the path only when it is needed. */
+/** A placeholder thrown for a value that is not plain data. `seal` catches it, and only then searches for the path to put in the real error. */
 const NOT_PLAIN_ERROR = new TypeError('not plain data')
 
 function sealValue(value: unknown, hash: number, depth: number): number {
@@ -84,10 +84,10 @@ function isBytes(value: object): value is Uint8Array {
   return name === 'Uint8Array' || name === 'Buffer'
 }
 
-/** Seals an item of a long array. An item that was already frozen will probably recur, so its hash words are cached. */
+/** Deep-freezes and hashes an item of a long array. An item that is already frozen has been seen before, so its hash input is cached. */
 function sealItem(item: object, hash: number, depth: number): number {
   const known = itemHashCache.get(item)
-  // At a greater depth, the item may exceed the limit.
+  // Bypass the cache if the item is now nested deeper than before, because it might exceed `MAX_NESTING_DEPTH`.
   if (known !== undefined && depth <= known.depth) {
     const { words } = known
     for (let i = 0; i < words.length; i++) hash = addHashWord(hash, words[i])
@@ -115,7 +115,7 @@ function sealObject(value: object, hash: number, depth: number): number {
   let names = 1
   for (const key in value) {
     const field = (value as Record<string, unknown>)[key]
-    // The two most frequent types are handled without a function call.
+    // Fast path: numbers and strings are the most frequent field types, so they skip the recursive call.
     if (typeof field === 'number') hash = hashNumber(hash, field, addHashWord)
     else if (typeof field === 'string') hash = addHashWord(hash, hashString(field))
     else hash = sealValue(field, hash, depth + 1)
@@ -129,19 +129,19 @@ function sealObject(value: object, hash: number, depth: number): number {
 
 function hashBytes(bytes: Uint8Array, hash: number): number {
   hasSealedBytes = foundBytes = true
-  // Bytes are mutable, so their hash words must not be cached.
+  // Byte arrays stay mutable, so the hash of an item that contains one must not be cached.
   recordedHashWords = null
   hash = mix(hash, bytes.length ^ 0x42797465)
   for (const byte of bytes) hash = mix(hash, byte)
   return hash
 }
 
-/** Returns a sealed value for its next owner: the value itself, or a copy if it contains bytes. */
+/** Makes a deep-frozen value safe to hand to another node: copies it if it contains byte arrays, which cannot be frozen. */
 export function copyIfHasBytes<T>(value: T): T {
   return hasBytes(value) ? (copyDeep(value, cloneBytes) as T) : value
 }
 
-/** Like `copyIfHasBytes`, but converts each Buffer to a Uint8Array, because program hosts send and store only plain Uint8Arrays. */
+/** Like `copyIfHasBytes`, but converts each Buffer to a plain Uint8Array, the only byte type that simulated sockets and files carry. */
 export function copyWithPlainBytes<T>(value: T): T {
   return hasBytes(value) ? (copyDeep(value, (bytes) => new Uint8Array(bytes)) as T) : value
 }
@@ -163,7 +163,7 @@ function copyDeep(value: unknown, copyBytes: typeof cloneBytes): unknown {
 function copyChildren(value: object, copyBytes: typeof cloneBytes): object {
   if (Array.isArray(value)) return value.map((item) => copyDeep(item, copyBytes))
   const fields = Object.entries(value).map(([key, field]) => [key, copyDeep(field, copyBytes)] as const)
-  // The spread keeps the id of a request, whose key is a symbol.
+  // Spread the original first to keep symbol keys, such as `REQUEST_ID`, which `Object.entries` skips.
   const copy = { ...value, ...Object.fromEntries(fields) }
   return Object.getPrototypeOf(value) === null ? (Object.setPrototypeOf(copy, null) as object) : copy
 }
@@ -199,8 +199,8 @@ function findNonPlainValue(
 }
 
 /**
- * Returns a copy of a message in which one value differs: a number by one, a string in its first letter, a boolean inverted. `drawn` in [0,
- * 1) selects the value. The `type` does not change, so that the receiver accepts the message.
+ * Returns a copy of a message with one corrupted value: a number incremented, a string's first letter changed, or a boolean inverted. The
+ * random number `drawn` in [0, 1) selects the value. The field `type` never changes, so that the receiver accepts the message.
  * @internal
  */
 export function damaged(message: unknown, drawn: number): unknown {

@@ -1,16 +1,16 @@
 import type { Env } from './env.js'
 
-/** The value of a setting. @public */
+/** A configuration value that `setting()` lets the seed choose. @public */
 export type SettingValue = number | string | boolean
 
-/** The source of a run's settings. */
+/** Decides what `setting()` and `rarely()` return in a run. */
 export interface SettingsSource {
   valueOf(name: string, values: readonly SettingValue[]): SettingValue
   /** Returns the current probability that `rarely` returns true for this name. */
   rateOf(name: string): number
 }
 
-/** An environment in which the seed decides settings. */
+/** A simulated `Env`, in which the seed chooses the results of `setting()` and `rarely()`. */
 export interface EnvWithSettings extends Env {
   settings(): SettingsSource | undefined
 }
@@ -18,7 +18,7 @@ export interface EnvWithSettings extends Env {
 const isSettingValue = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
 
-/** Returns the run's settings; undefined in a real environment. */
+/** Validates `name`, and returns the source of the run's seed-chosen configuration values; undefined outside a simulation. */
 function getRunSettings(env: object, caller: string, name: string): SettingsSource | undefined {
   if (typeof name !== 'string' || name === '')
     throw new TypeError(`${caller}: ${JSON.stringify(name)} is not a name; expected a text such as "batch"`)
@@ -26,9 +26,9 @@ function getRunSettings(env: object, caller: string, name: string): SettingsSour
 }
 
 /**
- * Returns one of the legal values of a setting, such as the size of a batch. The first value is the usual one, and the only one outside a
- * simulation. Some seeds choose another. All nodes get the same value for a name, during the whole run. The choice is part of the plan, so
- * shrinking removes it if the failure does not need it.
+ * Lets the seed choose a configuration value, such as a batch size. The first value is the default, and is always used outside a simulation.
+ * Some seeds choose another. All nodes get the same value for a name, during the whole run. The choice is recorded in the fault plan, so
+ * shrinking resets it to the default if the failure does not need it.
  *
  * @throws TypeError if there are no values, or one is not a number, a string or a boolean
  *
@@ -52,8 +52,8 @@ export function setting<T extends SettingValue>(
 }
 
 /**
- * Returns whether to take a rare but legal path, such as sending a snapshot although the log would do. Some seeds switch the path on, and it
- * is then taken in a part of the cases, until the faults end. Outside a simulation, the result is always false.
+ * Returns whether to take a rare but legal code path, such as sending a snapshot although the log would do. Some seeds enable the path, and a
+ * random fraction of the calls then return true until fault injection ends. Outside a simulation, the result is always false.
  *
  * @example
  * ```ts

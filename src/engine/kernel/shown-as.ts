@@ -4,8 +4,8 @@ export const DISPLAY_VALUE = Symbol.for('seedbed.shown-as')
 export const getDisplayValue = (value: object): unknown =>
   (value as { [DISPLAY_VALUE]?(): unknown })[DISPLAY_VALUE]?.() ?? value
 
-/** The label under which reports show the value of a `Durable`. */
+/** The label under which reports show the persisted value of a `Durable` (a variable that is stored on disk). */
 export const ON_DISK_LABEL = 'on disk'
 
-/** The property of a `Durable`'s written records that holds its previous value. The first record is the new value, and the others are internal. */
+/** The key under which `Durable` attaches its previous value to the array of records that it writes. The new value is the first record. */
 export const PREVIOUS_VALUE_KEY = Symbol.for('seedbed.value-before')

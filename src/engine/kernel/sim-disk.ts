@@ -6,19 +6,19 @@ import type { SimNode } from './sim-node.js'
 import { toMicros, type Micros } from './time.js'
 import type { Turn } from './turn.js'
 
-/** The environment that a disk belongs to. */
+/** The methods that `SimDisk` needs from the environment (`SimEnv`) of its process. */
 interface DiskOwner {
-  /** Returns true if its incarnation is running and the current event is its own. Otherwise it throws, or returns false. */
+  /** Returns true if the process is still alive and is handling the current event. Otherwise it throws, or returns false. */
   mayAct(): boolean
-  /** Called after each effect, because the node may crash at this point. */
+  /** Called after each write or flush, so that a fault can crash the node at this point. */
   effect(): void
   released<T>(value: T): T
 }
 
-/** The disk of a node for one incarnation. Each write is an effect. The disk cannot be used after the incarnation has ended. */
+/** The `env.disk` of one process, valid until that process ends. A fault may crash the node after any write or flush. */
 export class SimDisk implements HostDisk {
   private writeBack: Micros = Infinity
-  /** Copies of files for a crashed process that retries until it reads what it has written. */
+  /** Throwaway copies of files, for a handler that keeps running after its node has crashed. They let a write-then-verify retry loop end. */
   private readonly scratchFiles = new Map<string, unknown[]>()
 
   constructor(

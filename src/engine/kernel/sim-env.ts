@@ -29,7 +29,7 @@ import { SimDisk } from './sim-disk.js'
 import { toMicros, toMillis, type Micros } from './time.js'
 import type { WorldServices } from './world-services.js'
 
-/** The simulated environment of one incarnation of a node. */
+/** The simulated `Env` of one process. A node gets a new one each time it restarts. */
 export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings {
   readonly id: NodeId
   readonly peers: readonly NodeId[]
@@ -37,7 +37,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
   readonly calls = new Map<number, OpenCall>()
   host: HostHooks | null = null
   private readonly incarnation: number
-  /** The start of the incarnation by the monotonic clock of the node. */
+  /** The time at which this process started, by the node's monotonic clock. */
   private readonly startedAt: Micros
   private readonly streams = new Map<string, RandomStream>()
   /** The node ids by role. Each process gets its own arrays, because it may sort them. */
@@ -62,7 +62,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
     return nodes
   }
 
-  /** Returns a sealed value that leaves this process. Its bytes are copied, because the process may use them again. */
+  /** Prepares a deep-frozen value for sending or storing. Its byte arrays are copied, because the process may reuse its buffers. */
   released<T>(value: T): T {
     return this.host === null ? copyIfHasBytes(value) : copyWithPlainBytes(value)
   }
@@ -244,7 +244,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
   move(): void {
     this.guard()
     this.node.moves++
-    // Keep-alive probes of idle connections may get another response now.
+    // Count the address change as a disruption, so that idle connections send TCP keep-alive probes and notice it.
     this.node.troubles++
   }
 
@@ -314,18 +314,18 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
     throw CRASH_SIGNAL
   }
 
-  /** Throws unless this incarnation is running and the current event is its own. */
+  /** Throws unless this process is still alive and is handling the current event. */
   guard(): void {
-    // A node releases its environment when it goes down.
+    // This also catches crashed processes, because `node.env` is cleared when a node goes down.
     if (this.world.turn.node?.env !== this) this.refuse()
   }
 
-  /** Like `mayAct`, but also lets checks read the clock, because reading changes nothing. */
+  /** Checks that the caller may read this node's clock. Its own handlers may, and so may checks, because reading changes nothing. */
   private guardClock(): void {
     if (this.world.turn.node?.env !== this && !this.world.turn.watched) this.mayAct()
   }
 
-  /** Like `guard`, but returns false instead of throwing if a crashed process keeps catching the error. See `CrashUnwinder`. */
+  /** Returns true if this process is handling the current event. Otherwise it throws, or returns false if crashed code keeps catching the error. */
   mayAct(): boolean {
     const { turn } = this.world
     if (turn.node?.env === this) return true
@@ -333,12 +333,12 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
     return false
   }
 
-  /** Like `mayAct`, but returns false at once after a crash: a promise that never settles stops a handler better than an error. */
+  /** The `mayAct` of `sleep` and `call`. After a crash it returns false without throwing: a promise that never settles cannot be caught. */
   private mayWait(): boolean {
     return !(this.hasEnded() && this.world.turn.node !== null) && this.mayAct()
   }
 
-  /** Returns whether the caller is code of an incarnation that has ended, and not a check. */
+  /** Returns whether the caller is leftover code of a process that has crashed or exited. False while a check is running. */
   private hasEnded(): boolean {
     return (this.node.incarnation !== this.incarnation || !this.node.up) && !this.world.turn.watched
   }
@@ -352,7 +352,7 @@ export class SimEnv implements ClientEnv, HostEnv, QueueingEnv, EnvWithSettings 
     throw this.world.guard.actedOutside(this.id)
   }
 
-  /** Called after each effect, because the node may crash at this point. */
+  /** Called after each send, write or flush, so that a fault can crash the node at this point. */
   effect(): void {
     if (this.node.fuses.length > 0) this.burnFuses()
   }

@@ -6,12 +6,12 @@ import { NONE } from './observer.js'
 import type { SettingsSource } from './settings.js'
 import type { Process, ProcessFactory } from './process.js'
 
-/** A named timer of one incarnation. `queued` is the time of its only event in the queue. */
+/** A named timer of one process. `queued` is the time of its scheduler event, which precedes `deadline` if the timer was postponed. */
 export interface NodeTimer {
   readonly name: string
   readonly hash: number
   readonly incarnation: number
-  /** The event that set the timer. */
+  /** The id of the event whose handler set the timer. */
   cause: number
   armed: boolean
   deadline: Micros
@@ -25,21 +25,21 @@ export interface ParkedEvent {
   readonly peer: number
   readonly cause: number
   readonly payload: unknown
-  /** A timer's sequence number when the event began to wait. If the number has changed since, the timer was reset. */
+  /** For a timer event: the timer's sequence number when the event joined the node's backlog. If it has changed since, the timer was reset. */
   readonly sequence: number
 }
 
-/** An operation of a client, with its number. */
+/** An operation that a client is asked to execute: its input, and an id that is unique in the run. */
 export interface Invocation {
   readonly input: unknown
   readonly id: number
 }
 
-/** A command of an operator to a node. */
+/** An admin command for a node, such as `repair`. `given` is its argument. */
 export interface OperatorCommand {
   readonly command: string
   readonly given: unknown
-  /** The function of a custom fault. It handles the event instead of the process's `operate`. */
+  /** A callback, such as a custom fault's `inject`, to run on the process instead of its `operate` handler. */
   readonly run?: (process: Process) => unknown
 }
 
@@ -55,16 +55,16 @@ export interface CrashCountdown {
   readonly burnt: () => void
 }
 
-/** The environment of one incarnation, as the kernel uses it. */
+/** The part of a process's environment (`SimEnv`) that the simulator itself uses. */
 export interface IncarnationEnv {
-  /** The open calls, by number. */
+  /** The process's RPCs (`env.call`) that still wait for a reply, by call id. */
   readonly calls: Map<number, OpenCall>
   send(to: NodeId, message: unknown): void
-  /** Receives this node's events when its process hosts a program. */
+  /** The hooks of the adapter that runs a Node.js program on this node; null for a process written against `Env`. */
   readonly host: HostHooks | null
 }
 
-/** Returns the response of a machine whose process is down. */
+/** Returns the operating system's response to a message, such as a refused connection, while the node's process is down. */
 type DowntimeResponder = (message: unknown, from: NodeId) => unknown
 
 interface ActiveMachineFault {
@@ -77,37 +77,37 @@ interface ActiveMachineFault {
 export class SimNode {
   process: Process | null = null
   env: IncarnationEnv | null = null
-  /** The last environment, which stays available when the node has gone down. */
+  /** The environment of the node's most recent process. Unlike `env`, it is kept after the node has gone down. */
   lastEnv: IncarnationEnv | null = null
-  /** The number of processes started on this node. Effects, timers and promises of earlier incarnations are ignored. */
+  /** The number of times that this node has started. Timers, sends and promises from before the latest start are ignored. */
   incarnation = 0
   up = false
-  /** Whether the node may be paused, busy, or have waiting events. If false, these need not be checked. */
+  /** A fast-path flag: false guarantees that the node is neither paused nor busy and has no backlog, so that events can run at once. */
   hindered = false
-  /** The active pauses. Each is called forevery event that has to wait. */
+  /** One callback for each active pause of this node. It is called for every event that the pause delays. */
   pauses: (() => void)[] = []
   /** The most recent completed pause of the node's process. */
   lastPause: { readonly from: Micros; readonly until: Micros } | undefined
-  /** The end of the current event on a slow disk or node. Until then the node handles no other event. */
+  /** The time at which a node that is slow, or has a slow disk, finishes its current event. Until then it handles no other event. */
   busyUntil: Micros = 0
   /** The trace id of the event that keeps the node busy. */
   busyWith = NONE
-  /** Time that the current event has taken so far. Its later effects are delayed by this amount. */
+  /** The virtual time that the current handler has consumed so far, as in disk flushes. Its further sends and timers are delayed by this much. */
   elapsed: Micros = 0
   /** The additional time for each event on a slow node. */
   slowness: Micros = 0
   fuses: CrashCountdown[] = []
-  /** The incarnation that crashed in the middle of a handler, and the time until which its earlier messages still leave the node. */
+  /** Set by a crash in the middle of a handler: which process crashed, and until when the messages that it sent before may still depart. */
   lastWords: { readonly incarnation: number; readonly until: Micros } | null = null
-  /** The time and reason of the last stop: a fault, or the error that ended the process. */
+  /** When and why the node last went down: a fault, or the error that ended its process. */
   stopped: { readonly at: Micros; readonly why: string } | null = null
   /** The index of the receiver of this node's last message. */
   contacted = NONE
-  /** Whether the last call of `invoke` has returned a value, or has returned although no other handler could end the operation. */
+  /** Whether the client seems to have forgotten `env.ok`: its last `invoke` returned a value, or it has no handler that could call it later. */
   ignoredResult = false
-  /** Holds the stack of the first message that `invoke` sent. */
+  /** The stack trace of the first send from this client's `invoke` handler, so that errors can point to that line. */
   firstRequest: Error | undefined
-  /** The stacks of the last `send` to this node and its last `setTimer`, for errors about missing handlers. Requires `placesOfCalls`. */
+  /** The stacks of the last `send` to this node and of its last `setTimer`, for missing-handler errors. Set only if call stacks are recorded. */
   readonly callers: { receive?: Error; timeout?: Error } = {}
   /** The reason why the process stopped at its own request, if it did. */
   exitReason: string | null = null
@@ -116,25 +116,25 @@ export class SimNode {
   timers = new Map<string, NodeTimer>()
   /** The events that arrived while the node was paused or busy, in order. */
   parked: ParkedEvent[] = []
-  /** Whether the queue already has an event for the handling of waiting events. */
+  /** Whether the scheduler already has an event that will resume work on this node's backlog (`parked`). */
   goingOn = false
   nextCall = 0
   /** The number of lost messages from and to this node, plus the number of times it went down. */
   troubles = 0
-  /** The number of unsettled promises that its handlers returned. */
+  /** The number of this node's async handlers whose promises are still pending. */
   waiting = 0
   readonly clock = new NodeClock()
   /** How often the node has moved to another address. */
   moves = 0
-  /** The version of its program that a deployment has installed. */
+  /** The program version that a simulated deployment has installed on this node. */
   version: string | undefined
-  /** Whether a deployment keeps the node down. */
+  /** Whether a simulated deployment has stopped this node, and has not started it again yet. */
   withdrawn = false
-  /** The active faults that programs notice when they use the network. */
+  /** The node's active faults, such as `dns-failure`, which the simulated Node.js APIs look up on each use. */
   private readonly conditions = new Set<ActiveMachineFault>()
   /** The node's second instance, if the plan has a `twins` fault for it. */
   twin: SimNode | null = null
-  /** Resources of the host that this node's processes share. They are released at the end of the run. */
+  /** Named resources that survive restarts of this node, such as a real server's data directory. They are released at the end of the run. */
   readonly belongings = new Map<string, MachineResource>()
 
   constructor(
@@ -143,14 +143,14 @@ export class SimNode {
     readonly role: string,
     readonly factory: ProcessFactory,
     readonly disk: DiskDevice,
-    /** The name under which other nodes know it. The twin of a node has the same name as the node. */
+    /** The name under which peers address this node. It differs from `id` only for a duplicate instance: `n1-twin` has the name `n1`. */
     readonly name: NodeId = id,
   ) {}
 
   /**
-   * Begins a fault that programs notice when they use the network. Returns a function that ends it.
+   * Activates a fault, such as `dns-failure`, for the simulated Node.js APIs to look up with `suffers`. Returns a function that ends it.
    *
-   * @param felt - called each time a program notices it
+   * @param felt - called each time that a lookup finds the fault
    */
   impose(kind: string, value: unknown, felt: () => void): () => void {
     const condition = { kind, value, felt }
@@ -158,33 +158,33 @@ export class SimNode {
     return () => void this.conditions.delete(condition)
   }
 
-  /** Returns the value of an active fault of this kind, and counts the fault as effective. */
+  /** Looks up an active fault, such as `disk-slow`, and counts it as having had an effect. Returns its parameter, or undefined. */
   suffers(kind: string): unknown {
     const found = [...this.conditions].find((one) => one.kind === kind)
     found?.felt()
     return found?.value
   }
 
-  /** Called when a promise that a handler of this incarnation returned has settled. */
+  /** Called when an async handler's promise has settled. It is ignored if the node has crashed since that handler began. */
   settled(incarnation: number): void {
     if (this.up && this.incarnation === incarnation) this.waiting--
   }
 }
 
-/** A call that waits for its reply. */
+/** An RPC (`env.call`) that waits for its reply. */
 export class OpenCall<R = unknown> {
   resolve!: (value: R) => void
   private reject!: (error: Error) => void
-  /** Holds the stack of the caller, if `placesOfCalls` is set. */
+  /** The stack trace of the `env.call`, to attach to its error if it fails. Set only if call stacks are recorded. */
   caller?: Error
-  /** Whether the network has copied the request. */
+  /** Whether the network has duplicated the RPC request. */
   isCopied = false
   readonly reply = new Promise<R>((resolve, reject) => {
     this.resolve = resolve
     this.reject = reject
   })
 
-  /** Rejects the call. If no code waits for the reply, the error ends the node, as it does on a real machine. */
+  /** Rejects the RPC's promise. If nothing handles the rejection, it ends the node's process, as in Node.js. */
   fail(error: Error): void {
     const { stack } = this.caller ?? {}
     if (stack !== undefined)
@@ -193,13 +193,13 @@ export class OpenCall<R = unknown> {
   }
 }
 
-/** Receives the events of a world that checks and workloads need, at the time they happen. @internal */
+/** The callbacks through which checks and workloads follow a running simulation. @internal */
 export interface WorldListener {
   /** Called when an event at this node has ended, and the time it took has passed. The state of the node may have changed. */
   handled?(node: SimNode): void
-  /** The settings that processes read. Default: all have their usual values. */
+  /** Decides the results of `setting()` and `rarely()`. If absent, these return their first value and false. */
   readonly settings?: SettingsSource
-  /** Called when a process has recorded a fact for checks. */
+  /** Called when a process calls `env.note` to emit a fact for the scenario's checks. */
   noted?(node: SimNode, kind: string, data: unknown): void
   /** Called when a message has left its node; it may still be lost. Absent if no observer needs messages. */
   sent?: ((from: number, to: number, message: unknown) => void) | undefined
@@ -215,11 +215,11 @@ export interface WorldListener {
    * @param who - the code that threw the error, if it was not the handler itself
    */
   uncaught?(node: SimNode, error: unknown, who?: string): void
-  /** Called when a service method threw an error that its caller receives as a failure. */
+  /** Called when a `serve` handler has thrown an application error other than a `Refusal`. The error is sent to the RPC's caller. */
   refused?(node: SimNode, error: unknown): void
-  /** Called when a service lets a request wait. The request came with the event `arrival`. */
+  /** Called when a server puts a request in its queue. `arrival` is the id of the event that delivered the request. */
   queued?(arrival: number): void
-  /** Called when a request stops waiting. It came with the event `arrival`, and was processed or rejected in the event `turn`. */
+  /** Called when a request leaves a server's queue. `arrival` and `turn` are the ids of the events that delivered and dequeued it. */
   unqueued?(arrival: number, turn: number, refused: boolean): void
   /** Called when a handler of this node did something nondeterministic. `node` is undefined if a story (scripted test) did it. */
   nondeterministic?(node: NodeId | undefined, sentence: string): void

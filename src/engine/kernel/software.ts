@@ -1,12 +1,12 @@
 import type { NodeId } from './env.js'
 
 /**
- * The versions of programs that the seed does not determine, because they depend on what is installed. A run records the version that each node uses. A run of a
- * plan uses the recorded versions.
+ * Tracks which version of an installed program, such as PostgreSQL, each node runs. That depends on the machine and not on the seed, so a run
+ * records the versions in its plan, and a replay uses the recorded ones.
  */
 export class SoftwareVersions {
   readonly used: Record<NodeId, string> = {}
-  /** The reason why a recorded version cannot be used. */
+  /** The error message, if a replay needs a program version that is not installed. */
   missing: string | undefined
 
   /** @param recorded - the versions to use, by node */
@@ -14,7 +14,7 @@ export class SoftwareVersions {
 
   choose(node: NodeId, available: readonly string[]): string {
     const wanted = this.recorded?.[node]
-    // Plans from earlier releases record no versions. Those releases used the last entry of `available`.
+    // A plan without a version for this node is from an older seedbed, which used the last entry of `available`. New runs use the first.
     const found =
       wanted === undefined
         ? available.at(this.recorded === undefined ? 0 : -1)!

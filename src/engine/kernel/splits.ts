@@ -9,15 +9,15 @@ export interface WriteSplit {
 export const DISABLE_SPLITS_HINT =
   'to look for other bugs, add network: { splitWrites: false } to the scenario'
 
-/** One segment in 16 is cut at a random position, so that programs cannot rely on message boundaries. */
+/** On average, one TCP segment in this many is split at a random position, to expose programs that expect one read per write. */
 const SEGMENTS_PER_SPLIT = 16
 
 /**
- * Decides where TCP writes are split. If a plan lists its splits, segments are still cut at random, and the receiver rejoins the unlisted
- * ones. Removing a split therefore changes no latency: if the failure disappears, it depended on that split.
+ * Decides where TCP writes are split. If a plan lists its splits, the sender still makes its random splits, and the receiver rejoins the
+ * unlisted ones. So the shrinker can remove a split without changing any latency: if the failure then disappears, it needs that split.
  */
 export class WriteSplitter {
-  /** The splits that were chosen at random, rather than by the plan. */
+  /** The TCP write splits that this run has chosen at random, rather than read from a plan. */
   readonly drawn: WriteSplit[] = []
   private readonly sent = new Map<string, number>()
 
@@ -26,7 +26,7 @@ export class WriteSplitter {
     private readonly planned?: readonly WriteSplit[],
   ) {}
 
-  /** Returns the length of a link's next segment, up to `most` bytes, and whether the receiver waits for the rest. */
+  /** Returns the length of a link's next TCP segment, up to `most` bytes, and whether the receiver must rejoin it with the following one. */
   next(link: string, most: number, random: () => number): { length: number; isJoined: boolean } {
     if (!this.isOn) return { length: most, isJoined: false }
     const before = this.sent.get(link) ?? 0

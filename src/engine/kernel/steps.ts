@@ -6,25 +6,25 @@ import { CRASH_SIGNAL } from './host-env.js'
 import type { StepBudget } from './turn.js'
 import { shareClassIdentity } from '../input/index.js'
 
-/** The default of `limits.steps`: some seconds of CPU time. */
+/** The default number of steps (such as loop iterations) after which a handler counts as an infinite loop: a few seconds of CPU time. */
 export const MAX_STEPS = 2_000_000_000
 
-/** The steps that an effect costs, such as a message or a log line. A loop that only sends messages reaches `limits.pending` first. */
+/** How many steps a send, write or log line counts towards the infinite-loop limit. A loop that only sends hits `limits.pending` first. */
 export const STEPS_PER_EFFECT = 1_000
 /** The final fraction of the step limit, during which stacks are recorded to locate the infinite loop. */
 const STACK_SAMPLING_SHARE = 0.01
 
 /**
- * Returns the heartbeat from which a watchdog thread detects that uninstrumented code blocks this thread. The first number counts events.
- * The second is the seed plus 1 while a world runs, and otherwise 0. The watchdog stores shared memory under this symbol.
+ * Returns the shared memory that a watchdog thread polls to detect a hang in uninstrumented code. Index 0 counts events. Index 1 is the seed
+ * plus 1 while a simulation runs, and otherwise 0. Without a watchdog, it returns a dummy array.
  */
 const getThreadHeartbeat = (): Float64Array =>
   (Reflect.get(globalThis, Symbol.for('seedbed.pulse')) as Float64Array | undefined) ?? new Float64Array(2)
 
-/** Returns the node of the event, or the node whose handler has started the running promise and not returned it. */
+/** Returns the node whose code is running: that of the current event or, in an unawaited promise's callback, the node that created it. */
 const getActiveNode = (): NodeId | undefined => actingTurn()?.node?.id ?? getCurrentEvent()?.node
 
-/** The error of a handler that has reached `limits.steps`. Its stack begins at the loop. @internal */
+/** The error for a handler in an apparently infinite loop, which has exceeded `limits.steps`. Its stack begins at the loop. @internal */
 export class EndlessError extends Error {
   override readonly name = 'EndlessError'
 
@@ -38,8 +38,8 @@ export class EndlessError extends Error {
 shareClassIdentity('EndlessError', EndlessError)
 
 /**
- * Counts the steps of the current event, and stops a handler that takes too many. The count does not depend on the machine or its load, so the
- * handler is stopped at the same point in every run.
+ * Aborts infinite loops by counting a handler's steps, such as loop iterations. Unlike a timeout, the count does not depend on the machine or
+ * its load, so the handler is aborted at the same point in every run.
  */
 export class StepLimit implements StepBudget {
   effects = 0
@@ -48,7 +48,7 @@ export class StepLimit implements StepBudget {
   private spent = 0
   private granted = 0
   private readonly batch: number
-  /** The stacks of the loops and functions that ran just before the limit, by offset. */
+  /** Stack samples for locating an infinite loop, taken just before the step limit. The key is the source offset of a loop or function. */
   private examined: Map<number, readonly string[]> | undefined
 
   /**
@@ -77,7 +77,7 @@ export class StepLimit implements StepBudget {
     this.examined = undefined
   }
 
-  /** Adds steps to the event. Returns the number that it may still take. */
+  /** Charges steps to the current event, and returns how many remain before the infinite-loop limit. */
   private spend(steps: number): number {
     this.spent += steps
     return this.limit - this.spent - this.effects * STEPS_PER_EFFECT
@@ -92,7 +92,7 @@ export class StepLimit implements StepBudget {
     const stacks = (this.examined ??= new Map<number, readonly string[]>())
     if (!stacks.has(offset)) stacks.set(offset, outsideHandlers(captureFullStack))
     if (rest >= 0) return
-    // The outermost loop is the one that does not end: it has the shortest stack, and begins before the loops in it.
+    // Blame the outermost loop, since inner loops may well terminate. It has the shortest stack and, among those, the lowest source offset.
     const [[, frames]] = [...stacks].sort(([a, one], [b, other]) => one.length - other.length || a - b)
     this.stop(frames)
   }
@@ -100,7 +100,7 @@ export class StepLimit implements StepBudget {
   stop(frames: readonly string[]): never {
     const node = this.acting()
     this.hasStopped = true
-    // A light guard does not know which node created a promise, so the run is repeated with a close guard.
+    // The determinism guard's fast mode cannot tell which node a promise callback belongs to, so request a rerun in the precise mode.
     if (node === undefined) getLightGuard()?.suspect()
     else this.endless(node, new EndlessError(this.limit, frames))
     throw CRASH_SIGNAL

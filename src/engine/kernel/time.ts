@@ -57,18 +57,18 @@ export class NodeClock {
   private freezes = 0
   private frozenAt = 0
 
-  /** Returns the wall clock at the true time `now`, ms. */
+  /** Returns what this node's wall clock shows at the global virtual time `now`, ms. */
   read(now: Micros): number {
     if (this.freezes > 0) return this.frozenAt
     return toMillis(this.local(now) + this.offset)
   }
 
-  /** Returns the monotonic clock at the true time `now`. It runs at the rate of this clock, and never jumps or stops. */
+  /** Returns this node's monotonic clock at the global virtual time `now`. It is subject to drift, but never jumps or stops. */
   monotonic(now: Micros): Micros {
     return this.local(now)
   }
 
-  /** Returns the true duration of `ms` by this clock, starting now, in microseconds. */
+  /** Converts a duration in ms on this possibly drifting clock to global virtual time, in microseconds. */
   duration(ms: number): Micros {
     return this.rate === 1 ? toMicros(ms) : Math.round((ms * 1000) / this.rate)
   }
@@ -106,7 +106,7 @@ export class NodeClock {
     this.localAtAnchor = this.local(now)
     this.anchor = now
     const rate = this.drifts.reduce((product, one) => product * one, 1)
-    // A single drift beyond `mostDrift` was requested explicitly, so it is not clamped.
+    // Clamp only the combined effect of overlapping drifts. If a single drift exceeds the limit, the user asked for it, so raise the limit.
     const most = Math.max(this.mostDrift, ...this.drifts.map((one) => Math.abs(one - 1)))
     this.rate = this.drifts.length > 1 ? Math.min(Math.max(rate, 1 - most), 1 + most) : rate
   }

@@ -5,9 +5,9 @@ import type { SimNode, NodeTimer, WakeCallback } from './sim-node.js'
 import type { Micros } from './time.js'
 import type { Turn } from './turn.js'
 
-/** Events that depend on the clock of a node: named timers, sleeps, and timeouts of calls. */
+/** Schedules the events that depend on a node's clock: named timers, sleeps and RPC timeouts. */
 export class TimerScheduler {
-  /** Called when a process begins to wait. */
+  /** Called when a process starts a timer, a sleep or an RPC timeout. */
   onSet: ((node: SimNode, delay: Micros) => void) | undefined
   /** Collects the names of all timers that are set, if a story (scripted test) needs them. */
   names: Set<string> | undefined
@@ -40,7 +40,7 @@ export class TimerScheduler {
     timer.armed = true
     timer.deadline = deadline
     timer.sequence = sequence
-    // The event of a postponed timer stays in the queue. When it is due, it is moved to the new deadline in one step.
+    // Queue an event only if the timer now expires earlier. Otherwise its old event stays queued, and requeues itself when it comes due.
     if (deadline < timer.queued) this.queue(node, timer)
   }
 
@@ -51,7 +51,7 @@ export class TimerScheduler {
     this.queue(node, timer)
   }
 
-  /** Puts the event of a timer at its deadline, with the sequence number from when it was set. */
+  /** Queues a timer's event for its deadline. It reuses the sequence number from when the timer was set, to keep the order of ties. */
   queue(node: SimNode, timer: NodeTimer): void {
     const { deadline, sequence, cause } = timer
     timer.queued = deadline

@@ -8,30 +8,30 @@ import type { SimNode, WorldListener } from './sim-node.js'
 export interface StepBudget {
   /** The maximum number of steps per event. */
   readonly limit: number
-  /** The number of effects of the event. */
+  /** The number of sends, writes, log lines and the like in the current event. Each counts towards the step limit. */
   effects: number
-  /** Whether the handler of the event has been stopped. */
+  /** Whether the current event's handler has been aborted as an infinite loop. */
   readonly hasStopped: boolean
-  /** Tells the watchdog thread which seed is running, or with undefined that none is. */
+  /** Tells the watchdog thread, which detects hangs, which seed is running. Pass undefined when none is. */
   occupy(seed: number | undefined): void
   /** Resets the step count for a new event. */
   begin(): void
-  /** Grants instrumented code more steps, or stops it. `offset` is the source position of its loop or function. */
+  /** Called periodically by instrumented code. Aborts it if it has exceeded the step limit. `offset` is its loop's or function's source position. */
   refill(offset: number): void
-  /** Stops the handler. Each later step of the event throws again, so the handler cannot catch the error and continue. */
+  /** Aborts the handler as an infinite loop. Each further step throws again, so the handler cannot catch the error and continue. */
   stop(frames: readonly string[]): never
 }
 
-/** A call of `env` that has ended with an error. */
+/** A call of an `env` method that threw an error, such as a write to a full disk. */
 export interface FailedEnvCall {
   /** A description of the failed call, such as `writes log`. */
   readonly attempt: string
   readonly reason: string
 }
 
-/** The event in progress: its node, and its trace id, which is the cause of all its effects. */
+/** The event that is being handled. Its trace id (`cause`) is recorded as the cause of every send and write that its handler makes. */
 export class Turn {
-  /** The node of the event. */
+  /** The node that is handling the current event; null between events. */
   node: SimNode | null = null
   cause = NONE
   kind: EventKind = EventKind.start
@@ -39,21 +39,21 @@ export class Turn {
   from = NONE
   /** Whether the event has started promises, which must settle before the next event. */
   unsettled = false
-  /** Whether a check is reading the nodes. It may read their clocks, but must not make them act. */
+  /** Whether a check is inspecting the nodes. It may read their clocks, but must not make them send, write or set timers. */
   watched = false
-  /** A counter that increases with each event and effect. */
+  /** An activity counter, incremented for each handled event and each recorded send, write and so on. */
   progress = 0
-  /** The last error that `mistake` has reported, so that it is not reported again when it is caught. */
+  /** The last misuse of `env` that was reported before being thrown. It is kept so that the same error is not reported twice. */
   reported: Error | null = null
   /** Called synchronously when a process sends or writes. */
   onOutput: ((kind: 'send' | 'write') => void) | undefined
-  /** Called synchronously when a program calls a persisted store. The store's events come later. */
+  /** Called at the moment when a program calls its simulated persistent storage, before the events that complete the call. */
   onStorageCall: ((describe: () => string, isWrite: boolean) => void) | undefined
-  /** Called when a process sets a timer, if a report needs its line. */
+  /** Called synchronously when a process sets a timer, so that reports can record the calling source line. */
   onTimer: ((name: string, micros: number) => void) | undefined
-  /** Called when a process gets an error from its environment, which it may catch. */
+  /** Called when an `env` method is about to throw, as on a full disk. The process may catch that error. */
   onRefusal: ((refusal: FailedEnvCall) => void) | undefined
-  /** Freezes a value that leaves a process, and returns its hash. The option `seals: false` replaces it by a no-op. */
+  /** Deep-freezes a value that a process sends or stores, and returns its hash. It is a no-op if `WorldOptions.seals` is false. */
   seal = seal
 
   constructor(
@@ -61,26 +61,26 @@ export class Turn {
     private readonly observer: Observer,
     private readonly listener: WorldListener,
     readonly steps: StepBudget,
-    /** Receives the error of a callback that the host has called during a turn, such as a tick, or of a promise of unknown origin. */
+    /** Receives errors that bypass a handler's try/catch: those of `nextTick` callbacks and the like, and rejections of unknown origin. */
     readonly escaped: (error: unknown, promise?: Promise<unknown>) => void,
   ) {}
 
-  /** Records an effect of the event. */
+  /** Records something that the current event has caused, such as a send or a write. Returns its trace id. */
   record(kind: EventKind, node: number, peer: number, hash: number, payload: unknown): number {
     this.steps.effects++
     this.progress++
     return this.observer.record(kind, this.scheduler.now, node, peer, this.cause, hash, payload)
   }
 
-  /** Records an effect of an earlier event. */
+  /** Like `record`, but attributes the entry to the earlier event `cause`, as a message's loss is attributed to its send. */
   recordOf(cause: number, kind: EventKind, node: number, peer: number, hash: number, payload: unknown): void {
     this.progress++
     this.observer.record(kind, this.scheduler.now, node, peer, cause, hash, payload)
   }
 
-  /** Records the beginning of an event, which becomes the cause of what follows. */
+  /** Records the start of an event. Later trace entries name it as their cause, until `end` is called. */
   begin(kind: EventKind, node: number, from: number, cause: number, hash: number, payload: unknown): void {
-    // A wake event may be the timeout of a call that already has its reply, which is no progress.
+    // Do not count wake-ups as activity here: one may be just the stale timeout of an RPC that already has its reply.
     if (kind !== EventKind.wake) this.progress++
     this.kind = kind
     this.from = from
@@ -93,7 +93,7 @@ export class Turn {
   }
 
   /**
-   * Called before checks read the nodes. No node can act meanwhile, not even the node of the current event.
+   * Enters read-only mode before checks inspect the nodes. No node can then send or write, not even the node of the current event.
    *
    * @returns the node of the current event, for `endLooking`
    */
@@ -109,14 +109,14 @@ export class Turn {
     this.node = acting
   }
 
-  /** Lets a trace note an error of `env` before it is thrown, because the process may catch it. Returns the error. */
+  /** Records an error that an `env` method is about to throw, so that reports show it even if the process catches it. Returns the error. */
   refused(attempt: string, error: unknown): unknown {
     const reason = error instanceof DiskFullError ? 'the disk is full' : (error as Error).message
     this.onRefusal?.({ attempt, reason })
     return error
   }
 
-  /** Like `seal`, for a value that a process sends, writes or reports. */
+  /** Deep-freezes and hashes an outgoing value. If it is not plain data, the failed attempt is recorded as `verb object`: "sends to n2". */
   sealFor(verb: string, object: string, value: unknown): number {
     try {
       return this.seal(value)
@@ -126,8 +126,8 @@ export class Turn {
   }
 
   /**
-   * Reports the error of a handler that uses its environment incorrectly, before the error is thrown. The handler may catch the error and
-   * take it for a failed call.
+   * Reports a misuse of `env`, such as a send to an unknown node, and returns the error to throw. It is reported first because the handler
+   * might catch it and treat it as an ordinary failure.
    */
   mistake<E extends Error>(error: E): E {
     if (this.node === null) return error

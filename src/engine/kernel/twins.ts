@@ -3,23 +3,23 @@ import type { SimNode } from './sim-node.js'
 
 const TWIN_SUFFIX = '-twin'
 
-/** Returns the name under which a run records the second instance of a node. Other nodes know both instances by the name of the node. @internal */
+/** Returns the id of the duplicate instance that the `twins` fault adds: `n1-twin` for `n1`. Peers address both as `n1`. @internal */
 export const twinOf = (id: NodeId): string => `${id}${TWIN_SUFFIX}`
 
-/** Returns the name under which other nodes know an instance. @internal */
+/** Maps the id of a duplicate instance back to its node: `n1-twin` becomes `n1`. Other ids are unchanged. @internal */
 export const withoutTwin = (id: string): NodeId =>
   id.endsWith(TWIN_SUFFIX) ? id.slice(0, -TWIN_SUFFIX.length) : id
 
-/** A period in which a node has a second instance. */
+/** An active `twins` fault: a node runs as two instances with the same name. */
 interface TwinPeriod {
   readonly node: SimNode
-  /** The nodes that communicate only with the first instance, and those that communicate only with the second one. */
+  /** The peers that reach only the duplicated node's first instance, and those that reach only its second. */
   readonly groups: readonly [ReadonlySet<NodeId>, ReadonlySet<NodeId>]
-  /** Called for each message from or to the second instance. */
+  /** Called for each message from or to the duplicated node's second instance. */
   readonly onMessage: () => void
 }
 
-/** Chooses the instances that a message reaches while a node has a twin. */
+/** Decides which instances get a message while the `twins` fault runs a node twice. */
 export class TwinRouter {
   private readonly periods = new Set<TwinPeriod>()
 
@@ -27,7 +27,7 @@ export class TwinRouter {
     return this.periods.size > 0
   }
 
-  /** Begins a period. Returns a function that ends it, and returns whether the node still has a twin. */
+  /** Activates a `twins` fault. The returned function ends it, and reports whether another such fault still duplicates the node. */
   begin(period: TwinPeriod): () => boolean {
     this.periods.add(period)
     return () => {
@@ -36,7 +36,7 @@ export class TwinRouter {
     }
   }
 
-  /** Returns the instances of `to` that receive a message of the instance `from`. */
+  /** Returns which instances of `to` (the original, its duplicate, both or neither) receive a message sent by `from`. */
   receivers(from: SimNode, to: SimNode): readonly SimNode[] {
     if (from.name === to.name) return [from]
     const instances = this.of(to).length > 0 ? [to, to.twin!] : [to]
@@ -50,7 +50,7 @@ export class TwinRouter {
     return [...this.periods].filter((period) => period.node.name === node.name)
   }
 
-  /** Returns whether an instance communicates with another node. A node in both groups, or in none, communicates with both instances. */
+  /** Returns whether one instance of a duplicated node can reach a peer. A peer in both of the fault's `groups`, or neither, reaches both. */
   private connects(instance: SimNode, { name }: SimNode): boolean {
     return this.of(instance).every(({ node, groups: [first, second] }) => {
       const [own, others] = instance === node ? [first, second] : [second, first]

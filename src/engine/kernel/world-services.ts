@@ -20,7 +20,7 @@ export interface WorldServices {
   readonly calls: CallHandler
   readonly listener: WorldListener
   readonly guard: WorldGuard
-  /** Whether to record the line of each call, for the errors of calls that fail. */
+  /** Whether to capture a stack trace at each `env.call`, `send` and `setTimer`, so that later errors can point to the calling line. */
   readonly placesOfCalls: boolean
   readonly software: SoftwareVersions
   readonly startDate: string
@@ -31,9 +31,9 @@ export interface WorldServices {
   exit(node: SimNode, reason: string): void
   /** Ends the process like `exit`, but the machine keeps running, so everything written to the disk stays. */
   leave(node: SimNode, reason: string): void
-  /** Runs code of a node's simulated operating system. This is not an event of the node's process. */
+  /** Runs work of a node's simulated operating system, such as acknowledging TCP data, without calling a handler of its process. */
   actInBackground(node: SimNode, act: () => void): void
-  /** Stops and starts another node, as a deployment does. */
+  /** Stops a node for a simulated deployment: SIGTERM, then a kill after `grace`. It stays down until `launch` is called. */
   withdraw(node: SimNode, grace: Micros): void
   launch(node: SimNode, version?: string): void
   suspend(node: SimNode, time: Micros): void
@@ -41,6 +41,6 @@ export interface WorldServices {
   stop(): void
   /** Restarts a node after a delay. */
   restartAfter(node: SimNode, delay: Micros): void
-  /** Counts an effect of a node that is to crash between two effects. Returns whether the node has crashed. */
+  /** Advances a node's crash countdowns after a send, write or flush, and crashes it if one reaches 0. Returns whether it has crashed. */
   burnFuses(node: SimNode): boolean
 }

@@ -34,12 +34,12 @@ import { MessageRouter } from './message-router.js'
 import type { Transport } from './transport.js'
 import { Turn } from './turn.js'
 
-/** The date at which programs see a run begin by default. Certificates and tokens are plausible on this date. */
+/** The default simulated calendar date at the start of a run. It is chosen so that the dates in certificates and tokens are plausible. */
 export const DEFAULT_START_DATE = '2030-01-01'
 
 const skipSealing = (): number => 0
 
-/** The parts and options of a world. @internal */
+/** The dependencies and options of a simulation (`World`). @internal */
 export interface WorldOptions {
   readonly streams: RandomStreams
   readonly transport: Transport
@@ -47,31 +47,31 @@ export interface WorldOptions {
   readonly listener?: WorldListener
   readonly limits?: Partial<Limits>
   /**
-   * The mode of the determinism guard, which keeps handlers from `Math.random`, clocks and real timers. A light guard reports nothing:
-   * `guard.suspected` says whether a close guard is needed. Default: close.
+   * How to detect handlers that use `Math.random`, real clocks or real timers. `close` reports the exact call. `light` is faster, but only sets
+   * `guard.suspected`, so that the run can be repeated with `close`. Default: `close`.
    */
   readonly watch?: Watch
   /** Whether to drop the console output of handlers and checks. Default: false. */
   readonly quiet?: boolean
-  /** Whether to record the line of each call, for the errors of calls that fail. This takes time. Default: false. */
+  /** Whether to capture a stack trace at each `env.call`, `send` and `setTimer`, so that errors can name the line. It is slow. Default: false. */
   readonly placesOfCalls?: boolean
   /** Whether the errors of handlers have stack traces. Default: true. */
   readonly stacks?: boolean
   /** Whether messages and records are frozen and hashed. If not, the digest ignores their content, and a process can change a sent message. Default: true. */
   readonly seals?: boolean
-  /** The date at which programs see the run begin. */
+  /** The simulated calendar date at the start of the run, in ISO 8601. */
   readonly startDate?: string
   /** @internal */
   readonly splits?: WriteSplitter
-  /** The recorded versions of programs, by node. Default: each node uses the preferred one. */
+  /** For a replay: the version of the installed program, such as `PostgreSQL 15.18`, for each node. Default: the first available version. */
   readonly software?: Readonly<Record<NodeId, string>>
-  /** The recorded defaults of Node. Default: those of the running Node. */
+  /** For a replay: the version-dependent Node.js defaults, such as stream buffer sizes. Default: those of the running Node.js. */
   readonly nodeDefaults?: NodeDefaults | undefined
 }
 
 /**
- * A simulated world: nodes, their messages and timers, and one virtual clock. All events of a run happen here. Each part keeps its own
- * state. @internal
+ * One running simulation: its nodes, their messages and timers, and the virtual clock. This class connects the components, which hold the
+ * state, and runs the event loop. @internal
  */
 export class World implements WorldServices, BatchHooks {
   readonly streams: RandomStreams
@@ -86,7 +86,7 @@ export class World implements WorldServices, BatchHooks {
   readonly handling: EventRunner
   readonly watch: Watch
   readonly guard: WorldGuard
-  /** Present if the console output is dropped. */
+  /** Suppresses the run's console output; undefined unless the option `quiet` is set. */
   readonly silence: ConsoleSilencer | undefined
   readonly placesOfCalls: boolean
   readonly software: SoftwareVersions
@@ -94,7 +94,7 @@ export class World implements WorldServices, BatchHooks {
   /** @internal */
   readonly splits: WriteSplitter
   readonly nodeDefaults: NodeDefaults | undefined
-  /** Called between events. */
+  /** An optional hook that the event loop calls between events, while no handler is running. */
   onRest: (() => void) | undefined
   private readonly budget: RunBudget
   private readonly dispatcher: Dispatcher
@@ -184,7 +184,7 @@ export class World implements WorldServices, BatchHooks {
     return this.roster.add(id, role, factory, disk)
   }
 
-  /** Adds a second instance of a node. It starts when a fault starts it. */
+  /** Adds a duplicate instance of a node. It stays down until a `twins` fault starts it. */
   addTwin(id: NodeId, disk: DiskDevice): void {
     this.roster.addTwin(id, disk)
   }
@@ -208,7 +208,7 @@ export class World implements WorldServices, BatchHooks {
   /**
    * Handles all events up to `ms` of virtual time, inclusive.
    *
-   * @param isDone - ends the call earlier. It is called between events, and must stay true once it is
+   * @param isDone - checked between events, to stop early. Once it has returned true, it must keep doing so
    * @throws LimitError when a limit is reached.
    */
   async run(ms: number, isDone?: () => boolean): Promise<void> {
@@ -241,7 +241,7 @@ export class World implements WorldServices, BatchHooks {
     return false
   }
 
-  /** Called at the start of each batch of macrotasks in which this world runs. */
+  /** Makes this the thread's active simulation. Called before each batch of macrotasks that runs its event loop. */
   begins(): void {
     setActiveTurn(this.turn)
     this.turn.steps.occupy(this.streams.seed)
@@ -261,7 +261,7 @@ export class World implements WorldServices, BatchHooks {
     setActiveTurn(null)
   }
 
-  /** Ends the run: the hosts of programs release their resources. */
+  /** Cleans up after the run: ends all processes, and releases the resources of their nodes. */
   end(): void {
     this.lifecycle.endAll(this.nodes)
   }
@@ -271,12 +271,12 @@ export class World implements WorldServices, BatchHooks {
     this.stopped = true
   }
 
-  /** Calls back at `at` microseconds. */
+  /** Runs `action` at the virtual time `at`, microseconds. */
   schedule(at: Micros, action: () => void): void {
     this.traffic.schedule(at, action)
   }
 
-  /** Calls back now, before all other events. */
+  /** Queues `action` for the current virtual time, ahead of all ordinary events. */
   actFirst(action: () => void): void {
     this.scheduler.push(this.now, this.scheduler.nextUrgent(), QueuedKind.action, NONE, NONE, 0, NONE, action)
   }
@@ -292,12 +292,12 @@ export class World implements WorldServices, BatchHooks {
     })
   }
 
-  /** Gives a node an operator's command now. */
+  /** Queues an admin command, such as `repair`, for a node at the current virtual time. */
   operate(node: SimNode, command: OperatorCommand): void {
     this.scheduler.add(this.now, QueuedKind.command, node.index, NONE, 0, this.turn.cause, command)
   }
 
-  /** Asks the process of a node to end. If it has no method for that, it is killed. */
+  /** Sends SIGTERM to a node's process. A process without a `sigterm` handler is killed at once. */
   terminate(node: SimNode): void {
     if (node.process?.sigterm === undefined) this.killProcess(node, 'SIGTERM')
     else this.operate(node, SIGTERM_COMMAND)
@@ -320,16 +320,16 @@ export class World implements WorldServices, BatchHooks {
     })
   }
 
-  /** Stops a node's process as a deployment does, and keeps it down until `launch` is called. */
+  /** Stops a node for a simulated deployment: SIGTERM, then a kill after `grace`. It stays down until `launch` is called. */
   withdraw(node: SimNode, grace: Micros): void {
-    // A deployment runs on another node, whose event has to end first.
+    // Defer the shutdown: the caller is another node's handler, and events must not be nested.
     this.schedule(this.now, () => {
       node.withdrawn = true
       if (node.up) this.stopWithin(node, grace)
     })
   }
 
-  /** Starts a node that a deployment has withdrawn, unless a fault keeps it down. */
+  /** Restarts a node that `withdraw` has stopped, optionally with a new program version, unless a fault keeps it down. */
   launch(node: SimNode, version = node.version): void {
     this.schedule(this.now, () => {
       if (!node.withdrawn) return
@@ -374,11 +374,11 @@ export class World implements WorldServices, BatchHooks {
   }
 
   /**
-   * Handles an uncaught error of a callback or promise. Without a guard, a callback may run after its event; no node is then known, so `run`
-   * throws the error.
+   * Attributes an uncaught error from a callback or promise to the current node. If the callback ran outside any event, and the determinism
+   * guard does not account for it, `run` rethrows the error.
    */
   private escaped(error: unknown, promise?: Promise<unknown>): void {
-    // An active guard handles the promises of handlers itself, so this promise must come from a check.
+    // An enabled determinism guard intercepts the rejections of handlers earlier. So this one comes from a check, and no node is blamed.
     const node = promise !== undefined && this.watch !== 'none' ? null : this.turn.node
     const host = node?.env?.host
     if (promise !== undefined && host?.uncaught !== undefined)

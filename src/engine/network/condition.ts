@@ -15,7 +15,7 @@ export type Trouble =
       readonly by: number
       readonly type?: string | undefined
     }
-  /** Messages take this much longer. */
+  /** Each message gets additional latency from the distribution `extra`. */
   | { readonly kind: 'latency'; readonly extra: Latency }
   /** Messages queue up, because the link has this limited bandwidth. */
   | { readonly kind: 'bandwidth'; readonly bytesPerSecond: number }
@@ -27,14 +27,14 @@ export type Trouble =
   | { readonly kind: 'replay'; readonly rate: number }
   /** The sender changes the content of its messages and gives them a correct checksum (byzantine). */
   | { readonly kind: 'equivocate'; readonly rate: number }
-  /** Messages that match the rule are treated as it says. */
+  /** Messages that match a `PacketRule` are delivered, delayed, dropped or held, according to its `action`. */
   | { readonly kind: 'rule'; readonly rule: PacketRule }
 
 /** An active link impairment, and the number of messages that it has affected. @public */
 export interface Condition {
   readonly trouble: Trouble
   touched: number
-  /** For a rule: the number of messages that have matched it so far. */
+  /** If the impairment is a `PacketRule`: the number of messages that have matched it so far. */
   matched?: number
 }
 
@@ -46,13 +46,13 @@ export interface PacketRule {
   readonly type?: string
   /** Limits the rule to the n-th message that matches the other fields, counted from 1. */
   readonly nth?: number
-  /** `hold` keeps the message until the rule ends. `delay` adds `ms`. `deliver` lets it pass later rules. */
+  /** `hold` keeps the message until the rule ends. `delay` adds `ms`. `deliver` exempts the message from later rules. */
   readonly action: 'deliver' | 'delay' | 'drop' | 'hold'
-  /** The additional time for `delay`. */
+  /** The extra delay if `action` is `delay`, ms. */
   readonly ms?: number
 }
 
-/** Returns whether a rule applies to a message. Ignores `nth`. */
+/** Returns whether a message matches a packet rule's sender, receiver and type. The caller checks the rule's occurrence number, `nth`. */
 export function isRuleMatch(rule: PacketRule, from: string, to: string, message: unknown): boolean {
   return (
     (rule.from === undefined || rule.from === from) &&
@@ -88,7 +88,7 @@ export function getPartitionEndpoints(
   groups: readonly (readonly string[])[],
   oneWay = false,
 ): { from: string[]; to: string[]; spares: (from: string, to: string) => boolean } {
-  /** The positions of the groups of each node, in ascending order. */
+  /** For each node, the indexes of the partition groups that contain it, in ascending order. */
   const groupsOf = new Map<string, number[]>()
   groups.forEach((group, i) => {
     for (const member of group) if (!groupsOf.get(member)?.push(i)) groupsOf.set(member, [i])

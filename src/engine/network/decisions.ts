@@ -11,20 +11,20 @@ import { createDelayFunctions, type Delay, type Loss, type Schedule, type DelayF
 
 /** The parts of a plan that control message latencies, delays and losses. @public */
 export interface NetworkDecisions {
-  /** Whether every latency is the median of its model (its quantile at 0.5), unless it is overridden. */
+  /** Whether to disable latency jitter: each message takes the median of its link's latency distribution, unless it is overridden. */
   readonly calm?: boolean | undefined
-  /** Delays of single messages. The schedule decides for all others. */
+  /** Explicit extra delays for individual messages. Other messages get theirs from `schedule`, if that is set. */
   readonly delays?: readonly Delay[] | undefined
-  /** Single messages that are lost. */
+  /** The individual messages to drop, identified by link and sequence number. */
   readonly losses?: readonly Loss[] | undefined
   readonly schedule?: Schedule | undefined
-  /** The time at which the delays and the schedule end, ms. Default: never. */
+  /** The time after which `delays`, `losses` and `schedule` no longer apply, ms. Default: never. */
   readonly until?: number
 }
 
-/** The decisions made for each sent message. They reproduce the same order of messages without random numbers. @public */
+/** The latency and extra delay chosen for each message of a run. Replaying them reproduces the delivery order without randomness. @public */
 export interface MessageDecisions {
-  /** The random number of each latency, to be used as overrides. */
+  /** The random number behind each message's latency, in the form that overrides a random stream in a replay. */
   readonly latencies: readonly Override[]
   /** The delays of messages in addition to their latency. */
   readonly delays: readonly Delay[]
@@ -32,7 +32,7 @@ export interface MessageDecisions {
 
 /** Applies a plan's latencies, delays and losses to each link. */
 export class PlannedDeliveries {
-  /** The delays and losses of messages that have not been sent, by link. */
+  /** The planned delays of messages that have not been sent yet, by link and message number. `lost` does the same for planned losses. */
   private readonly single = new Map<string, Map<number, Micros>>()
   private readonly lost = new Map<string, Set<number>>()
   readonly period: { from: Micros; readonly length: Micros }
@@ -49,7 +49,7 @@ export class PlannedDeliveries {
       this.single.set(link, (this.single.get(link) ?? new Map<number, Micros>()).set(n, toMicros(ms)))
   }
 
-  /** The delays and losses that have had no effect so far. */
+  /** The planned message delays and losses that have not been applied to any message so far. */
   get unused(): Required<Pick<NetworkDecisions, 'delays' | 'losses'>> {
     const { delays = [], losses = [] } = this.decisions
     return {
@@ -79,7 +79,7 @@ export class PlannedDeliveries {
   messageDecisions(links: readonly NetworkLink[]): MessageDecisions {
     const latencies: Override[] = []
     const delays: Delay[] = []
-    // The decisions are drawn again, so that nothing has to be stored for each message while it is sent.
+    // Recompute the latencies from fresh copies of the random streams. This avoids storing one per message during the run.
     const again = new PlannedDeliveries(this.streams.again(), this.decisions)
     for (const { from, to, messages, delays: ofLink } of links) {
       const link = `${from}>${to}`

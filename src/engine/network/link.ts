@@ -3,7 +3,7 @@ import type { Condition, Trouble } from './condition.js'
 import { getCachedSampler, estimateMaxLatency, type Sampler } from './sampler.js'
 import type { DelayFunction } from './schedule.js'
 
-/** A message that waits at a link until a condition ends. */
+/** A message that a link fault, such as `clog`, holds back until the fault ends. */
 interface HeldMessage {
   readonly condition: Condition
   readonly message: unknown
@@ -11,7 +11,7 @@ interface HeldMessage {
   readonly sent: number
 }
 
-/** One direction between two nodes: its random streams, its conditions, and the messages that wait at it. */
+/** A directed link between two nodes, with its random streams, its active faults, and the messages that these hold back. */
 export class NetworkLink {
   /** The number of messages sent on this link. It indexes the random numbers for the next message. */
   messages = 0
@@ -19,11 +19,11 @@ export class NetworkLink {
   /** Whether the link has active faults or planned delays. The fast path of a healthy link reads only this field. */
   troubled: boolean
   readonly held: HeldMessage[] = []
-  /** The latest arrival so far, for FIFO links. */
+  /** The latest arrival time scheduled on this link. On a FIFO link, the next message must not arrive before it. */
   lastArrival: Micros = 0
   /** The time at which a link with limited bandwidth has transmitted all queued messages. */
   lineFree: Micros = 0
-  /** Recent messages, for a sender that replays them. */
+  /** The link's recent messages, from which the `replay` fault picks one to send again. */
   readonly recent: unknown[] = []
   private draws: Map<string, { stream: RandomStream; n: number; value: number }> | undefined
 
@@ -46,8 +46,8 @@ export class NetworkLink {
   }
 
   /**
-   * Returns the random number of one kind of decision for the current message. It depends only on the seed, the link and the number of the
-   * message, so it is the same for all combinations and start times of faults.
+   * Returns the random number for one decision about the current message, such as `loss` or `duplicate`. It depends only on the seed, the link
+   * and the message's sequence number, so adding or removing faults does not change it.
    */
   draw(kind: string): number {
     const n = this.messages - 1
@@ -64,7 +64,7 @@ export class NetworkLink {
     return draw.value
   }
 
-  /** Returns whether the plan loses the current message. */
+  /** Returns whether the plan's `losses` list the message that is being sent. */
   loses(now: Micros): boolean {
     return this.delays !== null && this.delays.loses(this.messages - 1, now)
   }
@@ -79,7 +79,7 @@ export class NetworkLink {
     this.troubled = true
   }
 
-  /** Removes a condition. Returns whether the link had it. */
+  /** Removes an active fault from this link. Returns whether the link had it. */
   removeCondition(condition: Condition): boolean {
     const at = this.conditions.indexOf(condition)
     if (at < 0) return false
@@ -97,7 +97,7 @@ export class NetworkLink {
     if (!narrow) this.lineFree = 0
   }
 
-  /** Returns the longest latency of a message sent now under the current conditions. One message in a thousand takes longer. */
+  /** Estimates the maximum delivery time of a message sent now: the 99.9th percentile of the latency, plus the delays of active faults. */
   longest(now: Micros): Micros {
     let longest = estimateMaxLatency(this.sampler)
     for (const { trouble } of this.conditions) {
@@ -109,25 +109,25 @@ export class NetworkLink {
     return this.delays?.isActive(now) ? longest + this.delays.longest : longest
   }
 
-  /** Returns the first condition of a kind, if there is one. */
+  /** Returns this link's first active fault of a kind, such as `cut`, if there is one. */
   has(kind: Trouble['kind']): Condition | undefined {
     for (const condition of this.conditions) if (condition.trouble.kind === kind) return condition
     return undefined
   }
 }
 
-/** The delays that a plan adds to the latencies of one link, and the messages that it loses. */
+/** The extra delays and the losses that a plan prescribes for individual messages on one link. */
 export class LinkDelays {
-  /** The numbers of the delayed messages, and the delay of each. */
+  /** A record of the messages delayed so far, as parallel arrays: their sequence numbers on the link, and their delays. */
   readonly waited = { numbers: [] as number[], times: [] as Micros[] }
-  /** The longest delay so far. */
+  /** The longest extra delay that any message on this link has had so far. */
   longest: Micros = 0
 
   /**
    * @param single - delays of single messages by their number. Each is removed when its message is sent
    * @param lost - the numbers of lost messages. Each is removed when its message is sent
    * @param waiting - returns the delays of all other messages, if there is a schedule
-   * @param period - the time during which delays and losses apply. They do not apply during a story, or after faults have ended
+   * @param period - the time during which delays and losses apply: not during a scripted test, or after fault injection has ended
    */
   constructor(
     private readonly single: Map<number, Micros> | undefined,

@@ -30,13 +30,12 @@ export class MessageOutcome {
   delay: Micros
   /** The reason why the message is lost, or null. */
   lost: string | null = null
-  /** The condition that holds the message back, or null. */
+  /** The link fault, such as `clog`, that holds the message back; null if none does. */
   heldBy: Condition | null = null
   /** Whether later messages may overtake this one, even on FIFO links. */
   overtaken = false
   /**
-   * Copies of this message. They arrive only if the message arrives: a condition that cuts off or holds the message does the same to all
-   * copies.
+   * The extra messages created by `duplicate` and `replay` faults. If a fault drops or holds the original, it does the same to these.
    */
   copies: DuplicateMessage[] = []
   private label: string | undefined

@@ -20,7 +20,7 @@ import { type LinkSelection, isLinkSelected, UnusedLinks } from './unused-links.
 export interface NetworkOptions {
   /** The latency of messages. Default: uniform, 1 to 10 ms. */
   readonly latency?: Latency
-  /** The latency of single links, by `from>to`, instead of `latency`. */
+  /** Overrides `latency` for individual directed links, with keys such as `n1>n2`. */
   readonly links?: Readonly<Record<string, Latency>>
   /** Whether the messages of a link arrive in the order in which they were sent. Default: false. */
   readonly fifo?: boolean
@@ -31,8 +31,8 @@ export interface NetworkOptions {
   /** Whether a program's TCP write sometimes arrives in two parts. A write of more than 16 kB may always be split. Default: true. */
   readonly splitWrites?: boolean
   /**
-   * Converts a Buffer to a string or plain data for reports. The Buffer has one datagram, or the data that a program has written to a connection in one event.
-   * Default, and for the result undefined: JSON and MessagePack are decoded.
+   * Decodes raw network data to a string or plain data, for display in reports. It gets a Buffer with one datagram, or with all that a program
+   * wrote to a connection in one event. If it is absent or returns undefined, JSON and MessagePack are decoded.
    */
   readonly decode?: (bytes: any) => unknown
 }
@@ -67,7 +67,7 @@ export class Network implements Transport {
   private carrier!: Carrier
   /** The links in row-major order: the index is `from * size + to`. */
   private links: (NetworkLink | undefined)[] = []
-  /** The positions in `links` that are in use. */
+  /** The indexes in `links` of the links that exist. A link is created on first use. */
   private readonly used: number[] = []
   private readonly unused = new UnusedLinks()
   private $ids: readonly string[] = []
@@ -76,11 +76,11 @@ export class Network implements Transport {
   private readonly $maxBytes: number | undefined
   /** The sampler for all links without their own latency. */
   private readonly sampler: Sampler
-  /** The number of conditions on all links. If it is 0, links need not be searched for conditions. */
+  /** The number of active link faults in the whole network. While it is 0, deliveries skip the test for a cut link. */
   private conditions = 0
   private readonly indexes = new Map<string, number>()
   private readonly decided: PlannedDeliveries
-  /** The message types that were passed to `await` and have not been sent yet. */
+  /** The message types registered with the method `await()` that no node has sent yet. */
   private readonly awaited = new Set<unknown>()
 
   constructor(
@@ -144,12 +144,12 @@ export class Network implements Transport {
     return false
   }
 
-  /** Returns the number of the next message on a link. The nodes are given by index. */
+  /** Returns the sequence number (from 0) that the next message on a link will get. The nodes are given by index. */
   nextOn(from: number, to: number): number {
     return this.links[from * this.size + to]?.messages ?? 0
   }
 
-  /** Adds a condition to a link. */
+  /** Activates an impairment, such as message loss, on one directed link. */
   impose(from: string, to: string, condition: Condition): void {
     const place = this.placeOf(from, to)
     const link = this.links[place]
@@ -159,11 +159,11 @@ export class Network implements Transport {
   }
 
   /**
-   * Adds a condition to all links from some nodes to some others. The time that it needs grows with the number of nodes and of used links, not
-   * with the number of pairs. Each list must name a node only once.
+   * Activates an impairment on all links from the nodes in `from` to those in `to`. Its cost grows with the number of nodes and of used links,
+   * not with the number of pairs. Each array must name a node only once.
    *
-   * @param spares - returns whether the link between two of these nodes lacks the condition. Default: none does
-   * @returns a function that removes the condition, and releases the messages that it held
+   * @param spares - returns whether the link between two of these nodes is exempt. Default: none is
+   * @returns a function that removes the impairment, and releases the messages that it held
    */
   imposeBetween(
     from: readonly string[],
@@ -193,7 +193,7 @@ export class Network implements Transport {
     return positions
   }
 
-  /** Returns the links in a selection that have carried messages, in the order of the selection's nodes. */
+  /** Returns the links from `area.from` to `area.to` that have carried messages, ordered by sender and then receiver as listed there. */
   private usedIn(area: LinkSelection): NetworkLink[] {
     if (area.from.size * area.to.size <= this.used.length) return this.usedInSmall(area)
     const found: [rank: number, link: NetworkLink][] = []
@@ -206,7 +206,7 @@ export class Network implements Transport {
     return found.sort(([one], [other]) => one - other).map(([, link]) => link)
   }
 
-  /** Implements `usedIn` for a selection with fewer links than are in use. */
+  /** Finds the used links between two sets of nodes by trying each pair. For few pairs, this is faster than scanning all used links. */
   private usedInSmall(area: LinkSelection): NetworkLink[] {
     const found: NetworkLink[] = []
     for (const from of area.from.keys()) {
@@ -218,7 +218,7 @@ export class Network implements Transport {
     return found
   }
 
-  /** Removes a condition from a link, and releases the messages that it held. */
+  /** Removes an impairment from a link, and releases the messages that it held back. */
   lift(from: string, to: string, condition: Condition): void {
     const place = this.placeOf(from, to)
     const link = this.links[place]
@@ -227,15 +227,15 @@ export class Network implements Transport {
     if (link !== undefined) this.resume(link, condition)
   }
 
-  /** Lets the messages of a link continue after a condition has ended. */
+  /** Called when a link fault has ended. Releases the messages that it held back and, on a FIFO link, shortens the delays that it caused. */
   private resume(link: NetworkLink, condition: Condition): void {
     this.release(link, condition)
     if (this.fifo && canDelay(condition)) this.reopen(link)
   }
 
   /**
-   * Called when faults have ended permanently. Messages that would arrive after `end` now arrive within the longest latency of their link,
-   * counted from now.
+   * Called when fault injection has ended. Messages in flight that would arrive after `end` are brought forward, to arrive within their link's
+   * maximum latency from now.
    *
    * @param end - ms
    */
@@ -252,7 +252,7 @@ export class Network implements Transport {
   }
 
   /**
-   * Limits the delay of messages on a FIFO link after an impairment has ended, so that they hold up later messages no longer than others do.
+   * Brings delayed messages on a FIFO link forward after a fault has ended. Otherwise they would keep blocking all later messages.
    */
   private reopen(link: NetworkLink): void {
     const { carrier } = this
@@ -267,7 +267,7 @@ export class Network implements Transport {
     capLastArrival(link, now)
   }
 
-  /** Sends the messages that a condition has held at a link. */
+  /** Schedules the delivery of the messages that an ended fault held back, unless another `clog` fault still blocks the link. */
   private release(link: NetworkLink, condition: Condition): void {
     const released = link.held.filter((held) => held.condition === condition)
     if (released.length === 0) return
@@ -283,7 +283,7 @@ export class Network implements Transport {
     }
   }
 
-  /** Returns the messages that wait in clogged links. `sent` identifies the event of the sending. @internal */
+  /** Returns the messages that link faults are holding back. `sent` is the id of each one's send event. @internal */
   heldMessages(): { from: string; to: string; message: unknown; sent: number }[] {
     return this.used.flatMap((place) => {
       const { from, to, held } = this.links[place]!
@@ -296,12 +296,12 @@ export class Network implements Transport {
     this.decided.period.from = time
   }
 
-  /** Lets `unsent` report whether messages of these types were sent. Call it before the first message. */
+  /** Starts tracking these message types, so that the getter `unsent` can list those that no node has sent. Call it before the first message. */
   await(types: readonly string[]): void {
     for (const type of types) this.awaited.add(type)
   }
 
-  /** The message types that were passed to `await` and have not been sent. */
+  /** The message types registered with the method `await()` that no node has sent. */
   get unsent(): readonly string[] {
     return [...this.awaited] as string[]
   }
@@ -392,12 +392,12 @@ export class Network implements Transport {
   }
 }
 
-/** Returns whether a condition can delay a message beyond its latency. */
+/** Returns whether a link fault can delay a message so that it blocks later ones on a FIFO link. */
 function canDelay({ trouble: { kind } }: Condition): boolean {
   return kind === 'latency' || kind === 'bandwidth' || kind === 'clog' || kind === 'rule'
 }
 
-/** Lets all messages in transit on the link arrive within its longest latency. */
+/** Lowers a FIFO link's bound for the next arrival time, after its messages in flight were brought forward. */
 function capLastArrival(link: NetworkLink, now: Micros): void {
   link.lastArrival = Math.min(link.lastArrival, now + link.longest(now))
 }

@@ -6,9 +6,9 @@ import { invalidArgument } from '../input/index.js'
 import { type Micros, toMicros } from '../kernel/index.js'
 
 /**
- * Converts a random number from [0, 1) to a latency. All models use exactly one number for each message, so a fault that changes the model
- * does not affect the random numbers of later messages. The quantile functions use only basic arithmetic, so that all engines compute the
- * same bits.
+ * Converts a random number from [0, 1) to a latency. Every distribution uses exactly one number per message, so a fault that changes the
+ * distribution does not shift the random numbers of later messages. The quantile functions use only basic arithmetic, so that all JavaScript
+ * engines compute the same bits.
  * @public
  */
 export type Sampler = (drawn: number) => Micros
@@ -16,7 +16,7 @@ export type Sampler = (drawn: number) => Micros
 /** The quantile that is used as the longest latency: one message in a thousand takes longer. */
 const MAX_LATENCY_QUANTILE = 0.999
 
-/** Returns the longest latency. One message in a thousand takes longer. */
+/** Returns the 99.9th percentile of a latency distribution, as its practical maximum. */
 export function estimateMaxLatency(sampler: Sampler): Micros {
   return sampler(MAX_LATENCY_QUANTILE)
 }
@@ -30,7 +30,7 @@ export function getCachedSampler(latency: Latency): Sampler {
   return sampler
 }
 
-/** @public */
+/** Creates the function that converts a random number to a latency from this distribution. @public */
 export function samplerOf(latency: Latency): Sampler {
   if (latency.model === 'uniform' && latency.low >= 0 && latency.high >= latency.low) {
     const { low, high } = latency
@@ -67,7 +67,7 @@ function createQuantileFunction(latency: Latency): (drawn: number) => number {
   }
 }
 
-/** Computes the natural logarithm with basic arithmetic: the quantile of a unit exponential at 1 − 1/x is ln x. */
+/** Computes ln x without `Math.log`, whose result may differ between engines. It equals the unit exponential's quantile at 1 − 1/x. */
 function computeNaturalLog(x: number): number {
   return x >= 1 ? exponentialQuantile(1 - 1 / x, 1) : -exponentialQuantile(1 - x, 1)
 }
@@ -128,7 +128,7 @@ export function pareto(least: number, shape: number): Latency {
   return { model: 'pareto', least, shape }
 }
 
-/** One of the measured values, each with the same probability. @public */
+/** A latency distribution that picks one of the measured `samples` (ms), each with the same probability. @public */
 export function empirical(samples: readonly number[]): Latency {
   if (!(samples.length > 0)) throw createRangeError('empirical', 'samples', 'a non-empty array', samples)
   for (const ms of samples) assertAtLeast('empirical', 'each sample', ms, 0)

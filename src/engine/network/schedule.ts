@@ -8,7 +8,7 @@ export interface Delay {
   readonly ms: number
 }
 
-/** The n-th message (from 0) on a link, which is lost. @public */
+/** Identifies a message to drop: the n-th (from 0) on a link. @public */
 export interface Loss {
   /** The link, such as `n1>n2`. */
   readonly link: string
@@ -32,16 +32,16 @@ export type Schedule =
       /** The maximum delay, ms. */
       readonly window: number
       readonly depth: number
-      /** The time over which the priority changes are spread, ms. Default: until fault injection ends. */
+      /** The period over which PCT's priority change points are spread, ms. Default: until fault injection ends. */
       readonly until?: number
     }
   | { readonly kind: 'pos'; /** ms */ readonly window: number }
 
-/** Returns the delay of the n-th message of one link if it is sent at that time. */
+/** Returns the extra delay of the n-th message on one link, if it is sent at the time `now`. */
 export type DelayFunction = (n: number, now: Micros) => Micros
 
 /**
- * Returns a function that gives the delays of a link under a schedule. A link costs nothing until it is used.
+ * Implements a message schedule (PCT or POS): returns a function that creates a link's delay function, so unused links cost nothing.
  *
  * @param until - the end of the schedule
  */
@@ -70,13 +70,13 @@ export function createDelayFunctions(
  * The priority change points of PCT, at which a link drops to the lowest priority. For each point, every link draws a random number, and the
  * highest wins. The result for a link therefore does not depend on which other links are used.
  *
- * Links draw only until one has beaten the link in question. In a large cluster, most of them never draw.
+ * The winner is found lazily: other links draw only until one beats the queried link. In a large cluster, most of them never draw.
  */
 class PriorityChangePoints {
   private readonly changes: { readonly time: Micros; highest: number; winner: string }[]
-  /** The links that have not drawn their random numbers yet, in a fixed order. */
+  /** The links that have not yet entered the lottery for PCT's priority change points, in a fixed order. */
   private readonly others: Iterator<string, undefined>
-  /** The links that have drawn out of order, because `timeOf` was called for them. */
+  /** The links that entered the lottery for priority changes when `timeOf` was called for them. They are skipped in `others`. */
   private readonly early = new Set<string>()
 
   constructor(
@@ -106,7 +106,7 @@ class PriorityChangePoints {
     return Math.min(...changes.filter(leads).map(({ time }) => time))
   }
 
-  /** Draws a link's random number for each change point. It is idempotent. */
+  /** Enters a link in the lottery for each PCT priority change point: the highest random number wins. Calling it again changes nothing. */
   private draw(link: string): void {
     const lots = this.streams.once(`schedule/pct/${link}/lots`)
     for (const change of this.changes) {

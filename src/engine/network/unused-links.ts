@@ -4,12 +4,12 @@ type Conditions = readonly Condition[]
 
 const NO_CONDITIONS: Conditions = []
 
-/** A selection of links, from some nodes to some others, with their condition. The maps lead from a node's index to its position in the fault. */
+/** A fault on all links from one set of nodes to another. `from` and `to` map each node's index to its position in the fault's node list. */
 export interface LinkSelection {
   readonly from: ReadonlyMap<number, number>
   readonly to: ReadonlyMap<number, number>
   readonly condition: Condition
-  /** Returns whether the link between two nodes, given by index, is exempt from the condition. */
+  /** Returns whether the link between two nodes, given by index, is exempt from the fault. */
   readonly spares?: ((from: number, to: number) => boolean) | undefined
 }
 
@@ -17,16 +17,16 @@ export const isLinkSelected = (area: LinkSelection, from: number, to: number): b
   from !== to && area.from.has(from) && area.to.has(to) && area.spares?.(from, to) !== true
 
 /**
- * The conditions of links that no message has used. A fault may affect a million links of which few are used. To save memory, links with
- * equal conditions share one list instead of having their own objects.
+ * Stores the active faults of links that have carried no message yet. A fault may affect a million links of which few are ever used. To save
+ * memory, these links have no objects of their own, and share arrays of faults.
  */
 export class UnusedLinks {
   private readonly lists: (Conditions | undefined)[] = []
-  /** The last change of a list, cached because the next link usually needs the same. */
+  /** Memoises the last edit of a link's fault array. The next link usually gets the same edit, and can then share the resulting array. */
   private last: { from: Conditions; condition: Condition; adds: boolean; to: Conditions } | undefined
 
   private readonly areas = new Set<LinkSelection>()
-  /** The order in which conditions were added. It determines their order on a link, and so their combined effect. */
+  /** The order in which link faults were activated. They are applied to a message in this order, which affects the outcome. */
   private readonly ranks = new Map<Condition, number>()
   private added = 0
 
@@ -35,18 +35,18 @@ export class UnusedLinks {
     this.areas.add(area)
   }
 
-  /** Removes the condition from a selection of links. Returns whether it was active. */
+  /** Removes a fault that `addArea` has put on a set of links. Returns whether it was active. */
   removeArea(area: LinkSelection): boolean {
     return this.areas.delete(area)
   }
 
-  /** Adds a condition to a link, given by its index. */
+  /** Adds an active fault to an unused link, given by its index. */
   add(link: number, condition: Condition): void {
     this.ranks.set(condition, this.added++)
     this.change(link, this.lists[link] ?? NO_CONDITIONS, condition, true)
   }
 
-  /** Removes a condition. Returns whether the link had it. */
+  /** Removes an active fault from an unused link. Returns whether the link had it. */
   remove(link: number, condition: Condition): boolean {
     const list = this.lists[link]
     if (!list?.includes(condition)) return false
@@ -54,7 +54,7 @@ export class UnusedLinks {
     return true
   }
 
-  /** Removes and returns the conditions of a link when it is used for the first time. */
+  /** Hands over a link's active faults, in activation order, when the link is used for the first time. */
   take(link: number, from: number, to: number): Conditions {
     const list = this.lists[link] ?? NO_CONDITIONS
     if (list !== NO_CONDITIONS) this.lists[link] = undefined

@@ -1,11 +1,11 @@
 import type { Micros } from '../kernel/index.js'
 
-/** The damage to one record. */
+/** Describes how a record on disk is corrupted or torn. */
 interface RecordDamage {
   readonly torn: boolean
-  /** The value that a reader without checksums gets. */
+  /** The record's content as `readUnchecked` returns it, without checksum verification. */
   readonly value: unknown
-  /** Called when a reader finds the damage. */
+  /** Called when a process reads the damaged record, so that the fault counts as having had an effect. */
   readonly met: () => void
 }
 
@@ -49,9 +49,9 @@ export interface PendingWrite {
   readonly kind: 'append' | 'truncate' | 'replace'
   /** The record this write added, when it is an `append`. */
   readonly record: unknown
-  /** The records that this write removed. */
+  /** The records that a `truncate` or `replace` has removed, kept so that a crash can restore them. */
   readonly removed: FileContents | null
-  /** The position of the write in its file. */
+  /** The index of the first record in the file that this write changes. */
   at: number
   /** The time from which the write survives a crash, microseconds; Infinity before a flush has begun. */
   safeFrom: Micros
@@ -69,7 +69,7 @@ export type DiskTrouble =
   | { readonly kind: 'full' }
   /** A flush returns immediately and makes no write durable. */
   | { readonly kind: 'lying-flush' }
-  /** A crash cuts off the first unflushed record during its write. */
+  /** A crash leaves the first unflushed record half-written, so that it fails its checksum. */
   | { readonly kind: 'torn-write' }
   /** A crash keeps only the first few unflushed writes. */
   | { readonly kind: 'partial-write' }

@@ -11,7 +11,7 @@ import {
 
 import { type DiskCondition, type DiskTrouble, FileContents, type PendingWrite } from './file-contents.js'
 
-/** The shared contents of a missing file. Checks read missing files very often. */
+/** The empty result of `peek` for a missing file. It is shared to avoid allocations, because checks read missing files very often. */
 const NO_RECORDS: readonly never[] = Object.freeze([])
 
 /**
@@ -182,7 +182,7 @@ export class SimulatedDisk implements DiskDevice {
     const { file, index } = chosen
     this.version++
     this.file(file).remove(index)
-    // Adjust the positions of unflushed writes. Writes before a `replace` refer to the old records.
+    // Later records have moved up by one, so adjust the indexes of unflushed writes. Stop at a `replace`: older writes refer to the old file.
     for (let i = this.pending.length - 1; i >= 0; i--) {
       const write = this.pending[i]
       if (write.file !== file) continue
@@ -206,12 +206,12 @@ export class SimulatedDisk implements DiskDevice {
     return new Map([...this.files].map(([name, { records }]) => [name, [...records]]))
   }
 
-  /** Fills a new disk with files that are safe from crashes. @internal */
+  /** Initialises a new disk with files that count as already flushed. @internal */
   fill(files: ReadonlyMap<string, readonly unknown[]>): void {
     for (const [name, records] of files) this.files.set(name, new FileContents([...records]))
   }
 
-  /** Returns the current condition of a kind, if there is one. */
+  /** Returns the disk's active fault of a kind, such as `slow` or `full`, if there is one. */
   condition(kind: DiskTrouble['kind']): DiskCondition | undefined {
     for (const condition of this.conditions) if (condition.trouble.kind === kind) return condition
     return undefined

@@ -6,15 +6,15 @@ import type { Micros } from '../kernel/time.js'
 const FEATURE_CACHE_SIZE = 256
 
 /**
- * Collects the coverage of a run as a set of features. A feature is a sequence of two kinds of events at a node, with the types of their
- * messages, or an abstract state of a process. Nodes are not distinguished, because most are alike.
+ * Collects a run's behavioural coverage as a set of hashes (features). Each stands for a pair of consecutive events at a node, such as
+ * "received `vote`, then sent `voted`", or for a coarse summary of a process's state. Node ids are ignored, because most nodes are alike.
  * @public
  */
 export class Coverage implements Observer {
   readonly features = new Set<number>()
-  /** A direct-mapped cache of recent features, because most features recur often. */
+  /** A direct-mapped cache of recently seen coverage hashes. Most recur often, so it saves most insertions into `features`. */
   private readonly recent = new Array<number | undefined>(FEATURE_CACHE_SIZE).fill(undefined)
-  /** The last event at each node. */
+  /** By node index, the hash of the kind and message type of the node's previous event. */
   private readonly last: number[] = []
 
   constructor(private readonly inner: Observer) {}
@@ -36,15 +36,15 @@ export class Coverage implements Observer {
     return this.inner.record(kind, time, node, peer, cause, hash, payload)
   }
 
-  /** Records the current state of a process. */
+  /** Adds a coarse hash of a process's current fields to the coverage. */
   visited(process: object): void {
     let state = 0x57a7e
-    // This runs after every event, so it does not create an array of the values. Methods of classes are not enumerated.
+    // This runs after every event, so use `for…in`, which allocates no array as `Object.values` would. It skips class methods too.
     for (const key in process) state = mix(state, hashCoarsely((process as Record<string, unknown>)[key]))
     this.add(state)
   }
 
-  /** Records that a `sometimes` state was reached. */
+  /** Adds to the coverage that the condition of the named `sometimes` check (a reachability assertion) was true. */
   reached(name: string): void {
     this.add(mix(0x5e7, hashString(name)))
   }
@@ -72,10 +72,10 @@ function getPayloadLabel(payload: unknown): string {
 }
 
 /**
- * Reduces a field to the part that is the same in many runs: short words and booleans stay, and numbers become their order of magnitude.
+ * Hashes a value coarsely, so that similar states are equal: booleans and short strings exactly, numbers and sizes by order of magnitude.
  */
 function hashCoarsely(value: unknown): number {
-  // The most frequent types come first. Engines compile a direct `typeof` comparison to a check of a tag, without a call.
+  // For speed, test the most frequent types first, each with a direct `typeof x === '…'`, which engines compile to a cheap tag check.
   if (typeof value === 'object') return value === null ? 5 : hashObject(value)
   if (typeof value === 'number') return getMagnitude(value)
   if (typeof value === 'boolean') return value ? 2 : 3

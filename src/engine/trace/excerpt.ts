@@ -16,16 +16,16 @@ interface ExcerptRow {
 }
 
 /**
- * The total numbers of events kept before and after the times of interest (`moments`). If such a time is near the start of the run, more
- * events after it are kept.
+ * How many events a partial trace keeps before and after its times of interest, such as the time of a failure, in total. If such a time is
+ * near the start of the run, more events after it are kept.
  */
 const MAX_EVENTS_BEFORE = 16_000
 const MAX_EVENTS_AFTER = 8_000
 
-/** The size of the ring buffer that keeps each message's link sequence number until it arrives, in events. A power of two. */
+/** How many events back a delivery can look up the per-link sequence number of its send: the size of a ring buffer. A power of two. */
 const ORDINAL_BUFFER_SIZE = 1 << 17
 
-/** Kinds of events that are always kept. The plan limits their number. */
+/** The event kinds that a partial trace never omits. They are few, because they mostly result from planned faults. */
 const ALWAYS_KEPT_KINDS = new Set<number>([
   EventKind.start,
   EventKind.crash,
@@ -36,12 +36,12 @@ const ALWAYS_KEPT_KINDS = new Set<number>([
   EventKind.operate,
 ])
 
-/** The number of different errors that are kept for each node, and the number of its other log lines. */
+/** From the omitted parts of a trace, each node keeps this many distinct error log lines, and this many other log lines. */
 const MAX_KEPT_LOG_LINES = 8
 
-/** The last log lines of one node among the omitted events. */
+/** Retains a node's last log lines from the parts of a run that a partial trace omits. */
 class LogTail {
-  /** The last line of each error, by its pattern. The latest error is the last entry. */
+  /** The latest occurrence of each error or warning line, keyed by its text with numbers and ids masked. The most recent one is last. */
   private readonly errors = new Map<string, ExcerptRow>()
   private readonly others: ExcerptRow[] = []
 
@@ -66,7 +66,7 @@ class LogTail {
 
 /**
  * A partial trace. It keeps the events nearest to given times, every fault, start, crash and pause, and each node's last errors and log
- * lines. Its memory does not depend on the length of the run. Positions refer to the excerpt. An event whose cause was omitted has no cause.
+ * lines. Its memory does not depend on the length of the run. Event ids are renumbered, and `cause` is absent if that event was omitted.
  * @public
  */
 export class Excerpt extends Trace {
@@ -74,19 +74,19 @@ export class Excerpt extends Trace {
   private readonly before: number
   private readonly after: number
   private kept: ExcerptRow[] = []
-  /** The latest events, buffered until the next time of interest. */
+  /** A sliding window of the latest events. They are kept if the run reaches one of the requested times (`moments`) soon enough. */
   private recent: ExcerptRow[] = []
-  /** The number of events that are still to be kept after the last time of interest. */
+  /** How many more events to keep, because the run has just passed one of the requested times (`moments`). */
   private following = 0
   private count = 0
   private readonly left: Gap[] = []
-  /** The link sequence numbers of the latest messages, by the position of their send event. */
+  /** A ring buffer of the per-link sequence numbers of recent messages, indexed by the id of their send event. */
   private readonly ordinals = new Int32Array(ORDINAL_BUFFER_SIZE)
-  /** Whether the next omitted event belongs to the last gap. */
+  /** Whether events are currently being omitted, so that the next omitted event extends the last `Gap` instead of starting a new one. */
   private within = false
   private readonly lastLines = new Map<number, LogTail>()
 
-  /** Returns the part of a trace that is nearest to these moments. An excerpt is returned unchanged. */
+  /** Returns a partial trace with the events around the given virtual times, ms. A trace that is already partial is returned unchanged. */
   static of(trace: Trace, moments: readonly number[]): Trace {
     if (trace instanceof Excerpt) return trace
     const excerpt = new Excerpt(trace.nodeIds, moments)
@@ -105,7 +105,7 @@ export class Excerpt extends Trace {
     this.after = Math.ceil(MAX_EVENTS_AFTER / this.moments.length)
   }
 
-  /** The gaps of omitted events, in the order of time. */
+  /** The time ranges whose events this partial trace omits, in chronological order. */
   override get gaps(): readonly Gap[] {
     this.settle()
     return this.left
@@ -159,12 +159,12 @@ export class Excerpt extends Trace {
   private pass(): void {
     this.moments.shift()
     this.leave(this.recent.splice(0, Math.max(0, this.recent.length - this.before)))
-    // A time near the start of the run has fewer events before it, so more events after it are kept.
+    // If fewer events precede the requested time than may be kept, as near the start of the run, spend the rest on events after it.
     this.following = this.after + this.before - this.recent.length
     this.keep(this.recent.splice(0))
   }
 
-  /** Flushes the buffered events and log lines, since the run may have ended before the remaining times of interest. */
+  /** Moves buffered events and log lines into the trace before it is read. The run may have ended before all requested times were reached. */
   private settle(): void {
     if (this.recent.length > 0) this.pass()
     if (this.lastLines.size > 0) this.keepLastLines()
@@ -211,7 +211,7 @@ export class Excerpt extends Trace {
     })
   }
 
-  /** Returns the position in the excerpt of an event of the run; NONE if it was omitted. */
+  /** Converts an event's index in the whole run to its index in this partial trace; NONE if the event was omitted. */
   private positionOf(place: number): number {
     let low = 0
     let high = this.kept.length - 1

@@ -1,18 +1,18 @@
 import { asText, type DecodedMessage } from './message-format.js'
 
-/** Returns whether the first bytes of a client are an HTTP request. */
+/** Returns whether the first bytes that a client has sent on a connection look like an HTTP request. */
 export const isHttpRequestStart = (opening: string): boolean => /^[A-Z]{3,} (?:[/*]|[\w.-]+:)/.test(opening)
 
 const TRUNCATED_BODY_NOTE = 'the body is cut off'
 
-/** Returns whether a message is truncated. A truncated HTTP body is marked only in the message's text. */
+/** Returns whether a decoded message is truncated. An HTTP message with an incomplete body lacks the flag `cut`, and says so in its `text`. */
 export const isCutOff = ({ cut, text }: DecodedMessage): boolean =>
   cut === true || text.includes(`(${TRUNCATED_BODY_NOTE}`)
 
 /** Reads HTTP requests and responses, each with its body. */
 export function readHttp(bytes: string, fromClient = false, asked = (): string => ''): DecodedMessage[] {
   const messages: DecodedMessage[] = []
-  // The response to a last HEAD request is not cut off, although its body is missing.
+  // If the client's last request was HEAD, the last response rightly has no body, and must not be reported as truncated.
   const hasNoBody = (): boolean =>
     !fromClient && readHttp(asked(), true, asked).at(-1)?.text.startsWith('HEAD ') === true
   for (let at = 0; at < bytes.length;) {
@@ -58,7 +58,7 @@ function describeNonHttp(bytes: string): string {
 }
 
 function findBodyEnd(bytes: string, head: string, from: number): number {
-  // A response to a HEAD request has a Content-Length, but no body.
+  // If the next status line follows the headers directly, there is no body, whatever Content-Length says. This happens after a HEAD request.
   if (/^HTTP\/1\.\d \d/.test(bytes.slice(from, from + 10))) return from
   if (/^HTTP\/1\.\d (?:1\d\d|204|304)/.test(head)) return from
   const length = CONTENT_LENGTH_PATTERN.exec(head)
@@ -67,7 +67,7 @@ function findBodyEnd(bytes: string, head: string, from: number): number {
   return findChunkedBodyEnd(bytes, from)
 }
 
-/** Returns the end of a body in chunks; a position after the bytes if its last chunk is missing. */
+/** Returns the end offset of a chunked HTTP body, or `bytes.length + 1` if its last chunk is missing. */
 function findChunkedBodyEnd(bytes: string, from: number): number {
   for (let at = from; ;) {
     const lineEnd = bytes.indexOf('\r\n', at)
@@ -98,7 +98,7 @@ export function extractBodyText(bytes: string): string | undefined {
   )
 }
 
-/** Returns the text of an error page without its head and its tags. Other text is returned unchanged. */
+/** Reduces an HTML error page to the plain text of its `<body>`. Other text is returned unchanged. */
 export function stripHtml(text: string): string {
   const begin = text.search(/<!doctype html|<html[\s>]/i)
   if (begin === -1) return text
@@ -120,7 +120,7 @@ const HTML_ENTITIES: Readonly<Record<string, string>> = {
   '#39': "'",
 }
 
-/** Joins the chunks of a body. Each chunk follows its length. */
+/** Decodes an HTTP body with `Transfer-Encoding: chunked`. */
 function decodeChunkedBody(body: string): string {
   const [, length, rest] = /^([0-9a-f]+)[^\r]*\r\n([^]*)$/i.exec(body) ?? []
   if (length === undefined) return body

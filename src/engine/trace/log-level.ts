@@ -1,10 +1,10 @@
 /** How serious a log line is. */
 export type Severity = 'error' | 'warning'
 
-/** The prefix of lines that a hosted program wrote to its standard error. */
+/** The prefix of log lines that a simulated program wrote to stderr. */
 export const STDERR_PREFIX = '! '
 
-/** The number of characters of a line that are searched. */
+/** The maximum number of characters of a log line that are searched for its severity. */
 const MAX_SCANNED_LENGTH = 2_000
 
 /** The level of a JSON line, as pino, winston, bunyan, kafkajs and cloud loggers write it, or of a line in logfmt. */
@@ -12,7 +12,7 @@ const LEVEL_PATTERN = /(?:"(?:level|severity|levelname|lvl|log\.level)":\s*|(?:^
 const ERROR_LEVEL = /^(?:[5-9]\d|err|error|fatal|crit|critical|alert|emerg|emergency|panic)$/i
 const WARNING_LEVEL = /^(?:4\d|warn|warning)$/i
 
-/** The name of a level or of an error, or an error code of the system. */
+/** Matches signs of an error in an unstructured log line, such as `ERROR`, `TypeError:` or `ECONNRESET`. */
 const ERROR_PATTERN =
   /\b(?:ERROR|ERR|FATAL|PANIC|CRITICAL)\b|\b(?:\w*Error|\w*Exception|error|fatal)(?: \[\w+\])?:|\[(?:error|fatal)\]|\bE(?:CONN[A-Z]+|TIMEDOUT|NOTFOUND|AI_AGAIN|PIPE|NOENT|NOSPC|ACCES|ADDRINUSE|HOSTUNREACH)\b/
 const WARNING_PATTERN = /\bWARN(?:ING)?\b|\b(?:\w*Warning|warn|warning):|\[warn(?:ing)?\]/
@@ -24,12 +24,12 @@ const ANSI_COLOUR_PATTERN = /\x1b\[[\d;]*m/g
 export const stripColours = (line: string): string => line.replace(ANSI_COLOUR_PATTERN, '')
 
 /**
- * Returns the severity of a log line; undefined for a routine line. A level that the line states decides. Otherwise, standard error counts
- * as an error, and so does a line with the name or the code of an error.
+ * Returns the severity of a log line; undefined for a routine line. An explicit level, such as `level=warn`, takes precedence. Next come
+ * keywords such as `TypeError:` or `WARN`. Any other output on stderr counts as an error.
  */
 export function getLogSeverity(whole: string): Severity | undefined {
   const line = stripColours(whole.slice(0, MAX_SCANNED_LENGTH))
-  // winston sorts the fields of a line, so that a long error stands before the level.
+  // Also search the end of the line: winston sorts JSON keys, so a long `error` field may push `level` beyond the scanned prefix.
   const level = LEVEL_PATTERN.exec(line)?.[1] ?? LEVEL_PATTERN.exec(whole.slice(-MAX_SCANNED_LENGTH))?.[1]
   if (level !== undefined && ERROR_LEVEL.test(level)) return 'error'
   if (level !== undefined && WARNING_LEVEL.test(level)) return 'warning'
@@ -45,8 +45,8 @@ export function getLogSeverity(whole: string): Severity | undefined {
 export const isNodeWarning = (line: string): boolean => /^! \(node:\d+\) /.test(line)
 
 /**
- * Returns whether a line says that a program has called a function that is not simulated. Many packages try one and continue without it. If the refusal has
- * consequences, they are reported themselves: as the error of the program, or as a violation of `determinism`.
+ * Returns whether a log line is seedbed's notice that a program called an unsimulated API. This is not an error in itself: many packages try an
+ * API and fall back without it. Any real consequence is reported separately, as a program error or a `determinism` violation.
  */
 export const isUnsimulatedCallLine = (line: string): boolean =>
   /^! \S+ called (?:require of a native add-on|[^:]+ \(\S+:\d+\): )/.test(line)

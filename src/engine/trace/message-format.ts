@@ -1,6 +1,6 @@
 /** A message of a protocol above TCP, and its position in the bytes that one side of a connection has sent. @public */
 export interface DecodedMessage {
-  /** The message in the terms of its protocol, such as `PUT /orders/7`. Reports leave out a message with an empty text. */
+  /** A readable summary of the message, such as `PUT /orders/7`. If it is empty, reports omit the message. */
   readonly text: string
   /** The offset of the message's first byte. */
   readonly from: number
@@ -10,7 +10,7 @@ export interface DecodedMessage {
   readonly cut?: boolean
 }
 
-/** Describes the messages of a protocol for event lists and reports. It has no effect on a run. @public */
+/** Decodes a wire protocol's bytes into readable messages for traces and reports. It has no effect on a run. @public */
 export interface MessageFormat {
   /**
    * Returns the messages that one side of a connection has sent, in their order.
@@ -20,29 +20,29 @@ export interface MessageFormat {
    */
   read(bytes: string, fromClient: boolean, requests: () => string): readonly DecodedMessage[]
   /**
-   * Returns whether a client speaks this protocol, from the start of its data. With it, reports also describe connections to a proxy in front of the
-   * server. Default: the format applies to all connections to the server, and to no others.
+   * Returns whether a client's first bytes belong to this protocol. This lets reports also decode connections to a proxy in front of the server.
+   * Default: the format applies to all connections to the server, and to no others.
    */
   recognises?(opening: string): boolean
   /** Whether the server sends exactly one response per request, in order. Reports then list the requests without a response. @internal */
   readonly answersEach?: boolean
 }
 
-/** Decodes bytes, which are stored as one character each, as UTF-8. Returns their number, as in `12 bytes`, if they are not text. @public */
+/** Decodes a binary string (one character per byte) as UTF-8. For data that is not text, returns its size, such as `12 bytes`. @public */
 export function asText(bytes: string): string {
   // eslint-disable-next-line no-control-regex -- control characters show that the data is not text
   if (/[\x00-\x08\x0e-\x1f]/.test(bytes)) return `${bytes.length} bytes`
   try {
     return decodeURIComponent(bytes.replace(/[%\x80-\xff]/g, percentEncode))
   } catch {
-    // The text was truncated within a character.
+    // The data is not valid UTF-8, as when it ends in the middle of a character, so return it undecoded.
     return bytes
   }
 }
 
 const percentEncode = (byte: string): string => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`
 
-/** The key of a process factory's message format. It is a property instead of a WeakMap, because a program may load this module twice. */
+/** The key under which a server's process factory holds its protocol decoder. Unlike a WeakMap, it works if this module is loaded twice. */
 const MESSAGE_FORMAT_KEY = Symbol.for('seedbed.message-format')
 
 /** Attaches a server's message format to its process factory. Returns the factory. */
@@ -52,9 +52,9 @@ export const attachMessageFormat = <F extends object>(factory: F, format: Messag
 export const getMessageFormat = (factory: object): MessageFormat | undefined =>
   (factory as { readonly [MESSAGE_FORMAT_KEY]?: MessageFormat })[MESSAGE_FORMAT_KEY]
 
-/** Observes the requests and responses of a multiplexed connection. */
+/** Observes the requests and responses on an HTTP/2 or gRPC connection. */
 export interface CallObserver {
-  /** Returns the route of a request such as `GET /orders/7`. */
+  /** Returns the route under which statistics group a request such as `GET /orders/7`. */
   routeOf(request: string): string
   asked(): void
   /** Called when the server has sent a gRPC message or a status below 500. */
@@ -62,20 +62,20 @@ export interface CallObserver {
   ended(route: string, status: string): void
 }
 
-/** Finds the calls in the data of one connection. */
+/** Parses the bytes of one HTTP/2 connection, and reports its requests and responses to an observer. */
 export interface CallCounter {
-  /** The calls without a final status. */
+  /** The HTTP/2 requests whose responses are not complete yet. */
   readonly open: ReadonlyMap<number, { readonly route: string; readonly status: string }>
   read(fromClient: boolean, data: string): void
 }
 
-/** The format of HTTP/2, which any program may speak. */
+/** The decoder for HTTP/2 traffic. Unlike other message formats, it is not tied to one kind of server. */
 export interface Http2Format extends MessageFormat {
   recognises(opening: string): boolean
   counter(observer: CallObserver): CallCounter
 }
 
-/** Holds the HTTP/2 format. The program host registers it, so that other runs need not load it. It is global, because this module may be loaded twice. */
+/** Holds the HTTP/2 decoder, which only runs with Node.js programs need to load. It is global, because this module may be loaded twice. */
 const http2Registry = ((globalThis as unknown as Record<symbol, { format?: Http2Format } | undefined>)[
   Symbol.for('seedbed.http2-format')
 ] ??= {})

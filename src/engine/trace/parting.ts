@@ -5,15 +5,15 @@ import { type TracedRun, requireFullTrace } from './whole-trace.js'
 export interface Parting {
   /** The number of events before the divergence. They are equal in both runs. */
   readonly equal: number
-  /** The first event of the first run that differs. Absent if there is none, or if the run had ended. */
+  /** The first run's event at the point of divergence. Absent if the runs are equal, or if the first run had ended by then. */
   readonly one?: TraceEvent
-  /** The first event of the second run that differs. */
+  /** The second run's event at the point of divergence. */
   readonly other?: TraceEvent
 }
 
 /**
- * The number of events that are also compared before the first difference of two digest trails. A trail has only eight bits per event, so it
- * may show a difference a few events late.
+ * How many events to step back from the first mismatch of two runs' per-event hashes, before comparing the events in full. These hashes have
+ * only eight bits, so collisions may hide a divergence for a few events.
  */
 const UNCERTAIN_EVENTS = 16
 

@@ -6,7 +6,7 @@ import type { FailedEnvCall } from '../kernel/turn.js'
 /** An immutable copy of a process's fields. Sets become arrays, and Maps become objects. */
 export type ProcessFields = Readonly<Record<string, unknown>>
 
-/** The fields of a process after a step that has changed them. */
+/** A copy of a process's fields, taken after an event that has changed them. */
 export interface ProcessSnapshot {
   /** The number of trace events before this snapshot. */
   readonly position: number
@@ -14,23 +14,23 @@ export interface ProcessSnapshot {
   readonly fields: ProcessFields
 }
 
-/** A call that a handler has made, with its stack. */
+/** A send, write, timer or similar action of a handler, with the stack trace that locates it in the source. */
 export interface HandlerCall {
-  /** The number of trace events before this call. If the call is itself an event, this is its id. */
+  /** The number of trace events before this action of a handler. If the action is itself traced, as a send is, this is its event id. */
   readonly position: number
-  /** The event that was being handled. */
+  /** The id of the event whose handler made the call. */
   readonly event: number
   readonly node: string
-  /** `write` changes stored data, `result` is a note or the end of an operation, and `other` is a timer, a read or a log line. */
+  /** What the handler did: `write` changes stored data, `result` is `env.note` or an operation's outcome, `other` is a timer, read or log line. */
   readonly kind: 'write' | 'result' | 'send' | 'other'
   /** The description of a call that is not a trace event, such as `sets the timer retry to 50 ms`. */
   readonly text?: string | undefined
   readonly stack: Error | undefined
 }
 
-/** An assignment of another value to a field of a process. */
+/** An assignment that changed a field of a process, with its stack trace. */
 export interface FieldWrite {
-  /** The event that was being handled. */
+  /** The id of the event whose handler assigned the field. */
   readonly event: number
   readonly field: string
   readonly stack: Error
@@ -45,7 +45,7 @@ interface ObservedNode {
   readonly env: { readonly disk?: unknown; readonly host?: unknown } | null
 }
 
-/** The largest numbers of values that are read: in one field after one step, and in a whole run. They bound the cost of a trace. */
+/** Limits on the cost of state snapshots: how many nested values are copied per field and event, and in a whole run. */
 const MAX_VALUES_PER_FIELD = 2_000
 const MAX_VALUES_PER_RUN = 3_000_000
 const MAX_COPY_DEPTH = 8
@@ -56,37 +56,37 @@ const TOO_LARGE_PLACEHOLDER = '(too large to follow)'
 
 /** Debugging data about processes, such as state snapshots and stacks, that reports show beside the trace. It does not affect the digest. @internal */
 export class ProcessLog {
-  /** Unchanged parts are shared with the snapshot before, so two snapshots are compared quickly. */
+  /** The state of each process after each event that changed it. Unchanged parts are shared between snapshots, so comparing them is fast. */
   readonly snapshots: ProcessSnapshot[] = []
-  /** The beginning of the recovery phase, ms, and the servers that can communicate in it. */
+  /** The recovery phase after fault injection: its start time, ms, and the servers that can communicate in it (`core`). */
   fairPhase: { readonly from: number; readonly core: readonly string[] } | undefined
-  /** The timers that were set at the end of the run, by node. */
+  /** The names of the timers that were still pending at the end of the run, by node. */
   readonly timers = new Map<string, readonly string[]>()
   /** The nodes that are not clients. */
   readonly servers = new Set<string>()
-  /** The servers whose method `serve` has no parameter for the request id. */
+  /** The servers whose `serve` handler does not take the request id parameter, and so cannot use it to detect duplicates. */
   readonly ignoreIds = new Set<string>()
-  /** The console output of handlers in a quiet run, by the number of events that were recorded by then. */
+  /** The suppressed console output of handlers, keyed by its position in the trace. */
   readonly printed = new Map<number, { readonly node: string; readonly text: string }[]>()
-  /** The first lookup of each unknown host by a program, by the number of events that were recorded by then. */
+  /** The host names that programs failed to resolve, keyed by the trace position of the first attempt. */
   readonly lookups = new Map<number, { readonly node: string; readonly hosts: readonly string[] }>()
-  /** The calls of `env` that have ended with an error, by the number of events that were recorded by then. */
+  /** The `env` calls that threw an error, such as writes to a full disk, keyed by their position in the trace. */
   readonly refusals = new Map<number, (FailedEnvCall & { readonly node: string })[]>()
-  /** The effects of handlers, with their stacks. A long run has only some of them. */
+  /** The sends, writes and other actions of handlers, with their stack traces. For a long run, only some are kept. */
   calls: HandlerCall[] = []
   /** The captured variables of processes that are written as closures, for the HTML report. */
   closures: ProcessLog | undefined
-  /** The last assignments to process fields, if a second run has recorded them. */
+  /** The last assignments to process fields, with their stack traces. Undefined unless the run was repeated to record them. */
   assignments: readonly FieldWrite[] | undefined
   /** The full stack of the error that caused the first violation. The violation's own stack omits directories and columns. */
   errorStack: string | undefined
-  /** The `sim` calls of a story (scripted test), each with the number of trace events before it. */
+  /** The steps of a scripted test, such as `sim.advance(100)`, each with its position in the trace. */
   readonly story: { readonly position: number; readonly at: number; readonly text: () => string }[] = []
-  /** The nodes of a lab's grader. */
+  /** In a course exercise (lab), the nodes that run the grader's code rather than the student's. Their state is not recorded. */
   grader: readonly string[] = []
   /** The time limit of each liveness check, ms, by its name. */
   liveness: ReadonlyMap<string, number | undefined> = new Map()
-  /** The decoder that the scenario has for the traffic of programs. */
+  /** The scenario's `network.decode` option, which converts raw network bytes for display. */
   decode: ((bytes: Uint8Array) => unknown) | undefined
   privateFieldsOf: (value: object) => readonly (readonly [string, unknown])[] = () => []
   private readonly hostsSeen = new Map<string, number>()
@@ -96,15 +96,15 @@ export class ProcessLog {
   private leftInField = 0
   /** The objects not to copy: the ancestors of the current value (to avoid cycles), and the environment. */
   private skipped: unknown[] = []
-  /** The names of the getters of each object. Looking for them at each step would take most of the time. */
+  /** Caches each object's getter names, which snapshots must skip. Finding them after every event would dominate the cost. */
   private readonly getters = new WeakMap<object, readonly string[]>()
 
-  /** Whether the copying budget has lasted for the whole run. Otherwise a late event without a snapshot may have changed fields. */
+  /** Whether state snapshots cover the whole run. False once `MAX_VALUES_PER_RUN` is used up: later state changes are then not recorded. */
   get isComplete(): boolean {
     return this.leftInRun > 0
   }
 
-  /** Records the fields of a process after a step, if they have changed. A hosted program has fields only if it has a view. */
+  /** Takes a snapshot of a process's fields after an event, if they have changed. A Node.js program is skipped unless it exposes its state. */
   look(node: ObservedNode, position: number): void {
     const { id, role, env } = node
     const process = getNodeState(node)
@@ -126,7 +126,7 @@ export class ProcessLog {
     this.snapshots.push({ position, node: id, fields })
   }
 
-  /** Records a line of the console. Output of checks has no node, and belongs to no step. */
+  /** Records a line of a handler's console output. Output without a node, such as that of checks, is ignored. */
   print(node: string | undefined, position: number, text: string): void {
     if (node === undefined || this.linesLeft-- <= 0) return
     if (!this.printed.get(position)?.push({ node, text })) this.printed.set(position, [{ node, text }])
@@ -157,7 +157,7 @@ export class ProcessLog {
       )
   }
 
-  /** Copies a field of the process itself, within the limit for one field. */
+  /** Copies one top-level field of a process. Returns a placeholder if it contains too many nested values. */
   private field(value: unknown, before: unknown): unknown {
     if (before === TOO_LARGE_PLACEHOLDER) return before
     const { length } = this.skipped
@@ -166,7 +166,7 @@ export class ProcessLog {
       const copy = this.copy(value, before, MAX_COPY_DEPTH - 1)
       return this.leftInField > 0 ? copy : TOO_LARGE_PLACEHOLDER
     } catch {
-      // A proxy may throw when it is read outside a handler.
+      // Reading a Proxy outside a handler may throw. Keep the field's previous snapshot in that case.
       this.skipped.length = length
       return before
     } finally {
@@ -174,7 +174,7 @@ export class ProcessLog {
     }
   }
 
-  /** Returns a copy of a value, or the earlier copy if it is equal. */
+  /** Deep-copies a value for a state snapshot. If nothing has changed, it returns the previous copy, `before`. */
   private copy(value: unknown, before: unknown, depth: number): unknown {
     if (--this.leftInField <= 0 || typeof value === 'function') return undefined
     if (typeof value !== 'object' || value === null || value === before) return value
@@ -220,7 +220,7 @@ export class ProcessLog {
       const old = before?.[name]
       let copy = depth === MAX_COPY_DEPTH ? this.field(part, old) : this.copy(part, old, depth - 1)
       if (this.leftInField <= 0 && depth < MAX_COPY_DEPTH) break
-      // Handlers, callbacks and the environment are omitted, unless a collection holds them or they replace a value.
+      // Functions and other uncopyable values are omitted. Show a placeholder for promises, collection entries and fields that had a value.
       if (copy === undefined && (isCollection || old !== undefined || isNativePromise(part)))
         copy = getPlaceholder(part)
       if (copy === undefined && !isMap(value)) continue
@@ -230,7 +230,7 @@ export class ProcessLog {
     return isSame && Object.keys(before!).length === entries.length ? before! : Object.fromEntries(entries)
   }
 
-  /** Returns all fields of an object that has private ones, or of a process that offers its state with `toJSON`. */
+  /** Returns an object's fields plus its `#private` ones and, for a process, those from `toJSON()`; undefined if there is nothing to add. */
   private withHidden(value: object, depth: number): Map<unknown, unknown> | undefined {
     const ownPrivate = isPlain(value) ? [] : this.privateFieldsOf(value)
     const offered = depth === MAX_COPY_DEPTH ? readToJsonFields(value) : []
@@ -271,7 +271,7 @@ function readToJsonFields(process: { toJSON?(): unknown }): [string, unknown][] 
 /** Returns whether an object is a promise or a random stream, whose fields say nothing about its process. */
 const isOpaque = (value: object): boolean => 'then' in value || ('chance' in value && 'pick' in value)
 
-/** Returns a placeholder for a value that is not copied, so that its collection keeps the entry. */
+/** Returns a stand-in, such as "a function", for a value that a snapshot cannot copy, so that its array or map still shows the entry. */
 function getPlaceholder(value: unknown): unknown {
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return value

@@ -8,7 +8,7 @@ export class Digest {
   private low = 0x5eed
   private high = 0xbed
 
-  /** Adds an event with two multiplications. Each half of the hash changes the other. This code is on the kernel's hot path. */
+  /** Mixes an event into the hash. This runs for every event, so it uses just two multiplications, with each 32-bit half feeding the other. */
   add(kind: number, time: number, node: number, peer: number, content: number): void {
     const low = Math.imul(this.low ^ time ^ (kind << 27), 0x9e3779b1)
     const high = Math.imul(this.high ^ content ^ (node << 16) ^ peer ^ (low >>> 15), 0x85ebca77)
@@ -16,12 +16,12 @@ export class Digest {
     this.high = high
   }
 
-  /** Returns eight bits of the current digest: enough to find where two runs differ. */
+  /** Eight bits of the current hash. Traces store them after each event, which is enough to find where two runs diverge. */
   get lowByte(): number {
     return this.low & 0xff
   }
 
-  /** Returns sixteen hexadecimal digits. */
+  /** Returns the hash as sixteen hexadecimal digits. */
   toString(): string {
     return toHex(this.high) + toHex(this.low)
   }
@@ -40,7 +40,7 @@ export function digestOf(digests: readonly string[]): string {
   return all.toString()
 }
 
-/** Records the events of a world: always the rolling digest, and the full trace on request. @public */
+/** Records a simulation's events. It always hashes them into the run's digest, and optionally stores them as a trace. @public */
 export class Recorder implements Observer {
   readonly digest = new Digest()
   readonly trace: Trace | null
@@ -51,9 +51,9 @@ export class Recorder implements Observer {
 
   /**
    * @param nodeIds - the names of the nodes, by their index
-   * @param keep - whether to keep the full trace and the trail of the digest
-   * @param around - moments, ms; only the events nearest to them are kept. Default: all events
-   * @param nextOn - returns the number of the message that is being sent on a link
+   * @param keep - whether to store the events as a trace, in addition to hashing them
+   * @param around - virtual times, ms; only the events nearest to them are kept. Default: all events
+   * @param nextOn - returns the per-link sequence number of the message that is being sent
    */
   constructor(
     nodeIds: () => readonly string[],

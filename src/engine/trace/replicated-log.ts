@@ -1,6 +1,6 @@
-/** The log of a server: the terms of its entries, and how many of them are committed. @public */
+/** A server's replicated log, as in Raft, after a change: the terms of its entries, and how many are committed. @public */
 export interface LogChange {
-  /** ms of virtual time. */
+  /** The time at which the log changed, ms of virtual time. */
   readonly at: number
   readonly node: string
   /** The index of the first entry; larger than 1 after a snapshot. */
@@ -18,12 +18,12 @@ const TERM_FIELD_NAMES = ['term', 'epoch', 'view'] as const
 const COMMIT_FIELD_NAMES = ['commitIndex', 'committed', 'committedIndex'] as const
 const SNAPSHOT_FIELD_NAMES = ['snapshotIndex', 'lastIncludedIndex'] as const
 
-/** Returns whether a field can change what `findReplicatedLog` returns. */
+/** Returns whether a process field with this name holds a replicated log or its commit index, such as `log` or `commitIndex`. */
 export function isPartOfLog(name: string): boolean {
   return ([...LOG_FIELD_NAMES, ...COMMIT_FIELD_NAMES] as readonly string[]).includes(name)
 }
 
-/** Finds the log of a process: an array whose entries have a term, or an object that contains one with the index of its snapshot. */
+/** Finds a Raft-style log among a process's fields by common names: an array of entries with terms, or `{ entries, snapshotIndex }`. */
 export function findReplicatedLog(process: object): Omit<LogChange, 'at' | 'node'> | undefined {
   const fields = process as LogFields
   const value = LOG_FIELD_NAMES.map((name) => fields[name]).find(
@@ -35,7 +35,7 @@ export function findReplicatedLog(process: object): Omit<LogChange, 'at' | 'node
   const before =
     SNAPSHOT_FIELD_NAMES.map((name) => (value as LogFields)[name]).find((one) => typeof one === 'number') ?? 0
   const numbers = entries.map(getEntryTerm)
-  // A placeholder at index 0 gives the first entry the index 1.
+  // Skip the dummy entry that many implementations keep at index 0 to make their log 1-based.
   if (numbers.length > 0 && !numbers[0]) numbers.shift()
   if (!numbers.every((term) => term !== undefined)) return undefined
   const committed = COMMIT_FIELD_NAMES.map((name) => fields[name]).find((one) => typeof one === 'number')

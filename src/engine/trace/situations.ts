@@ -3,19 +3,19 @@ import { listDataFields, getMessageLabel } from '../kernel/label.js'
 import { EventKind, type Observer } from '../kernel/observer.js'
 import type { Micros } from '../kernel/time.js'
 
-/** The number of different situations after which a run records no more. */
+/** The maximum number of distinct behaviours (combinations of event, outputs and resulting state) that one run records as coverage. */
 const MAX_SITUATIONS = 2_000
 
 /**
- * Collects the situations of a run. A situation is an event that a process has handled, with the kinds of its effects and the words and
- * booleans in its fields afterwards: "a `vote` arrived, it wrote to disk and sent `voted`, and is now `follower`". Numbers do not count, so a
- * protocol has a limited number of situations, and a campaign can tell whether it still reaches new ones.
+ * Measures coverage as a set of situations. A situation combines a handled event, the kinds of its outputs, and the process's string and boolean
+ * fields afterwards: "a `vote` arrived, it wrote to disk and sent `voted`, and is now `follower`". Numbers are ignored, so a protocol has a
+ * limited number of situations, and one can tell whether more seeds still reach new ones.
  */
 export class SituationCoverage implements Observer {
   readonly reached = new Set<number>()
-  /** The hash of each node's current event so far. */
+  /** By node index, a running hash of the current event's type and of the sends and writes that it has caused. */
   private readonly current: number[] = []
-  /** The hash of the effect that each node had last. An effect that is repeated counts once. */
+  /** By node index, the hash of the last send, write or other trace entry. Consecutive equal ones, as in a broadcast, count once. */
   private readonly last: number[] = []
   private readonly fields = new WeakMap<object, readonly string[]>()
   private readonly hashes = new Map<string, number>()
@@ -50,7 +50,7 @@ export class SituationCoverage implements Observer {
       else if (typeof value === 'string') situation = mix(situation, this.hashOf(value))
     }
     this.current[node] = this.last[node] = 0
-    // Short numbers keep journals small.
+    // Keep only 24 bits of the hash, because these numbers are written to the journal file of seed results.
     if (this.reached.size < MAX_SITUATIONS) this.reached.add(situation >>> 8)
   }
 

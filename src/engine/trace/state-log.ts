@@ -20,8 +20,8 @@ const MAX_SHOWN_ITEMS = 4
 const MAX_STRING_LENGTH = 40
 
 /**
- * Formats a value of a process as short text. A container is shown by its size and its last elements, which change most. The function never
- * calls a getter, and visits no more of the value than it shows.
+ * Formats a process field's value as short text. A collection is shown by its size and its last elements, which change most. It never calls a
+ * getter, and visits no more of the value than it shows.
  */
 function showState(value: unknown, depth = MAX_FORMAT_DEPTH): string {
   if (typeof value === 'string')
@@ -46,9 +46,9 @@ function showState(value: unknown, depth = MAX_FORMAT_DEPTH): string {
 }
 
 /**
- * Returns the fields that are state. The environment, its disk and getters are excluded.
+ * Returns an object's data fields for display, without `env`, `disk` and getters.
  *
- * @param isCollection - whether functions are entries, and not handlers
+ * @param isCollection - whether to include fields that hold functions, because they are data rather than methods
  */
 function listStateFields(value: object, isCollection = false): [name: string, value: unknown][] {
   return Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(
@@ -103,10 +103,10 @@ function takeLastItems<Part>(
 
 /** The fields of a process that changed in one event. @public */
 export interface StateChange {
-  /** ms of virtual time. */
+  /** The time of the state change, ms of virtual time. */
   readonly at: number
   readonly node: string
-  /** The new values, as short text. Contains all fields if the process has just started or the window begins. */
+  /** The changed fields' new values, as short text. The first entry after a restart, or in the recorded time window, has all fields. */
   readonly fields: Readonly<Record<string, string>>
 }
 
@@ -131,19 +131,19 @@ export interface States {
   readonly window: StateWindow
   readonly changes: readonly StateChange[]
   readonly roles: readonly RoleChange[]
-  /** The logs of servers, such as those of Raft, within the window. */
+  /** The changes of the servers' replicated logs, as in Raft, within the recorded time window. */
   readonly logs?: readonly LogChange[]
-  /** The last view of each process that declares one. @internal */
+  /** The last result of `toView()` for each process that has this method. @internal */
   readonly views?: readonly LastView[]
 }
 
-/** The view of a process at the end of a run, or before its crash. @internal */
+/** The display state (`toView()`) of a process at the end of a run, or before its crash. @internal */
 export interface LastView extends ViewCopy {
   readonly id: string
   readonly isDown: boolean
   /** The node's wall clock at the end of the run, ms. */
   readonly clock: number
-  /** The log entries that the node's view has ever shown as committed. */
+  /** The log entries that the node's `toView()` has ever marked as committed. */
   readonly committed: readonly ViewBox[]
 }
 
@@ -184,7 +184,7 @@ export class StateLog implements States {
     { readonly process: object; readonly fields: Map<string, unknown> }
   >()
   private begun = false
-  /** For each node that reports no role, the fields that diagrams could show as its role. */
+  /** For each node without a field such as `role`, a tracker of other enum-like fields that diagrams could show instead. */
   private readonly unnamed = new Map<string, RoleFieldFinder>()
 
   constructor(
@@ -202,7 +202,7 @@ export class StateLog implements States {
     this.recordFields(node, at)
   }
 
-  /** Stores the last views. For each server that reports no role, it uses an enum-like field as the role. @internal */
+  /** Finishes the recording: stores each process's last `toView()` result, and infers roles for servers that report none. @internal */
   end(micros: number): void {
     for (const { id, process, clock } of this.nodes) {
       const view = this.$lastView.get(id)
@@ -244,7 +244,7 @@ export class StateLog implements States {
     const { role, values } = copyView(view)
     this.$committed.look(id, values)
     for (const [name, value] of Object.entries({ ...(role !== undefined && { role }), ...values })) {
-      // Skip quorums: their names change, as in "votes in term 3", so old ones would stay listed forever.
+      // Skip quorum fields. Their names change, as in "votes in term 3", and removed fields are not tracked, so old ones would stay listed.
       if (isQuorum(value)) continue
       const text = formatViewValue(value)
       if (known.fields.get(name) !== text) known.fields.set(name, (changed[name] = text))

@@ -4,13 +4,13 @@ import type { MessageFormat } from './message-format.js'
 import { ProcessLog } from './process-log.js'
 import { isSameData } from './same-data.js'
 
-/** The base-2 logarithm of the rows per chunk. Most traces are short, and allocating larger chunks would cost more than the run. */
+/** Trace storage grows in chunks of 2^10 events. Most traces are short, and allocating larger chunks would cost more than the run. */
 const CHUNK_SHIFT = 10
 const CHUNK_SIZE = 1 << CHUNK_SHIFT
 const CHUNK_MASK = CHUNK_SIZE - 1
 const MAX_TRAIL_EVENTS = 10_000_000
 
-/** Stores rows of seven numbers and a reference. It grows by chunks, so it never copies data. `bench/ping-pong.ts` measures its speed. */
+/** Stores trace events in columns of typed arrays. It grows by adding chunks, so it never copies data. See `bench/ping-pong.ts` for its speed. */
 class TraceColumns {
   length = 0
   private readonly times: Float64Array[] = []
@@ -35,7 +35,7 @@ class TraceColumns {
     if (row === 0) this.addChunk()
     this.lastTimes[row] = time
     const at = row << 1
-    // Kind, node and peer are small, so they share one word. They are shifted so that NONE (-1) is preserved.
+    // Pack kind (6 bits), node and peer (13 bits each) into one word. Adding 1 to the indexes makes NONE (-1) fit.
     this.lastNumbers[at] = (kind << 26) | (((node + 1) & 0x1fff) << 13) | ((peer + 1) & 0x1fff)
     this.lastNumbers[at + 1] = cause
     this.lastOrdinals[row] = ordinal
@@ -62,7 +62,7 @@ class TraceColumns {
     return this.numbers[row >> CHUNK_SHIFT][((row & CHUNK_MASK) << 1) + 1]
   }
 
-  /** Returns the number of a message on its link; NONE for other events and unknown rows. */
+  /** Returns the per-link sequence number of an event's message; NONE if the event has no message, or does not exist. */
   ordinal(row: number): number {
     return this.ordinals[row >> CHUNK_SHIFT]?.[row & CHUNK_MASK] ?? NONE
   }
@@ -84,7 +84,7 @@ class TraceColumns {
 }
 
 /**
- * Eight bits of the rolling digest after each event. Two runs differ where their trails differ, so the first difference can be found
+ * Stores one byte of the run's rolling hash after each event. Comparing two such sequences locates the event at which two runs diverge,
  * without storing the events of either run.
  */
 class DigestTrail {
@@ -100,7 +100,7 @@ class DigestTrail {
     this.bytes[this.length++] = byte
   }
 
-  /** Returns the number of events up to the first difference from another trail. */
+  /** Returns the number of leading events whose hash bytes are equal in both runs. */
   commonWith(other: DigestTrail): number {
     const end = Math.min(this.length, other.length)
     let at = 0
@@ -108,7 +108,7 @@ class DigestTrail {
     return at
   }
 
-  /** Returns two hexadecimal digits for each of the first ten million events, so that a failure file stays within its limit. */
+  /** Returns the per-event hash bytes in hexadecimal. It stops after ten million events, to keep failure files within their size limit. */
   toString(): string {
     let text = ''
     for (let i = 0; i < Math.min(this.length, MAX_TRAIL_EVENTS); i++)
@@ -117,7 +117,7 @@ class DigestTrail {
   }
 }
 
-/** Returns the index of the first event at which two hexadecimal digest trails differ; undefined if they are equal. @public */
+/** Returns the index of the event at which two runs diverge, given each one's `trace.trail.toString()`; undefined if they are equal. @public */
 export function partingOf(one: string, other: string): number | undefined {
   if (one === other) return undefined
   let at = 0
@@ -125,17 +125,17 @@ export function partingOf(one: string, other: string): number | undefined {
   return at / 2
 }
 
-/** A part of a run whose events are omitted from an excerpt. Times are in ms. @public */
+/** A time range whose events are omitted from a partial trace (`Excerpt`). Times are in ms. @public */
 export interface Gap {
   readonly from: number
   readonly to: number
-  /** The number of messages sent during the gap. */
+  /** The number of messages sent during the omitted time range. */
   readonly messages: number
-  /** The number of notes and log lines written during the gap. */
+  /** The number of `env.note` entries and log lines in the omitted time range. */
   readonly lines: number
 }
 
-/** Returns whether an event is the arrival or the loss of a message. Its cause is then the event of the sending. */
+/** Returns whether an event is the delivery or the loss of a message. The `cause` of such an event is the message's send event. */
 export function isArrival(kind: number): boolean {
   return kind === EventKind.deliver || kind === EventKind.drop
 }
@@ -148,22 +148,22 @@ export interface TraceEvent {
   /** The time of the event, ms of virtual time. */
   readonly at: number
   readonly node?: string
-  /** The other node of a message. */
+  /** The receiver for a `send` event, and the sender for a `deliver` or `drop` event. */
   readonly peer?: string
   /**
-   * For a message between two nodes: its number on its link, from 0. The `losses` and `delays` of a plan name it by this number. Its `send`
-   * has the same number as its `deliver` and `drop`.
+   * The message's sequence number on its link, from 0, which is the same in its `send`, `deliver` and `drop` events. A plan's `losses` and
+   * `delays` identify messages by this number.
    */
   readonly n?: number
   /** The event that caused this one. */
   readonly cause?: number
-  /** The message, timer name, note…, frozen. */
+  /** The event's read-only data, depending on its kind: the message, the timer's name, the log line and so on. */
   readonly payload: unknown
 }
 
-/** A request that had to wait at a service. @public */
+/** What became of a request that had to wait in a service's queue. @public */
 export interface Wait {
-  /** The event in which the request was processed or rejected; absent if neither happened before the end of the run or the node. */
+  /** The id of the event in which the queued request was processed or rejected; absent if the run ended or the node went down first. */
   readonly turn?: number
   /** Whether the request was rejected. */
   readonly refused?: boolean
@@ -171,15 +171,15 @@ export interface Wait {
 
 /** Everything recorded of one run, stored in columns. @public */
 export class Trace {
-  /** Eight bits of the rolling digest after each event. Two runs differ where their trails differ. */
+  /** One byte of the run's rolling hash after each event, for locating where two runs diverge. */
   readonly trail = new DigestTrail()
-  /** Requests that had to wait at a `Service`, by the event of their arrival. An excerpt has none. */
+  /** The requests that were queued at a `Service`, keyed by the id of their delivery event. Empty in a partial trace. */
   readonly waits = new Map<number, Wait>()
   /** @internal */
   processes = new ProcessLog()
-  /** The formats of the messages of servers, by node. @internal */
+  /** The wire protocol decoder of each server, by node id. @internal */
   formats: ReadonlyMap<string, MessageFormat> = new Map()
-  /** The `TraceReader` with which reports read the messages of hosted programs. @internal */
+  /** The `TraceReader` with which reports decode the network traffic of simulated Node.js programs. @internal */
   reader: object | undefined
   private readonly columns = new TraceColumns()
 
@@ -193,12 +193,12 @@ export class Trace {
     return this.columns.length
   }
 
-  /** The gaps of omitted events. Only an excerpt has any. */
+  /** The time ranges whose events were omitted. Empty unless this is a partial trace (`Excerpt`). */
   get gaps(): readonly Gap[] {
     return []
   }
 
-  /** @param ordinal - for a sent message: its number on its link */
+  /** Appends an event to the trace. @param ordinal - for a send event, the message's sequence number on its link */
   add(
     kind: number,
     time: number,
@@ -237,8 +237,8 @@ export class Trace {
   }
 
   /**
-   * Returns whether an event equals one of another whole trace, if all earlier events are equal. Their positions and causes are not
-   * compared. @internal
+   * Returns whether an event equals an event of another complete trace, assuming that all earlier events are equal. Their ids and causes are
+   * not compared. @internal
    */
   equals(id: number, other: Trace, otherId: number): boolean {
     const a = this.columns

@@ -1,4 +1,4 @@
-/** Decides what the studio and reports show of a process. */
+/** Reads and normalises the display state that a process returns from `toView()`, for reports and the browser UI. */
 import type { Process, View } from '../kernel/process.js'
 
 /** Returns the result of a process's `toView`. Errors are caught, because they must not change the run. */
@@ -16,10 +16,10 @@ export type ViewQuorum = Extract<View[string], { readonly needs: number }>
 export type ViewLease = Extract<View[string], { readonly until: number }>
 export type ViewChoice = Extract<View[string], { readonly state: string }>
 
-/** A field of a `View`, normalised to one of the shapes that reports can draw. */
+/** A field of a process's `toView()` result, normalised to a shape that reports can render: text, log entries, quorum, lease or enum. */
 export type ViewValue = string | readonly ViewBox[] | ViewQuorum | ViewLease | ViewChoice
 
-/** The view of a process at one moment. It shares nothing with the process. */
+/** A normalised deep copy of a process's `toView()` result, unaffected by later changes of the process. */
 export interface ViewCopy {
   readonly role: string | undefined
   readonly values: Readonly<Record<string, ViewValue>>
@@ -52,7 +52,7 @@ function formatScalar(value: unknown): string {
 
 const formatScalars = (list: unknown): string[] => (Array.isArray(list) ? list.map(formatScalar) : [])
 
-/** Normalises a field of a `View`. The field may have any type, because views are also written in plain JavaScript. */
+/** Normalises a field of a `toView()` result. It accepts any value, because the process may be written in untyped JavaScript. */
 function normalizeField(value: unknown): ViewValue {
   if (Array.isArray(value))
     return value.every((one) => typeof one === 'string') ? value.join(', ') || '–' : value.map(toViewBox)
@@ -74,7 +74,7 @@ function toViewBox(value: unknown): ViewBox {
 
 const MAX_BOXES = 6
 
-/** Returns a value of a view as text. */
+/** Formats a field of a `toView()` result as text, such as "n1 n2 (needs 2)" for a quorum. */
 export function formatViewValue(value: ViewValue): string {
   if (typeof value === 'string') return value
   if (isQuorum(value)) return `${value.has.join(' ') || '–'} (needs ${value.needs})`
@@ -109,7 +109,7 @@ const MAX_ROLE_VALUES = 5
 
 /** Finds a field to show as the role of a process that reports none: a boolean or enum-like field that changes during the run. */
 export class RoleFieldFinder {
-  /** The changes of each field; null for a field that has another type or too many distinct values. */
+  /** The value history of each field that could serve as a role; null once it has proved not enum-like, or has too many distinct values. */
   private readonly fields = new Map<
     string,
     { readonly values: Set<string>; readonly changes: [at: number, text: string | undefined][] } | null
@@ -131,7 +131,7 @@ export class RoleFieldFinder {
     }
   }
 
-  /** Returns the changes of the field with the most values. */
+  /** The value history of the field that best serves as a role: the candidate with the most distinct values. */
   get best(): readonly (readonly [at: number, text: string | undefined])[] {
     const changing = [...this.fields.values()].flatMap((field) =>
       field && field.values.size > 1 ? field : [],

@@ -5,7 +5,7 @@ import { type NamedNodes, listNodeNames, resolveFaultNodes } from '../named-node
 import { validateFault } from '../validate.js'
 import type { FaultDefinition, FaultValues } from './definition.js'
 
-/** The kinds that a custom fault must not cause: they would outlast it, or must be known before the run begins. */
+/** The fault kinds that a custom fault's `causes` must not return: they would outlast the custom fault, or must be known before the run. */
 const FORBIDDEN_CAUSED_KINDS: ReadonlySet<string> = new Set(['twins', 'setting', 'custom'])
 
 /** Returns a custom fault's node and field values, in the form that the definition's callbacks receive. */
@@ -15,7 +15,7 @@ export const getFaultValues = ({ node, fields }: CustomFault): FaultValues<any> 
 /**
  * Returns the built-in faults that a custom fault causes, with absolute times. None lasts longer than the custom fault.
  *
- * @param limitsDowntime - whether the fault model has `mostDown`
+ * @param limitsDowntime - whether the fault model limits how many servers are down at once (`mostDown`)
  * @throws InputError if `causes` throws, gives two different results, or returns an invalid fault
  */
 export function expandCausedFaults(
@@ -62,7 +62,7 @@ function callCauses(field: string, causes: () => unknown): readonly unknown[] {
   )
 }
 
-/** Rejects caused faults that would bypass the nemesis's limits on how many servers are down. */
+/** Validates a fault returned by a definition's `causes`. Rejects forbidden kinds, and those that bypass the limits on stopped servers. */
 function assertCausableKind(field: string, data: unknown, limitsDowntime: boolean): void {
   const kind = (data as Partial<Fault> | null)?.fault
   if (typeof kind !== 'string') return

@@ -15,7 +15,7 @@ import { drawValue, describeExpectedValue, shrinkFieldValue } from './fields.js'
 /**
  * Resolves the group and role names in each definition's `nodes` to node ids.
  *
- * @param field - the field that contains the definitions
+ * @param field - the option name to show in error messages
  * @throws InputError for an unknown name
  */
 export function resolveDefinitionNodes(
@@ -36,7 +36,7 @@ export function resolveDefinitionNodes(
 /**
  * Validates a custom fault against its definition. Returns a copy with the definition's description and field order.
  *
- * @param definitions - with ids in `nodes`
+ * @param definitions - the scenario's custom fault definitions, with their `nodes` already resolved to node ids
  * @throws InputError naming the field, what was found, and what is allowed
  */
 export function validateCustomFault(

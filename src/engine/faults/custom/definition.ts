@@ -31,7 +31,7 @@ export interface FaultDefinition<F extends FaultFields = any, P = any> {
   readonly fields?: F
   /** A description template for plans and event lists, with `{node}` and field names in braces. Default: the kind, the node and the fields. */
   readonly describe?: string
-  /** The nodes that the fault can target: ids, group names, `server` or `client`. Default: the targets of the nemesis. */
+  /** The nodes that the fault can target: ids, group names, `server` or `client`. Default: the nodes that the scenario's nemesis targets. */
   readonly nodes?: readonly string[]
   /** The largest number of these faults that a nemesis draws for one run. Default: 3. */
   readonly most?: number
@@ -91,7 +91,7 @@ export function defineFault<const F extends FaultFields = Record<never, never>, 
 export const isFaultDefinition = (value: unknown): value is FaultDefinition =>
   typeof value === 'object' && value !== null && 'kind' in value
 
-/** Returns whether faults of this kind have a duration. */
+/** Returns whether a custom fault kind lasts for a period of time, rather than being instantaneous. */
 export const hasDuration = ({ end, causes }: FaultDefinition): boolean =>
   end !== undefined || causes !== undefined
 
@@ -99,7 +99,7 @@ export const hasDuration = ({ end, causes }: FaultDefinition): boolean =>
 export const listFaultFields = ({ fields = {} }: FaultDefinition): [string, FaultField][] =>
   Object.entries(fields as FaultFields)
 
-/** Creates the plan entry of a custom fault, without `at` and `until`. */
+/** Creates the plain-data form of a custom fault, as stored in a fault plan, without its start and end times. */
 export function createCustomFault(
   { kind, describe }: FaultDefinition,
   node: string,

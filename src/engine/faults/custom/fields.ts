@@ -6,7 +6,7 @@ import type { FieldValue } from '../kinds/custom.js'
 interface FieldRange {
   readonly min: number
   readonly max: number
-  /** The distance between two values that are drawn. Default: 1. */
+  /** The spacing of the generated values: `min`, `min + step`, and so on. Default: 1. */
   readonly step?: number
 }
 
@@ -43,7 +43,7 @@ export function validateField(place: string, field: FaultField): void {
     throw invalidValue(`${place}.step`, 'a positive number that divides the range', step)
 }
 
-/** Returns what a field allows, for an error message; undefined if it allows this value. */
+/** Describes the valid values of a custom fault's field, such as "an integer from 1 to 10"; undefined if `value` is valid. */
 export function describeExpectedValue(value: unknown, field: FaultField): string | undefined {
   if (isChoiceArray(field))
     return field.includes(value as FieldValue) ? undefined : `one of ${field.map(formatValue).join(', ')}`
@@ -79,7 +79,7 @@ function getLastRangeIndex({ min, max, step = 1 }: FieldRange): number {
 
 function getRangeValue({ min, max, step }: FieldRange, index: number): number {
   if (step === undefined) return min + index
-  // Decimal fractions stay short: 0.3, and not 0.30000000000000004.
+  // Round away floating-point noise: 0.3, not 0.30000000000000004.
   const decimals = Math.min(100, Math.max(countDecimals(min), countDecimals(step)))
   return Math.min(max, Number((min + index * step).toFixed(decimals)) + 0)
 }

@@ -5,11 +5,11 @@ import type { EffectCounter } from '../kinds/site.js'
 import { getFaultValues } from './causes.js'
 import type { FaultDefinition } from './definition.js'
 
-/** The process of a node that hosts a Node program. */
+/** The wrapper process through which a simulated node runs an ordinary Node.js program. */
 interface HostedProgram {
-  /** Undefined until the program has started. */
+  /** The program's module exports; undefined until the program has started. */
   readonly exports: unknown
-  /** Calls code with the globals of the program. */
+  /** Runs a callback as part of the program, so that it sees the program's simulated globals. */
   act(work: () => void): Promise<void>
 }
 
@@ -39,7 +39,7 @@ export function injectCustom(
       hook(process, getFaultValues(fault), node.env as unknown as Env),
     )
   let isOver = false
-  /** The process on which `inject` has acted. */
+  /** The process instance that the fault was injected into. After a restart the node has a new one, which must not receive `end`. */
   let struck: Process | undefined
   const begin = (process: Process): unknown => {
     if (isOver || faultsHaveEnded() || (isProgram(node, process) && process.exports === undefined))
@@ -60,7 +60,7 @@ export function injectCustom(
 }
 
 /**
- * Calls a fault definition's callback. Errors are attributed to the fault, so that a hosted program's error handler cannot hide them.
+ * Calls a custom fault's `inject` or `end`. Its errors are reported directly, so that the tested program's error handler cannot hide them.
  *
  * @param use - receives the return value, after awaiting it if it is a promise
  * @returns a promise if the event has to wait for promises

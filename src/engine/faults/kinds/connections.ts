@@ -25,17 +25,17 @@ export type ConnectionFault =
   /** The node closes its idle connections gracefully, and stays up. */
   | (ConnectionFaultBase & { readonly fault: 'close-connections' })
   /**
-   * The node executes a request, but the connection ends instead of delivering the `nth` response. This happens `times` times, at intervals
-   * that count down from `nth` responses to 1 and then start over. Both default to 1.
+   * The node executes a request, but the connection ends instead of delivering the `nth` response. This happens `times` times, at shrinking
+   * intervals: with `nth: 3`, after 3, 2, 1, 3, 2, … responses. `nth` and `times` default to 1.
    */
   | (ConnectionFaultBase & {
       readonly fault: 'cut-answers'
       readonly by: (typeof DISCONNECT_MODES)[number]
       readonly nth?: number
       readonly times?: number
-      /** The part of the response that still arrives. Default: none. */
+      /** How much of the response reaches the client before the connection is cut. Default: none. */
       readonly delivers?: (typeof DELIVERED_PARTS)[number]
-      /** Spares the connections that are in use, and counts the responses of each new one from its beginning. */
+      /** Limits the fault to new connections. `nth` then counts the responses of each connection separately. */
       readonly connections?: 'new'
     })
   /**
@@ -52,7 +52,7 @@ export type ConnectionFault =
       readonly answer: (typeof HTTP_ERROR_RESPONSES)[number]
       readonly cut?: (typeof DISCONNECT_MODES)[number]
     })
-  /** A database's host name moves to a new writer. Open connections and the old address permanently lead to a read-only server. */
+  /** A database failover: the host name moves to a new primary. Open connections and the old address permanently lead to a read-only server. */
   | (NodeFaultBase & { readonly fault: 'demote' })
 
 const CONNECTION_FAULT_FIELDS = { ...NODE_FAULT_FIELDS, client: v.optional(nodeIdSchema) }
@@ -60,7 +60,7 @@ const formatChoices = (all: readonly unknown[]): string => all.map((one) => JSON
 const describeClient = (client: string | undefined, word = 'from'): string =>
   client === undefined ? '' : ` ${word} ${client}`
 
-/** Calls `act` with the connection fault hooks of a node, if the node is up and hosts a program. */
+/** Calls `act` with the hooks that disrupt a node's connections. Does nothing if the node is down or has no simulated sockets. */
 function applyToConnections({ world }: Site, node: SimNode, act: (faults: ConnectionFaults) => void): void {
   const faults: HostHooks['connectionFaults'] = node.up ? node.env?.host?.connectionFaults : undefined
   if (faults !== undefined) world.actInBackground(node, () => act(faults))
@@ -68,7 +68,7 @@ function applyToConnections({ world }: Site, node: SimNode, act: (faults: Connec
 
 const noop = (): void => undefined
 
-/** Activates a connection fault for one client or for all. The key includes the client, because a lookup finds only the first fault with a key. */
+/** Registers a connection fault on a server. The key includes the client, so that faults for different clients do not shadow each other. */
 const activateConnectionFault = (
   node: SimNode,
   kind: string,
@@ -150,11 +150,11 @@ export const connectionFaults: FaultSpecs<ConnectionFault> = {
     ],
     inject(site, { node: id, client, nth }, touch) {
       const node = site.world.nodeNamed(id)
-      // Exclude test clients by default: they would wait forever, and the server would be blamed.
+      // By default, leave test clients' connections alone: a silenced client would wait forever, which would look like a server bug.
       const others = site.world.nodes.filter(
         (one) => one !== node && (client === undefined ? one.role === 'server' : one.id === client),
       )
-      // Keep-alive probes are simulated only after this counter has changed.
+      // TCP keep-alive probes are simulated only for nodes whose fault counter has changed, so increment it.
       node.troubles++
       for (const other of others)
         if (nth === undefined || touch.touched === 0)

@@ -22,7 +22,7 @@ export type DiskFault =
   /** The node crashes, and restarts on a new machine with an empty disk. */
   | (NodeFaultBase & { readonly fault: 'new-disk' })
 
-/** Wraps an injector that damages stored data. It skips installed (real) servers, whose files are not on the simulated disk. */
+/** Makes a disk-damage fault a no-op on nodes that run a real server binary, whose files are not on the simulated disk. */
 const skipRealFiles =
   (inject: InjectFault<NodeFaultBase>): InjectFault<NodeFaultBase> =>
   (site, fault, touch) => {
@@ -31,7 +31,7 @@ const skipRealFiles =
     return touch.isNotApplied ? undefined : inject(site, fault, touch)
   }
 
-/** A fault whose damage shows only after a crash between a write and its flush. The crash is part of the drawn faults. */
+/** Defines a torn or partial write. It only matters if the node crashes between a write and its flush, so a crash is generated with it. */
 const defineDamagedWrite = <K extends 'torn-write' | 'partial-write'>(
   kind: K,
   describe: (node: string) => string,
@@ -95,7 +95,7 @@ export const diskFaults: FaultSpecs<DiskFault> = {
     inject(site, { node, by }, touch) {
       const end = impairDisk(site.disks.get(node)!, { kind: 'slow', by }, touch)
       const slow = site.world.nodeNamed(node)
-      // For hosted programs, the fault also slows all asynchronous `fs` functions.
+      // If the node runs a Node.js program, the fault also slows all asynchronous `fs` functions.
       const endForPrograms = slow.impose('disk-slow', by, () => touch.touched++)
       return () => {
         end()

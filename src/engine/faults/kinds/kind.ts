@@ -14,20 +14,20 @@ export interface NodeFaultBase extends FaultSpan {
   readonly node: string
 }
 
-/** The input to a fault kind's `draw`: random values that all kinds share, and the run's nodes and partition shapes. */
+/** The input for generating one random fault: values chosen in advance for any kind, and the run's nodes and partition shapes. */
 export interface DrawContext<Shape = string> {
   readonly span: { readonly at: number; readonly until: number }
   readonly node: string
   /** The links that a link fault affects. */
   readonly direction: { readonly from?: readonly string[]; readonly to?: readonly string[] }
-  /** A number in [0, 1). */
+  /** A random number in [0, 1), which each fault kind scales to its own severity, such as a loss rate. */
   readonly amount: number
   readonly servers: readonly string[]
   readonly clients: readonly string[]
   readonly shapes: readonly Shape[]
 }
 
-/** A fault without its times. */
+/** A fault without its start and end times. */
 export type WithoutTimes<F> = F extends unknown ? Omit<F, 'at' | 'until'> : never
 
 /** The links from any node in `from` to any node in `to`. */
@@ -40,7 +40,7 @@ export interface LinkEndpoints {
 export interface LinkFaultRole<F> {
   /** `blocks links`: no message passes while the fault lasts. `degrades links`: messages still pass, but later or less reliably. */
   readonly role: 'blocks links' | 'degrades links'
-  /** Returns a fault of these links. `drawDelay` returns a latency that the protocol will notice. */
+  /** Creates a fault on the given links. `drawDelay` returns a random latency that is long enough to affect the protocol. */
   readonly make: (ends: LinkEndpoints, random: RandomStream, drawDelay: () => Latency) => WithoutTimes<F>
 }
 
@@ -51,7 +51,7 @@ export interface NodeFaultRole<F> {
    * connections. `degrades node`: the node keeps running, with a worse disk, clock or processor.
    */
   readonly role: 'suspends node' | 'interrupts node' | 'degrades node'
-  /** Returns a fault of this node. Default: the faults of `draw`. */
+  /** Creates a fault on the given node. Default: the fault kind's random generator, `FaultSpec.draw`. */
   readonly make?: (node: string, random: RandomStream) => WithoutTimes<F>
 }
 
@@ -60,7 +60,7 @@ export interface MessageImpact {
   readonly messages: 'lost' | 'late'
   /** Returns the longest delay of a message, ms. Default: the length of the fault. */
   readonly longestDelay?: () => number
-  /** The link impairment, if random numbers decide which messages are lost or how late they are. */
+  /** The fault as the network applies it. Set only if the fault is probabilistic, such as 30 % loss or a random latency. */
   readonly byChance?: Trouble | undefined
 }
 
@@ -71,33 +71,36 @@ export interface MessageImpact {
  */
 export interface FaultSpec<F, Simpler = F> {
   /**
-   * The fields of the fault, except `fault`. Some names mean the same in all kinds: `node`, `from`, `to`, `groups` and `rule` contain its nodes,
-   * and `restartAfter`, `afterEffects` and `underWay` work as in `crash` and `clog`.
+   * The schemas of the fault's fields, except the tag `fault`. Generic code relies on some field names: `node`, `from`, `to`, `groups` and
+   * `rule` contain node ids, and `restartAfter`, `afterEffects` and `underWay` must work as in the kinds `crash` and `clog`.
    */
   readonly fields: v.ObjectEntries
-  /** Describes the effect and the targets in a few words, without the times. */
+  /** Describes a fault in a few words, without its start and end times, such as "pause n1". */
   readonly describe: (fault: F) => string
-  /** Draws the kind-specific values. Some kinds also add the crash that reveals their damage. */
+  /** Generates a fault of this kind with random parameters. Some kinds, such as `torn-write`, also return the crash that they need. */
   readonly draw: (random: RandomStream, drawn: DrawContext<never>) => readonly object[]
   /** Begins the fault in a run. Returns a function that ends it, if it has an end. */
   readonly inject: InjectFault<F>
   /** How long the fault may stop its node: until it ends, or permanently. Default: the node stays up. */
   readonly stopsNode?: 'until its end' | 'for good'
-  /** Whether the node does not recover when the faults end. Default: false. */
+  /** Whether the target node stays unavailable after fault injection ends, as with `kill`. Default: false. */
   readonly losesNode?: true
-  /** How fault generators use the kind during a run. They choose among all allowed kinds with the same `role`. Default: they never choose this kind. */
+  /**
+   * Makes this kind available to the generators that add faults mid-run. They ask for an effect, such as `blocks links`, and choose among the
+   * allowed kinds with that `role`. Default: the kind is never chosen this way.
+   */
   readonly strike?: LinkFaultRole<F> | NodeFaultRole<F>
-  /** Returns what a link fault does to messages. The shrinker merges and widens such faults. Default: it neither loses nor delays them. */
+  /** Returns whether a link fault loses or delays messages, so that the shrinker can merge and widen such faults. Default: it does neither. */
   readonly harm?: (fault: F) => MessageImpact | undefined
-  /** Returns shrink candidates for a fault, the simplest first. The shrinker always also tries removing `until`, fewer links and rounded `amounts`. */
+  /** Returns kind-specific shrink candidates, the simplest first. For all kinds, the shrinker also tries no end time, fewer links and rounding. */
   readonly simpler?: (fault: F) => Iterable<Simpler>
-  /** The numeric fields that the shrinker rounds. It first tries 1 for a field with the schema `rate`. Default: none. */
+  /** The names of the fault's numeric fields that the shrinker rounds. For a probability, it first tries 1. Default: none. */
   readonly amounts?: readonly (keyof F & string)[]
-  /** The probability of this kind, compared to others of its family. Default: 1. */
+  /** The relative probability of choosing this fault kind within its family, such as `nodes` or `disks`. Default: 1. */
   readonly weight?: number
   /**
-   * Set this for each new fault kind. The kind then has its own random stream, and is only in fault models that name it explicitly. Existing
-   * seeds therefore keep their faults.
+   * Marks an opt-in fault kind: it has its own random stream, and is only in fault models that name it explicitly. Set this on every kind
+   * that you add, so that existing seeds still generate the same faults.
    */
   readonly isNew?: true
 }
@@ -167,7 +170,7 @@ export const roundToThousandths = (value: number): number => Math.round(value * 
 
 // Shrinking of faults
 
-/** Returns the number with fewer significant digits, the fewest first; none for a number with a single digit. */
+/** Yields rounded versions of a number as shrink candidates: 1234 gives 1000, 1200 and 1230. */
 export function* shrinkDigits(value: number): Iterable<number> {
   for (let digits = 1; digits <= 4; digits++) {
     const rounder = Number(value.toPrecision(digits))

@@ -64,7 +64,7 @@ export function shrinkLatency(latency: Latency): Latency[] {
   return times.map((ms) => ({ model: 'constant', ms }))
 }
 
-/** Returns a typical latency of this model, ms. */
+/** Returns a representative value of a latency distribution, such as its mean or median, ms. */
 function getTypicalLatency(latency: Latency): number {
   switch (latency.model) {
     case 'constant':

@@ -50,7 +50,7 @@ export type LinkFault =
   | RateFault<'duplicate'>
   | (RateFault<'reorder'> & MessageTypeFilter & { readonly by: number })
   | (LinkFaultBase & { readonly fault: 'bandwidth'; readonly bytesPerSecond: number })
-  /** With `underWay`, it holds back only the messages that are in transit when it begins. Later messages overtake them. */
+  /** Holds messages back until the fault ends. With `underWay`, only messages already in flight are held, and later ones overtake them. */
   | (LinkFaultBase & { readonly fault: 'clog'; readonly underWay?: boolean })
   | RateFault<'corrupt'>
   | (FaultSpan & { readonly fault: 'rule'; readonly rule: PacketRule })
@@ -246,7 +246,7 @@ export function impairLinksBetween(
   const { nodes } = site.world
   const all = nodes.filter(({ id, name }) => id === name).map(({ id }) => id)
   const { from = all, to = all } = ends
-  // The bulk method handles neither a link that is named twice (and so impaired twice) nor the links of twins.
+  // The fast path, `imposeBetween`, supports neither duplicate ids (which impair a link twice) nor nodes with a second instance (twin).
   const isPlain = all.length === nodes.length && [from, to].every((ids) => new Set(ids).size === ids.length)
   if (isPlain) return site.network.imposeBetween(from, to, Object.assign(touch, { trouble }), spares)
   const links = from.flatMap((a) => to.filter((b) => a !== b && !spares?.(a, b)).map((b): Cut => [a, b]))

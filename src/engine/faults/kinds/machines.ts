@@ -51,7 +51,7 @@ function killProcess(site: Site, node: SimNode, why: string, ms: number | undefi
   return release
 }
 
-/** Defines a fault kind that hosted programs observe whenever they use the network while it is active. */
+/** Defines a fault kind that only sets a flag on the node. The simulated network APIs check the flag, and fail while it is set. */
 const defineNetworkOutage = <K extends 'refuse-connections' | 'dns-failure'>(
   kind: K,
   describe: (node: string) => string,
@@ -96,11 +96,11 @@ export const machineFaults: FaultSpecs<MachineFault> = {
       const release = holdDown(site, node)
       const { incarnation } = node
       world.stopWithin(node, toMicros(grace))
-      // The fault may end before the grace period does.
+      // If the fault ends during the grace period, the process is still up and cannot be restarted yet. So try again after the grace period.
       world.schedule(world.now + toMicros(grace), () => {
         if (node.incarnation === incarnation) restartIfAllowed(site, node)
       })
-      // The supervisor restarts the process when it has ended.
+      // Like a process supervisor, restart the process `restartAfter` ms after the grace period.
       if (ms !== undefined) world.schedule(world.now + toMicros(grace + ms), release)
       return release
     },

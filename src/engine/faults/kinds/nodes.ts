@@ -32,12 +32,12 @@ export type NodeFault =
   | (NodeFaultBase & { readonly fault: 'slow'; readonly by: number })
   | (NodeFaultBase & { readonly fault: 'flap'; readonly up: number; readonly down: number })
 
-/** An operator's command to a node. It is not a real fault. The process's method `operate` receives it. */
+/** An admin command, delivered to the process's method `operate`. It is not a failure, but is scheduled in the fault plan like one. */
 export interface OperatorFault extends NodeFaultBase {
   readonly fault: 'operate'
   /** The name of the command, such as `failover` or `repair`. The process defines the commands. */
   readonly command: string
-  /** The data of the command, as plain data. */
+  /** The command's argument, as plain data. */
   readonly given?: unknown
 }
 
@@ -171,9 +171,9 @@ export const operatorCommandSpec: FaultSpec<OperatorFault> = {
   },
   describe: ({ node, command, given }) =>
     `operator at ${node}: ${command}${given === undefined ? '' : ` ${JSON.stringify(given)}`}`,
-  // The scenario defines the commands; see `operator`.
+  // Admin commands are specific to a scenario, so only the user's `operator(…)` generates them.
   draw: () => [],
-  /** Gives a node a command. A node that is down does not receive it. */
+  /** Delivers the admin command to its node, unless the node is down. */
   inject({ world, changesCluster }, fault, touch) {
     if (changesCluster?.(fault, touch)) return
     const { node: id, command, given } = fault
@@ -189,9 +189,9 @@ export const operatorCommandSpec: FaultSpec<OperatorFault> = {
   },
 }
 
-/** Restarts a node this many ms after a crash between two of its effects. */
+/** Schedules a node's restart `ms` after it has crashed in the middle of a handler, between two sends or writes. */
 function restartAfterEffects({ world }: Site, node: SimNode, ms: number, release: () => void): void {
-  // On a slow node or disk, the effects before the crash still take time. The crash happens after them.
+  // On a slow node or disk, the handler's sends and writes before the crash finish later than `now`. Count the downtime from then.
   const crashed = Math.max(world.now, node.lastWords?.until ?? 0)
   world.schedule(crashed + toMicros(ms), release)
 }

@@ -27,10 +27,10 @@ export const partitionShapes = [
   'custom',
 ] as const
 
-/** @public */
+/** The name of a network partition's topology, such as `halves` or `bridge`. @public */
 export type PartitionShape = (typeof partitionShapes)[number]
 
-/** Two nodes can communicate if a group contains both. Nodes without a group can communicate with all others. */
+/** A network partition. Two nodes can communicate if one of the `groups` contains both. Nodes in no group can communicate with all others. */
 export interface PartitionFault extends FaultSpan {
   readonly fault: 'partition'
   readonly shape: PartitionShape

@@ -9,13 +9,13 @@ export interface Site {
   readonly disks: ReadonlyMap<string, SimulatedDisk>
   /** The number of faults that keep each node down. */
   readonly heldDown: Map<string, number>
-  /** The nodes that do not restart. */
+  /** The ids of the nodes that must never be restarted in this run, as after the fault `kill`. */
   readonly killed: Set<string>
   /** The nodes that are not available for recovery: killed, or with damaged records on their disks. */
   readonly lost: Set<string>
   /** The nodes that the fault `remove` has taken out permanently. The other nodes must recover without them. @internal */
   readonly removed?: Set<string>
-  /** Executes a command that changes the members of a cluster. Returns false for other commands. @internal */
+  /** Executes an admin command that changes the cluster's membership. Returns false for other commands. @internal */
   changesCluster?: (command: ClusterCommand, touch: EffectCounter) => boolean
   /** The time at which all faults end, ms. */
   readonly duration?: number
@@ -27,7 +27,7 @@ export interface ClusterCommand {
   readonly given?: unknown
 }
 
-/** Creates the initial fault injection state of a world. */
+/** Creates the initial fault injection state of a simulation, in which no node is down. */
 export function createFaultSite(world: World, network: Network, disks: Site['disks']): Site {
   return {
     world,
@@ -40,10 +40,10 @@ export function createFaultSite(world: World, network: Network, disks: Site['dis
   }
 }
 
-/** Counts the effects of one fault. */
+/** Counts the messages, writes or nodes that one fault has affected. 0 means that the fault had no effect. */
 export interface EffectCounter {
   touched: number
-  /** Whether the fault cannot reach its node. */
+  /** Whether the fault could not be applied, such as simulated disk damage at a server that uses real files. */
   isNotApplied?: boolean
 }
 
@@ -73,14 +73,14 @@ export function restartIfAllowed(site: Site, node: SimNode): void {
   if (!node.up && canNodeRun(site, node)) site.world.lifecycle.start(node)
 }
 
-/** Ends an event that would keep a node busy for too long, unless the node or its disk is still slow. */
+/** Cuts short a node's remaining busy time when a `slow` or `disk-slow` fault ends, unless another such fault is still active. */
 export function finishSlowEvent({ world, disks }: Site, node: SimNode): void {
   const disk = disks.get(node.id)!
   if (node.slowness > 0 || disk.condition('slow') !== undefined) return
   if (world.lifecycle.hasten(node)) disk.hasten(world.now)
 }
 
-/** Calls an action every `ms` with its sequence number, until the returned function is called. */
+/** Calls `action` now and then every `ms`, passing 0, 1, 2, …, until the returned function is called. */
 export function repeatEvery({ world }: Site, ms: number, action: (n: number) => void): () => void {
   let stopped = false
   const step = (n: number): void => {

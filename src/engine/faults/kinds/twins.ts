@@ -47,7 +47,7 @@ export const twinsSpec: FaultSpec<TwinsFault> = {
   isNew: true,
 }
 
-/** Yields shrink candidates in which all nodes, or one more node, communicate with both instances. */
+/** Yields shrink candidates of a `twins` fault, in which all peers, or one more peer, reach both instances of the duplicated node. */
 function* shrinkTwins(fault: TwinsFault): Iterable<TwinsFault> {
   const { groups } = fault
   if (groups.flat().length > 1) yield { ...fault, groups: [[], []] }
@@ -57,7 +57,7 @@ function* shrinkTwins(fault: TwinsFault): Iterable<TwinsFault> {
   }
 }
 
-/** Draws consecutive `twins` faults. Each one splits the other servers differently between the two instances. */
+/** Generates consecutive `twins` faults, which run a node twice. Each one divides the other servers anew between the two instances. */
 export function drawTwins(
   random: RandomStream,
   options: {
@@ -65,7 +65,7 @@ export function drawTwins(
     readonly servers: readonly string[]
     readonly at: number
     readonly until: number
-    /** The shortest and the longest time for which the groups stay the same, ms. */
+    /** The shortest and the longest time until the peers are divided anew between the node's two instances, ms. */
     readonly every: readonly [least: number, most: number]
   },
 ): TwinsFault[] {
@@ -75,7 +75,7 @@ export function drawTwins(
   for (let at = options.at; at < until;) {
     const end = Math.min(until, at + random.int(...every))
     const groups: [string[], string[]] = [[], []]
-    // One server in five communicates with both instances.
+    // Index 2 (a chance of one in five) puts the server in neither group, so that it reaches both instances of the node.
     for (const id of others) groups[Math.floor(2.5 * random.next())]?.push(id)
     faults.push({ at, until: end, fault: 'twins', node, groups })
     at = end

@@ -19,15 +19,15 @@ interface RecurringAction {
   readonly act: () => number
 }
 
-/** The approximate duration of a run's generated faults, in protocol timeouts. In a longer run, they begin at a random time. */
+/** The time reserved for generated faults, in multiples of the protocol's timeout. If a run is longer, its faults start at a random time. */
 const FAULT_WINDOW_IN_TIMEOUTS = 64
 
 /** The smallest step of virtual time, ms. */
 const TICK_MS = 0.001
 
 /**
- * Draws faults while a run is in progress. It only watches the run and adds ordinary faults, each for a later time. The same faults in a plan
- * therefore give the same run.
+ * Generates faults in response to what happens in a running simulation. It changes the run only by scheduling ordinary faults for a later
+ * time, so replaying these faults from a fixed plan reproduces the run.
  */
 export class Adversary implements RunContext {
   now = 0
@@ -36,12 +36,12 @@ export class Adversary implements RunContext {
   leader: NodeId | undefined
   readonly struck = new Map<NodeId, number>()
   private readonly series: RecurringAction[] = []
-  /** The time at which the next recurring action is due. */
+  /** The earliest time at which a callback registered with `repeat` is due, ms. */
   private due = Infinity
   private readonly messageListeners: Parameters<RunContext['onMessage']>[0][] = []
   private readonly handledListeners: (() => void)[] = []
   private readonly momentListeners: Parameters<RunContext['onMoment']>[0][] = []
-  /** The moment detector of each fault target, by node index. Empty unless a generator has called `onMoment`. */
+  /** By node index, the detectors of sends and state changes that may trigger a fault. Empty until a generator subscribes with `onMoment`. */
   private moments: readonly (TriggerDetector | undefined)[] = []
   private readsFields = false
   private hasBegun = false
@@ -75,7 +75,7 @@ export class Adversary implements RunContext {
   strike(effect: UntimedFault, length: number, lag?: number): boolean {
     const at = lag === undefined ? Math.floor(this.now) + 1 : roundToThousandths(this.now + TICK_MS + lag)
     const until = Math.min(this.scope.end, Math.ceil(at + Math.max(TICK_MS, length)))
-    // In Node 20, fields after a leading spread take twenty times as long.
+    // `Object.assign` is used for speed: in Node 20, `{ ...effect, at, until }` takes twenty times as long.
     const fault = this.scope.admit(Object.assign({}, effect, { at, until }))
     if (fault !== undefined) this.inject(fault)
     return fault !== undefined
@@ -122,13 +122,13 @@ export class Adversary implements RunContext {
     const view = env?.host?.shownState
     const sendsValues = env?.host?.sendsValues === true
     if (view !== undefined && !sendsValues) moments.compareView(view, this.scope.servers)
-    // The fields of a host process do not reflect the state of the hosted program.
+    // If the process only wraps a program, its own fields say nothing about that program's state, so they are not compared.
     const state = sendsValues ? view : env?.host === null ? process : null
     if (this.readsFields && state) moments.compare(state)
     for (const moment of moments.take()) for (const react of this.momentListeners) react(moment)
   }
 
-  /** Reads the clock, and returns whether faults may still be added. */
+  /** Updates `now` from the virtual clock, and returns whether faults may be added at this time. */
   private mayAddFaults(): boolean {
     if (this.world.now < this.origin) return false
     this.now = toMillis(this.world.now - this.origin)

@@ -13,21 +13,21 @@ export interface FaultTrigger {
   readonly isNew: boolean
   /** The receivers of the sent messages. */
   readonly receivers: NodeId[]
-  /** Whether the node is the leader. Absent unless the node's view reports a role. */
+  /** Whether the node is the leader. Absent unless the state that the node exposes has a `role` field. */
   readonly leads?: boolean
 }
 
-/** The number of sends after which a kind of message counts as routine for a node. */
+/** How often a node must have sent a message type before it counts as routine traffic, like heartbeats. */
 const MIN_ROUTINE_SENDS = 5
 
-/** Returns whether the value of a field may name a role or a phase. Names of nodes, ids and data usually have digits. */
+/** Returns whether a value looks like a role or phase, such as "leader". Strings with digits, such as "n1", are usually ids or data. */
 function isEnumLike(value: string | boolean): boolean {
   return typeof value === 'boolean' || (value.length <= MAX_LABEL_LENGTH && !/\d/.test(value))
 }
 
 /**
- * Detects a node's moments (possible fault triggers) without knowing the protocol. A node that begins to send a kind of message has usually
- * changed its role: a new leader begins to send heartbeats. A change of an enum-like field also suggests a new role.
+ * Detects good times to inject a fault at a node, without knowing the protocol. It looks for signs of a role change: the node begins to send
+ * another message type (a new leader sends heartbeats), or an enum-like field of its process changes.
  */
 export class TriggerDetector {
   /** How often the node has sent each kind of message, and when it last did, ms. */
@@ -37,7 +37,7 @@ export class TriggerDetector {
   private firstRole: unknown
   private process: object | undefined
   private fields: readonly string[] = []
-  /** The moments detected during the node's current event. */
+  /** The fault triggers (sends and state changes) detected during the node's current event. */
   private pending: FaultTrigger[] = []
 
   constructor(
@@ -52,12 +52,12 @@ export class TriggerDetector {
     if (known !== undefined) return void known.receivers.push(to)
     let kind = this.sentKinds.get(name)
     if (kind === undefined) this.sentKinds.set(name, (kind = { count: 0, at: -Infinity }))
-    // Routine messages also have short pauses, so they need a longer pause to count as new.
+    // A message type counts as new if the node has not sent it for a while. Frequent types, such as heartbeats, need a longer gap.
     this.add(name, now - kind.at >= (kind.count++ < MIN_ROUTINE_SENDS ? 0.5 : 1.25) * timeout, [to])
     kind.at = now
   }
 
-  /** Records a moment for each boolean or enum-like field of the process that has changed. */
+  /** Records a fault trigger, such as `role=leader`, for each boolean or enum-like field of the process that has changed. */
   compare(process: object): void {
     if (process !== this.process) this.fields = listDataFields(process)
     this.process = process
@@ -73,8 +73,8 @@ export class TriggerDetector {
   }
 
   /**
-   * Derives a hosted program's moments from changes of its view, because all its messages look alike. A new role counts as a broadcast, unless
-   * it is the member's initial role.
+   * Detects fault triggers from changes in the state that a program exposes (`view`), because its raw network data has no message types. A
+   * change of `role` is treated like a broadcast to all servers, unless the node returns to its initial role.
    */
   compareView(view: Readonly<Record<string, unknown>>, servers: readonly NodeId[]): void {
     const receivers = [...new Set(this.take().flatMap((moment) => moment.receivers))]
@@ -87,7 +87,7 @@ export class TriggerDetector {
       if (isSame) continue
       const rises = field === 'role' && value !== this.firstRole
       const name = typeof value === 'string' && isEnumLike(value) ? `${field}=${value}` : field
-      // A program may win an election in a later event than that of the last vote.
+      // Treat becoming leader as caused by a message (the last vote), even if the program only updates its role in a later event.
       const cause = rises && isLeader(view) ? 'message' : 'initiative'
       this.pending.push({
         name,
@@ -100,7 +100,7 @@ export class TriggerDetector {
     if ('role' in view) this.pending = this.pending.map((moment) => ({ ...moment, leads: isLeader(view) }))
   }
 
-  /** Returns and clears the moments detected during the last event. */
+  /** Returns and clears the fault triggers detected during the node's last event. */
   take(): readonly FaultTrigger[] {
     const { pending } = this
     if (pending.length > 0) this.pending = []

@@ -33,7 +33,7 @@ const periodicRestarts = createPeriodicNodeFaults([
 ])
 const periodicDegradation = createPeriodicNodeFaults(ACTIONS_BY_ROLE.degradeNode)
 
-/** Starts each generator with its probability, so that runs have different combinations. */
+/** Combines fault generators. Each is enabled with its own probability, so that different runs get different combinations. */
 function mixGenerators(
   ...parts: readonly (readonly [probability: number, generator: FaultGenerator])[]
 ): FaultGenerator {
@@ -47,7 +47,7 @@ function pickGenerator(...all: readonly FaultGenerator[]): FaultGenerator {
   return (context) => context.random.pick(all)(context)
 }
 
-// Reactive faults need role changes to react to, so each is combined with faults that target the leader.
+// The generators below inject faults when a node changes its role. Each is paired with faults on the leader, which provoke such changes.
 const leaderFaults = pickGenerator(startLeaderOutages, startLeaderOutages, muteLeaderBriefly)
 const leaderChangeMix = mixGenerators(
   [1, disruptNewLeaders],
@@ -96,7 +96,10 @@ const startMessageFaults: FaultGenerator = (context) => {
   pickGenerator(...(choices.length > 0 ? choices : [startPeriodicLinkFaults]))(context)
 }
 
-/** Starts faults whose damage only a specific request reveals. If the servers exchange no messages, there is no leader to target. */
+/**
+ * Starts a fault pattern whose damage stays hidden until a specific request arrives, such as state lost in a restart. If servers only talk to
+ * clients, there is no leader, so other patterns are chosen.
+ */
 const startLatentFaults: FaultGenerator = (context) => {
   const ofMemory = pickGenerator(receiverRestartMix, staleBroadcastMix)
   const ofLeaders = [

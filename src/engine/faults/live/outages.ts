@@ -20,7 +20,7 @@ function isolateClient(context: RunContext, client: NodeId): void {
   const ms = drawOutageDuration(context)
   if (servers.length === 0) return
   if (isCut) return createPartition([client], servers).forEach((effect) => context.strike(effect, ms, 0))
-  // Draw no random number if there is only one kind, so that existing seeds keep their faults.
+  // `random.pick` consumes a random number even for a single item, which would change the faults that existing seeds generate.
   const { make } = kinds.length === 1 ? kinds[0] : random.pick(kinds)
   context.strike(
     make({ from: [client], to: servers }, random, () => constant(Math.ceil(ms))),

@@ -14,7 +14,7 @@ import { filterAllowedActions, createPartition, type FaultAction, FAULT_ACTIONS 
 /** The average number of links that get their own recurring faults in a large cluster. */
 const MAX_LINKS = 32
 
-/** Returns the nodes between which messages are disturbed: the servers, and in some runs the clients. */
+/** Chooses the nodes whose links get faults: the servers, and in some runs the clients too. */
 function drawAffectedNodes({ random, scope }: RunContext): readonly NodeId[] {
   const needsClients =
     scope.needsClients || scope.servers.length < 2 || scope.targets.some((id) => scope.clients.includes(id))
@@ -36,7 +36,7 @@ function onFirstLinkUse(context: RunContext, begin: (from: NodeId, to: NodeId) =
 /**
  * Injects a fault repeatedly, with random gaps in between.
  *
- * @param length - the mean duration of a fault, in protocol timeouts
+ * @param length - the mean duration of a fault, in multiples of the protocol's timeout
  * @param share - the fraction of the time during which a fault is active
  */
 function repeatPeriods(
@@ -96,7 +96,7 @@ export function createLinkInjector(
 }
 
 /**
- * Loses, delays and duplicates single messages until the faults end, at rates that are drawn once.
+ * Returns a fault generator that loses, delays and duplicates messages until fault injection ends. The rates are chosen once per run.
  *
  * @param strength - 1 for heavy faults, less for background noise beside other faults
  */
@@ -115,7 +115,7 @@ export function createNetworkFaults(strength: number): FaultGenerator {
   }
 }
 
-/** Returns a generator that repeatedly applies a random subset of these fault actions to the target nodes. */
+/** Returns a fault generator that repeatedly disrupts the target nodes, with a random subset of the given actions (crash, pause, …). */
 export function createPeriodicNodeFaults(among: readonly FaultAction[]): FaultGenerator {
   return (context) => {
     const { random, scope } = context
@@ -130,7 +130,7 @@ export function createPeriodicNodeFaults(among: readonly FaultAction[]): FaultGe
   }
 }
 
-/** Injects consecutive partitions. Each lasts about one protocol timeout, or a few. */
+/** Injects one network partition after another. Each lasts roughly 0.5 to 4 times the protocol's timeout. */
 export const startPeriodicPartitions: FaultGenerator = (context) => {
   const { random, scope } = context
   const chosen = drawSubset(

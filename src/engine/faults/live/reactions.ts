@@ -6,12 +6,15 @@ import { filterAllowedActions, ACTIONS_BY_ROLE, type FaultAction, FAULT_ACTIONS 
 /** Injects a fault at the node that has just sent a message or changed its state. */
 type Reaction = (moment: FaultTrigger) => void
 
-/** The range of typical fault durations, in protocol timeouts. */
+/** A range of fault durations, in multiples of the protocol's timeout (such as its election timeout). */
 type DurationRange = readonly [least: number, most: number]
 
 const LONG_FAULT_RANGE: DurationRange = [1.2, 3.2]
 
-/** Draws a reaction with one or two fault actions. A run repeats them, because many bugs need the same thing to happen twice. */
+/**
+ * Chooses one or two ways to disrupt a node, and returns a callback that applies one of them. The choice is fixed for the run, because many
+ * bugs need the same fault twice.
+ */
 function drawReaction(
   context: RunContext,
   among: readonly FaultAction[],
@@ -46,20 +49,20 @@ function isBroadcast({ scope }: RunContext, { receivers }: FaultTrigger): boolea
   return receivers.length >= enough && receivers.filter((id) => scope.servers.includes(id)).length >= enough
 }
 
-/** Describes which moments trigger faults, and which faults they trigger. */
+/** Describes which sends and state changes of a node trigger faults, and which faults they trigger. */
 interface ReactionPattern {
-  /** Returns the probability that this kind of moment becomes a trigger. It is called at the first occurrence. */
+  /** Returns the probability that a type of send or state change triggers faults in this run. Called once, when that type first occurs. */
   readonly share: (first: FaultTrigger, isBroadcast: boolean) => number
   readonly strikes: readonly FaultAction[]
-  /** Whether all triggers share one reaction, which is usually immediate. */
+  /** Whether all triggering events share one choice of faults, usually injected without delay. Otherwise each event type gets its own. */
   readonly isUniform: boolean
-  /** Whether changes of process fields are triggers too. Default: false. */
+  /** Whether changes of process fields, such as `role`, trigger faults too. Default: false, so only sent messages do. */
   readonly readsFields?: true
   /** The fault durations. Default: long enough for the other nodes to consider the node failed. */
   readonly lengths?: DurationRange
 }
 
-/** Returns a generator that assigns reactions, such as "isolate the new leader", to some kinds of moments, and repeats them throughout the run. */
+/** Returns a fault generator that picks random rules such as "when a node becomes leader, isolate it", and applies them for the whole run. */
 function createReactiveGenerator(pattern: ReactionPattern): FaultGenerator {
   return (context) => {
     const { random } = context
@@ -97,21 +100,21 @@ export const disruptNewLeaders = createReactiveGenerator({
   isUniform: true,
 })
 
-/** Restarts a node right after it has sent an unusual message, and delays that message. */
+/** Restarts a node right after it has sent a message type that it had not sent recently, and delays that message. */
 export const restartAfterSend = createReactiveGenerator({
   share: ({ cause }, isBroadcast) => (cause === 'start' ? 0 : isBroadcast ? 1 : 0.1),
   strikes: [forget],
   isUniform: true,
 })
 
-/** Crashes a node while it handles an unusual message. */
+/** Crashes a node in the middle of handling a message whose type the sender had not sent recently, such as a vote request. */
 export const crashMidHandler = createReactiveGenerator({
   share: (_first, isBroadcast) => (isBroadcast ? 0.5 : 0.3),
   strikes: [interruptReceivers, abandon],
   isUniform: true,
 })
 
-/** The receivers of an unusual message restart just before it arrives, and keep only their stored state. */
+/** Restarts the receivers of an infrequent message, such as a vote request, just before it arrives, so that they lose their in-memory state. */
 export const restartBeforeDelivery = createReactiveGenerator({
   share: ({ cause }, isBroadcast) => (isBroadcast && cause !== 'message' ? 1 : 0.1),
   strikes: [restartReceivers],
@@ -126,7 +129,10 @@ export const partitionNewLeaders = createReactiveGenerator({
   lengths: [0.9, 1.4],
 })
 
-/** Restarts a node that initiates a new broadcast, and delays its messages. A node that joins in is treated the same, or loses its outgoing links. */
+/**
+ * Restarts a node that starts a broadcast on its own, as a candidate does, and delays the broadcast. A node that broadcasts in response to a
+ * message is treated the same, or loses its outgoing links.
+ */
 export const restartInitiators: FaultGenerator = (context) => {
   const { random } = context
   const among = filterAllowedActions(context, [alwaysForget, alwaysForget, mute])
@@ -142,7 +148,7 @@ export const restartInitiators: FaultGenerator = (context) => {
   })
 }
 
-/** Pairs random triggers with random fault actions. */
+/** Injects randomly chosen faults after randomly chosen types of sends and state changes. */
 export const reactRandomly = createReactiveGenerator({
   share: (_first, isBroadcast) => (isBroadcast ? 0.3 : 0.15),
   strikes: [
@@ -166,7 +172,7 @@ export const reactRandomly = createReactiveGenerator({
   readsFields: true,
 })
 
-/** Returns a generator that targets the current leader at intervals. Without a stable leader, it targets any node that sends. */
+/** Returns a fault generator that disrupts the current leader at intervals. Without a stable leader, it disrupts any node that sends. */
 function createLeaderFaults(all: readonly FaultAction[], lengths: DurationRange): FaultGenerator {
   return (context) => {
     const { random } = context

@@ -1,23 +1,23 @@
-/** Looks up the fault kinds that fault generators can use, by their `strike.role`. */
+/** Looks up fault kinds by their effect, such as `blocks links` or `suspends node`, for the generators that add faults mid-run. */
 import type { NodeId, RandomStream } from '../../kernel/index.js'
 import { drawFault } from '../draw-fault.js'
 import { type Fault, faultFamilies, type FaultKind, faultKinds, getFaultSpec } from '../fault.js'
 import type { LinkFaultRole, NodeFaultRole } from '../kinds/kind.js'
 import type { UntimedFault } from './run-context.js'
 
-/** A fault kind that generators apply to links. */
+/** A kind of link fault, with a function that creates such a fault for given links. */
 export interface LinkFaultFactory {
   readonly kind: FaultKind
   readonly make: LinkFaultRole<Fault>['make']
 }
 
-/** A fault kind that generators apply to a node. */
+/** A kind of node fault, with a function that creates such a fault for a given node. */
 export interface NodeFaultFactory {
   readonly kind: FaultKind
   readonly make: (node: NodeId, random: RandomStream) => readonly UntimedFault[]
 }
 
-/** All fault kinds, disk faults first. Existing seeds depend on this order. */
+/** All fault kinds, disk faults first. Reordering them would change which faults a given seed generates. */
 const ORDERED_FAULT_KINDS = [...new Set([...faultFamilies.disks, ...faultKinds])]
 
 export function findLinkKinds(role: LinkFaultRole<Fault>['role']): LinkFaultFactory[] {

@@ -6,7 +6,7 @@ import { createLinkInjector } from './periods.js'
 import type { FaultGenerator, RunContext } from './run-context.js'
 import { IN_FLIGHT_DELAY, FAULT_ACTIONS } from './strikes.js'
 
-/** The maximum number of message types that are considered in one run. */
+/** The maximum number of distinct message types per run that are candidates for type-specific loss or delay. */
 const MAX_MESSAGE_TYPES = 24
 
 /** Draws a maximum message delay, ms: from `least` round trips up to a few times the longest timer. */
@@ -16,7 +16,7 @@ function drawLongDelay({ random, roundTrip, longestTimer }: RunContext, least: n
   )
 }
 
-/** Makes many messages late by a few round trips, and a few by much more. Loses some. */
+/** Adds network jitter: delays many messages by a few round trips, delays a few by much more, and drops or duplicates some. */
 export const startJitter: FaultGenerator = (context) => {
   const { random, scope, roundTrip } = context
   const impose = createLinkInjector(context, [...scope.servers, ...scope.clients])
@@ -27,7 +27,7 @@ export const startJitter: FaultGenerator = (context) => {
   if (random.chance(0.6)) impose({ fault: 'loss', rate: rate(0.04, 0.3) })
   if (random.chance(0.25)) impose({ fault: 'duplicate', rate: rate(0.05, 0.3) })
   if (random.chance(0.5))
-    // A client sets its timer after its first message.
+    // The long delay depends on the longest timer seen so far. Wait one round trip, because clients set timers only after their first message.
     context.repeat(roundTrip, () => {
       impose({ fault: 'reorder', rate: rate(0.05, 0.3), by: drawLongDelay(context, 8) })
       return Infinity
@@ -53,8 +53,8 @@ export const impairMessageTypes: FaultGenerator = (context) => {
 }
 
 /**
- * Lets many broadcasts reach only a bare majority at first, and some of them even fewer nodes. Their other messages come much later. Unlike loss,
- * this gives each quorum other members and hardly slows the protocol down.
+ * Delays parts of many broadcasts, so that at first only a bare majority receives them, and sometimes even fewer nodes. Successive quorums then
+ * have different members, and the protocol is hardly slowed down, as it would be by message loss.
  */
 export const forceBareQuorums: FaultGenerator = (context) => {
   const { random, scope, roundTrip } = context
@@ -71,7 +71,7 @@ export const forceBareQuorums: FaultGenerator = (context) => {
   })
 }
 
-/** Lets some broadcasts reach one server first, which restarts after its response. So a quorum counts a process that no longer exists. */
+/** Delivers some broadcasts to one server first, and restarts it after it responds. The quorum then includes a response from before the restart. */
 export const restartFirstResponders: FaultGenerator = (context) => {
   const { random, scope, latency, roundTrip } = context
   if (!scope.allows(IN_FLIGHT_DELAY.kind) || !scope.allows('reorder')) return

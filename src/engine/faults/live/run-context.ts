@@ -4,7 +4,7 @@ import type { WithoutTimes } from '../kinds/kind.js'
 import type { FaultTrigger } from './fault-triggers.js'
 import type { FaultScope } from './scope.js'
 
-/** A fault without its times. */
+/** A fault without its start and end times. */
 export type UntimedFault = WithoutTimes<Fault>
 
 /** The interface of a running simulation for fault generators. All times are in ms. */
@@ -14,7 +14,7 @@ export interface RunContext {
   readonly now: number
   /** The usual latency of a message. */
   readonly latency: number
-  /** The time scale of this run's faults. It is usually the longest timer that servers have set so far. */
+  /** An estimate of the protocol's timeout, used to scale fault durations. It is usually the longest timer that servers have set so far. */
   readonly timeout: number
   /** The usual time from a message until its response. */
   readonly roundTrip: number
@@ -22,7 +22,7 @@ export interface RunContext {
   readonly longestTimer: number
   /** The leader that a fault has targeted most recently. */
   leader: NodeId | undefined
-  /** For each node, the end time of the last reactive fault that targeted it. */
+  /** For each node, when the last fault triggered by its own send or state change ends. Until then, the node triggers no more faults. */
   readonly struck: Map<NodeId, number>
   /**
    * Adds a fault, if the nemesis options and the fault model allow it.

@@ -7,14 +7,14 @@ import type { NamedNodes } from '../named-nodes.js'
 import { getAllowedKinds, type NemesisOptions, applyRestartAfter } from '../nemesis.js'
 import { listPeers, hasServerTraffic, type LinkUsage } from '../link-usage.js'
 
-/** The facts about a run that limit its faults. */
+/** The inputs that limit which faults may be added to a run: its nodes, fault model, duration and existing faults. */
 export interface FaultScopeBounds extends NamedNodes {
   readonly model: FaultModel
   /** The time during which faults are injected, ms. */
   readonly duration: number
   /** The faults that were planned before the run. */
   readonly planned: readonly Fault[]
-  /** The largest number of restarts that are drawn. */
+  /** The maximum number of generated faults that restart a process. */
   readonly mostRestarts: number
   /** The traffic measured in a trial run. Without it, servers are assumed to exchange messages. */
   readonly usage?: LinkUsage | undefined
@@ -27,14 +27,14 @@ const MAX_FAULTS = 500
 export class FaultScope {
   /** The nodes that faults target. */
   readonly targets: readonly NodeId[]
-  /** The servers and the clients that the nemesis option `spare` does not exclude. */
+  /** The servers that faults may affect: those not protected by the nemesis option `spare`. Likewise for `clients`. */
   readonly servers: readonly NodeId[]
   readonly clients: readonly NodeId[]
   /** The kinds of faults that are allowed. */
   readonly kinds: readonly FaultKind[]
   /** The time at which all faults have ended, ms. */
   readonly end: number
-  /** Whether only the links of clients carry messages. */
+  /** Whether link faults must include client links, because the servers send no messages to each other. */
   readonly needsClients: boolean
   private readonly reach: ReadonlySet<NodeId>
   private readonly targetSet: ReadonlySet<NodeId>
@@ -74,7 +74,7 @@ export class FaultScope {
     return this.kinds.includes(kind)
   }
 
-  /** Returns the nodes at the other ends of a node's links: the servers, or else the clients. */
+  /** Returns the servers that a node communicates with or, if there are none, the clients. */
   othersOf(node: NodeId): NodeId[] {
     const { usage } = this.bounds
     const peers = usage && new Set(listPeers(usage, node))
@@ -84,7 +84,7 @@ export class FaultScope {
     return servers.length > 0 ? servers : this.clients.filter(isOther)
   }
 
-  /** Returns whether faults may affect the link between two nodes: one of them is a target, and neither is spared. */
+  /** Returns whether faults may affect the link between two nodes: one is a fault target, and the option `spare` protects neither. */
   allowsLink(from: NodeId, to: NodeId): boolean {
     return this.reach.has(from) && this.reach.has(to) && (this.isTarget(from) || this.isTarget(to))
   }
@@ -93,7 +93,7 @@ export class FaultScope {
     return this.targetSet.has(node)
   }
 
-  /** Counts a fault, and returns it as it goes into the plan; undefined if it is not allowed. The caller chooses its nodes and links. */
+  /** Charges a fault to the run's limits, and returns it with `restartAfter` applied; undefined if it is not allowed. Its targets are not checked. */
   admit(drawn: Fault): Fault | undefined {
     if (this.isExhausted || !this.allows(drawn.fault) || drawn.at >= this.end) return undefined
     const { restartAfter } = this.options

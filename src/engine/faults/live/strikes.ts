@@ -6,7 +6,7 @@ import type { LinkEndpoints } from '../kinds/kind.js'
 import { type LinkFaultFactory, findLinkKinds, type NodeFaultFactory, findNodeKinds } from './roles.js'
 import { type UntimedFault, drawSubset, type RunContext } from './run-context.js'
 
-/** The target node and the timing of a fault action. */
+/** The node to disrupt, and when and for how long. */
 export interface ActionTarget {
   readonly node: NodeId
   /** The nodes to which the target has just sent a message. Default: none. */
@@ -17,16 +17,16 @@ export interface ActionTarget {
   readonly lag?: number | undefined
 }
 
-/** A fault action: one way to disrupt a node, with one or more faults. */
+/** One way to disrupt a node, such as isolating or restarting it. It injects one or more faults. */
 export interface FaultAction {
-  /** The fault kinds that must be allowed for this action. */
+  /** The fault kinds that this action needs. It is used only if the run allows all of them. */
   readonly kinds: readonly FaultKind[]
   readonly apply: (context: RunContext, target: ActionTarget) => void
-  /** Whether the node recovers immediately. Default: false. */
+  /** Whether the disrupted node is available again at once, as after an instant restart. Default: false. */
   readonly isBrief?: boolean
 }
 
-/** Creates a fault action whose faults all last for `target.length`. */
+/** Creates a `FaultAction` that injects all faults returned by `draw`, with the same start time and duration. */
 function createFaultAction(
   kinds: readonly FaultKind[],
   draw: (context: RunContext, target: ActionTarget) => readonly UntimedFault[],
@@ -50,7 +50,7 @@ export function createPartition(
 
 type TrafficDirection = 'out' | 'in'
 
-/** Creates a fault action for a node's outgoing or incoming links, with all or some of its peers. */
+/** Creates a `FaultAction` that impairs a node's outgoing or incoming links, to all of its peers or a random subset. */
 function createLinkAction(
   kind: FaultKind,
   way: TrafficDirection,
@@ -71,7 +71,7 @@ function createLinkAction(
 const createOneWayCut = (way: TrafficDirection): FaultAction =>
   createLinkAction('partition', way, ({ from, to }) => createPartition(from, to, true))
 
-/** Creates a fault action from a link fault kind. A latency fault delays all messages by the action's duration, so the receiver sees stale data. */
+/** Wraps a kind of link fault as a `FaultAction`. For a latency fault, the delay equals the fault's duration, so the receiver sees stale data. */
 const toLinkAction = ({ kind, make }: LinkFaultFactory, way: TrafficDirection): FaultAction =>
   createLinkAction(kind, way, (ends, length, random) => [
     make(ends, random, () => constant(Math.ceil(length))),
@@ -80,7 +80,7 @@ const toLinkAction = ({ kind, make }: LinkFaultFactory, way: TrafficDirection): 
 const toNodeAction = ({ kind, make }: NodeFaultFactory): FaultAction =>
   createFaultAction([kind], ({ random }, { node }) => make(node, random))
 
-/** Creates a fault action that cuts a node and `friends` others off from the remaining servers. Sometimes a client is cut off with them. */
+/** Creates a `FaultAction` that partitions a node, plus `friends()` random peers, from the other servers. Sometimes a client joins that side. */
 function createMinorityCut(friends: (context: RunContext, others: number) => number): FaultAction {
   return createFaultAction(['partition'], (context, { node }) => {
     const { random, scope } = context
@@ -105,7 +105,7 @@ export const IN_FLIGHT_DELAY = {
   on: (from: NodeId, to: NodeId): UntimedFault => ({ fault: 'clog', from: [from], to: [to], underWay: true }),
 } as const
 
-/** Delays the messages that a node has just sent, differently for each peer. The last targeted leader usually receives them last. */
+/** Delays the messages that a node has just sent, by a different time for each peer. The most recently disrupted leader usually waits longest. */
 const straggle: FaultAction = {
   kinds: [IN_FLIGHT_DELAY.kind, 'reorder'],
   isBrief: true,
@@ -129,7 +129,7 @@ const restart: FaultAction = {
   apply: (context, target) => crash.apply(context, { ...target, length: 0 }),
 }
 
-/** Crashes a node between two of its next effects, and restarts it at once. */
+/** Crashes a node in the middle of a handler, after its next 1 to 5 sends or writes, and restarts it at once. */
 const interrupt: FaultAction = {
   ...createFaultAction(['crash'], ({ random }, { node }) => [
     { fault: 'crash', node, afterEffects: random.int(1, 5), restartAfter: 1 },
@@ -178,7 +178,7 @@ function chainActions(
   }
 }
 
-/** Applies a fault action with a probability of 75 %. */
+/** Wraps a `FaultAction` so that it injects its faults only 75 % of the time. */
 function makeProbabilistic(strike: FaultAction): FaultAction {
   return {
     ...strike,
@@ -190,7 +190,7 @@ const delayResponses = createLinkAction('latency', 'in', (ends, length) => [
   { fault: 'latency', ...ends, extra: constant(Math.ceil(length)) },
 ])
 
-/** The fault actions that require specific fault kinds. */
+/** The named ways to disrupt a node. Each uses fixed fault kinds: `isolate` uses `partition`, for example. */
 export const FAULT_ACTIONS = {
   isolate,
   split,
@@ -198,13 +198,13 @@ export const FAULT_ACTIONS = {
   mute: createOneWayCut('out'),
   deafen: createOneWayCut('in'),
   straggle,
-  /** The node still receives old responses after the other nodes have timed out on it. */
+  /** Delays a node's incoming messages, then cuts its outgoing links. It still receives old responses after its peers have timed out on it. */
   fade: chainActions(
     delayResponses,
     createOneWayCut('out'),
     ({ random }, { length }) => length * random.between(0.1, 0.5),
   ),
-  /** The node's messages arrive after it has restarted and forgotten them. */
+  /** Delays a node's in-flight messages and usually restarts it, so that they arrive after it has lost its in-memory state. */
   forget: chainActions(straggle, makeProbabilistic(restart), () => 0),
   alwaysForget: chainActions(straggle, restart, () => 0),
   crash,
@@ -212,11 +212,11 @@ export const FAULT_ACTIONS = {
   interrupt,
   interruptReceivers,
   restartReceivers,
-  /** The receivers crash in the middle of the node's messages, and the node is isolated before it can repair their state. */
+  /** Crashes the receivers of a node's messages while they handle them, then isolates the sender before it can repair their state. */
   abandon: chainActions(interruptReceivers, isolate, ({ latency }) => 2 * latency),
 } satisfies Record<string, FaultAction>
 
-/** Fault actions by purpose: `suspendNode` has one for each fault kind that suspends a node. Link faults affect the node's outgoing messages. */
+/** Ways to disrupt a node, grouped by effect: `suspendNode` has one per fault kind that suspends a node. Link faults hit outgoing messages. */
 export const ACTIONS_BY_ROLE = {
   blockLinks: findLinkKinds('blocks links').map((one) => toLinkAction(one, 'out')),
   degradeLinks: findLinkKinds('degrades links').map((one) => toLinkAction(one, 'out')),

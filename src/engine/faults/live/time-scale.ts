@@ -10,21 +10,21 @@ interface TimerBucket {
 }
 
 /**
- * Learns the time scale of a protocol from the timers that its processes set. Faults that are much shorter go unnoticed, and faults that are
- * much longer leave time for only a few of them.
+ * Estimates a protocol's timeout from the timers that its processes set, in order to scale fault durations. Faults much shorter than the
+ * timeout go unnoticed, and only a few much longer ones would fit into a run.
  */
 export class TimeScaleEstimator {
-  /** The longest timer of any process that leaves room for a series of faults, ms. */
+  /** The longest timer that any process has set, ms. Timers above 1/8 of the fault injection period are ignored. */
   longestTimer = 0
   readonly roundTrip: number
-  /** The servers' measured failure detection time, or 0 if this run does not use it. It exceeds their timer durations if they count ticks. */
+  /** How long servers took to detect a partition in a trial run, ms; 0 if unused. It exceeds all timers if a timeout consists of several ticks. */
   private readonly patience: number = 0
   /** The servers' timers, bucketed by the bit length of their duration in ms. */
   private readonly serverTimers: (TimerBucket | undefined)[] = []
   private readonly clientTimers: (TimerBucket | undefined)[] = []
-  /** The longest time scale that leaves room for a series of faults, ms. */
+  /** The upper bound of the estimated timeout, ms: 1/8 of the fault injection period, so that several faults fit into a run. */
   private readonly most: number
-  /** The ratio of the fault time scale to the longest timer: `perTick` if all timers have similar durations, otherwise `perTimeout`. */
+  /** The multiplier from the longest timer to the estimated timeout: `perTick` if all timers have similar durations, otherwise `perTimeout`. */
   private readonly factors: { readonly perTick: number; readonly perTimeout: number }
   /** The number of non-empty buckets in `serverTimers`. */
   private magnitudes = 0
@@ -42,12 +42,12 @@ export class TimeScaleEstimator {
     this.most = duration / 8
     this.roundTrip = usage?.roundTrip ?? 2 * latency
     this.factors = {
-      // Some protocols count the ticks of one short timer.
+      // Some protocols time out after several ticks of one short timer, so their timeout is a multiple of that timer.
       perTick: random.chance(0.4) ? 1 : drawLogUniform(random, 1, 16),
-      // The longest timer is not always the one that matters.
+      // The longest timer is not always the failure detection timeout, so some runs try a shorter or longer estimate.
       perTimeout: random.chance(0.8) ? 1 : drawLogUniform(random, 1 / 8, 2),
     }
-    // The measurement is too low: the first server to react has the shortest timeout, and its last message came before the partition.
+    // Add 25 %, since the measured detection time is too low: it is that of the quickest server, whose timer began before the partition.
     if (usage?.patience !== undefined && random.chance(0.8)) this.patience = 1.25 * usage.patience
   }
 
@@ -56,7 +56,7 @@ export class TimeScaleEstimator {
     return this.magnitudes > 0
   }
 
-  /** Records that a process waits for this many ms. */
+  /** Records that a process has set a timer of this duration. */
   waits(isServer: boolean, ms: number): void {
     if (ms < 2 * this.latency || ms > this.most) return
     if (ms > this.longestTimer) this.longestTimer = ms
@@ -68,7 +68,7 @@ export class TimeScaleEstimator {
     timers.sum += ms
   }
 
-  /** The time scale of the run's faults, ms. It derives from server timers, or else from client timers, or else from the run's duration. */
+  /** The estimated timeout of the protocol, ms. It derives from server timers, or else from client timers, or else from the run's duration. */
   get timeout(): number {
     const longest = this.serverTimers.at(-1) ?? this.clientTimers.at(-1)
     const length = longest === undefined ? this.duration / 128 : longest.sum / longest.count

@@ -3,7 +3,7 @@ import { isOwnCode, findPackageFolder } from '../own-code.js'
 
 const MAX_STACK_FRAMES = 100
 
-/** The origin of a call that a handler has made. Fields are undefined if the stack does not show them. */
+/** Which Node API a handler has called, and from which source line. Fields are undefined if the stack trace does not show them. */
 export interface CallOrigin {
   /** The function of Node that was called, such as `getRandomValues()`. */
   readonly call: string | undefined
@@ -27,7 +27,7 @@ export function findCallOrigin(): CallOrigin {
   const isOuter = (frame: string): boolean => !isOwn(frame) && !frame.includes('node:')
   const first = frames.findIndex(isOuter)
   if (first === -1) return { call: undefined, line: undefined }
-  // The callers of the simulator, such as a test runner, did not make the call.
+  // Stop at seedbed's next frame: the code beyond it, such as a test runner, only started the simulation.
   const end = frames.findIndex((frame, i) => i > first && isOwn(frame))
   const outer = frames.slice(first, end === -1 ? undefined : end).filter(isOuter)
   const users = outer.find((frame) => !frame.includes('node_modules'))
@@ -54,20 +54,20 @@ export function captureShortStack(more = 0): Error {
   return call
 }
 
-/** Returns the frames of the user's code in a stack of `captureShortStack`, the innermost first. */
+/** Returns the frames of the user's code, innermost first, from a stack captured by `captureShortStack`. */
 export function getUserFrames(call: Error): string[] {
   const [, here = '', ...frames] = (call.stack ?? '').split('\n')
   // In a browser bundle, file paths do not distinguish the user's code from seedbed's.
   if (findPackageFolder(getFramePath(here)) === undefined) return []
   const isOwn = createOwnFrameTest(here)
-  // Frames below the event loop are async frames, not real callers. Vitest omits their prefix `async`.
+  // Cut the stack at Node's event loop. What follows are async frames, not real callers, and Vitest strips the `async` prefix that marks them.
   const loop = frames.findIndex((frame) => /node:internal\/(?:timers|process\/task_queues):/.test(frame))
   return frames
     .slice(0, loop === -1 ? undefined : loop)
     .filter((frame) => !isOwn(frame) && !/node:|node_modules|<anonymous>\)|at async /.test(frame))
 }
 
-/** Returns the function of Node that the frame at a position has called. Functions of this package may stand between them. */
+/** Returns the name of the Node API called by `frames[position]`, such as `randomUUID()`, skipping seedbed's frames in between. */
 function findNodeCall(frames: readonly string[], position: number): string | undefined {
   const frame = frames.slice(0, position).findLast((one) => one.includes('node:')) ?? ''
   const [, isNew = '', name, alias] =
@@ -83,7 +83,7 @@ function createOwnFrameTest(own: string): (frame: string) => boolean {
 
 const getFramePath = (frame: string): string => parseStackFrame(frame)?.path ?? frame
 
-/** Returns the innermost line of the hosted program that is running. A line of a package is returned only if there is no other. */
+/** Returns the `file:line` that the program under test is executing. It prefers the program's own code to code in `node_modules`. */
 export function findProgramLine(): string | undefined {
   const [here, ...frames] = captureFullStack()
   const isOwn = createOwnFrameTest(here)
@@ -91,7 +91,7 @@ export function findProgramLine(): string | undefined {
   return getFrameLocation(outer.find((frame) => !frame.includes('node_modules')) ?? outer[0])
 }
 
-/** Returns the package whose code has made the running call, unless the program's own code has. */
+/** Returns the npm package of the innermost caller outside seedbed and Node; undefined if that caller is the user's own code. */
 export function findCallingPackage(): string | undefined {
   const [here, ...frames] = captureFullStack()
   const isOwn = createOwnFrameTest(here)
@@ -102,7 +102,7 @@ export function findCallingPackage(): string | undefined {
 const getFramePackage = (frame: string): string | undefined =>
   /.*node_modules[/\\](?!\.vite)((?:@[^/\\]+[/\\])?[^/\\]+)/.exec(frame)?.[1]
 
-/** Returns the function of Node that the running hosted program has called, such as `spawn()`. */
+/** Returns the name of the Node API that the program under test is calling, such as `spawn()`. */
 export function findProgramCall(): string | undefined {
   const [here, ...frames] = captureFullStack()
   const isOwn = createOwnFrameTest(here)
@@ -110,7 +110,7 @@ export function findProgramCall(): string | undefined {
   return findNodeCall(frames, first)
 }
 
-/** Returns the complete stack from here on, including functions of the host. Does not change the stacks that a program sees. */
+/** Returns the current stack trace as lines, including seedbed's own frames. It bypasses any custom `Error.prepareStackTrace`. */
 export function captureFullStack(): string[] {
   const stacks = Error as { stackTraceLimit?: number; prepareStackTrace?: unknown }
   const { stackTraceLimit, prepareStackTrace } = stacks
@@ -121,8 +121,8 @@ export function captureFullStack(): string[] {
 }
 
 /**
- * Returns whether the running code only prepares the report of an error. The package source-map calls `Math.random` while jest formats a
- * stack, and `node:assert` opens the output to ask for its colours.
+ * Returns whether the running code is only formatting an error, so that its nondeterministic calls are harmless. For example, `source-map`
+ * calls `Math.random` while jest formats a stack, and `node:assert` opens the terminal to detect colour support.
  */
 export function isFormattingError(): boolean {
   return captureFullStack().some((frame) => /^[^(]*(prepareStackTrace|\bgetStd(out|err)\b)/.test(frame))

@@ -2,7 +2,7 @@
 import { isMap, isSet } from '../../input/any-realm.js'
 import { loadBuiltinModule } from './host.js'
 
-/** Node shows objects to this depth too. */
+/** The nesting depth to which logged objects are printed: the default of Node's `util.inspect`. */
 const MAX_INSPECT_DEPTH = 2
 const MAX_ITEMS = 100
 
@@ -14,7 +14,7 @@ export function formatConsoleLine(given: readonly unknown[]): string {
     .join(' ')
 }
 
-/** Shows plain data, maps and sets as Node does, for hosts without `node:util`. */
+/** A minimal `util.inspect` for plain data, maps and sets, for runtimes without `node:util`. */
 export function inspect(value: unknown, depth = 0): string {
   if (typeof value === 'string') return `'${value}'`
   if (typeof value === 'function') return '[Function]'

@@ -14,18 +14,18 @@ import { classifyRealWork } from './real-work.js'
 import type { GuardedEvent, CloseGuardHooks, LightGuardHooks, StoryGuardHooks } from './guard-hooks.js'
 
 export const guardState = {
-  /** The light guard of the world that is running, or whose promises are settling. */
+  /** The determinism guard of the running simulation, if it uses the fast (`light`) mode. It stays set while promises settle. */
   guard: null as LightGuardHooks | null,
-  /** The story (scripted test) whose code is running. */
+  /** The determinism guard of the scripted test (story) whose code is running. */
   story: null as StoryGuardHooks | null,
-  /** The nesting depth of `outsideHandlers` when the story's code began. A story's condition itself runs within `outsideHandlers`. */
+  /** The `outsideHandlers` nesting depth at which the scripted test's code runs. It is above 0 while a wait condition is evaluated. */
   depth: 0,
 }
-/** The world whose event loop is running under a close guard. All code that runs meanwhile was called by this world. */
+/** The precise (`close`) determinism guard of the simulation whose event loop is running. All code that runs meanwhile is attributed to it. */
 let runningWorld: CloseGuardHooks | null = null
 /**
- * The nesting depth of calls from handlers to observers, such as checks. Observers may read any clock. The number is stored on the global
- * object because a process may load this module twice: for the CLI, and for the scenario.
+ * The nesting depth of `outsideHandlers`. Above 0, observer code such as a check is running, which may read real clocks. The number is stored
+ * on the global object because a process may load this module twice: for the CLI, and for the scenario.
  */
 const observerDepth = shareAcrossRealms('watching', (realm) =>
   Object.assign(new realm.Object(), { calls: 0 }),
@@ -43,17 +43,17 @@ const resourceHook = hooks?.createHook({
     const site = getOriginEvent()
     if (site === null) return
     ResourceOriginMark.mark(resource, site)
-    // Most resources are promises. They need no closer check.
+    // Most async resources are promises, which start no real I/O or timers, so return early.
     if (type === 'PROMISE') return
     if (type === 'TickObject' || type === 'Microtask') return site.world.defers()
-    // Node itself schedules this Immediate, to resume the interrupted processing of ticks.
+    // After an uncaught error, Node itself schedules an Immediate to resume its `nextTick` queue. Do not blame the handler for it.
     if (tickQueue.interrupted && type === 'Immediate') return
     const work = classifyRealWork(type)
     if (work !== undefined && !isFormattingError()) site.world.startedRealWork(site, work)
   },
 })
 
-/** Marks a promise that a story creates, because a condition's promise may be rejected while the world runs. Both guard modes may call this. */
+/** Tags a promise created by a scripted test, so that a later unhandled rejection is attributed to the test and not to a simulated node. */
 function markStoryPromise(promise: object): void {
   const story = getActiveStory()
   if (story !== null && PromiseOwnerMark.owner(promise) === undefined) PromiseOwnerMark.mark(promise, story)
@@ -79,12 +79,12 @@ const isWorker = hostGlobals.WorkerGlobalScope !== undefined
 const isPage = !tracksPromises && !isWorker && nonNodeRuntime === undefined
 
 /**
- * Whether the determinism guard covers the promises that settle after each macrotask. It does not in a page with a `setImmediate` polyfill,
- * where handlers are guarded only until their first `await`.
+ * Whether nondeterministic calls can also be detected in promise callbacks. That is impossible in a web page with a `setImmediate` polyfill,
+ * where handlers are checked only until their first `await`.
  */
 export const canGuardPromises = !isPage || setAfterTurnListener(suspendGuard)
 
-// A web worker may receive messages between two macrotasks of a run. Their listeners do not belong to the run.
+// A web worker's `message` listeners may run between two macrotasks of a simulation. Exempt them from the determinism checks.
 if (isWorker) hostGlobals.addEventListener?.('message', suspendGuard)
 
 /** Returns whether the running code may belong to the surrounding web page rather than to the simulation. */
@@ -117,7 +117,7 @@ export function stopTracking(watch: 'close' | 'light'): void {
   if (stopLightAwaitHook === null && stopCloseAwaitHook === null) reporters.delete(reportToLocalGuard)
 }
 
-/** Returns the light guard of the running world. Returns null while an observer, such as a check, is running. */
+/** Returns the running simulation's fast-mode determinism guard. Returns null while an observer, such as a check, is running. */
 export function getLightGuard(): LightGuardHooks | null {
   return observerDepth.calls > 0 ? null : guardState.guard
 }
@@ -133,26 +133,26 @@ export function getActiveStory(): StoryGuardHooks | null {
   return guardState.story !== null && observerDepth.calls === guardState.depth ? guardState.story : null
 }
 
-/** Returns the event whose handler started the running code; null if no handler did. */
+/** Returns the simulated event whose handler started the running code, directly or through promises; null if no handler did. */
 function getOriginEvent(): GuardedEvent | null {
   if (observerDepth.calls > 0) return null
   if (runningWorld !== null) return runningWorld.site()
   return hooks === undefined ? null : (ResourceOriginMark.where(hooks.executionAsyncResource()) ?? null)
 }
 
-/** Returns the event to which the running code belongs; null if it belongs to no handler. */
+/** Returns the simulated event to attribute the running code to: its node's current event, or else the one that started it; null if none. */
 export function getCurrentEvent(): GuardedEvent | null {
   const started = getOriginEvent()
   const now = started?.world.site()
   return now?.node === started?.node ? (now ?? started) : started
 }
 
-/** Returns the event that started a promise, if a handler started it. */
+/** Returns the simulated event whose handler created a promise; undefined if other code created it. */
 export function getPromiseOrigin(promise: object): GuardedEvent | undefined {
   return ResourceOriginMark.where(promise)
 }
 
-/** Marks this world as the caller of all code from now on. Returns the previous caller. */
+/** Attributes all code from now on to this simulation. Returns the previous one, to pass to `leaveWorld`. */
 export function enterWorld(world: CloseGuardHooks): CloseGuardHooks | null {
   const before = runningWorld
   runningWorld = world
@@ -163,7 +163,7 @@ export function leaveWorld(before: CloseGuardHooks | null): void {
   runningWorld = before
 }
 
-/** Calls code that may start async resources, such as timers, and makes the light guard ignore these resources. */
+/** Runs code that may create real timers or I/O, without the determinism guard's fast mode counting these as signs of nondeterminism. */
 export function runUncounted(call: () => unknown): unknown {
   const guard = getLightGuard()
   if (guard === null) return call()
@@ -175,7 +175,7 @@ export function runUncounted(call: () => unknown): unknown {
   }
 }
 
-/** Calls code that only observes the run, such as a check or a log. The determinism guard ignores what it does, and its steps do not count. */
+/** Runs code that only observes the run, such as a check or a logger. It is exempt from determinism checks and the infinite-loop limit. */
 export function outsideHandlers<T>(call: () => T): T {
   observerDepth.calls++
   const turn = setActiveTurn(null)
@@ -189,7 +189,7 @@ export function outsideHandlers<T>(call: () => T): T {
   }
 }
 
-/** One nondeterminism reporter for each loaded copy of seedbed that guards a run, because any copy may be running the program. */
+/** The callbacks that report nondeterminism, one per loaded copy of seedbed. All are called, since any copy may own the current run. */
 const reporters = shareAcrossRealms('reporters', (realm) => new realm.Set<(sentence: string) => void>())
 
 function reportToLocalGuard(sentence: string): void {

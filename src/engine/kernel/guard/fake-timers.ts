@@ -13,7 +13,7 @@ export function unwrapFakeTimer<F>(found: F, name: string): F {
   return (found as { clock?: Record<string, F> } | undefined)?.clock?.[`_${name}`] ?? found
 }
 
-/** Returns whether `node:timers` contains fakes. Those of `node:test` are bound functions. */
+/** Returns whether a test runner has faked `node:timers`. Sinon-style fakes have a `clock` property; those of `node:test` are bound functions. */
 export function hasFakeTimersModule(): boolean {
   const timers = loadBuiltinModule<Record<string, Defer>>('node:timers')
   return (
@@ -24,16 +24,19 @@ export function hasFakeTimersModule(): boolean {
   )
 }
 
-/** Returns the host's `setImmediate`, even if a runner has replaced or removed it. Browsers have none. */
+/** Returns the real `setImmediate`, even if a test runner has faked or removed it. Returns undefined in browsers. */
 export function findRealSetImmediate(): Defer | undefined {
   const found = Reflect.get(globalThis, 'setImmediate') as Defer | undefined
-  // Node's own function has a getter here, and fakes have at most a value.
+  // The real `setImmediate` defines `util.promisify.custom` as a getter. Fakes lack it, or define it as a plain value.
   const promisified =
     found && Object.getOwnPropertyDescriptor(found, Symbol.for('nodejs.util.promisify.custom'))
   return promisified !== undefined && 'get' in promisified ? found : (recoverSetImmediate() ?? found)
 }
 
-/** Takes Node's class `Immediate` from a call of `scheduler.yield`, which no runner fakes. `node:test` keeps the original function private. */
+/**
+ * Rebuilds `setImmediate` when the original is unreachable, as under the fake timers of `node:test`. It obtains Node's internal class
+ * `Immediate` by calling `scheduler.yield`, which no test runner fakes.
+ */
 function recoverSetImmediate(): Defer | undefined {
   let Immediate: (new (callback: () => void) => object) | undefined
   const hook = loadBuiltinModule<AsyncHooks>('node:async_hooks')?.createHook({

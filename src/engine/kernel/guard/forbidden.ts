@@ -4,7 +4,7 @@ import { loadBuiltinModule } from './host.js'
 export interface ForbiddenFunction {
   readonly holder: Record<string, unknown>
   readonly key: string
-  /** The call as a program would write it. */
+  /** The function's qualified name for error messages, such as `Math.random`. */
   readonly call: string
   readonly instead: string
 }
@@ -14,15 +14,15 @@ export const CLOCK_ADVICE = 'ask env.now()'
 const TIMER_ADVICE = 'use env.setTimer(name, ms) or env.sleep(ms)'
 const NETWORK_ADVICE = 'use env.send or env.call'
 
-/** The advice for a member of a cluster that calls a real function of Node. */
+/** The error hint for when code under test reaches a real Node function instead of its simulated replacement. */
 export const IMPORT_ORDER_ADVICE =
   "a module may have saved this function before seedbed replaced it. Import 'seedbed/node' before that module, or let each member load it: cluster(file, { start })"
 
-/** The advice for a process that uses Node's clocks, timers or random numbers. */
+/** The error hint for a handler that uses Node's clocks, timers or random numbers instead of `env`. */
 export const USE_CLUSTER_ADVICE =
   "to run such code unchanged, start it with cluster of 'seedbed/node': servers: cluster(({ id, peers, send, onMessage }) => new YourServer(…))"
 
-/** The forbidden functions: the path of their object from `globalThis`, their names, and the advice. `node:` marks a built-in module. */
+/** The nondeterministic functions, as [owning object (a global path or a `node:` module), function names, what to use instead]. */
 const FORBIDDEN_FUNCTIONS: readonly (readonly [path: string, keys: readonly string[], instead: string])[] = [
   ['Math', ['random'], RANDOM_ADVICE],
   ['performance', ['now'], CLOCK_ADVICE],

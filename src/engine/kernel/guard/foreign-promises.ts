@@ -10,7 +10,7 @@ class PrivateFieldBase {
   }
 }
 
-/** Marks promises with the world that owns them. This private field is the light guard's only overhead, and other code cannot see it. */
+/** Tags a promise with the run that created it, in a `#private` field that user code cannot see. The fast determinism guard needs no more. */
 export class PromiseOwnerMark extends PrivateFieldBase {
   #whose: object
 
@@ -19,7 +19,7 @@ export class PromiseOwnerMark extends PrivateFieldBase {
     this.#whose = owner
   }
 
-  /** Marks a promise. Call it once for each promise, when the promise is created. */
+  /** Records which run or scripted test owns a promise. Call it only once per promise, when the promise is created. */
   static mark(promise: object, owner: object): void {
     new PromiseOwnerMark(promise, owner)
   }
@@ -30,8 +30,8 @@ export class PromiseOwnerMark extends PrivateFieldBase {
 }
 
 /**
- * Records which event started a promise or another async resource. Under a close guard, each promise has this private field, which other
- * code cannot see. It costs a third as much as a WeakMap entry (`npm run bench -- services`).
+ * Tags a promise or other async resource with the simulated event that created it, for the determinism guard's precise mode. The tag is a
+ * `#private` field, which user code cannot see, and costs a third as much as a WeakMap entry (`npm run bench -- services`).
  */
 export class ResourceOriginMark extends PrivateFieldBase {
   #site: GuardedEvent
@@ -64,8 +64,8 @@ const v8 = loadBuiltinModule<PromiseHooks>('node:v8')
 const util = loadBuiltinModule<NodeUtil>('node:util')
 
 /**
- * Reports a handler that waits for an unsettled promise that its run did not start: the seed does not decide when such a handler continues.
- * A settled promise is harmless, such as a constant of a module.
+ * Reports a handler that awaits a pending promise from outside its run, because the time at which it resumes is nondeterministic. Awaiting a
+ * settled promise, such as a module-level constant, is harmless.
  *
  * @param origin - returns the event whose code is running
  * @param line - returns the line that is running
@@ -89,9 +89,9 @@ export function watchAwaits(origin: () => GuardedEvent | null, line: () => strin
 }
 
 /**
- * Makes a light guard suspect nondeterminism when a handler awaits a pending promise that its run did not create.
+ * The fast version of `watchAwaits`: only flags the run as suspect when a handler awaits a pending promise from outside that run.
  *
- * @param watched - returns the world whose code is running
+ * @param watched - returns the determinism guard of the running simulation
  * @param other - receives the promises of all other code
  * @returns a function that stops the watch
  */

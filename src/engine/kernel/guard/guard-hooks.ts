@@ -2,50 +2,50 @@ import type { RealWork } from './real-work.js'
 import { EventKind } from '../observer.js'
 import { toMillis, type Micros } from '../time.js'
 
-/** The interface of a light guard, which only detects that a run may be nondeterministic. */
+/** The callbacks of the determinism guard's fast (`light`) mode, which only detects that a run may be nondeterministic. */
 export interface LightGuardHooks {
-  /** Whether a handler of the guarded world called the running code. */
+  /** Whether the running code belongs to a process's handler, rather than to the simulator itself. */
   readonly handles: boolean
   suspect(): void
-  /** Excludes this many async resources from the guard's count. */
+  /** Marks this many newly created async resources, such as real timers, as harmless, so that they do not count as nondeterminism. */
   discount(started: number): void
   strayRejection(error: unknown, promise: Promise<unknown>): void
 }
 
 /** The interface of the determinism guard of a story (scripted test). */
 export interface StoryGuardHooks {
-  /** Whether the story must avoid nondeterministic functions. */
+  /** Whether determinism checks are enabled for the scripted test. */
   readonly isOn: boolean
-  /** Reports a call of a nondeterministic function, and throws. @param instead - the advice that a handler would get */
+  /** Reports a call of a nondeterministic function, and throws. @param instead - the suggested replacement, such as "use env.sleep(ms)" */
   refuse(call: string, instead: string): never
-  /** Reports a read of the real clock, which is allowed: a story may measure its own duration. */
+  /** Warns about a read of the real clock. It is not an error, because a scripted test may measure its own duration. */
   readClock(call: string): void
   startedRealWork(work: RealWork): void
   strayRejection(error: unknown): void
 }
 
-/** The interface of a close guard, which reports the node and the event that caused nondeterminism. */
+/** The callbacks of the determinism guard's precise (`close`) mode, which reports the node and the event that caused nondeterminism. */
 export interface CloseGuardHooks {
   /** Whether the guarded run has ended. */
   readonly over: boolean
-  /** The event in progress at a node, if there is one. */
+  /** Returns the event that a node is currently handling; null between events. */
   site(): GuardedEvent | null
-  /** Reports that something depends on more than the seed, so the run cannot be trusted. */
+  /** Reports a determinism violation in an event, with `sentence` as the error message. */
   nondeterministic(site: GuardedEvent, sentence: string): void
-  /** Makes the event wait for a callback of `process.nextTick` or `queueMicrotask`. */
+  /** Called when a handler uses `process.nextTick` or `queueMicrotask`. Keeps the current event open until that callback has run. */
   defers(): void
-  /** Reports that a handler has started real work, such as a timer, whose end the seed does not decide. */
+  /** Reports that a handler has started a real timer or real I/O, whose completion time is nondeterministic. */
   startedRealWork(site: GuardedEvent, work: RealWork): void
   /** Reports the rejection of a promise that was neither returned nor awaited. */
   strayRejection(site: GuardedEvent, error: unknown, promise: Promise<unknown>): void
 }
 
 /**
- * An event in progress at a node: the place of a call, or the origin of a promise. Each event that starts promises has one object of this
- * class, and hardly any is ever read. It therefore keeps only the data of the description, and builds the text on request.
+ * Identifies the simulated event in which a call was made or a promise was created, for determinism errors. One is allocated for each event
+ * that creates promises, and hardly any is ever printed, so the description is built lazily.
  */
 export class GuardedEvent {
-  /** Whether the event's handler has returned a promise. If so, the handler may later await work that it has started. */
+  /** Whether the event's handler is async (has returned a promise), and so may still await the promises that it has created. */
   waits = false
 
   constructor(

@@ -4,15 +4,15 @@ import { catchRejections, releaseRejections } from './rejections.js'
 import type { CloseGuardHooks } from './guard-hooks.js'
 import { installTraps, removeTraps } from './traps.js'
 
-/** The number of running worlds, by mode of the determinism guard. */
+/** The number of running simulations in each mode of the determinism guard: precise (`close`), fast (`light`) and off. */
 const runningWorldCounts = { close: 0, light: 0, none: 0 }
-/** The number of active `runWithTrapsKept` calls, which keep the traps installed between runs. */
+/** The number of active `runWithTrapsKept` calls. While it is above 0, `Math.random`, `Date` and the like stay patched between runs. */
 let trapRetainCount = 0
 let keepsRejectionHandler = false
 
-/** Returns whether a light guard works in this runtime and is cheaper. If promises are tracked anyway, a close guard costs no more. */
+/** Returns whether the determinism guard's fast mode works here and saves time. It saves none if async hooks already track all promises. */
 export function canUseLightGuard(): boolean {
-  // In Bun and Deno, a handler's `nextTick` callbacks would end the process under a light guard.
+  // Exclude Bun and Deno: there, a handler's `nextTick` callbacks would end the process in the determinism guard's fast mode.
   return (
     canGuardPromises &&
     nonNodeRuntime === undefined &&
@@ -21,7 +21,7 @@ export function canUseLightGuard(): boolean {
   )
 }
 
-/** Installs the traps for nondeterministic functions when the first world starts. They stay until the last world ends. */
+/** Patches nondeterministic globals, such as `Math.random`, when the first simulation starts. They stay patched until the last one ends. */
 function acquireGuard(watch: keyof typeof runningWorldCounts): void {
   if (runningWorldCounts.close + runningWorldCounts.light + runningWorldCounts.none === 0) catchRejections()
   if (watch !== 'none' && runningWorldCounts.close + runningWorldCounts.light + trapRetainCount === 0)
@@ -36,7 +36,7 @@ function releaseGuard(watch: keyof typeof runningWorldCounts): void {
   if (runningWorldCounts.none === 0 && !keepsRejectionHandler) releaseRejections()
 }
 
-/** Keeps the traps installed until `work` has ended. Installing them anew for each run takes 6 % of the time of short runs. */
+/** Keeps `Math.random`, `Date` and the like patched until `work` has ended. Patching them for each run takes 6 % of the time of short runs. */
 export async function runWithTrapsKept<T>(work: () => Promise<T>): Promise<T> {
   if (runningWorldCounts.close + runningWorldCounts.light + trapRetainCount++ === 0) installTraps()
   try {
@@ -51,7 +51,7 @@ export function keepRejectionHandler(): void {
   keepsRejectionHandler = true
 }
 
-/** Runs a world's event loop, and attributes all code that runs meanwhile to that world. */
+/** Runs a simulation's event loop, and attributes any nondeterministic call made meanwhile to that simulation. */
 export function runInWorld(world: CloseGuardHooks, loop: () => boolean): boolean {
   const before = enterWorld(world)
   try {
@@ -61,7 +61,7 @@ export function runInWorld(world: CloseGuardHooks, loop: () => boolean): boolean
   }
 }
 
-/** Traps nondeterministic functions, and tracks promises if the runtime can, until `work` has ended. With `none`, it only catches uncaught errors. */
+/** Runs `work` while intercepting nondeterministic calls and, if possible, tracking promises. The mode `none` only catches uncaught errors. */
 export async function runGuarded<T>(
   work: () => Promise<T>,
   watch: keyof typeof runningWorldCounts,

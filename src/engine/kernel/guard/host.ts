@@ -17,7 +17,7 @@ export interface RuntimeGlobals {
     hrtime?: unknown
     nextTick?: unknown
     getBuiltinModule?: (name: string) => unknown
-    /** Runs the ticks and promise jobs that are due. */
+    /** Node's internal function that drains the `nextTick` and microtask queues. */
     _tickCallback?: () => void
     /** Treats an error as uncaught. Returns whether a listener has handled it. */
     _fatalException?: (error: unknown) => boolean
@@ -41,8 +41,8 @@ export interface AsyncHooks {
 const { bun, deno } = hostGlobals.process?.versions ?? {}
 
 /**
- * `Bun` or `Deno`, if that is the runtime. Their async hooks and inspector exist, but report nothing or fail later. Feature detection would
- * slow down all promises in Node, so the name decides.
+ * `Bun` or `Deno`, if that is the runtime. Their async hooks and inspector exist, but report nothing or fail later. They are detected by name,
+ * because testing whether async hooks work would slow down all promises in Node.
  */
 export const nonNodeRuntime = bun !== undefined ? 'Bun' : deno !== undefined ? 'Deno' : undefined
 
@@ -58,13 +58,14 @@ export function loadBuiltinModule<T>(name: string): T | undefined {
 
 type Realm = typeof globalThis
 
-/** Node's own global object. jest runs each test file with another one. */
+/** The global object of Node's main context. It differs from `globalThis` in jest, which runs each test file in a sandbox. */
 export const mainRealm =
   loadBuiltinModule<{ runInThisContext(code: string): Realm }>('node:vm')?.runInThisContext('globalThis') ??
   globalThis
 
 /**
- * Returns a value that all copies of this package in a thread share. In jest, a test loads `seedbed` in its sandbox, and `seedbed/node` outside it.
+ * Returns a value shared by all copies of this package in a thread, even across realms: jest loads `seedbed` inside its sandbox, and
+ * `seedbed/node` outside it.
  *
  * @param make - creates the value with the classes of the main realm, so that it keeps no sandbox in memory
  */
@@ -79,7 +80,7 @@ let fallbackResourceCount = 0
 
 /**
  * Returns how many async resources, such as timers and file reads, have been created so far. Each call of this function also adds one. In a
- * browser, it counts only these calls, because the traps find all other work.
+ * browser, only these calls are counted: real timers and I/O are detected by patching their globals instead.
  */
 export function countAsyncResources(): number {
   return hooks === undefined ? ++fallbackResourceCount : new hooks.AsyncResource('seedbed').asyncId()

@@ -14,7 +14,7 @@ export interface RemoteValue {
   readonly value?: unknown
 }
 
-/** A `#private` field, or an internal slot of V8 such as `[[Scopes]]`. A getter has no value. */
+/** A `#private` field, or an internal slot of V8 such as `[[Scopes]]`. `value` is absent for a getter. */
 export interface HiddenProperty {
   readonly name: string
   readonly value?: RemoteValue
@@ -23,7 +23,7 @@ export interface HiddenProperty {
 /** The variables of one scope, by name. */
 export type ScopeVariables = Readonly<Record<string, unknown>>
 
-/** An item of `[[Scopes]]`. Its description begins with its kind, such as `Closure` or `Global`. */
+/** One scope that a function has captured, from V8's `[[Scopes]]`. `description` begins with its kind, such as `Closure` or `Global`. */
 interface ClosureScope {
   readonly description: string
   readonly object: ScopeVariables
@@ -36,7 +36,7 @@ export class InspectorSession {
   private readonly session = new (loadBuiltinModule<{ Session: new () => NodeSession }>(
     'node:inspector',
   )!.Session)()
-  /** Passes values to the inspector and back, because its protocol only carries ids. */
+  /** A mailbox object for converting between live values and inspector object ids, since the protocol itself carries only ids. */
   private readonly exchange: { value?: unknown } = {}
   private readonly exchangeId: string | undefined
   private hasBreakpoints = false
@@ -44,7 +44,7 @@ export class InspectorSession {
   /** @throws Error if the runtime has no inspector, or has disabled it */
   constructor() {
     this.session.connect()
-    // The inspector evaluates expressions in the main context. jest runs tests in another one.
+    // Use the main realm's global, where the inspector evaluates expressions. Under jest, `globalThis` is a sandbox instead.
     Reflect.set(mainRealm, 'seedbedExchange', this.exchange)
     try {
       this.exchangeId = this.post('Runtime.evaluate', { expression: 'seedbedExchange' }).result.objectId
@@ -85,7 +85,7 @@ export class InspectorSession {
     return this.callOnExchange('return this.value').objectId!
   }
 
-  /** Returns the values behind some handles. */
+  /** Converts inspector handles to the live JavaScript values that they refer to. */
   resolve(handles: readonly RemoteValue[]): unknown[] {
     if (handles.length === 0) return []
     this.callOnExchange('this.value = arguments', handles)
@@ -105,26 +105,26 @@ export class InspectorSession {
     return [...privateProperties, ...internalProperties]
   }
 
-  /** Returns the names and values of those hidden properties whose names match. */
+  /** Reads the `#private` fields and V8 internal slots whose names match a pattern. */
   readHidden(properties: readonly HiddenProperty[], names: RegExp): [name: string, value: unknown][] {
     const selected = properties.filter(({ name, value }) => value !== undefined && names.test(name))
     return this.resolve(selected.map(({ value }) => value!)).map((value, i) => [selected[i].name, value])
   }
 
-  /** Returns the scopes among the hidden properties of a function, the innermost first. */
+  /** Returns a function's closure scopes, innermost first, given the result of `listHidden` for that function. */
   readScopes(properties: readonly HiddenProperty[]): ClosureScope[] {
     return this.readHidden(properties, /^\[\[Scopes\]\]$/).flatMap(([, scopes]) =>
       Array.from(scopes as ArrayLike<ClosureScope>),
     )
   }
 
-  /** Runs statements in the scope of a function at each of its calls, until `close`. They are a breakpoint condition that never pauses. */
+  /** Runs `statements` whenever `target` is called, until the session closes. It uses a conditional breakpoint whose condition ends in `false`. */
   evaluateOnCall(target: object, statements: string): void {
-    // A function may already have a breakpoint, and another debugger may already have resumed.
+    // Two errors are expected and harmless: the function already has a breakpoint, or another debugger has already resumed execution.
     const postIgnoringErrors = (method: string, parameters = {}): void =>
       this.session.post(method, parameters, () => {})
     if (!this.hasBreakpoints) {
-      // User code may contain a `debugger` statement.
+      // Resume at once if a `debugger` statement in user code pauses the thread.
       this.on('Debugger.paused', () => postIgnoringErrors('Debugger.resume'))
       this.post('Debugger.enable')
       this.hasBreakpoints = true

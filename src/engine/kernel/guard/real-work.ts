@@ -33,7 +33,7 @@ const REAL_WORK_KINDS: readonly (readonly [RegExp, what: string, instead: string
 const THREAD_POOL_TYPES =
   /^(ARGON2|PBKDF2|SCRYPT|HASH|CIPHER|DERIVEBITS|SIGNREQ|VERIFY|KEYEXPORT|CHECKPRIME|ZLIB)/
 
-/** The resource types of Node that a handler may start, each with the reason. */
+/** The `async_hooks` resource types that a handler may create without breaking determinism, each with the reason. */
 export const ALLOWED_RESOURCES: Readonly<Record<string, string>> = {
   NONE: 'stands for no type',
   PROMISE: 'is watched by itself',
@@ -48,7 +48,7 @@ export const ALLOWED_RESOURCES: Readonly<Record<string, string>> = {
   HEAPSNAPSHOT: 'reads memory at once',
 }
 
-/** Timers, and the resources that Node's native code starts. All other types are names that programs and packages define. */
+/** The `async_hooks` resource types that belong to Node itself: timers and native resources. Any other type is defined by user code. */
 const NODE_RESOURCE_TYPES = new Set([
   'Timeout',
   'Immediate',
@@ -66,17 +66,17 @@ export function classifyRealWork(type: string): RealWork | undefined {
   if (kind !== undefined) return { what: kind[1], instead: kind[2] }
   if (THREAD_POOL_TYPES.test(type))
     return isSynchronousWork(type) ? undefined : { what: 'work in a real thread', instead: SYNC_ADVICE }
-  // Resource types that a later version of Node adds are reported until they are listed here.
+  // Treat an unknown resource type, as from a newer version of Node, as nondeterministic.
   return { what: `work of the type ${type}`, instead: SYNC_ADVICE }
 }
 
 /**
- * Functions that always work synchronously, and functions that do so if they get no callback. A callback would run outside of handlers,
- * which is reported separately.
+ * Matches stack frames of Node's synchronous crypto and zlib functions, such as `gzipSync`. It also matches those with an optional callback,
+ * such as `sign`: if they get one, it runs outside any handler, which is reported separately.
  */
 const SYNC_CALL_PATTERN = /Sync \(node:|\bsyncBufferWrapper\b|(OneShot|diffieHellman)\b[^(]* \(node:/
 
-/** Returns whether the work is done synchronously. The host of a program compresses data synchronously. */
+/** Returns whether a crypto or zlib job runs synchronously, not in the thread pool. In simulated Node.js programs, zlib always does. */
 function isSynchronousWork(type: string): boolean {
   return (type === 'ZLIB' && actingHost() !== null) || SYNC_CALL_PATTERN.test(captureFullStack().join('\n'))
 }

@@ -22,10 +22,10 @@ import { PromiseOwnerMark } from './foreign-promises.js'
 
 type Emit = (event: string, ...details: unknown[]) => boolean
 
-/** The real `process`. During the events of a program, the global variable is the program's own. */
+/** The real `process`, saved at load time. While a simulated Node.js program runs, the global `process` is a simulated one. */
 const { process: realProcess } = hostGlobals
 
-/** The object on which Node reports errors. jest gives tests only a copy of it. */
+/** The main realm's `process`, on which Node emits uncaught errors. Inside jest's sandbox, the global `process` is only a copy. */
 const process =
   loadBuiltinModule<{ runInThisContext(code: string): RuntimeGlobals['process'] }>(
     'node:vm',
@@ -59,12 +59,12 @@ export function releaseRejections(): void {
     hostGlobals.queueMicrotask = originalQueueMicrotask
 }
 
-/** Deno emits a rejection only if there is a listener. This one gets those that belong to no run, and lets them end the process as usual. */
+/** A placeholder listener, without which Deno emits no `unhandledRejection`. If it is the only one, it rethrows, to end the process as usual. */
 function rethrow(reason: unknown): void {
   if (process?.listenerCount?.('unhandledRejection') === 1) throw reason
 }
 
-/** Catches the error of a run's microtask at once. If it reached Node, Node's stack of asynchronous calls would break, which ends the process. */
+/** A `queueMicrotask` that passes errors to the running simulation. If they reached Node, its async context stack would be fatally corrupted. */
 function queueGuardedMicrotask(callback: () => void): void {
   const isOfRun = actingTurn() !== null || getActiveStory() !== null
   const queue = isOfRun ? unwrapFakeTimer(originalQueueMicrotask, 'queueMicrotask') : originalQueueMicrotask
@@ -85,13 +85,13 @@ export function drainInterruptedTicks(): void {
     try {
       realProcess?._tickCallback?.()
     } catch (error) {
-      // Only Node can repair its stack of asynchronous calls. It then emits `uncaughtException`.
+      // Pass the error to Node's internal handler, which resets the async context stack and then emits `uncaughtException`.
       if (realProcess?._fatalException?.(error) !== true) throw error
     }
   }
 }
 
-/** Returns whether an error only unwinds a handler that exceeded the step limit. That violation has already been reported. */
+/** Returns whether an error was thrown only to abort a handler's infinite loop, which has already been reported as a violation. */
 const isStepLimitSignal = (error: unknown): boolean =>
   error === CRASH_SIGNAL && actingTurn()?.steps.hasStopped === true
 
@@ -101,7 +101,7 @@ function handleUncaughtError(error: unknown): boolean {
   return passToRun(error)
 }
 
-/** Passes an uncaught error to the host of the running program, or else to the running world. */
+/** Passes an uncaught error to the running program's simulated `uncaughtException` handling, or else to the simulation. False if none runs. */
 function passToRun(error: unknown): boolean {
   const turn = actingTurn()
   if (turn === null) return false
@@ -111,7 +111,10 @@ function passToRun(error: unknown): boolean {
   return true
 }
 
-/** The latest ranges of async ids that runs under a light guard have created. A close guard marks each resource instead. */
+/**
+ * Recent ranges of async ids that were allocated during simulations, to recognise late errors from real I/O that a handler started. Only
+ * the determinism guard's fast mode needs them: the precise mode tags each resource.
+ */
 const asyncIdRanges: (readonly [first: number, last: number])[] = []
 const MAX_RANGES = 1000
 
@@ -119,19 +122,19 @@ export function recordAsyncIdRange(first: number, last: number): void {
   if (asyncIdRanges.push([first, last]) > MAX_RANGES) asyncIdRanges.shift()
 }
 
-/** Returns whether an error comes from the callback of real work that a handler has started. That work has violated `determinism` already. */
+/** Returns whether an error comes from a real timer or I/O that a handler started, which was already reported as a determinism violation. */
 function isRealWorkError(error: unknown): boolean {
   if (error === CRASH_SIGNAL || error instanceof NondeterminismError || getCurrentEvent() !== null)
     return true
   return getCurrentAsyncIds().some((id) => asyncIdRanges.some(([first, last]) => first < id && id < last))
 }
 
-/** Passes the rejection of a promise that nobody awaits to its run. Returns false if it belongs to none. */
+/** Passes an unhandled rejection to the run that created the promise. Returns false if no run did. */
 function handleRejection(reason: unknown, promise: Promise<unknown>): boolean {
   if (isStepLimitSignal(reason)) return true
-  // Without async hooks, a close guard lets promises settle after each event, so the current event is the origin.
+  // Without async hooks, promises are not tagged. But microtasks are then drained after each event, so the current event is the origin.
   const site = tracksPromises ? getPromiseOrigin(promise) : (getCurrentEvent() ?? undefined)
-  // The runtime reports a rejection before it runs other code. So a rejection during a batch of macrotasks belongs to that batch.
+  // Rejections are reported before any unrelated code runs, so an untagged promise belongs to the simulation that is running now.
   const owner =
     getActiveStory() ?? (PromiseOwnerMark.owner(promise) as LightGuardHooks | StoryGuardHooks | undefined)
   const guard = owner ?? guardState.guard

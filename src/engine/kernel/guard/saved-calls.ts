@@ -1,6 +1,6 @@
 /**
- * Finds calls that no trap sees, because the code has saved the function before the run, as in `const { random } = Math`. Breakpoints on the
- * original functions see them. The engine discards its optimised code for a breakpoint, so only suspicious runs are watched.
+ * Detects nondeterministic calls that bypass the patched globals through an earlier reference, as in `const { random } = Math`. It sets
+ * debugger breakpoints on the original functions. These deoptimise the code, so they are used only for runs that look nondeterministic.
  */
 import { type StackFrame, parseStackFrame, formatFrameLocation } from '../../input/stack-frame.js'
 import { actingHost } from '../active-turn.js'
@@ -16,7 +16,7 @@ import { unwrapFunction } from './wrappers.js'
 export interface SavedCall {
   /** A message that names the function and the user's source line. */
   readonly sentence: string
-  /** Whether a handler made the call. Other code, such as a check, may make it without harm. */
+  /** Whether a process's handler made the nondeterministic call. From other code, such as a check, it may be harmless. */
   readonly byHandler: boolean
 }
 
@@ -49,7 +49,7 @@ function getOriginalFunctions(): ReadonlyMap<unknown, OriginalFunction> {
   })
 }
 
-/** Returns whether a value may be a saved clock or source of randomness. @param holder - the object that has it as a field */
+/** Returns whether a value may be a stored reference to `Date.now`, `Math.random` or the like. @param holder - the object that stores it */
 export function isSavedClockOrRandom(value: unknown, holder?: object): boolean {
   if (typeof value !== 'function') return false
   const original = getOriginalFunctions().get(unwrapFunction(value))
@@ -72,7 +72,7 @@ export async function findSavedCall(
 ): Promise<SavedCall | undefined> {
   let found: SavedCall | undefined
   const stop = breakAtOriginals((original) => {
-    // Programs in files load their modules in the simulation, so they cannot have saved a real function.
+    // Skip programs whose modules are loaded inside the simulation: they only ever see simulated clocks and random functions.
     const host = actingHost()
     if (found?.byHandler || (host !== null && host.sharesModules !== true)) return
     const inHandler = getLightGuard()?.handles === true || getCurrentEvent() !== null
@@ -92,7 +92,7 @@ export async function findSavedCall(
 function breakAtOriginals(onCall: (original: OriginalFunction) => void): (() => void) | undefined {
   const session = InspectorSession.tryOpen()
   if (session === undefined) return undefined
-  // A breakpoint condition runs in the scope of the call, which may shadow common names such as `Symbol`.
+  // Use a unique global name, not `Symbol.for(…)`: the breakpoint condition runs in the callee's scope, which may shadow `Symbol`.
   const name = `seedbed$savedCalls${sessionCount++}`
   const all = [...getOriginalFunctions()]
   Reflect.set(mainRealm, name, (index: number, argumentCount: number) => {
@@ -112,7 +112,7 @@ function breakAtOriginals(onCall: (original: OriginalFunction) => void): (() => 
       )
     return stop
   } catch {
-    // This is another engine, or the inspector is switched off.
+    // Breakpoints are unavailable: the JavaScript engine is not V8, or its inspector is disabled.
     stop()
     return undefined
   }
@@ -120,7 +120,7 @@ function breakAtOriginals(onCall: (original: OriginalFunction) => void): (() => 
 
 const MAX_STACK_FRAMES = 40
 
-/** Describes the call at which a breakpoint has stopped. Returns undefined if seedbed or Node has made it. */
+/** Describes the clock or random call that has just hit a breakpoint. Returns undefined if seedbed or Node made the call. */
 function describeSavedCall(
   { call, instead }: OriginalFunction,
   byHandler: boolean,

@@ -1,4 +1,4 @@
-/** Hosted programs read virtual time through the same properties that a test runner's fake timers replace. The fakes are therefore removed during runs. */
+/** Seedbed's virtual time and a test runner's fake timers replace the same globals, such as `setTimeout`. This swaps the fakes out during runs. */
 import { loadBuiltinModule, shareAcrossRealms } from './host.js'
 
 type PropertyOwner = Record<string, unknown>
@@ -11,13 +11,13 @@ interface PropertyValue {
 
 const TIMER_FUNCTIONS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kind}`, `clear${kind}`])
 
-/** The clocks and timers that programs need, by global object. Empty unless programs are loaded. */
+/** The simulated `Date`, `setTimeout` and so on of each realm, keyed by its global object. Empty until `simulateClocks` is called. */
 const simulatedClocksByRealm = shareAcrossRealms(
   'clocks',
   (realm) => new realm.WeakMap<object, readonly PropertyValue[]>(),
 )
 
-/** Assigns each slot's value to its property. Returns the previous values of the properties that changed. */
+/** Sets `holder[key] = value` for each entry. Returns the previous values of the properties that changed, for undoing it. */
 function swapProperties(slots: readonly PropertyValue[]): PropertyValue[] {
   return slots
     .filter(({ holder, key, value }) => holder[key] !== value)
@@ -28,13 +28,13 @@ function swapProperties(slots: readonly PropertyValue[]): PropertyValue[] {
     })
 }
 
-/** Puts the simulated clocks in place. Returns the function that restores the fakes. */
+/** Replaces a test runner's fake timers by seedbed's simulated ones. Returns a function that restores the fake timers. */
 export function suspendFakeTimers(): () => void {
   const fakes = swapProperties(simulatedClocksByRealm.get(globalThis) ?? [])
   return () => void swapProperties(fakes)
 }
 
-/** Calls `replace`, which installs the simulated clocks. Fake timers of vitest or sinon stay active, and restore the simulated clocks when uninstalled. */
+/** Calls `replace` to install the simulated clocks underneath any fake timers of vitest or sinon, so that removing the fakes reveals them. */
 export function simulateClocks(replace: () => void, realm: object = globalThis): void {
   const promises = loadBuiltinModule<PropertyOwner>('node:timers/promises')
   const holders: [holder: unknown, keys: string[], list?: string][] = [
@@ -54,7 +54,7 @@ export function simulateClocks(replace: () => void, realm: object = globalThis):
       .map(({ holder, key }) => (holder[key] as { clock?: PropertyOwner } | undefined)?.clock)
       .find(Boolean) ?? {}
   const faked = places.flatMap(({ holder, key, list }) => {
-    // The fake clock keeps the originals of modules in lists, and the others in its own fields.
+    // Sinon's fake clock saves the originals from `node:timers` in arrays, and those of globals in fields such as `_setTimeout`.
     const keeper = list
       ? (clock[list] as PropertyOwner[] | undefined)?.find((one) => one.methodName === key)
       : clock

@@ -10,11 +10,11 @@ import type { StoryGuardHooks } from './guard-hooks.js'
 interface StoryListener {
   nondeterministic(sentence: string): void
   doubt(sentence: string): void
-  /** Called for the rejection of a promise that nobody awaits. */
+  /** Called for an unhandled promise rejection in the scripted test. */
   failed(error: unknown): void
 }
 
-/** Maps an `env` method in the advice for handlers to the equivalent advice for stories. */
+/** Translates error hints for scripted tests, which have no `env`: a hint that mentions `env.random` becomes one about `sim.random`. */
 const STORY_ADVICE: readonly (readonly [word: string, instead: string])[] = [
   ['env.random', 'draw from sim.random'],
   ['env.sleep', 'use sim.advance(ms) or sim.until(condition)'],
@@ -28,14 +28,14 @@ const toStoryAdvice = (instead: string): string =>
 export class StoryGuard implements StoryGuardHooks {
   private hasReadClock = false
 
-  /** @param world - the guard of the story's world. A light guard counts the async resources that the story creates */
+  /** @param world - the simulation's own determinism guard. In fast mode, it also counts the async resources that the scripted test creates */
   constructor(
     private readonly world: BatchHooks,
     readonly isOn: boolean,
     private readonly listener: StoryListener,
   ) {}
 
-  /** Calls `resume`, and guards all code until the story's promises have settled. The runtime runs no unrelated code meanwhile. */
+  /** Resumes the scripted test, and checks it for nondeterministic calls until the microtask queue is empty. No unrelated code runs meanwhile. */
   batch(resume: () => void, around: BatchHooks): Promise<void> {
     const begins = (): void => {
       this.world.begins()
@@ -50,7 +50,7 @@ export class StoryGuard implements StoryGuardHooks {
     return repeatInMacrotasks(() => (resume(), false), { begins, ends })
   }
 
-  /** Calls a callback of the story, such as a wait condition, under the determinism guard. */
+  /** Runs a callback of the scripted test, such as a wait condition, and checks it for nondeterministic calls. */
   call<T>(code: () => T): T {
     const { story, depth } = guardState
     enterStory(this)

@@ -23,16 +23,16 @@ import { registerWrapper } from './wrappers.js'
 
 /** Drops the console output of the handlers and checks of one run. */
 export class ConsoleSilencer {
-  /** The run that is active, if its output is dropped. */
+  /** The silencer of the run that is executing now; null if console output is not suppressed. */
   private static present: ConsoleSilencer | null = null
 
-  /** Whether any output has been dropped. */
+  /** Whether any console output has been suppressed. */
   dropped = false
 
-  /** Receives each dropped line. */
+  /** Receives each suppressed line of console output. */
   onLine: ((text: string) => void) | undefined
 
-  /** Returns whether to drop the current output to the console. @param given - the arguments of a call that prints them */
+  /** Returns whether to suppress the current console call, and passes its text to `onLine` if so. @param given - the call's arguments */
   static drops(given?: readonly unknown[]): boolean {
     if (ConsoleSilencer.present === null || canBePageCode()) return false
     if (given !== undefined)
@@ -61,7 +61,7 @@ export class ConsoleSilencer {
   }
 }
 
-/** A replaced function, and whether the original was an own property or inherited. */
+/** A patched function property, with what is needed to restore it. `before` is undefined if the original was inherited. */
 interface Trap {
   readonly holder: Record<string, unknown>
   readonly key: string
@@ -71,17 +71,17 @@ interface Trap {
 
 type AnyFunction = (this: unknown, ...given: unknown[]) => unknown
 
-/** The traps created so far, by original function. Each function always gets the same trap. */
+/** Caches the intercepting proxy of each patched function, so that all runs reuse the same proxy. */
 const trapsByOriginal = new WeakMap<object, unknown>()
 const CONSOLE_METHODS = ['log', 'info', 'debug', 'warn', 'error', 'trace', 'dir', 'table', 'group', 'assert']
 
 let forbiddenFunctions: ForbiddenFunction[] = []
-/** `performance` and `process.hrtime` at the time when `places` was computed. Fake timers replace them, which invalidates `places`. */
+/** `performance` and `process.hrtime` when `forbiddenFunctions` was computed. If fake timers replace them, that list must be rebuilt. */
 let lastClockObjects: unknown[] | undefined
 let installedTraps: Trap[] = []
 let restoreFakes: (() => void) | undefined
 
-/** Replaces all nondeterministic functions by traps. Outside of handlers, a trap just calls the original function. */
+/** Replaces nondeterministic functions, such as `Math.random`, by traps: proxies that throw in handlers, and call the original elsewhere. */
 export function installTraps(): void {
   restoreFakes = suspendFakeTimers()
   const { process, performance } = hostGlobals
@@ -103,7 +103,7 @@ export function installTraps(): void {
   trapImports()
 }
 
-/** Wraps a fake `nextTick` so that handlers and stories get the real one. The fake would never run their callbacks. */
+/** Wraps a test runner's fake `nextTick` so that handlers and scripted tests get the real one. The fake would never run their callbacks. */
 function wrapFakeNextTick(fake: AnyFunction): unknown {
   return new Proxy(fake, {
     apply(target, self, given: unknown[]) {
@@ -113,7 +113,7 @@ function wrapFakeNextTick(fake: AnyFunction): unknown {
   })
 }
 
-/** Wraps a function such as `process.exit`, so that it throws in a handler. In a hosted program, it ends only that program. */
+/** Wraps a function such as `process.exit`, so that it throws in a handler. In a simulated Node.js program, it ends only that program. */
 function wrapProcessExit(original: AnyFunction, name: string): unknown {
   return new Proxy(original, {
     apply(target, self, given: unknown[]) {
@@ -126,16 +126,16 @@ function wrapProcessExit(original: AnyFunction, name: string): unknown {
 }
 
 /**
- * Also installs the traps behind named imports such as `import { randomUUID } from 'node:crypto'`. They stay installed, because outside of
- * handlers a trap does the same as its function. A module of Node that is first imported later has the original functions.
+ * Propagates the patched functions to named imports such as `import { randomUUID } from 'node:crypto'`. This is never undone, because outside
+ * of handlers they behave like the originals. A Node module that is first imported later has the original functions.
  */
 function trapImports(): void {
-  // Node would also copy fake timers into named imports, where they would outlive their test.
+  // Skip this under fake timers: `syncBuiltinESMExports` would copy them into named imports too, where they would outlive their test.
   if (hasFakeTimersModule()) return
   loadBuiltinModule<{ syncBuiltinESMExports?(): void }>('node:module')?.syncBuiltinESMExports?.()
 }
 
-/** Lets console functions use clocks and timers. The determinism guard ignores these calls. */
+/** Wraps a console method so that it can be silenced, and so that its internal use of clocks and timers is not reported as nondeterminism. */
 function wrapConsoleMethod(original: AnyFunction, name: string): unknown {
   return new Proxy(original, {
     apply(target, self, given: unknown[]) {
@@ -145,7 +145,7 @@ function wrapConsoleMethod(original: AnyFunction, name: string): unknown {
   })
 }
 
-/** Traps `Date`. The caller looks it up each time, because a test may have replaced it with a fake clock. */
+/** Intercepts `Date.now()` and `new Date()`. `date` is the current global `Date`, which may be a test runner's fake. */
 function installDateTraps(date: DateConstructor | undefined): void {
   if (date === undefined) return
   const members = date as unknown as Record<string, unknown>
@@ -161,7 +161,7 @@ function installIntlTraps(): void {
   const holder = hostGlobals.Intl?.DateTimeFormat.prototype
   if (holder === undefined) return
   installTrap(holder, 'formatToParts', (found) => createIntlTrap(found as AnyFunction, 'formatToParts'))
-  // `format` is a getter of a bound function.
+  // `DateTimeFormat.prototype.format` is a getter that returns a bound function, so patch the getter and wrap its result.
   const before: { get?: () => AnyFunction } | undefined = Object.getOwnPropertyDescriptor(holder, 'format')
   const bound = before?.get
   if (bound === undefined) return
@@ -183,13 +183,13 @@ function createIntlTrap(original: AnyFunction, name: string): unknown {
   })
 }
 
-/** Restores all functions except those that other code has replaced meanwhile. */
+/** Restores all patched globals, except those that other code has replaced again meanwhile. */
 export function removeTraps(): void {
   for (const { holder, key, trap, before } of installedTraps.reverse()) {
-    // The getter `format` throws when it is read on the prototype itself.
+    // Compare descriptors for `Intl.DateTimeFormat.prototype.format`, because reading that getter on the prototype throws.
     const now =
       key === 'format' ? (Object.getOwnPropertyDescriptor(holder, key) as { get?: unknown }).get : holder[key]
-    // The runner has removed or renewed its fake timers meanwhile.
+    // If the test runner has removed or reinstalled its fake timers during the run, the saved fakes are stale and must not be restored.
     if (now !== trap && (key === 'setTimeout' || key === 'Date')) restoreFakes = undefined
     if (now !== trap) continue
     if (before === undefined) delete holder[key]
@@ -211,13 +211,13 @@ function installTrap(
   if (typeof found !== 'function') return
   let trap = trapsByOriginal.get(found)
   if (trap === undefined) trapsByOriginal.set(found, (trap = registerWrapper(found, trapFor(found))))
-  // Plain assignment is several times as fast, and every run does this.
+  // Prefer assignment, which is several times as fast as `defineProperty`: the globals are patched for every run.
   if (before?.writable) holder[key] = trap
   else Object.defineProperty(holder, key, { value: trap, configurable: true, writable: true })
   installedTraps.push({ holder, key, trap, before })
 }
 
-/** Wraps a function. Properties of the function, such as `setTimeout[util.promisify.custom]`, and `new` also work on the trap. */
+/** Wraps a function so that it throws in handlers. A Proxy preserves `new`, and properties such as `setTimeout[util.promisify.custom]`. */
 function createTrap(original: AnyFunction, { call, instead }: ForbiddenFunction): unknown {
   return new Proxy(original, {
     apply(target, self, given) {
@@ -245,7 +245,7 @@ function createDateTrap(original: DateConstructor): DateConstructor {
   })
 }
 
-/** Throws if a handler or a story makes this call. Hosted programs may call whatever their host implements. */
+/** Throws if a handler or a scripted test makes this nondeterministic call. Node.js programs may call any API that is simulated for them. */
 function rejectInHandlers(call: string, usual: string): void {
   const story = getActiveStory()
   if (story !== null) {

@@ -14,31 +14,31 @@ export interface WatchedWorld {
   exit(node: SimNode, reason: string): void
 }
 
-/** Checks that the handlers of one world depend only on the seed, and leave no work behind. */
+/** The determinism guard of one simulation. It checks that handlers use no real time, randomness or I/O, and leave no promises unawaited. */
 export interface WorldGuard extends BatchHooks {
-  /** Whether a light guard suspects nondeterminism, so that the run should be repeated with a close guard. */
+  /** Whether the guard's fast (`light`) mode suspects nondeterminism, so that the run should be repeated in the precise (`close`) mode. */
   readonly suspected: boolean
   /**
-   * Whether an event has waited for `nextTick`, or an unawaited promise has ended a node. Only a close guard does this, so the run may differ
-   * under a light guard.
+   * Whether an event was kept open for a `nextTick` callback, or an unhandled rejection has stopped a node. Only the determinism guard's precise
+   * mode does either, so such a run may behave differently in the fast mode.
    */
   readonly hasDeferred: boolean
-  /** Whether the guard has reported the rejection of a promise that a handler neither returned nor awaited. Only a close guard does this. */
+  /** Whether an unhandled rejection from a handler has been reported. Always false in the determinism guard's fast mode. */
   readonly hasStrayError: boolean
   /**
-   * Whether promises settle after each event, even if its handler returned none. In a web worker, this is how a close guard attributes promise
-   * callbacks to events.
+   * Whether microtasks are drained after every event, even if its handler returned no promise. Without async hooks, as in a web worker, this is
+   * the only way to attribute promise callbacks to events.
    */
   readonly settlesEach: boolean
-  /** Runs the world's event loop, and checks its handlers for nondeterministic calls. */
+  /** Runs the simulation's event loop, and checks its handlers for nondeterministic calls. */
   spin(loop: () => boolean): boolean
-  /** Keeps the traps and the promise tracking active until `work` has ended. */
+  /** Intercepts nondeterministic functions and tracks promises until `work` has ended. */
   attend<T>(work: () => Promise<T>): Promise<T>
   /** Waits after the end of a run until its remaining promises have settled. Anything later is ignored. */
   rest(): Promise<void>
   /** Called when the current handler has returned a promise. */
   handlerWaits(): void
-  /** Called for the error of a callback that belongs to no event. Returns whether the guard has found its cause. */
+  /** Called when a callback throws outside any simulated event. Returns true if the determinism guard already accounts for the error. */
   strayError(): boolean
   /** Reports that the environment of a node was used while none of its handlers was running. */
   actedOutside(node: string): Error

@@ -64,7 +64,7 @@ class CloseGuard implements WorldGuard, CloseGuardHooks {
   }
 
   spin(loop: () => boolean): boolean {
-    // In a browser, the guard may have been suspended after the previous macrotask.
+    // Enter again, because in a browser the determinism guard is suspended after each macrotask, when unrelated page code may run.
     if (this.settlesEach) enterWorld(this)
     return this.on ? runInWorld(this, loop) : loop()
   }
@@ -76,7 +76,7 @@ class CloseGuard implements WorldGuard, CloseGuardHooks {
   async rest(): Promise<void> {
     await waitForMacrotask()
     this.over = true
-    // Node reuses some resources for other runs, such as its HTTP parsers. Marks on these would keep this run in memory.
+    // Drop the references to the run. Pooled Node resources, such as HTTP parsers, still point to this guard and would keep it in memory.
     this.world = null
     this.last = null
   }
@@ -98,7 +98,7 @@ class CloseGuard implements WorldGuard, CloseGuardHooks {
 
   defers(): void {
     const { turn } = this.world ?? {}
-    // Events of hosted programs always wait for ticks and microtasks, so only plain processes need this.
+    // Nodes that run Node.js programs always wait for ticks and microtasks, so only processes written against `Env` need this.
     if (turn?.node?.env?.host === null) this.hasDeferred = turn.unsettled = true
   }
 
@@ -148,7 +148,7 @@ class CloseGuard implements WorldGuard, CloseGuardHooks {
   }
 
   strayError(): boolean {
-    // A callback outside of events comes from real I/O or an unawaited promise. Both have already been reported.
+    // If a handler scheduled the callback, it used real I/O or an unawaited promise. Either was already reported as a violation.
     return this.on && getCurrentEvent() !== null
   }
 
@@ -164,7 +164,7 @@ class CloseGuard implements WorldGuard, CloseGuardHooks {
       world.listener.uncaught?.(node, error, stray)
     }
     if (!node.up || node.incarnation !== site.incarnation) {
-      // A handler that was waiting may have been about to await this promise when its node crashed.
+      // Report an unawaited promise only for a synchronous handler: an async one may have been about to await it when the node crashed.
       if (error === CRASH_SIGNAL && !site.waits && !node.lastEnv?.host)
         this.nondeterministic(site, `${stray} met the crash of ${node.id}`)
       else if (isBugBeforeCrash(error, node, site)) report()
@@ -177,9 +177,9 @@ class CloseGuard implements WorldGuard, CloseGuardHooks {
 }
 
 /**
- * Returns whether an error from a process that has since crashed is a bug. The runtime reports a rejection only when the event loop yields,
- * and a fault may crash the node before that. The error is ignored if the node went down during its own handler, which may have caused the
- * error.
+ * Returns whether to report an unhandled rejection from a process that is already down. Rejections surface late, so an injected crash may
+ * come between a real bug and its report. But if the process exited, or crashed in the middle of a handler, that may itself have caused the
+ * rejection, which is then ignored.
  */
 function isBugBeforeCrash(error: unknown, node: SimNode, { incarnation }: GuardedEvent): boolean {
   if (error === CRASH_SIGNAL || error instanceof DiskError || node.lastEnv?.host) return false
@@ -187,12 +187,11 @@ function isBugBeforeCrash(error: unknown, node: SimNode, { incarnation }: Guarde
 }
 
 /**
- * Reports only whether the handlers of a world may have depended on more than the seed. It can suspect a correct world, but misses nothing
- * that a close guard would report. To be certain, run the world again with a close guard.
+ * The fast determinism guard: reports only whether a run may be nondeterministic. It has false positives, but misses nothing that the precise
+ * `CloseGuard` would report. To be certain, repeat the run with that one.
  *
- * All code that runs between the first turn of a batch and its end was called by the world's handlers, or belongs to their promises. It is
- * therefore not necessary to know which code started which promise. In addition, the host counts the resources that it is asked to start,
- * such as timers and files.
+ * No unrelated code runs during a batch of the simulation's macrotasks, so it need not track which handler created which promise. It detects
+ * real timers and I/O by comparing Node's async id counter before and after the batch.
  */
 class LightGuard implements WorldGuard, LightGuardHooks {
   suspected = false
@@ -200,13 +199,13 @@ class LightGuard implements WorldGuard, LightGuardHooks {
   readonly hasStrayError = false
   readonly settlesEach = false
   private spinning = false
-  /** The async resource count at the start of the batch. `started` also includes the resources that are ignored. */
+  /** Node's async id counter when the current batch of macrotasks began. `started` adds the number of harmless resources created since. */
   private first = 0
   private started = 0
 
   constructor(private readonly turn: Turn) {}
 
-  /** Whether a handler called the running code. This holds for all code that runs while promises settle. */
+  /** Whether the running code belongs to a handler. Code outside the synchronous event loop always does: it is a handler's promise callback. */
   get handles(): boolean {
     return !this.spinning || this.turn.node !== null
   }
