@@ -1,9 +1,9 @@
 import type { RunView, Sometimes, SometimesMonitor } from './check.js'
 
 /**
- * Returns a coverage goal for `Check.reaches`: the check had data to evaluate. A campaign that never reaches this state does not pass, so a
- * misspelled name cannot go unnoticed. If a function of the monitor throws, the state is not reached: the check reads the same data, and reports the
- * error under its own name.
+ * Creates the coverage goal "the check had data to evaluate", for use in `Check.reaches`. A campaign fails if none of its runs reaches
+ * the goal. This exposes a check that never sees any data, for example because of a misspelled table name.
+ * If a hook of `monitor` throws, the goal counts as not reached. The error is left to the check, which reads the same data.
  *
  * @param check - the name of the check
  * @param what - the thing that the check needs, such as `a row`

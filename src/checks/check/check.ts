@@ -10,7 +10,7 @@ export interface NodeView<P = any> {
   readonly role: string
   /** The node that this one duplicates, if the `twins` fault started it. Other nodes address both by that name. */
   readonly twinOf?: string | undefined
-  /** Whether the node is an additional server from the `beside` option of `cluster`, and not a member. @internal */
+  /** Whether the node runs next to a cluster without being a member, such as a database in the `beside` option of `cluster`. @internal */
   readonly isBeside?: boolean
   /** Whether the node is a `cluster` member that has not joined yet, is leaving, or has left. */
   readonly isAbsent?: boolean
@@ -43,13 +43,13 @@ export interface NodeView<P = any> {
 export interface MessageView<B = any> {
   readonly from: string
   readonly to: string
-  /** `request` and `reply` belong to `env.call` and `serve`. */
+  /** `request` is sent by `env.call`, `reply` is the result of the receiver's `serve` handler, and `message` is one-way. */
   readonly kind: 'message' | 'request' | 'reply'
-  /** The content as it was sent, or as it arrived if it was damaged in transit. It is immutable. Absent if `serve` threw an error. */
+  /** The immutable payload as it was sent, or as it arrived if it was corrupted. Absent in a reply if the request handler threw. */
   readonly body: B
   /** The id that a request shares with its reply. Each caller numbers its own calls. */
   readonly call?: number
-  /** The message of the error that `serve` threw. */
+  /** For a reply: the error message, if the receiver's request handler (`serve`) threw. */
   readonly error?: string
 }
 
@@ -69,7 +69,11 @@ export interface RunView {
   now(): number
   /** The recovery phase that follows the faults, once it has begun. */
   readonly fairPhase?: FairPhase
-  /** Reports that a liveness check is about to miss its deadline. `load` is the check's option of that name. @internal */
+  /**
+   * Tells the simulator that a liveness check is about to miss its deadline. `load` is the check's `LivenessOptions.load`, which controls
+   * whether the run is retried with clients that keep sending requests.
+   * @internal
+   */
   overdue?(check: string, load: boolean | undefined): void
   /** Present only while a copy of the check runs on mutated data, to test whether the check can fail. @internal */
   readonly examiner?: {
@@ -96,13 +100,13 @@ export interface FairPhase {
   /** The start time of the recovery phase, ms. */
   readonly from: number
   /**
-   * The duration that checks requested, ms. The phase ends earlier if all these checks implement `waits` and all return false.
-   * It lasts up to twice as long if a check starts waiting late.
+   * The duration of the recovery phase that the liveness checks requested, ms. The phase ends earlier if each of them reports through
+   * `Monitor.waits` that it is satisfied. It lasts up to twice as long if a check starts waiting late.
    */
   readonly length: number
-  /** The time at which the faults ended, ms. Set only if a period of client load precedes the recovery phase. @internal */
+  /** The time at which fault injection ended, ms. Set only if clients go on sending requests between then and the recovery phase. @internal */
   readonly faultsEnded?: number
-  /** Whether the clients keep sending requests after their first response. @internal */
+  /** Whether clients send requests throughout the recovery phase, instead of stopping at their first response. @internal */
   readonly hasLoad?: true
 }
 
@@ -112,7 +116,7 @@ export interface Recovery extends FairPhase {
   readonly until: number
   /** The clients' requests, with the times of their responses, ms. `answered` is absent while a client waits. */
   readonly requests: readonly RecoveryRequest[]
-  /** Set if the run's plan omits the recovery requests, because an earlier failure did not need them. */
+  /** Set if the clients sent no requests in the recovery phase, because the run reproduces a failure that did not need them. */
   readonly isExcluded?: true
   /** The final server states; absent if every client got a response. */
   readonly servers?: readonly ServerState[]
@@ -185,11 +189,11 @@ export interface Monitor {
   wrote?(node: NodeView): Finding
   /** Called when a process has recorded a fact with `env.note`. */
   noted?(node: NodeView, kind: string, data: any): Finding
-  /** The note kinds for which `noted` is called. Default: all. */
+  /** Restricts the `noted` hook to calls of `env.note(kind, data)` with one of these kinds. Default: all kinds. */
   readonly kinds?: readonly string[]
   /**
-   * Called when a node has sent a message, which may still be lost. Unlike notes, messages do not depend on extra code in the checked
-   * process.
+   * Called when a node has sent a message, which may still be lost. Unlike `noted`, this hook works without any `env.note` calls in the
+   * code under test.
    */
   sent?(message: MessageView): Finding
   /** Called before a node handles a message. */
@@ -200,51 +204,64 @@ export interface Monitor {
   detailsOfFinding?(): unknown
   /** Returns warnings about likely mistakes in the check, after a passing run. Each is printed after the check's name. @internal */
   doubts?(): readonly string[]
-  /** Returns warnings that say why the check had nothing to evaluate. A campaign prints one only if every run reports it. @internal */
+  /**
+   * Returns warnings that say why the check had nothing to evaluate in this run. One is printed only if the runs of all seeds report it.
+   * @internal
+   */
   idle?(): readonly string[]
-  /** Returns whether the check still waits for an event in the recovery phase. Without this hook, the phase lasts as long as the check requests. */
+  /**
+   * Returns whether this liveness check is still waiting for its condition, so that the fault-free recovery phase must go on. Without this
+   * hook, the phase lasts for the whole of `Check.fairPhase`.
+   */
   waits?(): boolean
   /** Called at the end of the run. */
   end?(run: RunEnd): CheckResult
 }
 
-/** A coverage goal: a state that at least one run of a campaign must reach. Otherwise the campaign has not tested what it claims to test. @public */
+/**
+ * A coverage goal: a state, such as "a leader crashed", that at least one run of a campaign (a test with many seeds) must reach.
+ * Otherwise the campaign has not tested what it claims to test.
+ * @public
+ */
 export interface Sometimes {
   readonly name: string
-  /** With `conformance`, the state is required only of the scenario's original processes. Default: `guarantee`. */
+  /** A `conformance` goal is not required when the scenario's processes are replaced by another implementation. Default: `guarantee`. */
   readonly kind?: Check['kind']
-  /** The process implementations for which the state was written; see `Check.writtenFor`. @internal */
+  /** The process implementations for which this coverage goal was written; see `Check.writtenFor`. @internal */
   readonly writtenFor?: Check['writtenFor']
-  /** The source line that defines the state. @internal */
+  /** The source line that defines this coverage goal. @internal */
   readonly origin?: DefinitionSite
   /** Set by `sometimes`, to distinguish a coverage goal from a check. @internal */
   readonly isState?: true
-  /** Whether seedbed added the state to the scenario by default. @internal */
+  /** Whether seedbed added this coverage goal to the scenario by default. @internal */
   readonly isDefault?: true
-  /** Whether a campaign may miss the state, because it was written for another implementation. @internal */
+  /** Whether a test may pass without reaching this coverage goal, because the goal was written for another implementation. @internal */
   readonly isOptional?: boolean
-  /** Whether the state may be used with another implementation. If the state depends on `env.note`, a campaign then need not reach it. */
+  /**
+   * Whether this coverage goal may be used with another implementation, which may lack the `env.note` calls of the original. If the goal
+   * depends on these calls, it then becomes optional.
+   */
   readonly notesMayLack?: boolean
   monitor(run: RunView): SometimesMonitor
 }
 
-/** Observes one run. Each function returns true when the state is reached. @public */
+/** Observes one run for a coverage goal. The hooks are those of `Monitor`, and return true when the goal is reached. @public */
 export interface SometimesMonitor {
   changed?(node: NodeView): boolean
   wrote?(node: NodeView): boolean
   noted?(node: NodeView, kind: string, data: any): boolean
-  /** The note kinds for which `noted` is called. Default: all. */
+  /** Restricts the `noted` hook to calls of `env.note(kind, data)` with one of these kinds. Default: all kinds. */
   readonly kinds?: readonly string[]
   sent?(message: MessageView): boolean
   received?(message: MessageView): boolean
   end?(run: RunEnd): boolean
 }
 
-/** A property of runs. Each run has its own monitor. @public */
+/** A property that every simulation run must satisfy. `monitor` creates a fresh observer for each run. @public */
 export interface Check {
   /** The line that defines the check. @internal */
   readonly origin?: DefinitionSite
-  /** The name of the model against which the history is checked. @internal */
+  /** For a linearizability check: the name of its sequential model, such as `kv`. @internal */
   readonly modelName?: string
   /** The name of the property in kebab case, such as `election-safety`. */
   readonly name: string
@@ -253,17 +270,24 @@ export interface Check {
    * achieves it, and is skipped when the scenario's processes are replaced. Default: `guarantee`.
    */
   readonly kind?: 'guarantee' | 'conformance'
-  /** The processes to which a conformance rule applies by default. Absent until the rule is added to a scenario or an array of checks. @internal */
+  /**
+   * For an implementation-specific check (`kind: 'conformance'`): the process implementations to which it applies by default. Absent until
+   * the check is added to a scenario or an array of checks.
+   * @internal
+   */
   readonly writtenFor?: readonly unknown[]
   /** Requests a recovery phase of this duration after the faults, ms. A monitor with `waits` may end it earlier; see `recovers`. */
   readonly fairPhase?: number
-  /** Whether a passing campaign reruns the check on mutated data, and warns if it cannot fail. Default: true. */
+  /**
+   * Whether to test the check itself after all seeds have passed: it is rerun on mutated data, with a warning if it never fails. Default:
+   * true.
+   */
   readonly alteredData?: boolean
-  /** The time limit of the `recovers` check. Its presence identifies that check. @internal */
+  /** The time within which clients must get responses after the faults, ms. Only the built-in `recovers` check sets it. @internal */
   readonly recoversWithin?: number
-  /** Whether `recovers` has the option `load: false`. @internal */
+  /** Whether the `recovers` check has `load: false`, which turns off the steady client load after the faults. @internal */
   readonly forbidsLoad?: boolean
-  /** Whether the awaited event may need additional client requests to happen. @internal */
+  /** Whether this liveness check may pass only if clients keep sending requests, as a circuit breaker needs traffic to close. @internal */
   readonly mayNeedLoad?: boolean
   /** Whether the scenario keeps its default `recovers` check although this check requests a recovery phase. @internal */
   readonly keepsRecovers?: boolean
@@ -279,11 +303,11 @@ export interface Check {
   readonly readsNodes?: boolean
   /** Whether the check also runs in the smoke test, which has no recovery phase. @internal */
   readonly watchesSmokeTest?: boolean
-  /** States that a campaign must reach. Otherwise the check has passed vacuously. */
+  /** Coverage goals that at least one run must reach, such as "a read returned a value". Otherwise the check has passed vacuously. */
   readonly reaches?: readonly Sometimes[]
   /**
-   * A baseline run to compare with. It has the same operations, the faults that `faults` derives from the planned ones, and `check` as
-   * its only check. `monitor` receives the final state of the baseline's nodes.
+   * Requests a second simulation run as a baseline for comparison. It has the same client operations, and `check` as its only check.
+   * `faults` maps the main run's faults to those of the baseline. `monitor` receives the final state of the baseline's nodes.
    */
   readonly baseline?: {
     faults<F extends { readonly at: number; readonly fault: string }>(faults: readonly F[]): readonly F[]
@@ -297,7 +321,7 @@ export interface Check {
 /** A violation of a check, with its time, node and message. @public */
 export interface Violation {
   readonly check: string
-  /** Present if the check is a conformance rule: the processes may still keep every guarantee. */
+  /** Present if the violated check is implementation-specific. The system may then still keep all its guarantees to users. */
   readonly kind?: 'conformance'
   readonly message: string
   /** The virtual time of the violation, ms; absent for a property of the whole run. */
@@ -308,7 +332,7 @@ export interface Violation {
   readonly place?: string
   /** The user's calls that led to `place`, innermost first, one on each line. If an installed package threw the error, the first line names it. */
   readonly stack?: string
-  /** The requests and statements that still await a response, as printable lines. Only a traced run has them. */
+  /** The requests and database statements that were unanswered at the violation, as printable lines. Set only if tracing was on. */
   readonly waiting?: readonly string[]
   /** The calls in `waiting` that received no response at all. @internal */
   readonly openCalls?: readonly PendingProgramCall[]

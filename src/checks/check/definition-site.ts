@@ -2,7 +2,7 @@ import { findThrowLocation } from '../../engine/input/index.js'
 
 /** The source location at which the user defined a check, and the callbacks passed to it. @internal */
 export class DefinitionSite {
-  /** The fields are private, so that a comparison of two scenarios does not see them. */
+  /** Captures the stack of the definition. The fields are `#private`, so that a deep comparison of two scenarios ignores them. */
   readonly #error = new Error()
   readonly #functions: readonly unknown[]
 

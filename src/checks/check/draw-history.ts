@@ -3,11 +3,11 @@ import { describeCall, type Model } from './model.js'
 
 /** Options of {@link drawHistory}. @public */
 export interface DrawOptions {
-  /** Describes operations in the terms of the model. */
+  /** The model whose `describe` method formats the label of each operation, such as `write 1`. */
   readonly model?: Pick<Model, 'describe'>
   /** The width of the time line in columns, without the labels to its right. Default: 48. */
   readonly width?: number
-  /** The operation that cannot be explained. It is marked with `✗`. */
+  /** The operation whose response makes the history non-linearizable. It is marked with `✗`. */
   readonly blocked?: Operation
 }
 

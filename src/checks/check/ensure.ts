@@ -75,7 +75,7 @@ export function ensure<S extends object = Readonly<Record<string, any>>, M = any
   }
 }
 
-/** Evaluates the condition of `ensure` or `settles` during one run. */
+/** Evaluates a user's condition on the servers' state, such as `({ shop }) => shop.stock >= 0`, for the `ensure` and `settles` checks. */
 export class ServerCondition<S, M> {
   private isSkipped = false
   private readonly call: () => unknown
@@ -112,7 +112,7 @@ export class ServerCondition<S, M> {
     } catch (error) {
       if (!this.isSkipped) throw error
     }
-    // An async condition rejects its promise when it reads a server that is not running.
+    // An async condition is a usage error, so its promise is passed on to be reported even if it read a server that is down.
     return this.isSkipped && !isNativePromise(answer) ? undefined : interpretCondition(answer)
   }
 }
@@ -124,7 +124,7 @@ function validateMemory<M>(memory: M): M {
   throw new UnusableCheck(`has ${formatValue(memory)} as its memory; expected ${expected}`)
 }
 
-/** Returns whether a node is running. A hosted program counts only after it has loaded and has exports. */
+/** Returns whether a node is running. A node that runs a real Node.js program counts only once that program has loaded. */
 function isRunning(node: NodeView): boolean {
   const process = node.process as object | null
   return process !== null && !(isHosted(process) && process.exports === undefined)

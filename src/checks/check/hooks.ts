@@ -1,9 +1,9 @@
-/** Validates the monitor object of a check or a `sometimes` state. A hook with a misspelt name would never be called. */
+/** Validates the monitor (the object of event hooks) of a check or coverage goal. A hook with a misspelt name would never be called. */
 import { isObjectPrototype } from '../../engine/input/any-realm.js'
 import { isObject, findSimilarWord, formatValue, unknownWord, withCode } from '../../engine/input/index.js'
 import { requireData, UnusableCheck, InvalidReturnValue } from './return-values.js'
 
-/** The monitor hooks that can report a violation or a reached state. */
+/** The monitor hooks whose return value can report a violation, or that a coverage goal was reached. */
 export const REPORTING_HOOKS = ['changed', 'wrote', 'noted', 'sent', 'received', 'end'] as const
 
 const MONITOR_HOOKS: readonly string[] = [...REPORTING_HOOKS, 'waits']

@@ -55,7 +55,10 @@ export function recordInvariant<P>(name: string, watch: NodeCheckFactory<P>): Ch
   return createInvariant(name, 'wrote', watch)
 }
 
-/** Marks the clients that `callers` creates. They have no state to check, and an invariant could mistake them for servers. @internal */
+/**
+ * Marks the generated clients of `callers(server)`, which invariants skip: they have no state, and could be mistaken for servers.
+ * @internal
+ */
 export const WITHOUT_STATE = Symbol.for('seedbed.without-state')
 
 const isCaller = ({ role, process }: NodeView): boolean =>

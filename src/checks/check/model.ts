@@ -46,29 +46,32 @@ export interface Model<S = any, I = any, O = any> {
 
   /**
    * Returns whether the operation, with its output, never changes the state (a read, or a compare-and-set that returned false). Such
-   * operations are placed as soon as they are possible, without branching.
+   * operations are linearized as soon as they are legal, so the search does not branch on them.
    */
   pure?(input: I, output: O | undefined): boolean
 
-  /** Helps a search to detect dead ends early. See {@link Lookahead}. */
+  /** Optional hints that let the linearizability search abandon hopeless orders early. See {@link Lookahead}. */
   readonly lookahead?: Lookahead<S, I, O>
 
-  /** Describes the type as a register, for the polynomial algorithm. See {@link RegisterView}. */
+  /** Declares that the model is a register, so that a polynomial algorithm can replace the exponential search. See {@link RegisterView}. */
   readonly register?: RegisterView<S, I, O>
 
-  /** Describes the type as a collection, for the polynomial algorithms. See {@link CollectionView}. */
+  /** Declares that the model is a queue, stack or bag, so that a polynomial algorithm can replace the search. See {@link CollectionView}. */
   readonly collection?: CollectionView<I>
 
-  /** Describes the type as a growing set or log, for the polynomial algorithm. It is used only if `proven` is `step`. */
+  /**
+   * Declares that the model is a grow-only set or log, so that a polynomial algorithm can replace the search. It is used only if
+   * `proven === step`, as in the built-in models.
+   */
   readonly growth?: GrowthView<I>
 
   /**
-   * The `step` function that the optional fields above describe exactly. Built-in models set it. With any other `step`, these fields are
-   * only hints: an order found with their help counts only if `step` allows each operation in it.
+   * Built-in models set this to their own `step`, to certify that `lookahead`, `register`, `collection` and `growth` match it exactly. If
+   * it differs from `step`, these fields are only hints: a linearization found with their help is verified with `step`.
    */
   readonly proven?: unknown
 
-  /** Describes the operation: `put x = 3`. Default: its structure. */
+  /** Formats an operation for reports, such as `put x = 3`. By default, the fields of its input and its output are printed. */
   describe?(input: I, output: O | undefined): string
 }
 
@@ -81,14 +84,14 @@ export interface Model<S = any, I = any, O = any> {
  * @public
  */
 export interface Lookahead<S = any, I = any, O = any> {
-  /** Returns whether the operation is an observation. */
+  /** Returns whether the operation's legality or effect depends on the current state, as for a read or a compare-and-set. */
   observes(input: I, output: O | undefined): boolean
-  /** Returns the state to which the operation always leads, or `undefined` if that depends on the state before. */
+  /** Returns the state that the operation sets regardless of the previous one, as a write does; otherwise `undefined`. */
   jump(input: I, output: O | undefined): S | undefined
   /**
-   * Returns whether this observation is possible in `state`, or after any number of growing operations. If the result is false, it must
-   * stay false under growing operations. For an unknown response: returns whether the operation can take effect. If it cannot, it must be
-   * possible without any effect.
+   * Returns whether a state-dependent operation, such as a read, can return `output` in `state` or after further appends. For example, the
+   * state `"a"` can reach a read of `"ab"`, but not of `"b"`. A false result must stay false after appends.
+   * If `output` is unknown, returns whether the operation can take effect. If it cannot, it must be legal as a no-op.
    */
   reaches(state: S, input: I, output: O | undefined): boolean
 }
@@ -96,8 +99,8 @@ export interface Lookahead<S = any, I = any, O = any> {
 /** Describes operations as reads and writes of one register. @public */
 export interface RegisterView<S = any, I = any, O = any> {
   /**
-   * Returns the kind of the operation: a read, an unconditional write, or neither. With any other operation, the register algorithm does
-   * not apply.
+   * Classifies an operation as a read, an unconditional write, or `other`. A history with any `other` operation needs a search instead of
+   * the O(n log n) algorithm for registers.
    */
   kind(input: I): 'read' | 'write' | 'other'
   /** Returns the written value, or the value that a completed read returned. Values are compared like keys of a `Map`. */
@@ -107,7 +110,7 @@ export interface RegisterView<S = any, I = any, O = any> {
    * returns whether it did. Returns `undefined` for operations with another effect.
    */
   change?(input: I): { readonly to: unknown; readonly from?: unknown } | undefined
-  /** Returns the value of the register in the state `init()`. */
+  /** Extracts the register's value from the model's initial state. */
   initial(state: S): unknown
 }
 
@@ -119,7 +122,7 @@ export interface RegisterView<S = any, I = any, O = any> {
 export interface CollectionView<I = any> {
   /** The order in which elements are removed. For `smallest`, elements must be numbers. */
   readonly order: 'first-in-first-out' | 'last-in-first-out' | 'smallest' | 'any'
-  /** Returns the kind of the operation: insertion, removal, or neither. With any other operation, the algorithms do not apply. */
+  /** Classifies an operation as an insertion, a removal, or `other`. A history with any `other` operation needs the slow general search. */
   kind(input: I): 'put' | 'take' | 'other'
   /** Returns the inserted element. */
   element(input: I): unknown
@@ -132,11 +135,11 @@ export interface GrowthView<I = any> {
    * set. `log`: entries keep the order of their addition; an addition may return the position.
    */
   readonly shape: 'set' | 'log'
-  /** Returns the kind of the operation. If a history contains any `other` operation, the algorithm does not apply. */
+  /** Classifies an operation; `has` is a membership test. A history with any `other` operation needs the slow general search. */
   kind(input: I): 'add' | 'read' | 'has' | 'other'
   /** Returns the element that is added or tested. */
   element(input: I): unknown
-  /** Returns the position in a log from which it is read. */
+  /** Returns the offset at which a read of a log starts. */
   from?(input: I): number
 }
 
@@ -164,7 +167,7 @@ export function nondeterministic<S, I, O>(
     name,
     identity: (states) => structureKey(states.map((state) => identify(state))),
     ...(partition && { partition: partition.bind(model) }),
-    // A response that changes no state can still exclude some of the possible states.
+    // A read with a known output rules out some of the possible states, which changes the set. So only unanswered reads stay read-only.
     ...(pure && { pure: (input: I, output: O | undefined) => output === undefined && pure(input, output) }),
     ...(collection && { collection }),
     ...(describe && { describe: describe.bind(model) }),
@@ -187,7 +190,7 @@ const originalModels = shareAcrossCopies('model-sources', new WeakMap<Model, Mod
 /** Returns the original model that `nondeterministic` wrapped. Returns other models unchanged. */
 export const getOriginalModel = (model: Model): Model => originalModels.get(model) ?? model
 
-/** Returns whether an error says that a model cannot be used. */
+/** Returns whether an error reports a mistake in the user's sequential model, such as a `step` that mutates its state. */
 export const isModelError = (error: unknown): error is InputError =>
   error instanceof InputError && error.field === 'model'
 

@@ -10,14 +10,14 @@ export interface Note {
   readonly data: any
 }
 
-/** The argument of a temporal property's predicate: the node states after an event, and the notes recorded during that event. @public */
+/** The argument of a predicate such as that of `always`: the nodes after an event, and the event's `env.note` calls. @public */
 export interface Moment<P = any> {
   /**
    * The running nodes, in a fixed order. For liveness checks in the recovery phase, these are the recovered servers and the
    * clients.
    */
   readonly nodes: readonly LiveNode<P>[]
-  /** The notes of the last event, in order. */
+  /** The facts that processes recorded with `env.note` during the last event, in order. */
   readonly notes: readonly Note[]
   /** Virtual time, ms. */
   readonly now: number
@@ -29,8 +29,8 @@ export type Predicate<P = any> = (moment: Moment<P>) => boolean
 const NO_NOTES: readonly Note[] = []
 
 /**
- * Builds the `Moment` that predicates get after each event. Notes are buffered until the event ends, because during a handler a process may
- * have a temporary state that no other event can see.
+ * Builds the `Moment` that the predicates of `always`, `eventually` and similar checks get after each event. `env.note` calls are
+ * buffered until the event ends, so that a predicate never sees a process in the middle of a handler.
  */
 export class MomentBuilder<P> {
   private live: LiveNode<P>[] = []
@@ -48,14 +48,14 @@ export class MomentBuilder<P> {
     if (this.counts(node)) this.notes.push({ node, kind, data })
   }
 
-  /** Returns the predicate argument after an event of `node`. */
+  /** Returns the running nodes, `env.note` calls and time that a user's predicate sees after `node` has handled an event. */
   after(node: NodeView): Moment<P> {
     // The array of running nodes is rebuilt only when a node starts or goes down, which is rare.
     if (this.running.has(node) !== (node.process !== null)) this.listLive()
     return this.now()
   }
 
-  /** Returns the predicate argument for the current time, between two events. */
+  /** Returns the running nodes, `env.note` calls and time that a user's predicate sees now, between two events. */
   now(): Moment<P> {
     if (!this.fair && this.run.fairPhase !== undefined) {
       this.fair = true
@@ -67,7 +67,7 @@ export class MomentBuilder<P> {
     return this.run.examiner?.show(moment) ?? moment
   }
 
-  /** Returns whether the property observes this node's events. */
+  /** Returns whether the check sees this node's events. In the recovery phase, liveness checks ignore servers that stay partitioned. */
   counts({ id, role }: NodeView): boolean {
     const { fairPhase } = this.run
     return !this.whole || fairPhase === undefined || role !== 'server' || fairPhase.core.includes(id)

@@ -7,9 +7,10 @@ import { DefinitionSite } from './definition-site.js'
 
 /**
  * Creates a check from a small state machine that observes a run, with hot and cold states as in the specifications of P# (Deligiannis et
- * al., “Uncovering Bugs in Distributed Storage Systems during Testing (Not in Production!)”, 2016). Notes of processes and the state of
- * nodes after events cause its transitions. In a hot state, an event is still expected: a run that ends in a hot state after its recovery phase
- * fails, and is undecided without a recovery phase; see `leadsTo`. A transition from one hot state to another does not restart the time limit.
+ * al., “Uncovering Bugs in Distributed Storage Systems during Testing (Not in Production!)”, 2016). Transitions are triggered by
+ * `env.note` calls, or by the nodes' state after an event. A *hot* state is one that the machine must eventually leave. A run fails if
+ * it is still hot after the fault-free recovery phase, and is undecided if it has no such phase; see `leadsTo`. A transition from one
+ * hot state to another does not restart the time limit.
  * A transition to `{ wrong: 'error message' }` is an immediate violation.
  *
  * If a machine needs more data than its state, pass a function that creates the machine. It is called once for each run. A machine with hot
@@ -81,11 +82,11 @@ export function monitor<S extends string>(
 /** The target of a transition: the name of a state, or a violation with a message that describes it. @public */
 export type Transition<S extends string> = S | { readonly wrong: string }
 
-/** A state of a machine that observes a run. @public */
+/** One state of the state machine passed to `monitor`. @public */
 export interface MachineState<S extends string> {
-  /** Whether an event is still expected: a run that ends in this state, after its recovery phase, fails. All other states are cold. */
+  /** Whether the machine must eventually leave this state. A run fails if it is still in a hot state after the fault-free recovery phase. */
   readonly hot?: boolean
-  /** The transition for each kind of note. Other kinds do not change the state. */
+  /** The transition to take when a process calls `env.note(kind)`, by kind. Other kinds do not change the state. */
   readonly on?: Readonly<
     Record<string, Transition<S> | ((note: Note) => Transition<S> | false | undefined | void)>
   >
@@ -101,7 +102,7 @@ export interface Machine<S extends string> {
 
 const EXPECTED_TRANSITION = "the name of a state or { wrong: 'error message' }"
 
-/** Returns the callbacks of a state machine, or its factory function. */
+/** Returns the user functions in a `monitor` definition: its `on` and `after` callbacks, or the function that creates the state machine. */
 function listMachineCallbacks(machine: Machine<string> | (() => Machine<string>)): unknown[] {
   if (typeof machine === 'function') return [machine]
   return Object.values(machine?.states ?? {}).flatMap((state) => [
@@ -143,7 +144,7 @@ class RunningStateMachine<S extends string> {
     this.name = this.known(machine.start)
   }
 
-  /** Returns a warning if no note has triggered a transition, which suggests a misspelt note kind. */
+  /** Returns a warning if no `env.note(kind)` call has triggered a transition of the state machine, which suggests a misspelt kind. */
   idle(): string[] {
     const { on = {}, after } = this.current
     if (this.hasLooked || after !== undefined) return []
@@ -156,7 +157,7 @@ class RunningStateMachine<S extends string> {
     return this.name
   }
 
-  /** Whether any state is hot, so that the machine checks liveness. */
+  /** Whether the machine checks liveness, because it has a `hot` state: one that it must eventually leave. */
   get canBeHot(): boolean {
     return Object.values<MachineState<S>>(this.machine.states).some(({ hot }) => hot === true)
   }
@@ -165,7 +166,7 @@ class RunningStateMachine<S extends string> {
     return this.current.hot === true
   }
 
-  /** Handles a note. Returns the violation, if there is one. */
+  /** Takes the transition for an `env.note` call. Returns the violation message, if there is one. */
   noted(note: Note): string | undefined {
     const { on } = this.current
     if (on === undefined || !Object.hasOwn(on, note.kind)) return
@@ -174,7 +175,7 @@ class RunningStateMachine<S extends string> {
     return this.go(typeof found === 'function' ? found(note) : found)
   }
 
-  /** Handles the end of an event. Returns the violation, if there is one. */
+  /** Takes the transition that the current state's `after` callback returns after an event. Returns the violation message, if any. */
   after(moment: Moment): string | undefined {
     const { after } = this.current
     return after && this.go(after(moment))

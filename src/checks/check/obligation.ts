@@ -4,14 +4,17 @@ import { type CheckResult, PASS, type RunView } from './check.js'
 /** Options of liveness properties. @public */
 export interface LivenessOptions {
   /**
-   * The time limit, ms of virtual time. It starts when faults have ended, or when the event begins to be expected, if that is later. It
-   * requests a recovery phase of at least this length. Default: the length of the recovery phase that other checks request.
+   * The time within which the condition must become true, ms of virtual time. It counts from the end of the faults, or from the trigger of
+   * a `leadsTo` if that is later. The run gets a fault-free recovery phase of at least this length. Default: the length that other checks
+   * request for that phase.
    */
   readonly within?: number
   /**
-   * Whether the awaited event needs additional requests, as a circuit breaker does to close. If it does not happen while the clients are idle,
-   * the run is repeated with clients that keep sending. With `true`, the run passes if the event happens then. By default, the check must also
-   * hold after those requests stop, and the run passes with a warning. With `false` there is no second run.
+   * Whether the condition needs client traffic to become true, as a circuit breaker does to close. If it stays false while the clients are
+   * idle, the run is repeated with clients that keep sending requests.
+   * - `true`: the run passes if the condition becomes true under that load.
+   * - Default: the check must also hold after the load stops, and the run passes with a warning.
+   * - `false`: the run is not repeated.
    */
   readonly load?: boolean
 }
@@ -26,8 +29,8 @@ export function parseLivenessLimit(name: string, options: LivenessOptions): numb
 }
 
 /**
- * An event that a liveness check still awaits. There is no deadline while faults are injected, because no finite unfair run disproves
- * liveness. The recovery phase has a deadline, like the temperature of hot states in P#.
+ * Tracks something that a liveness check is waiting for, and its deadline. While faults are injected there is no deadline, because they
+ * may delay progress for any time. The deadline runs in the fault-free recovery phase, like the temperature of hot states in P#.
  */
 export class LivenessObligation {
   private since: number | undefined
@@ -52,7 +55,7 @@ export class LivenessObligation {
     return this.since !== undefined
   }
 
-  /** Returns whether the recovery phase should continue to wait for the event. */
+  /** Returns whether the run must go on, because the liveness condition is still unmet and its deadline has not passed. */
   waits(): boolean {
     const due = this.due()
     return due !== undefined && this.run.now() < due

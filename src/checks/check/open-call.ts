@@ -1,4 +1,4 @@
-/** An outgoing request of a hosted program that has no response yet. */
+/** An outgoing request of a simulated Node.js program that has no response yet. */
 export interface PendingProgramCall {
   readonly node: string
   readonly server: string

@@ -7,13 +7,16 @@ const AMBIGUOUS_STRING_WARNING = withCode(
   'returned a string, which counts as true. If it is a name, return Boolean(name). If it describes a violation, return false or use ensure',
 )
 
-/** The warning for a predicate such as `done || 'not yet'`. It is printed after the name of a check or a call. */
+/** The warning for a predicate such as `done || 'not yet'`, which is always truthy. The caller prefixes the name of the check or call. */
 export const TRUTHY_STRING_WARNING = withCode(
   'truthy-string',
   'returned a string on its first call. A string counts as true, so return true or false',
 )
 
-/** Returns whether a predicate returned a string that may be meant as false. Node names are exempt. */
+/**
+ * Returns whether a predicate's result is a string that may be an error message, although it is truthy. Node ids such as `n1` are
+ * exempt.
+ */
 export const isAmbiguousString = (answer: unknown, nodes: readonly { readonly id: string }[]): boolean =>
   typeof answer === 'string' && answer !== '' && !nodes.some(({ id }) => id === answer)
 
@@ -22,7 +25,10 @@ export class PredicateEvaluator<T> {
   private isAsked = false
   private wasTrue = false
   private texts: ReturnedStringClassifier<T> | undefined
-  /** The first returned string that was not simply read from the nodes. It becomes a violation message if the predicate later returns true. */
+  /**
+   * The first returned string that may be an error message. If the predicate later returns `true`, it must have the form
+   * `ok || 'message'`, so this string is then reported as a violation.
+   */
   private unclear: string | undefined
   private doubt: string | undefined
 
@@ -39,7 +45,10 @@ export class PredicateEvaluator<T> {
     return interpretAsBoolean(answer)
   }
 
-  /** Evaluates a predicate that must hold. Returns true, false or an error message: a string that the predicate composed, if it can also return true. */
+  /**
+   * Evaluates a predicate that must hold, and returns true, false or an error message. A returned string counts as an error message if the
+   * predicate built it and can also return `true`, as in `ok || 'oversold'`. Other strings, as in `leader?.name`, count as true.
+   */
   requires(given: T): boolean | string {
     const answer = this.predicate(given)
     if (answer === true) {

@@ -11,8 +11,8 @@ import { DefinitionSite } from './definition-site.js'
 
 /**
  * Checks a safety property: a predicate is true after every event, □p (Pnueli, “The Temporal Logic of Programs”, 1977). The predicate gets all
- * running nodes. It may return an error message in place of false, if it returns true otherwise. A string that it has
- * read from the nodes is a name, and counts as true.
+ * running nodes. It may return an error message in place of false, as in `stock >= 0 || 'oversold'`. A string that it merely read from a
+ * node, as in `leader?.name`, counts as true.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -76,7 +76,7 @@ function describeEvent({ id, up }: NodeView, { notes }: Moment): string {
 }
 
 /**
- * Checks that a predicate is never true after an event of a run: □¬p. Use it for forbidden notes and forbidden states; see `always`.
+ * Checks that a predicate is never true after an event of a run: □¬p. Use it to forbid a state or an `env.note` call; see `always`.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -128,7 +128,10 @@ export function eventually<P = any>(
     options,
     () => DEFAULT_MESSAGES.neverTrue,
     (obligation, [asked], run) => {
-      /** Whether node state made the predicate true before the faults ended. A note lasts only one event, so it does not count. */
+      /**
+       * Whether the predicate became true before the faults ended, which causes a warning if it is never true afterwards. This excludes a
+       * predicate that needed an `env.note` call, because such a call is visible for only one event anyway.
+       */
       let wasEarly = false
       let isTrueAfterFaults = false
       const isTrue = (moment: Moment<P>): boolean => tryOrFalse(() => interpretAsBoolean(predicate(moment)))
@@ -157,10 +160,10 @@ const TRUE_ONLY_EARLY_WARNING = withCode(
  * Checks that whenever `when` is true, `then` is true at the same time or later: □(when → ◇then), the “leads to” of Owicki & Lamport
  * (“Proving Liveness Properties of Concurrent Programs”, 1982).
  *
- * This liveness property is checked in the recovery phase, when faults have ended and a quorum of servers (the core) has recovered: `then` must follow within the time limit
- * of that phase. Before, there is no limit. A run that ends without a recovery phase while `then` is still missing is undecided, because no
- * finite unfair run disproves liveness (Alpern & Schneider, “Defining Liveness”, 1985). In the recovery phase, servers outside the core and
- * their notes are ignored, because these servers are cut off.
+ * The time limit for `then` applies only in the recovery phase, when faults have ended and a quorum of servers has recovered. A run that
+ * ends without a recovery phase while `then` is still missing is undecided, because no finite unfair run disproves liveness (Alpern &
+ * Schneider, “Defining Liveness”, 1985). In the recovery phase, servers outside that quorum are cut off, so their state and their
+ * `env.note` calls are ignored.
  *
  * @param name - the name of the property, in kebab case
  * @typeParam P - the type of the nodes' processes
@@ -244,13 +247,13 @@ function createLivenessCheck<P>(
       return {
         noted: (node, kind, data) => void moments.noted(node, kind, data),
         changed: (node) => {
-          // An event after the time limit does not count. The limit is therefore checked before the event is considered.
+          // Checks the deadline before evaluating the predicates, so that an event that comes too late cannot satisfy the check.
           const late = obligation.late()
           looks(moments.after(node))
           return late
         },
         waits: () => {
-          // The set of observed nodes changes at the start of the recovery phase, without any event.
+          // Re-evaluates the predicates without an event, because partitioned servers drop out of their input when the recovery phase starts.
           looks(moments.now())
           return obligation.waits()
         },

@@ -45,7 +45,7 @@ export function recovers(options: RecoversOptions): Check {
 }
 
 /**
- * Returns the check `recovers`.
+ * Creates the liveness check `recovers`: every client must complete an operation at most `within` ms after the faults.
  *
  * @param remark - a suffix for the violation message
  */
@@ -55,7 +55,7 @@ export function createRecoveryCheck(within: number, remark: string): Check {
     fairPhase: within,
     recoversWithin: within,
     monitor: ({ nodes }) => ({
-      // The recovery phase lasts until the clients have their responses.
+      // The check need not extend the recovery phase, because the simulator already waits for the clients' responses.
       waits: () => false,
       end({ recovery }): CheckResult {
         if (recovery === undefined)
@@ -90,7 +90,7 @@ function describeLostServers(nodes: readonly NodeView[]): string {
   return down.length === 0 ? '' : `: ${joinNames(down)} ${down.length === 1 ? 'is' : 'are'} down for good`
 }
 
-/** The maximum number of clients that are described one by one. */
+/** The maximum number of stuck clients whose last request a failure message describes. */
 const MAX_DESCRIBED_CLIENTS = 3
 
 /** Describes a failed recovery: stopped servers, leaders, and pending client operations. `silent` names the endpoints of each unresponsive connection. */
@@ -143,7 +143,7 @@ function describeIgnoredResult(waiting: readonly RecoveryRequest[]): string[] {
   ]
 }
 
-/** Explains why running servers were not connected: a scenario that needs all of its servers must say so. */
+/** Returns a hint for the failure message: servers outside the quorum stay disconnected on purpose, unless `servers.quorum` is raised. */
 function describeDisconnectedServers({ core, servers = [] }: Recovery): string[] {
   const outside = servers.filter(({ up, inCore }) => up && !inCore).map(({ id }) => id)
   if (outside.length === 0) return []
@@ -173,7 +173,7 @@ function joinNames(names: readonly string[]): string {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 }
 
-/** The part of a hosted program that knows its open connections. */
+/** The part of a simulated Node.js program that tracks its open connections. */
 interface ProgramWithConnections {
   readonly census?: { silentPeers(): readonly string[] }
 }

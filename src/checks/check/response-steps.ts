@@ -7,7 +7,7 @@ export function isStepArray(value: unknown): value is readonly RawTransactionSte
   return Array.isArray(value) && value.every((step) => Array.isArray(step) && typeof step[0] === 'string')
 }
 
-/** Returns whether a response step repeats its request step. A read also carries the value read. */
+/** Returns whether a step of a transaction's response matches the request, as `['r', 'x', 3]` matches `['r', 'x', null]`. */
 function isMatchingStep([f, key, value]: RawTransactionStep, answer: RawTransactionStep): boolean {
   return (
     answer[0] === f &&

@@ -1,6 +1,6 @@
 /**
  * Validates and interprets the return values of user-defined checks, with one function for each kind of return value.
- * An invalid return value throws a `InvalidReturnValue`, so it can never count as a pass.
+ * An invalid return value throws an `InvalidReturnValue`, so it can never count as a pass.
  */
 import { isError, isMap, isSet } from '../../engine/input/any-realm.js'
 import {
@@ -13,7 +13,7 @@ import {
 import type { CheckResult } from './check.js'
 import type { DefinitionSite } from './definition-site.js'
 
-/** The error for a check that a mistake makes unusable. Callers compare its name, because a process may load this module twice. */
+/** The error for a mistake in a user's check. It is recognized by `name`, not `instanceof`, because this module may be loaded twice. */
 export class UnusableCheck extends Error {
   override readonly name = 'WrongAnswer'
 }
@@ -34,8 +34,8 @@ export function isUnusableCheck(error: unknown): error is Error {
 /**
  * Converts an `UnusableCheck` error to the `InputError` that the user sees. Returns other errors unchanged.
  *
- * @param who - such as `the check in-stock`
- * @param origin - the line that defines the function. Default: the line that is running
+ * @param who - the subject of the error message, such as `the check in-stock`
+ * @param origin - the source line at which the user defined the check. Default: the user's line in the error's stack trace
  */
 export function asInputError<E>(
   error: E,
@@ -86,7 +86,7 @@ const isNonDataObject = (answer: object): boolean =>
 const TRUE_OR_FALSE = 'true or false'
 
 /**
- * Converts a predicate's return value to a boolean by JavaScript's truthiness: a name or a node is true, and 0 is false.
+ * Converts a predicate's return value to a boolean by JavaScript's truthiness: `'n1'` and objects are true, and 0 is false.
  *
  * @throws InvalidReturnValue for a value whose truthiness is misleading, such as a promise or an empty array
  */
@@ -134,7 +134,8 @@ export function interpretFinding(answer: unknown): string | undefined {
 }
 
 /**
- * Wraps a user callback that returns a violation message or undefined. The wrapper rejects `false`, because `output === expected` returns that for a violation.
+ * Wraps a user callback that returns a violation message or undefined. The wrapper throws for `false`: otherwise a callback mistakenly
+ * written as `output === expected` would pass exactly when the output is wrong.
  * @internal
  */
 export function sentenceFrom<T>(judge: (given: T) => unknown): (given: T) => string | undefined {
@@ -183,7 +184,7 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as Promise<unknown> | null | undefined)?.then === 'function'
 }
 
-/** Reads `next` last, because the object that `expect()` returns throws when an unknown field is read. */
+/** Detects an iterator. It tests the symbols before reading `next`, because the result of `expect()` throws if an unknown field is read. */
 const isIterator = (value: unknown): boolean =>
   (Symbol.iterator in Object(value) || Symbol.asyncIterator in Object(value)) &&
   typeof (value as Iterator<unknown>).next === 'function'

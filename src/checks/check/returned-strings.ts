@@ -6,23 +6,23 @@ import { listAlterations, NO_HINTS } from './altered/alterations.js'
 import { ReadInterceptor, type ReadObserver } from './altered/read-interceptor.js'
 import { NODE_LABEL, PropertyPath } from './altered/property-path.js'
 
-/** The maximum number of reads in one predicate call, and of calls with altered data. */
+/** Limits for analysing a user's predicate: the property reads in one call, and the extra calls with mutated input. */
 const MAX_READS = 10_000
 const MAX_CALLS = 200
 
 const splitWords = (text: string): string[] => text.match(/\p{L}+/gu) ?? []
 
-/** Classifies the strings that one predicate returns as names or error messages. */
+/** Decides whether a string returned by a user's predicate is truthy data (`leader?.name`) or an error message (`ok || 'oversold'`). */
 export class ReturnedStringClassifier<T> {
   /** For each returned string, whether it has a word that the predicate did not read from its input. */
   private readonly own = new Map<string, boolean>()
   private readonly lists = new Map<string, boolean>()
-  /** The predicate's return values for altered input. */
+  /** What the user's predicate returned for mutated copies of its input. This shows whether it can return `true` at all. */
   private others: Set<unknown> | undefined
 
   constructor(private readonly predicate: (given: T) => unknown) {}
 
-  /** Returns whether a string has a word that the predicate did not read from its input. Any other string is a name. */
+  /** Returns whether the predicate's own code produced a string, as for an error message: it has a word that was not read from the input. */
   isOwn(text: string, given: T): boolean {
     const words = splitWords(text)
     const key = words.join(' ')
@@ -44,7 +44,10 @@ export class ReturnedStringClassifier<T> {
     return this.own.get(key)!
   }
 
-  /** Returns whether a string lists several values, as "n1, n2" and "n1: -1" do. A first and a last name are one value. */
+  /**
+   * Returns whether a string joins several values, as the error messages "n1, n2" and "n1: -1" do. Different string fields joined by a
+   * space, such as a first and a last name, count as one value.
+   */
   isList(text: string, given: T): boolean {
     if (!/[\s,]/.test(text)) return false
     if (!this.lists.has(text)) {

@@ -94,10 +94,13 @@ class SettlesMonitor {
     private readonly onOverdue: () => void,
   ) {}
 
-  /** Evaluates the condition, and returns the violation if there is one. Before the recovery phase, this only updates the condition's `memory`. */
+  /**
+   * Evaluates the user's condition, and returns the violation message if there is one. While faults are still injected the result is
+   * ignored, but the call lets the condition update the state that it keeps between calls.
+   */
   look(): string | undefined {
     const { run } = this
-    // The previous result held until now. It is checked first, so that an event after the deadline cannot hide a violation.
+    // Checks the deadline against the condition's previous result first, so that becoming true too late is still a violation.
     const late = this.violation()
     const answer = this.condition.ask()
     if (!run.fairPhase?.core.length) return undefined
@@ -111,7 +114,7 @@ class SettlesMonitor {
     const { run, within } = this
     if (run.fairPhase!.core.length === 0) return false
     if (this.answer === undefined) this.look()
-    // A server that the condition reads may still start. If that server stays partitioned, this run is not checked.
+    // The condition reads a server that is down or cut off. Wait up to the time limit for it; if it stays away, the run is not checked.
     if (this.answer === undefined) return run.now() < run.fairPhase!.from + within
     return this.trueSince === undefined ? this.violation() === undefined : run.now() < this.trueSince + within
   }

@@ -3,20 +3,20 @@ import { structureKey } from '../history/same-value.js'
 
 export { sameValue, structureKey } from '../history/same-value.js'
 
-/** Formats a recorded value for a message. */
+/** Formats an operation's input or output, or a part of one, for a failure message. */
 export function formatRecorded(value: unknown): string {
   if (isSet(value)) return `{${[...value].map(formatRecorded).join(', ')}}`
   return typeof value === 'bigint' ? String(value) : (JSON.stringify(value, replaceBigints) ?? String(value))
 }
 
-/** Converts bigints, which JSON does not support. */
+/** A `JSON.stringify` replacer that converts bigints to strings, because JSON does not support them. */
 function replaceBigints(_name: string, value: unknown): unknown {
   return typeof value === 'bigint' ? String(value) : value
 }
 
 /**
- * Returns a map key that is equal only for equal values. Primitives are their own keys. The key of an object is a string with a special
- * prefix. A string that begins with this prefix gets the prefix as well.
+ * Returns a `Map` key that is equal only for structurally equal values. Primitives are their own keys. An object is serialized to a
+ * string that begins with a NUL character. A real string that begins with NUL is serialized too, so that it cannot collide.
  */
 export function toMapKey(value: unknown): unknown {
   const needsMark =

@@ -14,19 +14,19 @@ export type Outcome = 'ok' | 'fail' | 'info'
  * @public
  */
 export interface Operation<I = any, O = any> {
-  /** The order of invocation in the history. It is unique. */
+  /** A unique number. Operations are numbered in the order of their invocation. */
   readonly id: number
   /** The process that invoked the operation. A process has at most one open operation. */
   readonly process: string | number
   /** The request. For the built-in models it is `{ f: 'get' | 'put' | …, key?, value? }`. */
   readonly input: I
-  /** The time of invocation: milliseconds of virtual time, or any increasing position. */
+  /** The time of invocation: milliseconds of virtual time, or any number that grows with time, such as a line number in a log. */
   readonly invoked: number
   /** The outcome; absent while the operation is open. */
   readonly outcome?: Outcome
   /** The response. It is meaningful only with the outcome `ok`. */
   readonly output?: O
-  /** The time of completion, on the scale of `invoked`. */
+  /** The time of completion, in the same unit as `invoked`. */
   readonly completed?: number
 }
 

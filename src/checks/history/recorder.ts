@@ -1,8 +1,8 @@
 import type { Operation, Outcome } from './operation.js'
 
 /**
- * The difference between two times that would otherwise be equal, ms: a nanosecond, or the smallest difference that a larger number can
- * represent.
+ * Returns the amount to add to the timestamp `at` to break a tie, ms. It is a nanosecond, or more if `at` is so large that a nanosecond
+ * would be lost to floating-point rounding.
  */
 const getTimeEpsilon = (at: number): number => Math.max(1e-6, Math.abs(at) * 2 ** -50)
 
@@ -71,7 +71,7 @@ export class HistoryRecorder {
     if (this.open.get(process) === id) this.open.delete(process)
   }
 
-  /** Orders the next invocation after the operations of all processes that have completed. @internal */
+  /** Breaks a timestamp tie, so that the next invocation is not concurrent with any operation that completed at time `at`. @internal */
   separate(at: number): void {
     if ([...this.returned.values()].includes(this.momentOf(at))) this.moment += getTimeEpsilon(at)
   }

@@ -60,13 +60,13 @@ function computeObjectKey(value: object): string {
       .sort()
       .join('')})`
   const record = value as Record<string, unknown>
-  // A date has no properties.
+  // A Date has no enumerable properties, so its key is its timestamp.
   if (typeof record.getTime === 'function') return `D${Number(value)};`
   if (typeof record.then === 'function')
     throw new TypeError('a promise has no structure to compare; await it first')
   let key = `{${computeContentKey(value)}`
   for (const name of Object.keys(record).sort()) {
-    // For all models, a missing property equals one with the value undefined.
+    // Skips undefined properties, so that `{ a: undefined }` equals `{}`.
     if (record[name] !== undefined) key += structureKey(name) + structureKey(record[name])
   }
   return key + '}'

@@ -10,7 +10,7 @@ type MethodOf<S> = { [K in keyof S]: S[K] extends (...given: any[]) => unknown ?
 export interface ClusterMember {
   /** The member's name, such as `n2`. */
   readonly id: string
-  /** The other members that the same function starts. */
+  /** The names of the other members of the same `cluster()` call. */
   readonly peers: string[]
   /** The peers and the member itself, in the same order on every member. Like a configuration file, `peers` and `members` are fixed when the member joins. */
   readonly members: string[]
@@ -18,11 +18,12 @@ export interface ClusterMember {
   readonly version: string | undefined
   /** Whether the member joined a running cluster, and so must not bootstrap a new one. */
   readonly joinedLate: boolean
-  /** Returns the current members with the same role, as service discovery would. A membership change is visible as soon as it begins. */
+  /** Returns the names of this cluster's current members, as service discovery would. A join or leave is visible as soon as it begins. */
   readonly currentMembers: () => string[]
   /**
-   * Sets the function that is called when another member joins, or any member leaves. It may be async. It throws or returns false if this member cannot make
-   * the change. The calls are repeated until one member has accepted it.
+   * Sets the handler that is called when another member joins, or any member leaves. It may be async. It should throw or return false if
+   * this member cannot apply the change, for example because it is not the leader. The simulator keeps calling the members' handlers until
+   * one accepts the change.
    */
   readonly onMembershipChange: (
     handler: (change: { readonly type: 'join' | 'leave'; readonly id: string }) => unknown,
@@ -30,7 +31,8 @@ export interface ClusterMember {
 
   /**
    * Loads a file or package and its imports. Each start of a member gets a fresh copy: `await loadModule(() => import('./raft.js'))`.
-   * The arrow provides the specifier and the types, and is never called. A string works too, relative to the calling file.
+   * The arrow function only provides the module specifier and the types, and is never called. A path relative to the calling file works
+   * too.
    */
   readonly loadModule: <M = any>(module: (() => Promise<M>) | string) => Promise<M>
 
@@ -70,11 +72,11 @@ export interface ClusterMember {
       readonly flushedBy?: MethodOf<S>
       /** With false, overlapping calls take effect in any order, as with a connection pool. Default: true. */
       readonly ordered?: boolean
-      /** Identifies the store after a restart, if one line opens several stores in varying order. */
+      /** A name that matches the store to its data after a restart. Needed if one source line persists several stores in varying order. */
       readonly name?: string
     },
   ) => Promise<S>
 
-  /** Reports a fact to the checks, like `env.note`. */
+  /** Reports an application event to the checks, such as `note('elected', { term })`. It is the same as `env.note`. */
   readonly note: (kind: string, data?: unknown) => void
 }

@@ -9,17 +9,20 @@ export const isCurrentMember = (env: HostEnv, id: NodeId): boolean =>
 
 /** The state that a cluster's members and clients share during one run. */
 export class ClusterRun {
-  /** The members that have started, each with the names of all members in its role, and its latest instance. */
+  /** For each started member: the names of all members of its `cluster()` call, and the object that it last returned or exported. */
   readonly members = new Map<NodeId, { readonly names: readonly NodeId[]; instance?: unknown }>()
   /** The client calls received so far, for deduplication. The network may duplicate a call, even across a restart. */
   readonly calls = new Set<string>()
   hasFailed = false
-  /** Whether the run replays a plan stored by version 1.2.0. Clients must then choose members as that version did. */
+  /** Whether the run replays a failure saved by seedbed 1.2.0. Clients must then choose members as that version did. */
   isOfOldPlan = false
   $warning: string | undefined
-  /** The message for a usage error in a `view` callback, or in the functions of a started member. */
+  /** The message for a mistake in the user's test setup, such as a `view` callback that throws, or an invalid argument to `send`. */
   mistake: string | undefined
-  /** An error message for each thing that members lack, such as a view or a listener. The entry becomes null once any member provides it. */
+  /**
+   * Possible setup errors, by the missing feature, such as an `onMessage` listener. An entry becomes null once any member provides that
+   * feature. Otherwise its message is reported at the end of the run.
+   */
   private readonly lacking = new Map<string, string | null>()
 
   static of(env: HostEnv): ClusterRun {
@@ -37,14 +40,17 @@ export class ClusterRun {
     this.lacking.set(what, null)
   }
 
-  /** Returns the members of all roles that are known so far to have `method`. */
+  /** Returns the names of all members of each `cluster()` in which some started member has the method `method`. */
   membersWith(method: string): NodeId[] {
     return [...this.members.values()].flatMap(({ names, instance }) =>
       method in Object(instance) ? names : [],
     )
   }
 
-  /** Returns the members of the outermost nested `cluster` that has `method` or is still starting; undefined if there is none. */
+  /**
+   * Chooses the members that clients call when clusters are nested, such as gateways in front of storage nodes. Returns those of the
+   * outermost cluster that has `method` or is still starting; undefined if there is none.
+   */
   frontRoleWith(method: string, servers: readonly NodeId[]): readonly NodeId[] | undefined {
     const able = this.membersWith(method)
     const roles = servers.flatMap((id) => this.members.get(id) ?? []).map(({ names }) => names)
@@ -64,7 +70,10 @@ export class ClusterRun {
     this.members.clear()
   }
 
-  /** Returns why the run is undecided, if it is. Checks skip members without a view, so a broken view must not pass, nor must unhandled messages. */
+  /**
+   * Returns the setup error that makes the run undecided, if any. Examples are messages without a listener, and a `view` callback that
+   * never returns a state: checks skip such members, so the run would otherwise pass untested.
+   */
   doubt(): string | undefined {
     if (this.mistake !== undefined || this.hasFailed) return this.mistake
     return [...this.lacking.values()].find((sentence) => sentence !== null)

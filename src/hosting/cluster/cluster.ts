@@ -33,7 +33,7 @@ type ProgramsByName = Readonly<Record<string, ProgramFile>>
 /** A value for all members, or a function that returns it for one. `peers` are the other members. */
 type PerMember<T> = T | ((member: MemberAddress & { readonly peers: readonly MemberAddress[] }) => T)
 
-/** Options of `cluster`, in addition to those of a program. @public */
+/** Options of `cluster`. It also accepts the `ProgramOptions` for running a single program. @public */
 export interface ClusterOptions<V extends object = object> extends Omit<
   ProgramOptions,
   'args' | 'env' | 'files'
@@ -45,13 +45,18 @@ export interface ClusterOptions<V extends object = object> extends Omit<
   /** The port in the addresses of members. Default: 7000. */
   readonly port?: number
   /**
-   * Returns the state of a member from its exports or its instance, after each event. A leader has `role: 'leader'`. Until the member has a state, the function may throw or
-   * return undefined. Default: the instance. Checks can read the exports of a whole program without a view, but the search and the reports cannot.
+   * Extracts the state that checks see from a member's exports, or from the object that its start function returned. It is called after
+   * each event. A leader should have `role: 'leader'`. While the member is starting, the function may throw or return undefined.
+   * Default: the object that the start function returned. For a program file without `view`, checks can still read its exports, but the
+   * search for bugs and the failure reports see no state.
    */
   readonly view?: (exports: any) => V | undefined
   /** The number of members with which the cluster must recover. The others may stay partitioned after the faults. Default: all. */
   readonly quorum?: number
-  /** Additional servers, as for `programs`: `{ cache: redis(), bank: Bank }`. If a function starts the members, it may be another `cluster`, for another role. Default: none. */
+  /**
+   * Servers that run next to the members, by name, as for `programs`: `{ cache: redis(), bank: Bank }`. If a function starts the members,
+   * this may instead be another `cluster`, such as storage nodes behind gateways. Default: none.
+   */
   readonly beside?: Readonly<Record<string, ProgramFile>>
   readonly args?: PerMember<ProgramOptions['args']>
   /** Environment variables in addition to `NAME`, `HOST`, `PORT`, `ADDRESS`, `PEERS` and `PEER_NAMES`. */
@@ -69,7 +74,10 @@ interface MemberStartOptions<I, V, Name, B> extends Omit<ClusterOptions, 'view' 
   readonly beside?: B
   /** The number of members at the beginning of a run. The others can join later, as with `scaling`. Default: all. */
   readonly initial?: number
-  /** The names of versions, oldest first. Members begin with the first, and `deployment` installs the others. Default: none. */
+  /**
+   * The names of the code versions for upgrades, oldest first. Members start with the first, and `deployment` installs the others.
+   * Default: none.
+   */
   readonly versions?: readonly string[]
 }
 
@@ -109,8 +117,8 @@ const START_FUNCTION_OPTIONS = Object.fromEntries(
  * Runs your own classes as the servers n1, n2, … `start` runs whenever a member starts or restarts, and returns its instance. All code that it
  * starts uses the member's simulated timers, clocks, random numbers, files and sockets. A crash drops the instance.
  *
- * With `loadModule`, each start gets its own copy of a module. All members share the static imports of the test, and a campaign fails if a variable of such a
- * module carries data between them.
+ * With `loadModule`, each start gets its own copy of a module. Modules that the test imports statically are shared by all members, and
+ * the test fails if a variable of such a module carries data between them.
  *
  * @throws InputError when an option is unknown or invalid
  *
@@ -231,7 +239,7 @@ export function cluster(
   }
 }
 
-/** Returns a cluster's metadata: that of the nested cluster in `beside`, if any, plus this role. */
+/** Returns the metadata of a `cluster()` call: its own members and callbacks, appended to those of the nested cluster `inner`, if any. */
 function addRoleToMark(
   { view, start, ...role }: MemberRoleOptions,
   inner: Partial<ClusterMetadata> = {},
@@ -298,7 +306,10 @@ function resolveMemberNames({ count, names }: Pick<ClusterOptions, 'count' | 'na
   throw invalidValue('cluster.names', 'an array of 1 to 100 different strings', names)
 }
 
-/** Splits the `beside` option into a nested cluster and other servers. The nested cluster comes first, so that it keeps its addresses. */
+/**
+ * Splits a cluster's extra servers (the `beside` option) into a nested cluster and other servers. The caller lists a nested cluster's
+ * members first, so that they keep the IP addresses that they were already given.
+ */
 function splitBesideOption(beside: AdditionalServers = {}): {
   inner: ProgramsByName
   mark?: ClusterMetadata

@@ -13,11 +13,14 @@ import type { MemberCall, MemberReply } from './member-call.js'
 
 /** Options of `memberClient`. @public */
 export interface MemberClientOptions {
-  /** The name of the exported function. Default: the field `f` of the request, such as `get` or `put`. */
+  /** The member method that the client calls for every request. Default: the field `f` of the request, such as `get` or `put`. */
   readonly call?: string
-  /** The names of the members to call, such as those of one role. Default: the outermost `cluster` whose members have the function. */
+  /** The names of the members to call, such as `['gateway']`. Default: the members of the outermost `cluster` that has the method. */
   readonly among?: readonly string[]
-  /** With `leader`, a member whose view has another role is not called. With `any`, each request begins at a random member. Default: `leader`. */
+  /**
+   * Which members serve requests. With `leader`, a member whose state has a `role` other than leader is skipped. With `any`, each request
+   * first goes to a random member. Default: `leader`.
+   */
   readonly at?: 'leader' | 'any'
   /** Returns whether an error from the member means that the request certainly had no effect. Default: always false. */
   readonly isRejected?: (error: {
@@ -38,8 +41,9 @@ const MEMBER_CLIENT_OPTIONS: Record<keyof MemberClientOptions, true> = {
 }
 
 /**
- * Returns the process for `callers` that passes each request to a function of the members of a `cluster`. After a rejection it tries the next member.
- * An operation is `ok` with the function's result, `fail` if it was only rejected, and `info` after any other error or without a response.
+ * Returns a client process, for use with `callers`, that turns each request into a method call on a member of a `cluster`. If the member
+ * rejects it, the client tries the next one. The operation ends as `ok` with the method's result, as `fail` if every attempt was
+ * rejected, and as `info` (unknown) after any other error or a timeout.
  *
  * @throws InputError for an unknown or invalid option
  *
@@ -130,7 +134,7 @@ class MemberClient implements ClientProcess {
         'memberClient.call',
         `is needed, because the request ${formatValue(input)} has no field "f"`,
       )
-    // A client that stayed with one leader would rarely meet a second one.
+    // Sometimes starts at a random member. A client that always stayed with its leader would rarely expose a second, stale leader.
     const random = env.random('member')
     if (options.at === 'any' || random.chance(0.3)) this.next = random.int(0, members.length - 1)
     this.operation = { method, input, until: env.uptime() + options.timeout, rejections: 0 }

@@ -6,7 +6,7 @@ import { InputError, rejectUnknownFields, formatValue } from '../../engine/input
 
 type MemberMessageHandler = (message: unknown, from: NodeId) => unknown
 
-/** Throws unless a member's handler is a function. The message becomes a violation, so stored failures depend on its wording. */
+/** Throws unless a member's handler is a function. Do not reword the error: saved failure files contain it, and must still replay. */
 export function assertHandler(name: string, handler: unknown, example: string): void {
   if (typeof handler !== 'function')
     throw new InputError(name, `found ${formatValue(handler)}; expected a function, such as ${example}`)
@@ -15,13 +15,16 @@ export function assertHandler(name: string, handler: unknown, example: string): 
 /** The default timeout of `call`, ms. */
 const DEFAULT_CALL_TIMEOUT = 1000
 
-/** Implements `send` and `call` for one incarnation of a member. It uses `Env` messages, so ordinary processes can take part, and reports show the contents. */
+/**
+ * Implements `send` and `call` for a cluster member, from one start until it goes down. It uses the simulator's own messages instead of
+ * sockets, so that plain simulated processes can take part, and failure reports can show the contents.
+ */
 export class MemberTransport {
   /** Whether the member has used this transport. */
   isUsed = false
   private readonly listeners: MemberMessageHandler[] = []
   private handler: MemberMessageHandler | undefined
-  /** The deliveries that wait for a listener or a handler. */
+  /** Messages and requests that arrived before the member called `onMessage` or `onCall`. */
   private readonly waiting = { onMessage: [] as (() => void)[], onCall: [] as (() => void)[] }
 
   /** @param needs - called with the sender when a message or call has no handler yet, and with undefined when the member registers one */

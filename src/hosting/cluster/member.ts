@@ -28,11 +28,11 @@ type MemberViewState = Readonly<Record<string, unknown>>
 /** The settings shared by the members of one `cluster()` call. */
 export interface MemberRoleOptions extends ClusterRole {
   readonly view: ((instance: any) => unknown) | undefined
-  /** Creates a member's instance. If undefined, the file's exports are the instance. */
+  /** The user's function that starts a member and returns its server object. If undefined, the program file's exports are used instead. */
   readonly start: ((member: ClusterMember, exports: any) => unknown) | undefined
 }
 
-/** A hosted program that is a cluster member. Checks read its `view`, and clients call the methods of its instance. */
+/** A simulated program that is one server of a `cluster`. Checks read its state through `view`, and clients call its methods. */
 export class Member extends Program implements MemberContext {
   readonly #role: MemberRoleOptions
   readonly #run: ClusterRun
@@ -43,10 +43,13 @@ export class Member extends Program implements MemberContext {
   #hasStarted = false
   #isActing = false
   #isViewed = false
-  /** The reason why `view` returned no state. Undefined if `view` returned undefined for a member that has never had a state. */
+  /**
+   * Why the user's `view` callback gave no state, such as the error that it threw. Undefined if it merely returned undefined during the
+   * member's first startup.
+   */
   #viewProblem: string | undefined
   #onMembershipChange: ((change: MembershipChange) => unknown) | undefined
-  /** Operator commands that arrived before the member's instance existed. */
+  /** Administrative commands for the member's `operate` method that arrived before it had finished starting. */
   readonly #earlyCommands: (() => void)[] = []
   /** Messages that arrived before the member's program started. */
   readonly #early: [message: unknown, from: NodeId][] = []
@@ -84,7 +87,7 @@ export class Member extends Program implements MemberContext {
       : this.#state
   }
 
-  /** The state for checks: the result of the cluster's `view`, or else the instance. */
+  /** The state that checks see: the result of the user's `view` callback, or else the object that the member returned or exported. */
   get view(): unknown {
     return this.#role.view === undefined ? this.exports : this.#state
   }
@@ -184,7 +187,10 @@ export class Member extends Program implements MemberContext {
     return super.act(work)
   }
 
-  /** Calls `view` within each event of the program, so that `view` sees the simulated clock, and tracing does not change the run. */
+  /**
+   * Updates the state for checks at the end of each event. The user's `view` callback runs here, not on demand, so that it sees the
+   * simulated clock, and is called equally often with and without tracing.
+   */
   override atRest(): void {
     // No member code ran in this event, as when a response arrives after its timeout.
     if (!this.#isActing) return
@@ -235,7 +241,10 @@ export class Member extends Program implements MemberContext {
     super.dieOf(error)
   }
 
-  /** The name of the timer that starts the member. Stored failures of clusters without `start` depend on the name `launch`. */
+  /**
+   * The name of the timer that starts the member. Clusters without a start function must keep `launch`, which saved failure files refer
+   * to.
+   */
   get #launch(): string {
     return this.#role.start === undefined ? 'launch' : 'to start'
   }
@@ -322,14 +331,20 @@ export class Member extends Program implements MemberContext {
     }
   }
 
-  /** Returns whether `role` identifies the leader. In a view it always does. In an instance it may mean something else, such as `'primary'` or a number. */
+  /**
+   * Returns whether the member's `role` field tells leaders from followers. If it comes from the user's `view` callback, it always does.
+   * The server object's own `role` may be `'primary'` or a number, so it counts only if it is leader, follower or candidate.
+   */
   #hasRole(): boolean {
     if (this.#state !== undefined) return 'role' in this.#state
     const role = this.shownState?.role
     return !this.#run.isOfOldPlan && typeof role === 'string' && /^(leader|follower|candidate)$/i.test(role)
   }
 
-  /** Rejects a call of a missing method, which the member may still add during startup. If no member ever has it, it would go untested, so that is recorded. */
+  /**
+   * Refuses a client's call of a method that the member does not have, at least not yet. Also records a setup error, which is reported if
+   * no member ever gets the method, because that part of the workload would go untested.
+   */
   #lacksFunction(method: string): MemberCallOutcome {
     const [has, add] = this.#role.start === undefined ? ['exports', 'export'] : ['has', 'add']
     const refused = `${has} no function ${formatValue(method)}`
@@ -351,7 +366,7 @@ async function loadModule(module: unknown): Promise<any> {
   return incarnation.loadModule!(readModuleRequest(module, loadModule))
 }
 
-/** Replaces a primitive instance with `{}`. A start function that only sets listeners and timers may return anything. */
+/** Replaces a start function's primitive result with `{}`. One that only sets up listeners and timers need not return an object. */
 const asObject = (instance: unknown): unknown => (Object(instance) === instance ? instance : {})
 
 const isSocketMessage = (message: unknown): boolean => isSegment(message) || isUdp(message)

@@ -3,7 +3,10 @@ import { types } from 'node:util'
 import { isObjectPrototype, isUint8Array } from '../../engine/input/any-realm.js'
 import { current } from '../node/incarnation.js'
 
-/** The key of the function that restores a packed object's original type. Hashes and reports ignore symbols. */
+/**
+ * The property under which a serialized object keeps the function that restores its type, such as Map. It is a symbol, so that hashes
+ * and failure reports ignore it.
+ */
 const RESTORE_KEY = Symbol('seedbed.restore')
 
 type PackedFields = Record<string | symbol, unknown>
@@ -12,7 +15,7 @@ type RestoreFunction = (fields: PackedFields) => object
 /** The nesting depth at which the simulator rejects a value as probably cyclic. */
 const MAX_DEPTH = 64
 
-/** Packs and restores a built-in type whose contents are not in its fields, such as Map. */
+/** Converts a built-in type whose contents are not in its fields, such as Map, to plain data and back. */
 interface BuiltInCodec {
   readonly is: (value: object) => boolean
   /** Converts the object's contents to plain fields. */
@@ -48,7 +51,7 @@ const BUILT_IN_CODECS: readonly BuiltInCodec[] = [
   },
 ]
 
-/** Detects built-in objects that would lose their contents when packed. They stay unchanged, and the simulator rejects them. */
+/** Detects built-in objects that cannot be converted to plain data, such as promises. They are left for the simulator to reject. */
 const isOpaque = (value: object): boolean =>
   ArrayBuffer.isView(value) ||
   [types.isAnyArrayBuffer, types.isPromise, types.isRegExp, types.isWeakMap, types.isWeakSet].some((is) =>
@@ -68,7 +71,10 @@ function packValue(value: unknown, keepsClasses: boolean, depth = 0, previous?: 
   return packInstance(value, prototype, keepsClasses, depth, previous)
 }
 
-/** Does the same as `packed`, but shares the unchanged parts of a previous result. Many members save their whole log after each entry. */
+/**
+ * Copies a value as plain data like `packValue`, but reuses the unchanged parts of the `previous` copy. This keeps it cheap for a server
+ * to save its whole log after each new entry.
+ */
 export function repackValue(value: unknown, previous: unknown, keepsClasses: boolean): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (typeof previous !== 'object' || previous === null) return packValue(value, keepsClasses)
@@ -78,7 +84,10 @@ export function repackValue(value: unknown, previous: unknown, keepsClasses: boo
   return packValue(value, keepsClasses, 0, previous as PackedFields)
 }
 
-/** The key under which a restore function stores the original prototype. Not set for built-in types such as Map. */
+/**
+ * The property under which a serialized class instance's restore function keeps the original prototype, so that `isUnchanged` can
+ * compare classes. Not set for built-in types such as Map.
+ */
 const PROTOTYPE_KEY = Symbol('seedbed.prototype')
 
 function isUnchanged(value: unknown, copy: unknown): boolean {
@@ -108,7 +117,7 @@ function packInstance(
   depth: number,
   previous?: PackedFields,
 ): object {
-  // The plain objects of jest's sandbox have another prototype.
+  // Recognizes plain objects from another realm, such as jest's sandbox, which has its own `Object.prototype`.
   const isPlain = isObjectPrototype(prototype)
   const kind = isPlain ? undefined : BUILT_IN_CODECS.find(({ is }) => is(value))
   if (kind === undefined && isUint8Array(value)) return copyBytes(value)
@@ -124,7 +133,10 @@ function packInstance(
   return restore === undefined ? copy : Object.assign(copy, { [RESTORE_KEY]: restore })
 }
 
-/** Returns a function that restores an instance. If both members have loaded their own modules, the receiver gets its own copy of the class. */
+/**
+ * Returns a function that gives a deserialized object its class back. If sender and receiver each loaded their own copy of the class's
+ * module, the receiver's copy is used, so that `instanceof` works there.
+ */
 function createClassRestorer(
   prototype: object | null,
   restore: RestoreFunction | undefined,
@@ -150,7 +162,8 @@ function packFields(
   depth: number,
   previous?: PackedFields,
 ): PackedFields {
-  // In Node 20, each frozen spread gets its own hidden class. But only a spread keeps a field with the name `__proto__`.
+  // Prefers `Object.assign`, because in Node 20 each spread copy gets its own hidden class when it is frozen, which is slow. An own field
+  // named `__proto__` needs the spread, because `Object.assign` would lose it.
   const copy = Object.hasOwn(value, '__proto__') ? { ...value } : Object.assign({}, value)
   for (const key in copy) {
     const field = copy[key]
@@ -162,7 +175,7 @@ function packFields(
   return copy
 }
 
-/** Returns a copy of a packed value, or of the plain data of a process. The receiver may change it. */
+/** Returns a mutable deep copy of a message or disk record, with its serialized Maps, Dates and class instances restored. */
 export function unpackValue(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(unpackValue)
@@ -178,7 +191,7 @@ export function unpackValue(value: unknown): unknown {
   return restore(copy)
 }
 
-/** Returns whether a packed value contains anything but plain data. */
+/** Returns whether a serialized message or record contains a Map, a Date, a class instance or another object that must be restored. */
 export function hasPackedInstances(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || isUint8Array(value)) return false
   return RESTORE_KEY in value || Object.values(value).some(hasPackedInstances)

@@ -15,15 +15,18 @@ export interface Alteration {
 
 /** Additional replacement values and options for mutating a check's input. */
 export interface AlterationHints {
-  /** Strings and numbers that the check has read at any path. */
+  /** The strings and numbers that the check has read anywhere in its input. They are tried as replacement values. */
   readonly read: readonly unknown[]
   /** Strings that the system under test could produce, such as the name of a state that only a bug reaches. */
   readonly texts: readonly string[]
-  /** Limits with which the check may compare its values. */
+  /** Numeric limits that the check may test, such as 100 in `size <= 100`. Mutations try values that exceed them. */
   readonly limits: readonly number[]
-  /** Whether to invent items for a collection that was always empty. Until the run ends, it may still get real items. */
+  /**
+   * Whether mutations may add made-up items to a collection that the check has only seen empty. Before the end of the run, such a
+   * collection may still get real items.
+   */
   readonly makesUpItems: boolean
-  /** Whether to try values of another type. */
+  /** Whether mutations may replace a value with one of another type, such as a number with `null` or a string. */
   readonly triesTypes: boolean
   /** Returns whether the system under test could set a field that no object has had so far. */
   maySet(path: PropertyPath): boolean
@@ -42,7 +45,7 @@ const LARGE_OFFSET = 1_000_000
 const MAX_ITEMS = 5_000
 const PLACEHOLDER_STRING = '?'
 
-/** The node fields that the scenario sets, and that no process can change. */
+/** The node fields that are never mutated, because the scenario sets them and no bug in a process could change them. */
 const FIXED_NODE_FIELDS = new Set(['id', 'role', 'twinOf', 'isBeside', 'isAbsent', 'has()'])
 
 type AlterFunction = Alteration['alter']

@@ -1,6 +1,6 @@
 import { isMap, isSet } from '../../../engine/input/any-realm.js'
 
-/** The maximum numbers of values and named fields that a path stores. Additional fields count as collection items. */
+/** Limits for one property path: the distinct values that it remembers, and its named child fields. Further fields share the path `[]`. */
 const MAX_VALUES = 12
 const MAX_FIELDS = 24
 
@@ -15,11 +15,11 @@ export function getCollectionSize(value: unknown): number | undefined {
 /** A property path in the data that a check reads, such as `log[].term`, with the values seen there on all nodes. */
 export class PropertyPath {
   readonly fields = new Map<string, PropertyPath>()
-  /** The primitive values seen at this path. */
+  /** The primitive values that the check has read at this property path, such as 1 and 2 for `log[].term`. */
   readonly values = new Set<unknown>()
-  /** One object seen at this path. */
+  /** The most recent object that the check has read at this property path. */
   sample: object | undefined
-  /** The largest size seen at this path; undefined unless the value is a collection, or an object whose keys were enumerated. */
+  /** The largest size of the collection at this property path. Undefined unless it is a collection, or an object whose keys were listed. */
   longest: number | undefined
   /** Whether any object has had this field. */
   exists = false
@@ -35,7 +35,7 @@ export class PropertyPath {
     readonly what?: string,
   ) {}
 
-  /** The path as a string, such as `log[].term`. Process fields have no prefix. */
+  /** The property path as a string, such as `log[].term`. The prefix `node.process` is omitted. */
   get text(): string {
     const { parent, key } = this
     if (parent === undefined || parent.what === NODE_LABEL || parent.isProcess) return key
@@ -52,7 +52,7 @@ export class PropertyPath {
     return parent !== undefined && (parent.isProcess || parent.isState || key.startsWith('readDisk('))
   }
 
-  /** Returns the path of a field. Keys with digits, such as `3` and `n1`, share one path. */
+  /** Returns the child path for a field name. Names with digits, such as `3` and `n1`, look like collection keys, so all map to `[]`. */
   field(key: string): PropertyPath {
     const known = this.fields.get(key)
     if (known !== undefined) return known
@@ -68,7 +68,10 @@ export class PropertyPath {
     return path
   }
 
-  /** Records a value. Returns whether it is the first of its type, or the first collection with items. */
+  /**
+   * Records a value that the check has read at this property path. Returns true if no value of its type was read here before. Non-empty
+   * collections count as a type of their own.
+   */
   record(value: unknown): boolean {
     const isObject = typeof value === 'object' && value !== null
     const size = isObject ? getCollectionSize(value) : undefined
@@ -87,7 +90,7 @@ export class PropertyPath {
 
 export const NODE_LABEL = 'a node'
 
-/** Describes the items of the arrays in `Moment` and `RunEnd`, by field name. */
+/** How messages refer to one item of the arrays `notes` and `history` that checks receive. */
 const ITEM_LABELS = new Map([
   ['notes', 'a note'],
   ['history', 'an operation'],

@@ -1,4 +1,4 @@
-/** Wraps the input of a user function in proxies, which report each read, may alter the value read, and discard writes. */
+/** Wraps the input of a user's check in proxies, which report each read, may alter the value read, and discard writes. */
 import { isMap, isNativePromise, isSet } from '../../../engine/input/any-realm.js'
 import { ITEMS_SEGMENT, type PropertyPath } from './property-path.js'
 
@@ -8,17 +8,20 @@ export interface ObservedRead {
   readonly holder: object
   readonly key: unknown
   readonly value: unknown
-  /** The node through which the user function reached the value. */
+  /** The id of the node whose state contains the value; undefined if the check did not reach the value through a node. */
   readonly node: string | undefined
 }
 
-/** A data access other than an ordinary read. `opaque` means that the user function received data that no proxy can alter. */
+/** The ways in which a check can use its input, besides a plain read. `opaque`: it got data that cannot be proxied, such as a Buffer. */
 export type DataUseKind = 'missing' | 'disk' | 'method' | 'call' | 'write' | 'keys' | 'promise' | 'opaque'
 
 export interface ReadObserver {
-  /** Returns the value that the user function receives for this read. */
+  /** Returns the value that the user's check receives for this read: the real one, or a mutation of it. */
   read(read: ObservedRead): unknown
-  /** @param trap - the function that the user's code has just called, for a stack trace */
+  /**
+   * Reports an access other than a plain read, such as a write or a method call.
+   * @param trap - the proxy function that the user's code has just called, for a stack trace
+   */
   used?(use: DataUseKind, path: PropertyPath, holder: object, key: string, trap: object): void
 }
 
@@ -174,7 +177,8 @@ class ProxyTraps implements ProxyHandler<object> {
         if (name === 'get') return this.read(path.field(ITEMS_SEGMENT), plain[0], method.apply(target, plain))
         if (name !== 'has') return method.apply(this.contents(), given)
       }
-      // A callback receives unproxied data from the method. With an altered number, a user-defined method might not terminate.
+      // Two kinds of calls are reported as impossible to mutate. A callback argument gets its data directly from the method, without a proxy.
+      // A mutated numeric argument could make a user-defined method loop forever.
       if (
         given.some(
           (one) => typeof one === 'function' || (typeof one === 'number' && !this.isCollection && !path.what),
@@ -214,7 +218,7 @@ class ProxyTraps implements ProxyHandler<object> {
   }
 
   private read(path: PropertyPath, key: unknown, value: unknown): unknown {
-    // A value that is already a proxy was reported earlier. Examples are the nodes and notes of a `Moment`.
+    // A value that is already a proxy was reported when it was wrapped, so it is not reported again.
     if (this.lens.unwrap(value) !== value) return value
     return this.lens.read({ path, holder: this.target, key, value, node: this.node })
   }

@@ -19,7 +19,7 @@ import {
 export interface BankOptions {
   /** The sum of all balances. Default: the sum of the first read. */
   readonly total?: number
-  /** The accounts. Default: those of the first read. */
+  /** The account ids that every read must return. Default: the accounts in the first read of the history. */
   readonly accounts?: readonly (string | number)[]
   /** Whether a balance may be below zero. Default: false. */
   readonly overdraft?: boolean
@@ -81,7 +81,8 @@ function sumBalances(balances: Readonly<Record<string, number>>): number {
 }
 
 /**
- * Checks that the sum of all balances stays the same. This is `checkBank` for a scenario, with its operation `read` and its options.
+ * Checks that the sum of all balances stays the same. Runs `checkBank` with these options on the clients' `read` operations at the end
+ * of each run.
  *
  * @example
  * ```ts
@@ -157,7 +158,8 @@ export function checkCounterBounds(
     const { input, output, id } = operation
     if (input.f !== 'read') {
       const value = getAddedAmount(operation)
-      // An addition widens one bound at its invocation, and moves the other one when it has certainly taken effect.
+      // A positive addition raises the upper bound when it is invoked, and the lower bound when it completes. A negative one lowers the lower
+      // bound first.
       if (value > 0 === end) least += value
       else most += value
       for (const [read, bound] of highest) highest.set(read, Math.max(bound, most))
@@ -183,8 +185,8 @@ export function checkCounterBounds(
 }
 
 /**
- * Checks that reads of a counter agree with the additions. This is `checkCounterBounds` for a scenario, with its operations `add` and
- * `read`, and its option `initial`.
+ * Checks that reads of a counter agree with the additions. Runs `checkCounterBounds` on the clients' `add` and `read` operations at the
+ * end of each run. `initial` is the counter's starting value.
  *
  * @example
  * ```ts

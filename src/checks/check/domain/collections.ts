@@ -16,7 +16,7 @@ import {
 
 /** The result of {@link checkSetFull}. @public */
 export interface SetFullResult extends DomainResult<'lost' | 'stale' | 'unexpected'> {
-  /** Elements whose addition was acknowledged, without any later read that could show them. */
+  /** Elements that could not be verified: they were added successfully, but the set was never read afterwards. */
   readonly neverRead: readonly unknown[]
   /** Elements that are missing in some read although they were in the set before, and that appear again later. */
   readonly stale: readonly unknown[]
@@ -56,7 +56,7 @@ export function checkSetFull(
   })
   const known = new Map<string, number>()
   const learn = (key: string, at: number) => known.set(key, Math.min(known.get(key) ?? Infinity, at))
-  /** For each element, its first addition that may have taken effect, or else a failed one. */
+  /** For each element of the set, the earliest `add` operation that did not fail. If all failed, one of the failed ones. */
   const additions = new Map<string, SetOperation>()
   const earliest = ({ outcome, invoked }: SetOperation): number => (outcome === 'fail' ? Infinity : invoked)
   for (const operation of history) {
@@ -104,12 +104,15 @@ export function checkSetFull(
   return { ...createDomainResult(problems, reads.length > 0), neverRead, stale }
 }
 
-/** The output assumed for a read that returned undefined. It can reveal a lost element, but a campaign also needs a read that returned an array. */
+/**
+ * Replaces the output of a read that returned undefined. Such a read can reveal a lost element, but does not count toward the coverage
+ * goal that some read returned an array.
+ */
 const EMPTY_READ_OUTPUT: readonly unknown[] = []
 
 /**
- * Checks that elements stay in a set after they were added. This is `checkSetFull` for a scenario, with its operations `add` and `read`,
- * and its option `linearizable`.
+ * Checks that elements stay in a set after they were added. Runs `checkSetFull` on the clients' `add` and `read` operations at the end
+ * of each run. With `linearizable`, an element that is missing only temporarily is a violation too.
  *
  * @example
  * ```ts
@@ -217,8 +220,8 @@ export function checkTotalQueue(
 }
 
 /**
- * Checks that each element of a queue is dequeued exactly once. This is `checkTotalQueue` for a scenario, with its operations `enqueue`,
- * `dequeue` and `drain`. A run has to end by draining the queue.
+ * Checks that each element of a queue is dequeued exactly once. Runs `checkTotalQueue` on the clients' `enqueue`, `dequeue` and `drain`
+ * operations at the end of each run. A run has to end by draining the queue.
  *
  * @example
  * ```ts
@@ -269,7 +272,8 @@ export function checkUniqueIds(history: readonly Operation[]): DomainResult<'dup
 }
 
 /**
- * Checks that no two clients get the same identifier. This is `checkUniqueIds` for a scenario. Use `view` to exclude other operations.
+ * Checks that no two clients get the same identifier. Runs `checkUniqueIds` on the clients' operations at the end of each run. To
+ * exclude an operation that requests no identifier, return undefined for it from the `view` option.
  *
  * @example
  * ```ts

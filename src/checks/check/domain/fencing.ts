@@ -96,8 +96,8 @@ function forEachTokenRegression(
 }
 
 /**
- * Checks that fencing tokens grow, and that writes with an old token are rejected. This is `checkFencing` for a scenario, with its
- * operations `acquire` and `write`.
+ * Checks that fencing tokens grow, and that writes with an old token are rejected. Runs `checkFencing` on the clients' `acquire` and
+ * `write` operations at the end of each run.
  *
  * @example
  * ```ts

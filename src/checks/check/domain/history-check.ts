@@ -18,10 +18,10 @@ export interface HistoryCheckOptions {
 }
 
 interface HistoryRule {
-  /** The name in kebab case. */
+  /** The name of the check in kebab case, such as `total-queue`. */
   readonly name: string
   readonly judge: (history: readonly Operation[]) => DomainResult
-  /** The known operations, by `f`; absent if other operations are allowed. */
+  /** The operation names (`input.f`) that the history may contain, such as `send` and `poll`. If absent, any name is allowed. */
   readonly known?: readonly string[]
   /** The names of the operations whose responses can reveal a violation. */
   readonly telling?: readonly string[]
@@ -31,7 +31,7 @@ interface HistoryRule {
   readonly nothing?: unknown
   /** Whether HTTP error responses are checked too. Default: false, because they confirm nothing. */
   readonly judgesErrors?: boolean
-  /** The user callback that this rule calls. */
+  /** The user's callback that decides the verdict, such as the function passed to `eachAnswer`. */
   readonly asks?: unknown
 }
 
@@ -44,7 +44,7 @@ export function parseNumeric(value: unknown): number | bigint | undefined {
   return typeof value === 'bigint' || Number.isFinite(value) ? (value as number | bigint) : undefined
 }
 
-/** Returns whether an operation has an output. */
+/** Returns whether an operation returned something other than undefined or null. */
 export const hasOutput = ({ output }: Operation): boolean => output !== undefined && output !== null
 
 const getOperationName = ({ input }: Pick<Operation, 'input'>): unknown =>
@@ -61,7 +61,7 @@ export function assertOperationNames(
 }
 
 /**
- * Returns the options of a check without `view`.
+ * Validates the options of a history check, and returns all except the `view` callback, which the underlying checker does not accept.
  *
  * @throws InputError for an unknown option or an invalid value
  */
@@ -77,7 +77,7 @@ export function parseCheckOptions<T extends HistoryCheckOptions>(
 
 const EXPECTED_VIEW_RESULT = '{ input, output }, or undefined to leave the operation out'
 
-/** Returns an operation as `view` translates it; undefined if it is ignored. */
+/** Converts an operation to the checker's format with the user's `view` callback. Returns undefined if the callback skips it. */
 function applyView(operation: Operation, view: HistoryCheckOptions['view']): Operation | undefined {
   if (view === undefined) return operation
   const result = view(operation)
@@ -88,8 +88,8 @@ function applyView(operation: Operation, view: HistoryCheckOptions['view']): Ope
 }
 
 /**
- * Creates a check that evaluates the history at the end of a run. A campaign must contain a response that could reveal a violation.
- * Otherwise the check passed vacuously, which is reported as an unreached `sometimes` state.
+ * Creates a check that evaluates the history of client operations at the end of a run. To prevent a vacuous pass, the check has a
+ * coverage goal: at least one run must contain a response that could reveal a violation.
  */
 export function createHistoryCheck(
   { name, judge, known, telling, isUsable = () => true, nothing, judgesErrors = false, asks }: HistoryRule,
@@ -103,7 +103,7 @@ export function createHistoryCheck(
       if (given.outcome !== 'ok') return [given.outcome ? operation : { ...operation, output: undefined }]
       const f = getOperationName(operation)
       const status = judgesErrors ? 200 : (getHttpStatus(given) ?? 200)
-      // After an error, the service may or may not have done its work.
+      // After an HTTP error the operation may or may not have taken effect, so its outcome becomes `info` (unknown).
       if (status >= (READ_OPERATIONS.includes(f) ? 500 : 400)) return [{ ...operation, outcome: 'info' }]
       const isEmpty = f === 'read' && given.output === undefined && operation.output === undefined
       return [isEmpty ? { ...operation, output: nothing } : operation]
@@ -142,7 +142,11 @@ export interface Problem<K extends string = string> {
   readonly description: string
 }
 
-/** The result of the domain checks. `unknown` means that the history contains no response that could show a violation, or the reason in `undecided`. @public */
+/**
+ * The result of a workload-specific history checker, such as `checkBank`. The verdict is `unknown` if the history contains no response
+ * that could show a violation, or for the reason given in `undecided`.
+ * @public
+ */
 export interface DomainResult<K extends string = string> {
   readonly verdict: 'ok' | 'violation' | 'unknown'
   readonly problems: readonly Problem<K>[]
@@ -150,7 +154,10 @@ export interface DomainResult<K extends string = string> {
   readonly undecided?: string
 }
 
-/** Builds a checker's result. Without problems, the verdict is `ok` only if a relevant response was observed. */
+/**
+ * Builds a history checker's result from the violations that it found. If there are none, the verdict is `ok`, or `unknown` if the
+ * history had no response to check (`observed` is false) or `undecided` gives a reason.
+ */
 export function createDomainResult<K extends string>(
   problems: readonly Problem<K>[],
   observed: boolean,
@@ -160,7 +167,7 @@ export function createDomainResult<K extends string>(
   return { verdict: problems.length > 0 ? 'violation' : observed ? 'ok' : 'unknown', problems }
 }
 
-/** Returns a problem for each multi-step request whose response has different steps. */
+/** Finds transactions whose response does not repeat the requested steps, such as a read of `x` answered with a read of `y`. */
 export function findStepMismatches(
   history: readonly Operation[],
   fits?: Parameters<typeof describeStepMismatch>[2],

@@ -153,7 +153,7 @@ function countSends(history: readonly PartitionedLogOperation[]): ReadonlyMap<st
   return counts
 }
 
-/** Returns whether a request's value is an array of steps in Jepsen's format. */
+/** Returns whether a request's value is a list of Jepsen micro-operations, such as `[["send", key, value], ["poll"]]`. */
 function hasSteps(value: unknown): value is readonly unknown[][] {
   return Array.isArray(value) && Array.isArray(value[0])
 }
@@ -173,8 +173,8 @@ function parsePolledEntries(answer: unknown, { id }: Operation): LogStep['entrie
 }
 
 /**
- * Checks the offsets that clients see in a partitioned log. This is `checkLogOffsets` for a scenario, with its operations `send` and
- * `poll`.
+ * Checks the offsets that clients see in a partitioned log. Runs `checkLogOffsets` on the clients' `send` and `poll` operations at the
+ * end of each run.
  *
  * @example
  * ```ts
@@ -197,11 +197,11 @@ export function logOffsets(options: HistoryCheckOptions = {}): Check {
   )
 }
 
-/** One sent entry, or the result of one poll of one log. */
+/** One access to a Kafka-style log partition: a `send` of one entry, or a `poll` with the entries that it returned. */
 interface LogStep {
   readonly f: 'send' | 'poll'
   readonly key: string | number
-  /** The sent value. */
+  /** For a `send`: the value that was appended to the log. */
   readonly value?: unknown
   /** The offset of the sent value; absent if it is unknown. */
   readonly offset?: number
@@ -242,7 +242,7 @@ function parseLogSteps(operation: Operation): readonly LogStep[] | 'moved' {
   return []
 }
 
-/** Returns whether a response step in Jepsen's format repeats its request step. */
+/** Returns whether a micro-operation of a response, such as `["send", key, [offset, value]]`, matches that of the request. */
 function isMatchingLogStep(
   [f, key, value]: readonly unknown[],
   [done, first, sent]: readonly unknown[],
@@ -257,7 +257,7 @@ function isMatchingLogStep(
 function parseJepsenStep([f, ...given]: readonly unknown[], by: Operation): LogStep[] {
   if (f === 'send') {
     const [key, sent] = given as [string | number, unknown]
-    // Without a response, the step contains only the value.
+    // If the offset of a send is unknown, Jepsen records the bare value instead of `[offset, value]`.
     if (!Array.isArray(sent)) return [{ f, key: String(key), value: sent, entries: [], by }]
     const [offset, value] = sent as [unknown, unknown]
     return [{ f, key: String(key), value, ...parseOffset(offset), entries: [], by }]

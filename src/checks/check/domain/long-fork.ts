@@ -36,7 +36,7 @@ export function checkLongFork(history: readonly ForkRead[]): DomainResult<'long-
     const name = structureKey(snapshot.keys)
     if (!groups.get(name)?.push(snapshot)) groups.set(name, [snapshot])
   }
-  // Without a fork, the reads of a group form a chain: a read that shows more writes shows all writes of a read that shows fewer.
+  // Sorts the reads of the same keys by how many writes they saw. Without a long fork, each then sees all writes of the previous one.
   const chains = [...groups.values()].map((chain) => chain.sort((a, b) => a.shows.size - b.shows.size))
   const within = chains.flatMap((chain) => chain.slice(1).flatMap((more, i) => findLongFork(chain[i], more)))
   return createDomainResult(
@@ -76,7 +76,7 @@ function findLongFork(one: ReadSnapshot, other: ReadSnapshot): Problem<'long-for
   ]
 }
 
-/** Returns a fork between two reads that have only some keys in common. */
+/** Finds a long fork (two reads that saw two writes in opposite orders) between reads whose keys overlap only partly. */
 function findForksAcrossGroups(chains: readonly (readonly ReadSnapshot[])[]): Problem<'long-fork'>[] {
   const readers = new Map<string, number>()
   for (const [{ keys }] of chains) for (const key of keys) readers.set(key, (readers.get(key) ?? 0) + 1)
@@ -97,7 +97,10 @@ function findForksAcrossGroups(chains: readonly (readonly ReadSnapshot[])[]): Pr
   return []
 }
 
-/** Describes a key that was read with two values. The reads do not show which of them came first. */
+/**
+ * Returns a message if some key was read with two different values. The long-fork check assumes one write for each key, because reads do
+ * not show which of two values came first.
+ */
 function describeRewrittenKey(snapshots: readonly ReadSnapshot[]): string | undefined {
   const first = new Map<string, unknown>()
   for (const { shows } of snapshots)
@@ -120,8 +123,8 @@ function getReadValues({ input, output }: ForkRead): Record<string, unknown> | u
 }
 
 /**
- * Checks that no two reads see two writes in opposite orders. This is `checkLongFork` for a scenario, with its operation `read` of several
- * keys.
+ * Checks that no two reads see two writes in opposite orders. Runs `checkLongFork` on the clients' multi-key `read` operations at the
+ * end of each run.
  *
  * @example
  * ```ts

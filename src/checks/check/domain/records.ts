@@ -59,7 +59,7 @@ export function recordedOnce<R = any>(files: string | readonly string[], key: (r
 
 const EXPECTED_KEY = 'a key, or undefined to leave it out'
 
-/** Returns whether any record has a key. Without one, the check would pass vacuously. */
+/** Returns whether the user's `key` callback returns a key for any record. If it never does, the check passes vacuously. */
 const hasKey = <R>(records: readonly R[], key: (record: R) => unknown): boolean =>
   tryOrFalse(() => records.some((record) => key(record) !== undefined))
 
@@ -70,17 +70,17 @@ interface RecordLocation {
   readonly at: number
 }
 
-/** The known contents of a file on a node. */
+/** How far one file on a node's disk has been scanned for duplicate keys, so that the next scan reads only new records. */
 interface ScannedFile {
   length: number
   last: unknown
-  /** The keys in the file. */
+  /** The keys of the records scanned so far. */
   keys: string[]
-  /** For keys that were in the file before it was read again, the time at which they were first found. */
+  /** The time at which each key was first seen, ms. It preserves these times while the file is rescanned from its start. */
   readonly earlier: Map<string, number>
 }
 
-/** The recorded keys and their locations. */
+/** Tracks which node and file holds each record key, to detect a key that is written to disk twice. */
 class RecordKeyIndex<R> {
   private readonly held = new Map<string, RecordLocation>()
   private readonly places = new Map<string, ScannedFile>()
@@ -200,7 +200,7 @@ export function leadsToRecord<R = any>(
     ],
     monitor(run) {
       const missingNow = (): unknown[] => findMissingKeys(run, from, targets, key)
-      /** The keys without a required record after half of the allowed time. */
+      /** The keys that still lacked a record in the target files halfway through the time limit. Newer keys cannot fail the check. */
       let halfway: ReadonlySet<string> | undefined
       return {
         waits: () => {
@@ -229,7 +229,7 @@ export function leadsToRecord<R = any>(
   }
 }
 
-/** Returns the keys that are in the file, but in none of the targets. */
+/** Returns the record keys that occur in the file `from` on some node, but in none of the `targets` files on any node. */
 function findMissingKeys<R>(
   run: RunView,
   from: string,

@@ -22,7 +22,7 @@ type RegisterRequest = { f: string; key?: unknown; value?: unknown; to?: unknown
 
 interface WrittenValue {
   readonly operation: Operation
-  /** A key that identifies the value. */
+  /** The written value, serialized with `structureKey` for comparison. */
   readonly value: string
   /** The time by which the write has taken effect; Infinity if that is unknown. */
   readonly ended: number
@@ -109,7 +109,7 @@ function findStaleReads(read: readonly Operation[], written: readonly WrittenVal
     for (; next < inOrder.length && inOrder[next].completed! < operation.invoked; next++)
       if (latest === undefined || inOrder[next].invoked > latest.invoked) latest = inOrder[next]
     const own = settled(operation.output, operation.completed!)
-    // A delete restores the initial value.
+    // A value that nobody wrote is taken for the initial value. A delete restores that value, so deletes count as its writes.
     const since = own ?? settled(null, operation.completed!) ?? -Infinity
     if (latest === undefined || latest.invoked <= since) continue
     const remark =

@@ -16,14 +16,18 @@ import { DefinitionSite } from '../definition-site.js'
 /** Options of {@link checkLinearizability}. @public */
 export interface LinearizabilityOptions {
   /**
-   * The maximum number of operations that the search may place, including backtracking, in all partitions together. Default: 20 million.
+   * The maximum number of search steps for the whole history. A step appends one operation to a candidate order, and counts even if the
+   * search backtracks over it. Default: 20 million.
    */
   readonly steps?: number
-  /** Whether to decide every partition, even after a violation was found. Default: false. */
+  /** Whether to check every partition of the history (such as each key), even after one had a violation. Default: false. */
   readonly every?: boolean
 }
 
-/** The initial step budget of each partition, in addition to two steps for each operation. Most violations are found quickly in some partition. */
+/**
+ * The search steps that each partition of a history (such as one key) gets in the first round, plus two for each operation. It is small,
+ * because most violations are found quickly in some partition.
+ */
 const INITIAL_STEP_BUDGET = 1_000
 
 /**
@@ -48,7 +52,7 @@ export function checkLinearizability<S, I, O>(
   return checkHistory(operations, model, options, true)
 }
 
-/** @param warns - whether to print a warning about the model. In a run, the check reports that itself */
+/** @param warns - whether to print a warning if the model accepts any output. False in a simulation, where the check reports it */
 function checkHistory(
   operations: readonly Operation[],
   model: Model,
@@ -84,7 +88,7 @@ function checkPartitions(
   for (let slice = INITIAL_STEP_BUDGET; undecided.length > 0; slice *= 16) {
     const still: Partition[] = []
     for (const part of undecided) {
-      // Even a search without backtracking places every operation. A smaller budget would only make it begin again.
+      // The budget grows with the number of operations, because even a search without backtracking needs a step for each.
       const steps = Math.min(slice + 2 * part.operations.length, budget - spent)
       const decision = decidePartition(part.operations, deterministic, steps)
       spent += decision.steps
@@ -139,9 +143,9 @@ function summarizePartitions(
   }
 }
 
-/** The operations on one independent part of the state. */
+/** The operations on one independent part of the state, such as one key of a key-value store. */
 export interface Partition {
-  /** Absent for a model without partitions. */
+  /** The name that `Model.partition` gave this part of the state; absent if the history was not split. */
   readonly key?: string | number
   readonly operations: readonly Operation[]
 }
@@ -223,7 +227,7 @@ export function linearizable<S, I, O>(model: Model<S, I, O>, options: Linearizab
               reason: `linearizability${where}: no answer within ${result.steps} steps`,
             }
           }
-          // The search for the operations that cause the violation takes far longer than the verdict, and shrinking needs only verdicts.
+          // Getters defer the counterexample, which costs far more than the verdict. The many runs that shrink a failure never read it.
           return {
             verdict: 'fail',
             get message() {

@@ -20,7 +20,7 @@ import { describeFifoViolation, assignPendingRemovals, searchPendingRemovals } f
 import Heap from 'mnemonist/heap.js'
 
 /**
- * Checks linearizability of a collection in which every element is inserted at most once.
+ * Checks linearizability of a queue, stack, bag or priority queue into which every element is inserted at most once.
  *
  * @returns `undefined` if elements repeat, or if removals with unknown outcome have too many possible effects
  */
@@ -79,8 +79,9 @@ function findFifoViolation(
 }
 
 /**
- * Returns a legal order. Elements are in an order that neither their insertions nor their removals forbid, and each takes effect as early
- * as possible. A response "empty" is treated as an element that is inserted and removed at the same moment.
+ * Returns a linearization of a valid queue history. The elements are sorted to agree with the real-time order of both their enqueues and
+ * their dequeues, and each operation takes effect as early as possible. A dequeue that returned "empty" is treated as an element that is
+ * inserted and removed at the same moment.
  */
 function linearizeQueue(
   passages: readonly ElementLifetime[],
@@ -127,7 +128,7 @@ function sortInQueueOrder(passages: readonly ElementLifetime[]): ElementLifetime
     while (next < byPutFrom.length && byPutFrom[next].putFrom <= byPutTo[firstPut].putTo)
       ready.push(byPutFrom[next++])
     const passage = ready.pop()
-    // If no two elements must precede each other, there is no larger cycle either.
+    // Unreachable: any cycle in the order of elements implies a cycle of two, which `findFifoViolation` has ruled out.
     if (!passage || passage.takeFrom > byTakeTo[firstTake].takeTo)
       throw new Error('the elements of a queue without bad patterns have no order')
     placed.add(passage)
@@ -179,7 +180,7 @@ function decideLastInFirstOut({ passages, empty }: CollectionHistory, budget: nu
   }
 }
 
-/** Returns the effects of elements that are pushed and popped at the same moment. */
+/** Returns linearization points for the elements whose push and pop overlap in time. Both take effect at the same instant. */
 function listPushPopPoints(passages: readonly ElementLifetime[]): LinearizationPoint[] {
   return passages.flatMap((passage, i) =>
     passage.putTo < passage.takeFrom
@@ -202,8 +203,8 @@ function listEmptyReadPoints(moments: ReadonlyMap<Operation, number>): Lineariza
  * decrease-and-conquer linearizability monitoring*, 2025).
  *
  * An element can be removed only if no smaller one is in the collection, and larger elements do not affect smaller ones. Therefore,
- * beginning with the smallest element, each is inserted as late and removed as early as possible. The moments in between are closed for
- * larger elements, and for operations that found the collection empty. If any element may be returned, they are closed only for the latter.
+ * beginning with the smallest element, each is inserted as late and removed as early as possible. While it is stored, no larger element
+ * can be removed, and no operation can find the collection empty. For a bag, only the second restriction applies.
  */
 function decideBagOrPriorityQueue({ passages, empty }: CollectionHistory, smallest: boolean): Decision {
   const moments = new FreeTimeIndex(passages, empty)
@@ -237,7 +238,7 @@ function listOperationsUpTo(moment: number, passages: readonly ElementLifetime[]
   return listOperations(passages.filter(({ putFrom }) => putFrom <= moment))
 }
 
-/** The times at which operations begin or end, and which of these times no stored element blocks yet. */
+/** Finds the next time at which the collection can be empty, given the intervals in which the elements handled so far are stored. */
 class FreeTimeIndex {
   private readonly at: Float64Array
   private readonly index = new Map<number, number>()
@@ -257,7 +258,7 @@ class FreeTimeIndex {
     return this.at[this.find(this.index.get(time)!)]
   }
 
-  /** Blocks all times strictly between `from` and `to`. */
+  /** Marks the collection as non-empty at all times strictly between `from` and `to`. */
   close(from: number, to: number): void {
     const end = this.index.get(to)!
     for (let i = this.find(this.index.get(from)! + 1); i < end; i = this.find(i)) this.onward[i] = i + 1

@@ -3,23 +3,23 @@ import type { SearchProblem } from './search-problem.js'
 import { ILLEGAL_TRANSITION, type TransitionCache } from './register-states.js'
 
 /**
- * Detects dead ends early, for models that describe the changes of their states (see `Lookahead`).
- *
- * It uses two facts. If the current state cannot lead to a remaining observation, a jump must lead to it that is not placed yet and was
- * invoked before the observation returned. Without such a jump, the configuration is a dead end. And if no remaining observation can be
- * reached from a state, the state is *spent*. All spent states count as one, because no operation can distinguish them.
+ * Prunes the linearizability search, for models with a `Lookahead`. An *observation* is an operation that depends on the state, such as
+ * a read. A *jump* overwrites the state. Operations with equal input and output form a *class*.
+ * 1. If the current state cannot lead to the output of a remaining observation, a remaining jump must do so, and must have been invoked
+ * before the observation returned. Without such a jump, the search can backtrack at once.
+ * 2. A state that can lead to no remaining observation is *spent*. Spent states are merged, because no operation can distinguish them.
  */
 export class DeadEndDetector {
-  /** The state id shared by all states from which no remaining observation is reachable. */
+  /** One id for all model states that no remaining read could observe. Merging them shrinks the search space. */
   readonly spent: number
   private readonly observing: number[] = []
-  /** For each class of reading operations, the classes of overwrites ("jumps") that make its output possible. */
+  /** For each group of identical reads, the groups of identical overwrites after which the read's output is possible. */
   private readonly feeders: (readonly number[] | undefined)[] = []
   private readonly reachable: (readonly number[])[] = []
   private readonly reachRows: Uint8Array[] = []
-  /** For each class of equal operations, the number that the search has not linearized yet. */
+  /** For each group of operations with equal input and output, how many the search has not linearized yet. */
   private readonly remaining: Int32Array
-  /** For each class, its completed operations that are not placed yet, as a linked list in order of invocation. */
+  /** For each group of identical operations, the head of a linked list of the completed ones not yet linearized, in invocation order. */
   private readonly first: Int32Array
   private readonly next: Int32Array
   private readonly previous: Int32Array
@@ -53,7 +53,7 @@ export class DeadEndDetector {
     this.prepareClasses()
   }
 
-  /** Returns whether dead-end detection is worth its setup cost: one step for each pair of an observation and an overwrite. */
+  /** Returns whether pruning the search is worth its setup cost, which is the number of distinct reads times distinct overwrites. */
   static isWorthwhile(lookahead: Lookahead, { classes }: SearchProblem): boolean {
     let observations = 0
     let jumps = 0
@@ -79,7 +79,7 @@ export class DeadEndDetector {
     })
     for (const goal of this.observing) {
       const { input, output } = classes[goal]
-      // An unknown response never causes a dead end.
+      // An operation whose output is unknown is legal in every state, so it needs no particular write before it.
       if (output === undefined) continue
       this.feeders[goal] = jumps
         .filter(({ state }) => lookahead.reaches(state, input, output))
@@ -114,7 +114,7 @@ export class DeadEndDetector {
     this.remaining[classId] += by
   }
 
-  /** Returns the number of the state, or {@link spent} if no remaining observation can be reached from it. */
+  /** Returns the id `state` unchanged, or the shared id {@link spent} if no remaining read could observe that model state. */
   settle(state: number): number {
     if (state === this.spent) return state
     const reachable = this.reachable[state] ?? this.reach(state)
@@ -135,7 +135,7 @@ export class DeadEndDetector {
     const invoked = this.problem.invokedBy[rank]
     for (let f = 0; f < feeders.length; f++) {
       const first = this.first[feeders[f]]
-      // A successful compare-and-set cannot make its own condition true.
+      // The write that enables operation `i` must be another operation: a compare-and-set cannot supply its own expected value.
       if (first !== -1 && first < invoked && (first !== i || this.next[first] !== -1)) return true
       const group = this.crashedGroupOf[feeders[f]]
       if (group !== -1) {

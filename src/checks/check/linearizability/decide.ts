@@ -12,8 +12,8 @@ import { decideGrowingSet } from './growing-set.js'
 type AlgorithmDecision = Decision & { readonly algorithm: Algorithm }
 
 /**
- * Checks one partition for linearizability with the cheapest algorithm that applies. `budget` is the number of operations that a search may place, including
- * backtracking.
+ * Checks one independent part of a history (such as one key) for linearizability, with the cheapest algorithm that applies. `budget`
+ * limits the search steps: each operation appended to a candidate order counts, even if the search backtracks over it.
  */
 export function decidePartition(
   operations: readonly Operation[],
@@ -27,7 +27,7 @@ export function decidePartition(
   return { algorithm: 'search', ...searchLinearization(buildSearchProblem(operations, stepAlone), budget) }
 }
 
-/** Tries the specialised algorithms that the model's optional fields enable, and then the general search. */
+/** Tries the fast algorithms for registers, queues and grow-only types if the model declares itself as one, then the general search. */
 function decideWithModelHints(
   operations: readonly Operation[],
   model: Model,
@@ -51,8 +51,8 @@ function decideWithModelHints(
 }
 
 /**
- * Returns whether `step` allows an order. Operations with unknown outcome that are not in the order are also passed to `step`, because a
- * model that throws for an unknown operation has not checked the history.
+ * Returns whether the model accepts the operations in the given order. Operations with unknown outcome that the order omits are also
+ * passed to `model.step`, so that the model can throw if it does not support one of them.
  */
 function isLegalOrder(order: readonly Operation[], operations: readonly Operation[], model: Model): boolean {
   let state: unknown = model.init()

@@ -10,11 +10,11 @@ import type { Decision } from './result.js'
 export interface ElementLifetime {
   readonly element: unknown
   readonly put: Operation
-  /** Absent if no operation returned the element. */
+  /** The removal, such as a dequeue, that returned the element; absent if there is none. */
   readonly take?: Operation
   readonly putFrom: number
   readonly putTo: number
-  /** Infinity for an element that is never removed. */
+  /** The earliest time at which the element's removal can take effect; Infinity if it is never removed. */
   readonly takeFrom: number
   readonly takeTo: number
 }
@@ -91,13 +91,13 @@ function createLifetime(element: unknown, put: Operation, take: Operation | unde
   }
 }
 
-/** Returns whether elements can be compared by identity, and differ from the response of an empty collection. */
+/** Returns whether an element suits the fast queue algorithms: it is comparable with `===`, and is not `null`, which means "empty". */
 function isPrimitiveElement(element: unknown, { order }: CollectionView): boolean {
   if (order === 'smallest') return typeof element === 'number' && !Number.isNaN(element)
   return element !== undefined && element !== null && typeof element !== 'object'
 }
 
-/** Returns a violation that consists of only these operations. */
+/** Returns the verdict "not linearizable", with the operations in `conflict` as the evidence. */
 export function createViolation(conflict: Iterable<Operation>, reason?: string): Decision {
   return {
     verdict: 'violation',
@@ -138,7 +138,10 @@ export function findNonEmptyPeriods(passages: readonly ElementLifetime[]): NonEm
   return found
 }
 
-/** Assigns each "empty" response a time at which the collection can have been empty, or returns the conflict if there is no such time. */
+/**
+ * For each removal that returned "empty", finds a time during the call at which the collection can have been empty. If one has no such
+ * time, returns the conflicting operations instead.
+ */
 export function findEmptyTimes(
   empty: readonly Operation[],
   full: readonly NonEmptyPeriod[],
@@ -174,14 +177,14 @@ export interface LinearizationPoint {
 }
 
 /**
- * The phases at one moment: existing elements are removed, then elements are inserted and removed immediately, then elements are inserted
- * that stay.
+ * Tie-breakers for operations that take effect at the same instant. Removals of stored elements come first, then elements that are
+ * inserted and removed at once, then insertions of elements that stay.
  */
 export const REMOVE_PHASE = 0
 export const PASS_THROUGH_PHASE = 1
 export const INSERT_PHASE = 2
 
-/** Returns the operations in the order of their effects. */
+/** Returns the operations sorted by their linearization points. */
 export function sortByEffectTime(effects: readonly LinearizationPoint[]): Operation[] {
   return [...effects]
     .sort((a, b) => a.at - b.at || a.phase - b.phase || a.rank - b.rank)

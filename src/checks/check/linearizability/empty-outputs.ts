@@ -16,7 +16,10 @@ export function fillEmptyOutputs(history: readonly Operation[], model: Model): r
 
 const OPERATION_FIELDS = ['id', 'process', 'input', 'invoked', 'outcome', 'completed']
 
-/** @throws InputError if no operation has `output`, and a read has another field instead. Every history without responses is linearizable */
+/**
+ * Catches a history that stores responses in the wrong field, such as `result`. Without outputs it would pass trivially.
+ * @throws InputError if no operation has `output`, and a read has an unknown field instead
+ */
 export function assertHasOutputs(history: readonly Operation[], model: Model): void {
   if (history.some((operation) => 'output' in operation)) return
   const read = history.find(

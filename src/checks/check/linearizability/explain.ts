@@ -13,12 +13,12 @@ import {
 /** Options of {@link explain}. @public */
 export interface ExplainOptions {
   /**
-   * The meaning of leaving out an operation. `outcome` (default): its outcome becomes unknown, so a read of the value that it wrote still
-   * has an origin. `operation`: it was never invoked. This gives a smaller result, but a stale read then looks like a read of a value that
-   * was never written.
+   * How shrinking removes an operation. `outcome` (default) only makes its outcome unknown, so it can still explain a read of the value
+   * that it wrote. `operation` deletes it. This gives a smaller result, but a stale read then looks like a read of a value that was never
+   * written.
    */
   readonly drop?: 'outcome' | 'operation'
-  /** The maximum number of operations that each attempt may place. Default: 200,000. */
+  /** The maximum number of search steps for checking each candidate sub-history during shrinking. Default: 200,000. */
   readonly steps?: number
 }
 
@@ -73,12 +73,13 @@ export function explainHistory(
       ? { operation, legalWithout, reason: describer.reason(operation, legalWithout) }
       : { operation, reason: describer.undecided(operation) }
   })
-  // The operation that returns last causes the violation if the rest is legal without it.
+  // Picks the operation that completed last. If the history is linearizable without it, the report blames this operation.
   const { operation: blocked, legalWithout } = essential.reduce((last, one) =>
     one.operation.completed! > last.operation.completed! ? one : last,
   )
   if (legalWithout === undefined) {
-    // The budget ended before all later operations were removed. The original operations may be easier, because fewer of them are open.
+    // Shrinking ran out of budget, so look for the first impossible response by binary search instead. The original history is the fallback:
+    // it may be cheaper to check than the partly shrunk one, because fewer of its outcomes are unknown.
     const attempt = (some: readonly Operation[]): Decision => shrinking.attemptAnyway(some)
     const found = findShortestIllegalPrefix(all, attempt) ?? findShortestIllegalPrefix(operations, attempt)
     if (found !== undefined) return createUnshrunkCounterexample(found, describer, shrinking.reason)
@@ -94,12 +95,12 @@ export function explainHistory(
     core,
     prefix,
     blocked,
-    // A reason for the whole history may not apply to the remaining operations. This is the reason that was found first.
+    // Prefers the explanation that a specialised algorithm gave first, although it may name operations that shrinking has removed.
     summary: shrinking.reason ?? summary,
   }
 }
 
-/** Builds a non-minimal counterexample when only the first impossible response is known. */
+/** Builds a counterexample from the shortest non-linearizable prefix of the history. Used when shrinking ran out of budget. */
 function createUnshrunkCounterexample(
   { operations: found, blocked, order }: IllegalPrefix,
   describer: ViolationDescriber,
@@ -144,7 +145,7 @@ function shrinkToMinimal(
     shrinking.judge(some, 20_000)
   let shrunk = shrinking.run(operations, decision)
   for (;;) {
-    // If many operations with unknown outcome remain, each is needed as the only source of some response.
+    // With many operations of unknown outcome, deleting each in turn costs too much. They are assumed to be needed by some response.
     const many = shrunk.helpers.length > MAX_TESTED_PENDING_OPERATIONS
     let notion: Counterexample['notion'] | undefined = many ? 'outcome' : 'operation'
     const all = [...shrunk.helpers, ...shrunk.kept]
@@ -153,7 +154,7 @@ function shrinkToMinimal(
       const rest = all.filter((other) => other !== operation)
       const decision = shrinking.judge(rest)
       if (decision?.verdict === 'ok') continue
-      // If the budget runs out here, there may be many operations, and further attempts would take too long.
+      // Accepts the deletion only if the rest is still a violation, and not merely because a read has lost the write that it saw.
       const unfounded = decision?.verdict === 'violation' && hasUnexplainedOutput(rest, briefly)
       if (decision?.verdict === 'violation' && unfounded === false) {
         smaller = rest
@@ -166,7 +167,7 @@ function shrinkToMinimal(
   }
 }
 
-/** The maximum number of operations in an order that a summary lists completely. */
+/** The maximum length of a linearization that a failure message prints in full. */
 const MAX_LISTED_OPERATIONS = 8
 
 /** Formats the summary and the reasons of a linearizability counterexample. */
@@ -219,8 +220,9 @@ class ViolationDescriber {
 }
 
 /**
- * Returns whether some response has no origin: it is impossible in every order, even without regard to real time and to the other responses. If
- * the write of a stale read is deleted, the read becomes such a response. This is a contradiction as well, but a different one.
+ * Returns whether some response is impossible in every order, even ignoring real time and the other responses, such as a read of a value
+ * that nobody wrote. Shrinking uses this to avoid changing the bug: deleting the write that a stale read saw still leaves a violation,
+ * but a misleading one.
  *
  * @param attempt checks a sub-history; returns undefined if that costs too much
  */

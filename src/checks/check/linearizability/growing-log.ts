@@ -34,7 +34,7 @@ interface AppendedEntry {
 interface LogRead {
   readonly operation: Operation
   readonly from: number
-  /** The length of the log; or its largest possible length, if the response is empty. */
+  /** The log length that this read implies: its start offset plus the number of entries returned. Only an upper bound for an empty read. */
   readonly length: number
   readonly entries: readonly AppendedEntry[]
 }
@@ -49,13 +49,13 @@ class GrowingLog {
   private readonly entries = new Map<unknown, AppendedEntry>()
   private readonly reads: LogRead[] = []
   private readonly empty: LogRead[] = []
-  /** Reads with unknown responses, which may be anything. */
+  /** Reads that completed without a recorded output, and are therefore legal in any state. */
   private readonly free: Operation[] = []
-  /** The entries by position, as far as it is known. */
+  /** The log reconstructed from the responses: its entries by offset, with holes at offsets that no response reveals. */
   private readonly places: AppendedEntry[] = []
-  /** Completed appends that follow all known positions, in an order that no read reveals. */
+  /** Acknowledged entries whose offset no response reveals. They come after all entries with known offsets. */
   private readonly tail: AppendedEntry[] = []
-  /** The times at which the known entries are added. */
+  /** For each offset of the reconstructed log, the linearization point of its append. */
   private readonly at: number[] = []
 
   constructor(private readonly operations: readonly Operation[]) {}
@@ -130,7 +130,7 @@ class GrowingLog {
     return undefined
   }
 
-  /** Determines the position of each entry that was read, or whose addition returned it. */
+  /** Assigns log offsets to entries from the responses of reads and appends. Returns a violation if two responses disagree. */
   private inPlace(): Decision | undefined {
     for (const { operation, from: first, entries } of this.reads)
       for (const [i, entry] of entries.entries()) {
@@ -166,7 +166,7 @@ class GrowingLog {
   }
 
   /**
-   * Fills positions that no read shows with additions of unknown outcome, in the order of their invocation.
+   * Fills the log offsets that no response reveals with appends of unknown outcome, in the order of their invocation.
    *
    * @returns false if other additions could have these positions as well
    */
@@ -185,7 +185,7 @@ class GrowingLog {
     return true
   }
 
-  /** Finds the first moment at which each entry can be appended. */
+  /** Finds the earliest time at which each entry can have been appended. Returns a violation if the log's order contradicts real time. */
   private inTime(): Decision | undefined {
     const { places } = this
     const since = [...places.map(() => NO_LOWER_BOUND), NO_LOWER_BOUND]
@@ -233,7 +233,8 @@ class GrowingLog {
   }
 
   /**
-   * Returns a violation that consists of these operations, the evidence for the positions of some entries, and the additions before them.
+   * Returns a violation whose evidence is `operations`, the operations that reveal the offsets of the `placed` entries, and the appends of
+   * the entries before those.
    */
   private contradiction(
     operations: readonly Operation[],
@@ -242,8 +243,8 @@ class GrowingLog {
   ): Decision {
     const named = [...operations, ...placed.flatMap(({ shownBy }) => shownBy ?? [])]
     const reads = [...this.reads, ...this.empty].filter(({ operation }) => named.includes(operation))
-    // A read from a later position, or the position of an entry, does not show the earlier entries. Other operations must show that these
-    // existed.
+    // A read that starts above offset 0, or an append that returns its offset, implies earlier entries without naming them. The operations
+    // that explain those entries are then unknown, so the whole history is reported as the conflict.
     const isPartial = reads.some((read) => read.from > 0)
     const isAfterAll = placed.some(({ position }) => position === -1)
     if (isPartial || (isAfterAll && placed.some(({ add, shownBy }) => add && add === shownBy)))

@@ -29,7 +29,7 @@ interface SetElement {
   /** The earliest time at which the element can have been added. */
   since: TimeBound
   until: TimeBound
-  /** The index of the smallest read result that contains the element; the number of results if none does. */
+  /** With the distinct read results sorted by size, the index of the first that contains the element; their count if none does. */
   slot: number
   /** The index of the last processed read that contains the element. */
   seenIn: number
@@ -45,11 +45,11 @@ interface SetRead {
 /** Reads with the same response. */
 interface EqualReadGroup {
   readonly reads: SetRead[]
-  /** The elements that the next smaller read result lacks. */
+  /** The elements that these reads returned, but that no read with fewer elements returned. */
   readonly added: readonly SetElement[]
 }
 
-/** A linearization point. Points are sorted by time, then by slot, then by phase. */
+/** A linearization point. Ties in time are broken by `slot`, the index of the read result by size, and then by `phase`. */
 type SetLinearizationPoint = readonly [at: number, slot: number, phase: number, operation: Operation]
 
 const ABSENT_PHASE = 0
@@ -64,7 +64,7 @@ class GrowingSet {
   /** Completed additions and lookups, each with its element. */
   private readonly others: { readonly operation: Operation; readonly element: SetElement; phase: number }[] =
     []
-  /** Reads with unknown responses, which may be anything. */
+  /** Reads that completed without a recorded output, and are therefore legal in any state. */
   private readonly free: Operation[] = []
   /** A violation: two additions reported that the same element was new. */
   private twice: Decision | undefined
@@ -142,7 +142,7 @@ class GrowingSet {
     return undefined
   }
 
-  /** Sorts responses by size. Elements are never removed, so each response must contain the previous ones. */
+  /** Groups the reads by result, smallest first. The set only grows, so it is a violation if a result lacks an element of a smaller one. */
   private inSlots(): Decision | undefined {
     this.reads.sort((a, b) => a.elements.length - b.elements.length)
     let seen = 0
@@ -181,7 +181,7 @@ class GrowingSet {
     )
   }
 
-  /** Finds the first moment at which each element can be added. */
+  /** Finds the earliest time at which each element can have been added. Returns a violation if it was observed before that. */
   private inTime(): Decision | undefined {
     for (const element of this.elements.values())
       if (element.first) element.since = pickLater(element.since, getLowerBound(element.first))
@@ -240,7 +240,7 @@ class GrowingSet {
     const later = this.reads.filter(isLater)
     const without = later.filter((read) => !read.elements.includes(element))
     return this.contradiction(
-      // The smallest response depends on the fewest other operations.
+      // Reports the smallest read that lacks the element, because it brings the fewest `add` operations into the counterexample.
       [shown, without[0].operation],
       `${formatRecorded(element.value)} was ${how} and is missing from ${without.length === later.length ? 'every' : 'a'} later read`,
     )

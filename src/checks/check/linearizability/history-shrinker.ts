@@ -9,20 +9,20 @@ import type { Decision } from './result.js'
 export interface ShrunkHistory {
   /** The completed operations, all of which are needed for the violation. */
   readonly kept: readonly Operation[]
-  /** Operations with unknown outcome. Without them, some operation in `kept` would not be needed. */
+  /** Operations with unknown outcome that stay in the counterexample to explain the responses in `kept`, such as the write that a read saw. */
   readonly helpers: readonly Operation[]
 }
 
 /**
- * The maximum number of operations with unknown outcome that are tested one by one. If there are more, the needed ones are those that the
- * algorithm used.
+ * The maximum number of operations with unknown outcome that shrinking tries to delete one by one. If there are more, it keeps all that
+ * appear in the linearizations that it has found.
  */
 export const MAX_TESTED_PENDING_OPERATIONS = 24
 
 /** A checker's result without the linearization. */
 export type VerdictWithConflict = Pick<Decision, 'verdict' | 'conflict'>
 
-/** The budget for shrinking a counterexample. It counts the operations that all attempts prepare and linearize. */
+/** Limits the total work of shrinking a counterexample. Each candidate sub-history costs its length plus its search steps. */
 export class WorkBudget {
   spent = 0
 
@@ -35,7 +35,7 @@ export class WorkBudget {
 
 /** Shrinks non-linearizable histories of one model. */
 export class HistoryShrinker {
-  /** The reason why the original operations are a violation, if an algorithm has provided one. */
+  /** The explanation of the violation in the unshrunk history, if the linearizability checker gave one. */
   reason: string | undefined
   private perAttempt = 0
   private kept: readonly Operation[] = []
@@ -64,10 +64,10 @@ export class HistoryShrinker {
       throw new Error(`expected operations in violation; they are ${whole.verdict}`)
 
     this.reason ??= whole.reason
-    // A shrinking attempt costs about as much as the original check, until the history gets shorter.
+    // Checking a candidate may cost as much as checking the whole history did, so its step limit is at least twice that.
     this.perAttempt = Math.max(this.steps, 2 * whole.steps)
-    // Operations that leave nothing open are removed first, because this keeps the attempts cheap: reads, writes that no remaining read
-    // returns, and elements that were inserted and removed without any effect on others.
+    // Removing a write normally leaves an operation with unknown outcome behind, which slows down later searches. So the operations that can
+    // be deleted outright go first: reads, writes that no remaining read returns, and insert/remove pairs of a collection.
     this.leaveOut(() => this.singly((operation) => this.model.pure?.(operation.input, undefined) ?? false))
     this.leaveOut(() => this.singly((operation) => this.isUnread(operation)), true)
     this.leaveOut(() => this.byElement(), true)
@@ -84,10 +84,11 @@ export class HistoryShrinker {
     )
   }
 
-  /** Like {@link attempt} for callers that need no legal order, which is often much cheaper. */
+  /** Checks a sub-history like {@link attempt}, but need not return a linearization. That allows a cheap search to be tried first. */
   judge(operations: readonly Operation[], most = this.perAttempt): VerdictWithConflict | undefined {
     const { model, work } = this
-    // The `step` of a built-in register is cheap, and accepts outputs of any shape.
+    // The quick search calls `model.step` without caching, so it is limited to built-in registers: their `step` is cheap, and accepts any
+    // output.
     const isRegister = model.register !== undefined && model.proven === model.step
     if (work.isOver || !isRegister || !canLinearizeQuickly(operations, model))
       return this.attempt(operations, most)
@@ -95,7 +96,7 @@ export class HistoryShrinker {
     return { verdict: 'ok' }
   }
 
-  /** Caps an attempt's step budget, because the search's memory use grows with the number of pending operations. */
+  /** Returns the step limit for checking one sub-history. It is lower with more pending operations, because each adds to the memory use. */
   private budgetFor(operations: readonly Operation[], most: number): number {
     const open = operations.filter(({ outcome }) => outcome !== 'ok').length
     return Math.min(most, Math.ceil(20_000_000 / (open + 1)))
@@ -107,7 +108,7 @@ export class HistoryShrinker {
     return decision
   }
 
-  /** Returns the legal order without `operation`, which is one of `kept`; undefined if there is none, or if it was not found. */
+  /** Returns a linearization of the shrunk history with `operation` left out; undefined if there is none, or if none was found in time. */
   legalWithout(operation: Operation, shrunk: ShrunkHistory): readonly Operation[] | undefined {
     const without = this.attempt(this.without(operation, shrunk))
     return without?.verdict === 'ok' ? without.order() : undefined
@@ -135,7 +136,7 @@ export class HistoryShrinker {
         const looser = altogether ? this.loose : this.loose.concat(this.loosen([...out]))
         const decision = this.judge(kept.concat(looser))
         if (decision?.verdict === 'violation') {
-          // The attempt may show that even fewer operations are needed.
+          // The checker reports which operations conflict, so all others can be dropped as well.
           const conflict = new Set(decision.conflict)
           changed = true
           this.kept = kept.filter((operation) => conflict.has(operation))
@@ -187,7 +188,10 @@ export class HistoryShrinker {
     return operations.filter(({ input }) => !this.model.pure?.(input, undefined)).map(withoutOutcome)
   }
 
-  /** Returns the operations with unknown outcome that are needed to show why each completed operation is essential. */
+  /**
+   * Selects the operations with unknown outcome that the counterexample keeps: those needed so that leaving out any one completed
+   * operation makes it linearizable.
+   */
   private helpers(): readonly Operation[] {
     const { kept, loose } = this
     if (loose.length === 0) return loose

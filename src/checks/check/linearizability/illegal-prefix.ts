@@ -3,9 +3,9 @@ import type { Decision } from './result.js'
 
 /** The shortest prefix of a history that is not linearizable. */
 export interface IllegalPrefix {
-  /** The operations invoked until `blocked` completes. Those that complete later have an unknown outcome. */
+  /** The operations invoked before the first impossible response. Those that were still running then have an unknown outcome. */
   readonly operations: readonly Operation[]
-  /** The operation whose response no order explains. */
+  /** The first operation whose response is impossible in every linearization. */
   readonly blocked: Operation
   /** A legal order of `operations` if the outcome of `blocked` were unknown. */
   readonly order: readonly Operation[]

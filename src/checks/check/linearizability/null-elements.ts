@@ -2,8 +2,8 @@ import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
 
 /**
- * Returns a model without `pure` if the history puts `null` into its collection. A removal that returns `null` may then have taken that
- * element, instead of having found the collection empty.
+ * Disables the model's read-only hint (`pure`) if the history inserts `null` into its collection. A removal that returns `null` is
+ * normally read-only, because it found the collection empty. Here it may have removed the element `null` instead.
  */
 export function adaptToNullElements(model: Model, operations: readonly Operation[]): Model {
   const { collection } = model

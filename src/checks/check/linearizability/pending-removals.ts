@@ -9,14 +9,14 @@ import {
   createViolation,
 } from './element-lifetimes.js'
 
-/** An element that a removal with unknown outcome must have taken, with the deadline for that removal and the evidence. */
+/** An element that left the collection although no removal returned it. It was gone at time `by`, as `shownBy` proves. */
 interface MissingElement {
   readonly passage: ElementLifetime
   readonly by: number
   readonly shownBy: ElementLifetime | Operation
 }
 
-/** The moment at which the collection is assumed to have been empty for an operation that found it empty. */
+/** A removal that returned "empty", and the linearization point chosen for it. */
 interface EmptyObservation {
   readonly at: number
   readonly operation: Operation
@@ -52,7 +52,7 @@ export function assignPendingRemovals(
     return undefined
   }
   const ordered = inOrder ? seen : []
-  // If elements were overtaken, the violation names them, even if the collection was also found empty.
+  // Checks the FIFO order first, so that a FIFO violation is reported in preference to a wrong "empty" response.
   const overtaking = take(findMissingElements(unseen, ordered, []))
   if (overtaking) return overtaking
   const moments = placeEmptyObservations(empty, seen, unseen, removals)
@@ -172,7 +172,7 @@ function formatElements(passages: readonly ElementLifetime[]): string {
   return names.length === 1 ? names[0] : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 }
 
-/** Describes the removals with unknown outcome that may have taken elements without a response. */
+/** Returns the end of a violation message, which says how many missing elements the unanswered removals could account for. */
 function describePendingRemovals({ length }: readonly Operation[]): string {
   return length === 0 ? '' : `, and unanswered removals can have taken only ${length} of them`
 }
@@ -199,10 +199,9 @@ function countLeadingMatches<T>(items: readonly T[], isSuch: (item: T) => boolea
 }
 
 /**
- * Checks linearizability of a collection whose result depends on the elements that removals with unknown outcome have taken, by trying the possibilities.
- *
- * If there is no legal order, one of these removals must have taken an element of the conflict, because nothing else can resolve it.
- * Therefore each element is assigned to each removal in turn.
+ * Checks linearizability of a stack or priority queue with unanswered removals, by backtracking over which element each one took.
+ * It first assumes that they took nothing. If that gives a violation, the only remedy is that one of them took an element involved in
+ * the violation, so it tries each such element with each unanswered removal.
  *
  * @returns `undefined` if that takes more than `budget` steps
  */
@@ -240,7 +239,7 @@ export function searchPendingRemovals(
   return { ...createViolation([...listOperations(passages), ...empty, ...unanswered]), steps }
 }
 
-/** Returns the element as if a removal without a response had taken it. */
+/** Returns a copy of an element's lifetime in which the unanswered removal `take` removed it, at some time up to `end`. */
 function assignRemoval(take: Operation, passage: ElementLifetime, end: number): ElementLifetime {
   const { putFrom, putTo } = passage
   return {

@@ -1,10 +1,10 @@
 import type { Operation } from '../../history/operation.js'
 import type { Model } from '../model.js'
 
-/** The maximum number of completed operations, and of pending ones. Each set must fit into a small integer as a bit mask. */
+/** The quick search handles at most this many completed operations, and as many pending ones, because each set is one integer bit mask. */
 const MAX_OPERATIONS = 30
 
-/** The number of operations that the search may place for each one in the history, including backtracking. */
+/** The quick search gives up after this many steps for each operation in the history. */
 const MAX_TRIES_PER_OPERATION = 3
 
 /**

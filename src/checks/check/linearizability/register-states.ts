@@ -9,17 +9,18 @@ import { callModelStep, type Model } from '../model.js'
 import { toMapKey } from '../values.js'
 
 /**
- * The states of a register, for a search. It replaces `TransitionCache` and `Foresight`, which work for any model but are slower. A state is
- * the number of the value. It becomes `UNOBSERVED_VALUE` when no remaining operation compares the register with that value.
+ * Computes state transitions and prunes the linearizability search for a register. It is a faster replacement for the generic
+ * `TransitionCache` and `DeadEndDetector`. A state is the numeric id of the register's value, or `UNOBSERVED_VALUE` once no remaining
+ * read or compare-and-set refers to that value.
  */
 export class RegisterStates {
-  /** For each value, the number of remaining operations that compare the register with it. */
+  /** For each register value, the number of reads and compare-and-sets that test for it and are not linearized yet. */
   private readonly comparisons: Int32Array
-  /** For each value, the completed operations that write it and are not placed yet, as a linked list in order of invocation. */
+  /** For each register value, the head of a linked list of its completed writes that are not linearized yet, in invocation order. */
   private readonly first: Int32Array
   private readonly next: Int32Array
   private readonly previous: Int32Array
-  /** For each value, the groups of operations with unknown outcome that write it. */
+  /** For each register value, the unanswered operations that may have written it, as indexes into `SearchProblem.crashed`. */
   private readonly crashedLeaving = new Map<number, number[]>()
 
   constructor(
@@ -49,7 +50,7 @@ export class RegisterStates {
     return this.settle(this.classes.initial)
   }
 
-  /** Returns the state after an operation of class `classId`, or `ILLEGAL_TRANSITION`. */
+  /** Returns the register's value id after an operation, or `ILLEGAL_TRANSITION`. `classId` identifies the operation's input and output. */
   step(state: number, classId: number): number {
     const compared = this.classes.compared[classId]
     switch (this.classes.effects[classId]) {
@@ -72,7 +73,10 @@ export class RegisterStates {
     return state !== UNOBSERVED_VALUE && this.comparisons[state] > 0 ? state : UNOBSERVED_VALUE
   }
 
-  /** Returns whether completed operation `i` can still become possible, from `state` or after an operation that is not placed yet. */
+  /**
+   * Returns whether completed operation `i` can still find the value that it needs: the register holds it, or a remaining write can supply
+   * it in time.
+   */
   alive(i: number, state: number): boolean {
     const classId = this.problem.classOf[i]
     const effect = this.classes.effects[classId]
@@ -81,7 +85,7 @@ export class RegisterStates {
     if (state === needed) return true
     const rank = this.problem.returnRank[i]
     const first = this.first[needed]
-    // A compare-and-set cannot make its own condition true.
+    // The write of the needed value must be another operation than `i`: a compare-and-set cannot supply its own expected value.
     if (first !== -1 && first < this.problem.invokedBy[rank] && (first !== i || this.next[first] !== -1))
       return true
     const groups = this.crashedLeaving.get(needed)
@@ -140,8 +144,8 @@ export const ILLEGAL_TRANSITION = -1
 const UNCACHED_TRANSITION = -2
 
 /**
- * Numbers the states of a search and stores every transition between them. The code of the model therefore runs only once for each pair of
- * a state and a class of operations.
+ * Memoizes `model.step` for the linearizability search. States get numeric ids, and the model runs only once for each combination of
+ * state, input and output.
  */
 export class TransitionCache {
   readonly states: unknown[] = []
@@ -175,7 +179,7 @@ export class TransitionCache {
     return this.states.push(state) - 1
   }
 
-  /** Returns the number of the state after an operation of class `classId`, or {@link ILLEGAL_TRANSITION}. */
+  /** Returns the id of the state after an operation, or {@link ILLEGAL_TRANSITION}. `classId` identifies the operation's input and output. */
   step(state: number, classId: number): number {
     const key = state * this.classes.length + classId
     const at = this.locate(key)

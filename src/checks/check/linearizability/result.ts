@@ -1,25 +1,28 @@
 import type { Operation } from '../../history/operation.js'
 
-/** The verdict of a check. `unknown` means that the budget was used up, and never counts as `ok`. @public */
+/** The verdict of a history check. `unknown` means that the search reached its step limit, and never counts as `ok`. @public */
 export type Verdict = 'ok' | 'violation' | 'unknown'
 
-/** The result for one partition of a history, or for the whole history if the model has no partitions. @public */
+/**
+ * The linearizability result for one independent part of a history, such as one key, or for the whole history if it is not split.
+ * @public
+ */
 export interface PartitionResult extends Decision {
-  /** The name of the partition in the model; absent for a model without partitions. */
+  /** The part of the state that this result covers, such as a key, as `Model.partition` named it. Absent if the history is not split. */
   readonly partition?: string | number
   /**
-   * The algorithm that decided. `zones`: reads and unique writes of a register, by their zones. `collection`: a queue, stack, priority
-   * queue or unordered queue of unique values. `growth`: a set or log with only additions and reads of the whole. `search`: the general
-   * search.
+   * The linearizability algorithm that gave the verdict. `zones`: Gibbons and Korach's algorithm for a register with unique writes.
+   * `collection`: for a queue, stack, priority queue or unordered queue of unique values. `growth`: for a grow-only set or log. `search`:
+   * the general backtracking search.
    */
   readonly algorithm: Algorithm
   readonly operations: number
 }
 
-/** The result of a linearizability algorithm for one partition. @public */
+/** The result of a linearizability algorithm for one independent part of a history, such as one key. @public */
 export interface Decision {
   readonly verdict: Verdict
-  /** The number of operations that the search placed, including backtracking; 0 if no search was needed. */
+  /** How often the search appended an operation to a candidate order, including steps that it undid; 0 if no search was needed. */
   readonly steps: number
   /** Returns a linearization for the verdict `ok`, and otherwise the longest legal order that was found. */
   order(): readonly Operation[]
@@ -35,28 +38,28 @@ export type Algorithm = 'search' | 'zones' | 'collection' | 'growth'
 /** The result of {@link checkLinearizability}. @public */
 export interface LinearizabilityResult {
   readonly verdict: Verdict
-  /** The algorithm that decided. If there were several, their names are joined by `+`. */
+  /** The linearizability algorithm that gave the verdict, such as `search`. If parts of the history used different ones: `zones+search`. */
   readonly algorithm: string
   readonly steps: number
   readonly operations: number
-  /** The first partition with a violation, or else the first undecided one. */
+  /** The first part of the state, such as a key, whose operations are not linearizable; or else the first undecided one. */
   readonly partition?: string | number
   /** For the verdict `violation`: a minimal sub-history, with an explanation. */
   readonly counterexample: Counterexample | undefined
-  /** All checked partitions, in order of first appearance. */
+  /** The results for each checked part of the history, such as each key, in order of first appearance. */
   readonly partitions: readonly PartitionResult[]
 }
 
 /** An explanation why a history is not linearizable. @public */
 export interface Counterexample {
   /**
-   * A sub-history that still violates linearizability. Some of its operations have an unknown outcome, because only their possible effect
-   * is needed for a reason below. Their outcome may be known in the original history.
+   * A sub-history that still violates linearizability. Operations that only explain other responses, such as the write that a read saw,
+   * appear with an unknown outcome, even if it is known in the original history.
    */
   readonly operations: readonly Operation[]
   /** The counterexample's completed operations, with the reason why each is needed. */
   readonly essential: readonly EssentialOperation[]
-  /** Whether the counterexample is minimal, and all reasons were found within the budget. */
+  /** Whether shrinking finished within its budget, and showed for each completed operation that the violation needs it. */
   readonly minimal: boolean
   /**
    * The sense in which the sub-history is minimal. `operation`: if any of `operations` is deleted, the rest is linearizable. `outcome`: if
@@ -65,11 +68,11 @@ export interface Counterexample {
    */
   readonly notion: 'operation' | 'outcome'
   /**
-   * The operations of `operations` that still violate linearizability, and become linearizable if any of them is deleted. With the notion
-   * `operation` these are all operations. With `outcome` there are fewer, often only the read of a value whose write was deleted.
+   * A subset of `operations` that still violates linearizability, but not after any one operation is deleted. If `notion` is `operation`,
+   * it is all of them. Otherwise it is smaller, often a single read whose write was deleted.
    */
   readonly core: readonly Operation[]
-  /** The longest legal order of `operations` that `blocked` cannot follow. */
+  /** The longest legal order of the other operations. The response of the `blocked` operation is impossible after it. */
   readonly prefix: readonly Operation[]
   readonly blocked: Operation
   /** A one-sentence summary of the violation. */

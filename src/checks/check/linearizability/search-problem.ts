@@ -4,7 +4,8 @@ import { structureKey, toMapKey } from '../values.js'
 import type { Model, RegisterView } from '../model.js'
 
 /**
- * One partition of a history in flat arrays, for the search.
+ * The input of the linearizability search: one independent part of a history, in flat arrays. To *place* an operation is to append it to
+ * the candidate linearization.
  *
  * Completed operations are numbered in order of invocation. The search advances a *frontier* `k`: every operation among the first `k` to
  * return has been placed. An operation may be placed only if it was invoked no later than the frontier's return. Operations placed beyond
@@ -14,22 +15,22 @@ import type { Model, RegisterView } from '../model.js'
 export interface SearchProblem {
   readonly model: Model
   readonly completed: readonly Operation[]
-  /** The class of each completed operation. Operations with equal inputs and outputs share a class. */
+  /** For each completed operation, an index into `classes`. Operations with equal input and output share an index. */
   readonly classOf: Int32Array
-  /** The completed operations in the order of their return, and the inverse. */
+  /** The indexes of the completed operations, sorted by completion time. `returnRank` is the inverse permutation. */
   readonly returned: Int32Array
   readonly returnRank: Int32Array
-  /** For each return position k, the number of operations invoked by then. With equal timestamps, invocations come first. */
+  /** `invokedBy[k]` is the number of completed operations that had been invoked when the k-th one returned. Equal timestamps count. */
   readonly invokedBy: Int32Array
   /** For each completed operation, the previous one to return with the same input and output, or -1. */
   readonly twinBefore: Int32Array
-  /** For each completed operation, its index in the search's bit mask. Concurrent operations have different indexes. */
+  /** For each completed operation, its bit in the mask of linearized operations. Operations that do not overlap in time may share a bit. */
   readonly slot: Int32Array
   readonly slots: number
   readonly classes: readonly OperationClass[]
   /** The numeric encoding of the operations, if the model is a register. */
   readonly register?: RegisterClassifier
-  /** Operations with unknown outcome, grouped by class. It makes no difference which of two equal ones took effect. */
+  /** Operations with unknown outcome, grouped by equal input. It makes no difference which operation of a group took effect. */
   readonly crashed: readonly UnknownOutcomeGroup[]
 }
 
@@ -37,14 +38,14 @@ interface UnknownOutcomeGroup {
   readonly classId: number
   /** The operations in order of invocation. The earliest is always used first, because it can take effect whenever a later one can. */
   readonly operations: readonly Operation[]
-  /** For each operation, the first return position at which it had been invoked. */
+  /** For each operation of the group, how many completed operations had returned before it was invoked. */
   readonly availableFrom: Int32Array
 }
 
 /**
- * Converts the operations of one partition to flat arrays.
+ * Converts a history to the flat arrays that the linearizability search works on.
  *
- * @param register the classes, if the operations are those of a register
+ * @param register the numeric encoding of the operations, if the model is a register
  * @throws Error if an operation completes before its invocation
  */
 export function buildSearchProblem(
@@ -56,7 +57,7 @@ export function buildSearchProblem(
   const open: Operation[] = []
   for (const operation of operations) {
     if (operation.outcome === 'ok') completed.push(operation)
-    // Failed operations did not take effect. Open operations without any effect can be ignored.
+    // Failed operations did not take effect. Unanswered read-only operations constrain nothing. Both are dropped.
     else if (operation.outcome !== 'fail' && !model.pure?.(operation.input, undefined)) open.push(operation)
   }
   sortByInvocation(completed)
@@ -148,7 +149,7 @@ class StructuralClassifier implements OperationClassifier {
     return id
   }
 
-  /** Returns a numeric id for an output. Outputs may be long strings, so the class key contains the id instead. */
+  /** Returns a numeric id for an output. Outputs may be long strings, so the id replaces them in the key that groups equal operations. */
   private answer(output: unknown): number {
     const key = toMapKey(output)
     let number = this.answers.get(key)
@@ -173,8 +174,8 @@ function sortByInvocation(operations: Operation[]): void {
 }
 
 /**
- * Sorts positions by time. Positions with equal times keep their order. Operations return nearly in the order of their invocation, so an
- * insertion sort is fast. If elements have to move far, a general sort is used.
+ * Returns the indexes of `times`, stably sorted by time. Operations return nearly in the order of their invocation, so an insertion sort
+ * is usually fast. If it needs too many moves, the built-in sort is used instead.
  */
 function sortIndexesByTime(times: Float64Array): Int32Array {
   const n = times.length
@@ -191,8 +192,8 @@ function sortIndexesByTime(times: Float64Array): Int32Array {
 }
 
 /**
- * Returns a key for the class of an operation. Unlike `structureKey`, it may differ for equal inputs whose properties have another order.
- * This only adds a class, and is rare, because usually the same line of code creates all inputs.
+ * Serializes an operation's input, to group equal operations. Unlike `structureKey`, it does not sort properties, so `{ a, b }` and
+ * `{ b, a }` fall into different groups. That only costs search time, and is rare, because usually one line of code creates all inputs.
  */
 function computeClassKey(value: unknown): string {
   if (typeof value === 'number') return `n${value};`
@@ -223,17 +224,17 @@ export const enum RegisterEffect {
 }
 
 /**
- * Classes of operations on a register with reads, writes and compare-and-set. Values are represented by small numbers, so that a search
- * needs neither the model nor its states.
+ * Encodes the reads, writes and compare-and-sets of a register as small integers, so that the linearizability search need not call the
+ * model. Equivalent operations form a *class*, and share an id.
  */
 export class RegisterClassifier implements OperationClassifier {
   readonly list: OperationClass[] = []
   readonly effects: RegisterEffect[] = []
-  /** For each class, the value with which its operations compare the register, or {@link UNOBSERVED_VALUE}. */
+  /** For each distinct operation, the id of the value that it read or that its compare-and-set expects; else {@link UNOBSERVED_VALUE}. */
   readonly compared: number[] = []
-  /** For each class, the value that its operations write, or {@link UNOBSERVED_VALUE}. */
+  /** For each distinct operation, the id of the value that it writes; {@link UNOBSERVED_VALUE} if there is none, or if nothing reads it. */
   readonly left: number[] = []
-  /** The value before the first operation. */
+  /** The numeric id of the register's initial value. */
   readonly initial: number
   private readonly numbers = new Map<unknown, number>()
   private readonly ids = new Map<number, number>()

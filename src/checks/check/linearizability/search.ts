@@ -6,8 +6,8 @@ import type { Decision } from './result.js'
 import { VisitedConfigurations } from './visited.js'
 
 /**
- * Checks linearizability of one partition by a depth-first search over linearizations that remembers visited configurations (Wing and Gong 1993, Lowe 2017).
- * `budget` is the number of operations that it may place before it returns `unknown`.
+ * Checks linearizability by a depth-first search over operation orders that remembers visited configurations (Wing and Gong 1993, Lowe
+ * 2017). Returns `unknown` after `budget` steps. A step appends one operation to the candidate order.
  */
 export function searchLinearization(problem: SearchProblem, budget: number): Decision {
   return new LinearizationSearch(problem).run(budget)
@@ -21,14 +21,15 @@ class LinearizationSearch {
   private readonly placed: Uint8Array
   private readonly mask: Int32Array
   private readonly crashedUsed: Int32Array
-  /** The completed operations that are not placed yet, in order of invocation: a doubly linked list whose head is `n`. */
+  /** The completed operations that are not linearized yet, in order of invocation: a doubly linked list whose head is index `n`. */
   private readonly next: Int32Array
   private readonly previous: Int32Array
   private frontier = 0
   private state: number
   private steps = 0
 
-  // The stack of moves. A move is completed operation i (stored as i), or an operation with unknown outcome from group g (as -1 - g).
+  // The candidate linearization, as a stack of "moves". Completed operation i is stored as i. An operation with unknown outcome is stored
+  // as -1 - g, where g is its index in `problem.crashed`.
   private depth = 0
   private readonly moves: Int32Array
   private readonly stateBefore: Int32Array
@@ -37,7 +38,10 @@ class LinearizationSearch {
 
   private furthest = -1
   private readonly furthestMoves: number[] = []
-  /** The number of moves that the stack still shares with `furthestMoves`. Only the others are copied, or long histories take quadratic time. */
+  /**
+   * The length of the common prefix of the current order and the best one so far (`furthestMoves`). Saving a new best order copies only
+   * the rest, which avoids quadratic time on long histories.
+   */
   private shared = 0
 
   constructor(private readonly problem: SearchProblem) {
@@ -76,7 +80,7 @@ class LinearizationSearch {
   run(budget: number): Decision {
     const { n, foresight } = this
     if (foresight) {
-      // A cheap test before the search: is there an observation that no state can lead to?
+      // Fails before searching if some read returned a value that neither the initial state nor any timely write can explain.
       for (let i = 0; i < n; i++) if (!foresight.alive(i, this.state)) return this.refuted(i)
     }
     let entering = true
@@ -105,7 +109,7 @@ class LinearizationSearch {
         continue
       }
       this.noteFurthest()
-      // Backtracks to the last choice, and undoes the forced moves since then.
+      // Backtracks to the last real choice. Read-only operations since then were linearized without branching, so they are just undone.
       while (this.depth > 0 && this.forced[this.depth - 1] === 1) this.undo()
       if (this.depth === 0) return this.refuted(this.problem.returned[this.furthest])
       const move = this.undo()
@@ -113,7 +117,10 @@ class LinearizationSearch {
     }
   }
 
-  /** Makes the first legal move at or after `cursor`: completed operations first, then groups with unknown outcome (`n + 1 + g`). */
+  /**
+   * Appends the first legal operation at or after `cursor` to the candidate order. Cursors below `n` are completed operations, and
+   * `n + 1 + g` is group g of those with unknown outcome.
+   */
   private advance(cursor: number): boolean {
     if (cursor === NO_MOVES_LEFT) return false
     const { n, problem, transitions, state } = this
@@ -136,7 +143,7 @@ class LinearizationSearch {
       const used = this.crashedUsed[g]
       if (used === group.operations.length || group.availableFrom[used] > this.frontier) continue
       const after = transitions.step(state, group.classId)
-      // An operation without any effect is kept for later.
+      // Skips an unanswered operation that would not change the state here, so that it stays available later in the order.
       if (after === ILLEGAL_TRANSITION || after === state || this.makesCrashedUseless(group.classId, after))
         continue
       this.placeCrashed(g, after)
@@ -146,8 +153,8 @@ class LinearizationSearch {
   }
 
   /**
-   * Returns whether the last move was an operation with unknown outcome that is not needed: an operation of class `classId` would also lead
-   * from the state before it to `after`. The order without that operation is then legal as well, and is tried separately.
+   * Returns whether the next operation (`classId`) makes the unanswered operation just before it redundant, as when a write overwrites it.
+   * Such a branch can be pruned, because the search also tries the order without the unanswered operation.
    */
   private makesCrashedUseless(classId: number, after: number): boolean {
     const last = this.depth - 1
@@ -157,8 +164,8 @@ class LinearizationSearch {
   }
 
   /**
-   * Returns whether an equal operation that returns earlier could be placed as well. That one goes first, because the two can be swapped in
-   * any legal order.
+   * Returns whether an operation with the same input and output as `i`, but an earlier return, could also be linearized now. The search
+   * then skips `i`, because taking the earlier one first is never worse.
    */
   private twinFirst(i: number, invoked: number): boolean {
     const { twinBefore, returnRank } = this.problem
@@ -210,7 +217,7 @@ class LinearizationSearch {
     this.state = this.foresight ? this.foresight.settle(after) : after
   }
 
-  /** The budget used so far, in steps. Each comparison with a visited configuration counts as a sixteenth of a step. */
+  /** The search steps used so far. Each comparison in the table of visited search states counts as a sixteenth of a step. */
   private get spent(): number {
     return this.steps + (this.visited.compared >>> 4)
   }
@@ -266,11 +273,11 @@ class LinearizationSearch {
     return () => decodeMoves(problem, furthestMoves)
   }
 
-  /** Returns the violation for an operation that cannot be placed before it returns. */
+  /** Returns the violation for the completed operation `blocked`, whose response no linearization allows. */
   private refuted(blocked: number): Decision {
     const { completed, crashed } = this.problem
     const until = completed[blocked].completed!
-    // Operations that were invoked later cannot help.
+    // Operations invoked after the impossible response cannot have influenced it, so they are left out of the conflict.
     const conflict = completed.filter(({ invoked }) => invoked <= until)
     for (const { operations } of crashed)
       for (const operation of operations) if (operation.invoked <= until) conflict.push(operation)
@@ -279,7 +286,7 @@ class LinearizationSearch {
   }
 }
 
-/** Converts the search's encoded moves to operations. */
+/** Converts the search's stack to a linearization. An entry i ≥ 0 is `completed[i]`; -1 - g is the next unanswered operation of group g. */
 function decodeMoves({ completed, crashed }: SearchProblem, moves: ArrayLike<number>): Operation[] {
   const used = new Int32Array(crashed.length)
   return Array.from(moves, (move) =>

@@ -18,12 +18,12 @@ export function pickEarlier(a: TimeBound, b: TimeBound): TimeBound {
   return b.at < a.at ? b : a
 }
 
-/** Returns the limit "not before the invocation of `operation`". */
+/** Returns the earliest time at which `operation` can take effect: its invocation. */
 export function getLowerBound(operation: Operation): TimeBound {
   return { at: operation.invoked, by: operation }
 }
 
-/** Returns the limit "not after the return of `operation`". */
+/** Returns the latest time at which `operation` can take effect: its completion, or Infinity unless it succeeded. */
 export function getUpperBound(operation: Operation): TimeBound {
   return operation.outcome === 'ok' ? { at: operation.completed!, by: operation } : NO_UPPER_BOUND
 }
@@ -34,9 +34,9 @@ function toUnknownOutcome({ id, process, input, invoked }: Operation<unknown>): 
 }
 
 /**
- * Returns a violation whose conflict consists of `operations` and the additions of the elements that they read.
+ * Returns the verdict "not linearizable" for a grow-only set or log, with `operations` and `sources` as the evidence.
  *
- * @param sources operations of which only the effect is needed
+ * @param sources the additions of the elements that `operations` read. They are included with an unknown outcome
  */
 export function createContradiction(
   operations: readonly Operation[],

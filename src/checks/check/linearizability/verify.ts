@@ -4,8 +4,8 @@ import type { LinearizabilityResult } from './result.js'
 import { structureKey } from '../values.js'
 
 /**
- * Verifies the certificates of a result: the order of every linearizable partition, or the minimal sub-history of a violation. It shares no
- * code with the algorithms that found them.
+ * Double-checks the evidence in a linearizability result: the linearization of each passing partition, or the counterexample of a
+ * violation. It shares no code with the algorithms that found them.
  *
  * @returns the error, or `undefined` if there is none
  * @example
@@ -118,7 +118,7 @@ export function verifyViolation(
     if (!same) return `operation ${operation.id} is not as it is in the history`
   }
 
-  // The optional parts of the model are used only if there are too many configurations to check all of them.
+  // Brute force with `model.step` comes first. The model's optimization hints are trusted only if that has too many states to explore.
   const possible = hasLinearization(sub, model) ?? verifyWithModelHints(sub, model)
   if (possible === undefined) return TOO_MANY_TO_VERIFY
   return possible ? 'the operations have a linearization' : undefined
@@ -134,7 +134,7 @@ function verifyWithModelHints(sub: readonly Operation[], model: Model): boolean 
   return lookahead && hasLinearization(sub, model, lookahead)
 }
 
-/** The maximum number of configurations that the verifier explores with the model's `step` alone. */
+/** The maximum number of search states that the counterexample verifier explores by brute force, before it uses the model's hints. */
 const MAX_CONFIGURATIONS = 5_000
 
 /** Returns whether the operations have a linearization; `undefined` if there are too many configurations. */
@@ -150,7 +150,7 @@ function hasLinearization(
   events.sort((a, b) => a.at - b.at || a.order - b.order)
   const identity = model.identity?.bind(model) ?? structureKey
   const returned = new Set<number>()
-  /** States that no remaining observation can distinguish get the same key. */
+  /** Returns the deduplication key of a model state. All states that no remaining read could observe share one key. */
   const stateKey = ({ state, taken }: SearchConfiguration): string | number => {
     const observed =
       !lookahead ||
@@ -194,9 +194,9 @@ interface SearchConfiguration {
 }
 
 /**
- * Returns all configurations that can be reached if operations take effect; `undefined` if there are more than `most`. If two
- * configurations differ only in the used operations with unknown outcome, the one that has used more is omitted, because the other one has
- * all of its possibilities.
+ * Returns all search states reachable by applying operations that are in progress; `undefined` if there are more than `most`. A search
+ * state is skipped if a known one differs only in having applied a subset of its unanswered operations, because the known one can still
+ * do everything that it could.
  */
 function expandConfigurations(
   from: readonly SearchConfiguration[],
@@ -260,7 +260,7 @@ function isContradictory(operations: readonly Operation[], view: GrowthView): bo
       if (!add) return true
       successors.get(add)!.add(read)
     }
-    // An entry that occurs twice precedes itself.
+    // Orders the appends as the read lists them. A duplicate entry then forms a cycle, so it needs no separate test.
     if (view.shape === 'log')
       for (let i = 1; i < elements.length; i++)
         successors.get(adds.get(elements[i - 1])!)!.add(adds.get(elements[i])!)

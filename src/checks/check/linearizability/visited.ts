@@ -1,14 +1,15 @@
 /**
- * The visited configurations of a search. A configuration consists of the position of the frontier, the placed ones among the open
- * operations, the state, and the number of used operations in each group with unknown outcome ("crashed" operations).
+ * The hash set of configurations (search states) that the linearizability search has visited. A configuration consists of the model's
+ * state, the completed operations linearized so far (a prefix length and a bit mask), and how many of each group of equal operations
+ * with unknown outcome ("crashed" operations) are linearized.
  *
  * Keys are compared exactly. A configuration also counts as visited if another visited one differs only in having used *fewer* crashed
  * operations, because everything that can follow the new one can also follow the visited one.
  */
 export class VisitedConfigurations {
   /**
-   * The number of entries compared so far. If configurations differ in many operations with unknown outcome, these comparisons dominate
-   * the cost of the search.
+   * The number of hash table entries compared so far. It counts toward the search budget, because these comparisons dominate the running
+   * time of histories with many unanswered operations.
    */
   compared = 0
   private readonly keyWidth: number
@@ -31,7 +32,7 @@ export class VisitedConfigurations {
     return this.entries
   }
 
-  /** Adds a configuration. Returns false if it, or one that is at least as good, was already visited. */
+  /** Marks a search state as visited. Returns false if it was already visited, possibly with fewer unanswered operations used up. */
   add(frontier: number, state: number, mask: Int32Array, crashedUsed: Int32Array): boolean {
     let hash = Math.imul(frontier, 0x85ebca6b) ^ Math.imul(state + 1, 0xc2b2ae35)
     for (let w = 0; w < this.maskWords; w++) {

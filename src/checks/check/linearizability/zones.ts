@@ -21,7 +21,7 @@ export function decideByZones(operations: readonly Operation[], model: Model): D
   return { verdict: 'ok', steps: 0, order: () => clusters.order() }
 }
 
-/** The index of the initial value's cluster (a write and its reads). That value counts as written before all invocations. */
+/** The index of the group that holds the reads of the register's initial value. That value counts as written before all invocations. */
 const INITIAL_VALUE_CLUSTER = 0
 
 /** Groups each write with the reads of its value, in parallel arrays. Stores each group's earliest completion and latest invocation. */
@@ -83,7 +83,7 @@ class WriteClusters {
     return undefined
   }
 
-  /** Returns the conflicting operations of two writes that, with their reads, must each precede the other. */
+  /** Finds two register values such that real time orders an access to each before an access to the other. Returns these accesses. */
   crossing(): Operation[] | undefined {
     const { earliest, latest } = this
     const forward: number[] = []
@@ -104,7 +104,10 @@ class WriteClusters {
     return undefined
   }
 
-  /** Returns the position of the last forward zone that begins before `time`. Forward zones do not overlap. */
+  /**
+   * Binary search for the last forward zone that begins before `time`; -1 if there is none. A forward zone is an interval in which the
+   * register must hold one value: from the first completion to the last invocation of that value's accesses. They do not overlap.
+   */
   private lastForwardBefore(time: number): number {
     let low = 0
     let high = this.forward.length
@@ -125,13 +128,13 @@ class WriteClusters {
 
   order(): Operation[] {
     const { earliest, latest } = this
-    // Forward zones are placed at their beginning, in order. A backward zone is placed at its end, unless its end is within a forward zone.
+    // Picks a time for each write and its reads: their earliest completion, unless the register must hold another value at that time.
     const point = new Float64Array(this.count)
     for (let c = 0; c < this.count; c++) {
       point[c] = earliest[c]
       if (earliest[c] < latest[c]) continue
       const f = this.lastForwardBefore(earliest[c])
-      // This backward zone ends inside a forward zone, so it must begin outside. It is placed immediately before the forward zone.
+      // The register must hold another value at that time, so this write and its reads move to just before that value's interval.
       if (f !== -1 && earliest[c] < latest[this.forward[f]])
         point[c] = Math.min(latest[c], earliest[this.forward[f]])
     }
@@ -175,7 +178,7 @@ function groupReadsByWrite(
   view: RegisterView,
   initial: unknown,
 ): WriteClusters | undefined {
-  // Exits early: operations other than reads and writes usually occur near the start of a history.
+  // A separate pass rejects unsupported operations, such as compare-and-set, before any allocation. They usually occur early.
   for (const { input } of operations) if (view.kind(input) === 'other') return undefined
   const clusterOf = new Int32Array(operations.length).fill(-1)
   const clusters = new WriteClusters(operations, clusterOf)

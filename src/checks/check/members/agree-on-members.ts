@@ -21,9 +21,11 @@ const EXPECTED_RETURN_VALUE = 'an array or a Set of member names, such as ["n1",
  * Checks that membership lists converge `within` ms after the faults. Each member must name all members that it can reach, and no member
  * that is down. It may name itself, and members that are still cut off.
  *
- * A member that has restarted or was paused must be named again. A campaign must have a run in which a list lacks a member.
+ * A member that has restarted or was paused must be named again. To prevent a vacuous pass, some member's list must lack another member
+ * in at least one run.
  *
- * @param alive - gets the view of a cluster's member, or a process. Returns the names of the members that it considers alive, such as `n2`
+ * @param alive - gets a member's state (the result of the cluster's `view` option, or the process). Returns the names of the members
+ * that it considers alive, such as `n2`
  * @throws InputError for an invalid option
  *
  * @example
@@ -78,7 +80,7 @@ export function agreeOnMembers<S = any>(
     name: CHECK_NAME,
     origin: new DefinitionSite(alive),
     readsNodes: true,
-    // The check waits the full time, because members that have not noticed a fault yet also agree.
+    // Never ends the recovery phase early: the membership lists could agree only because nobody has noticed a fault yet.
     fairPhase: within,
     keepsRecovers: true,
     reaches: [gap],

@@ -23,7 +23,7 @@ const MEMBER_OPTION_RULES: Record<keyof MemberOptions, OptionRule> = {
   ],
 }
 
-/** Checks the arguments of a check, and returns its time limit. @throws InputError */
+/** Validates the arguments of a cluster check such as `oneLeader`, and returns its `within` option, ms. @throws InputError */
 export function parseMemberTimeLimit(
   place: string,
   read: unknown,
@@ -49,7 +49,10 @@ export function selectMembers({ nodes }: RunView, { among }: MemberOptions): Nod
   )
 }
 
-/** Returns a node's state: a cluster member's view, another program's exports, or the process. Undefined while the node is down or starting. */
+/**
+ * Returns the state that a check's callback gets for a node: the result of the cluster's `view` option, the exports of a Node.js
+ * program, or else the process object. Undefined while the node is down or starting.
+ */
 export function getMemberState({ process }: NodeView): any {
   if (process === null) return undefined
   const program = process as object
@@ -92,7 +95,7 @@ export const createUndecidedResult = (
   reason: `${check} judged nothing: ${reason}`,
 })
 
-/** Returns the result for a run with nothing to check. A campaign is undecided only if every run has this result. */
+/** Returns the result for a run with nothing to check. The test as a whole is undecided only if every seed has this result. */
 export const createVacuousResult = (check: string, reason: string): CheckResult => ({
   ...createUndecidedResult(check, reason),
   isVacuous: true,

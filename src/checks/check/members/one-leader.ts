@@ -28,11 +28,14 @@ const isTermOrLock = (value: unknown): value is TermOrLock =>
 const AMBIGUOUS_ZERO_MESSAGE =
   'got 0 from two members at once. 0 may name a term or a lock, or mean that the member holds nothing. Return [0] for the name, or false for nothing'
 
-/** Reads the terms or locks that members hold during one run. 0 counts as a name only if the callback uses another value, such as false, for "none". */
+/**
+ * Calls the user's `oneLeader` callback to find the terms or locks that a member holds. A result of 0 is ambiguous. It means term 0 only
+ * if the callback has also returned another falsy value, such as false, for "holds nothing".
+ */
 class LeadershipReader<S> {
   private hasOtherFalsyValue = false
   private readonly firstAnswers = new Map<NodeView, unknown>()
-  /** The members for which the callback last returned 0. */
+  /** The members for which the user's callback last returned 0, which may mean either "term 0" or "not a leader". */
   private readonly atZero = new Set<NodeView>()
   private hasZeroTwice = false
 
@@ -53,7 +56,10 @@ class LeadershipReader<S> {
     return []
   }
 
-  /** Returns how to treat a run in which the callback returned 0 for two members at once. If all members began with 0, it probably means "none". */
+  /**
+   * Handles a run in which the user's callback returned 0 for two members at once, which may mean "both lead term 0" or "neither leads".
+   * If every member started with 0, the latter is likely, and a warning suffices. Otherwise the run is undecided.
+   */
   classifyZero(): 'warn' | 'undecided' | undefined {
     if (!this.hasZeroTwice) return undefined
     return [...this.firstAnswers.values()].every((answer) => answer === 0) ? 'warn' : 'undecided'
@@ -64,10 +70,12 @@ class LeadershipReader<S> {
  * Checks that no two members lead, or hold the same lock, at the same time.
  *
  * A member that is down holds nothing. If a leader is replaced while it is paused, it has `within` ms after the pause to find that out.
- * A campaign must have a run in which two different members lead in turn. The check does not require that a leader returns after a fault.
+ * To prevent a vacuous pass, two different members must lead in turn in at least one run. The check does not require that a leader
+ * returns after a fault.
  *
- * @param holds - gets the view of a cluster's member, or a process, and its node. Returns whether it leads. It may instead return the name
- * of its lock or its term, or an array of names. Then only members with the same name conflict. For the name 0, return `[0]`
+ * @param holds - gets a member's state (the result of the cluster's `view` option, or the process) and its node. Returns whether it
+ * leads. It may instead return the name of its lock or its term, or an array of names. Then only members with the same name conflict.
+ * For the name 0, return `[0]`
  * @throws InputError for an invalid option
  *
  * @example
@@ -130,7 +138,10 @@ class LeaderTracker {
     private readonly within: number,
   ) {}
 
-  /** Checks a member after its event, the only time at which it can become leader. The others are read again, because a lease can expire at any time. */
+  /**
+   * Checks for a second leader after `node` has handled an event, the only time at which it can become leader. The other members' state is
+   * read afresh, because their leases can expire without an event.
+   */
   changed(node: NodeView): string | undefined {
     if (!this.members.includes(node)) return undefined
     const claims = this.claimsOf(node)
@@ -145,7 +156,7 @@ class LeaderTracker {
     return this.members.map((member) => this.conflictOf(member, this.claimsOf(member))).find(Boolean)
   }
 
-  /** Returns whether two members lead now. A pause excuses that only temporarily. */
+  /** Returns whether two members claim the same leadership now, even if one is still within its grace period after a pause. */
   hasRivals(): boolean {
     const claims = this.members.flatMap((member) => [...new Set(this.claimsOf(member))])
     return new Set(claims).size < claims.length
@@ -165,8 +176,9 @@ class LeaderTracker {
   }
 
   /**
-   * Returns whether a pause explains that a member still leads. If its rival has begun during the pause, it needs time to find that out.
-   * Otherwise, the pause can only have delayed its timers by its own length. Events that wait at a slow member may include such a timer.
+   * Returns whether a stale leader is tolerated because it was paused. If the new leader took over before the pause ended, the old one has
+   * `within` ms to notice. If it took over later, the overlap may last at most as long as the pause, which delayed the old leader's timers
+   * by that much. A member that is paused or backlogged now is always tolerated, because such a timer may be in its queue.
    *
    * @param begun - the time since which both lead
    */

@@ -41,7 +41,8 @@ interface ReachesAllOptions<R> extends MemberOptions {
  * id of its own, and no later request may overwrite it. A write with unknown outcome may be on any members. A write is not required if
  * only a member that stays down or partitioned has it.
  *
- * @param has - gets the view of a cluster's member, or a process, and the request of a client. Returns whether the member has that write
+ * @param has - gets a member's state (the result of the cluster's `view` option, or the process) and a client's request. Returns whether
+ * the member has that write
  * @throws InputError for an invalid option
  *
  * @example
@@ -85,7 +86,7 @@ interface TrackedWrite {
   readonly begun: number
   /** Whether the request is a write that some member lacked when it was sent. Undefined until that has been evaluated. */
   isTelling?: boolean
-  /** The node that has last sent something to the client. */
+  /** The node assumed to have acknowledged the write: the sender of the last message that the client received while it waited. */
   answeredBy?: string
   acknowledged?: number
 }
@@ -102,7 +103,7 @@ class WriteTracker {
   private readonly members: readonly NodeView[]
   private readonly open = new Map<string, TrackedWrite>()
   private readonly acknowledged: TrackedWrite[] = []
-  /** For each member, its current incarnation, and the time at which that incarnation finished starting. */
+  /** For each member, how often it has been started, and the time at which its latest start finished. */
   private readonly starts = new Map<NodeView, { readonly incarnation: number; readonly at: number }>()
 
   constructor(
@@ -127,7 +128,10 @@ class WriteTracker {
     if (write !== undefined && write.acknowledged === undefined) write.answeredBy = from
   }
 
-  /** Evaluates `has` for a request when its client sends it, so that a callback that always returns true cannot make the check pass. */
+  /**
+   * Records member starts, and whether some member still lacks a write at the time that its client sends it. Only such writes count, so a
+   * `has` callback that always returns true cannot make the check pass.
+   */
   changed(node: NodeView): undefined {
     const { incarnation } = node
     if (
@@ -197,7 +201,8 @@ class WriteTracker {
 
   private gaps(): MissingWrite[] {
     const members = listConnectedMembers(this.run, this.members)
-    // A member that stays cut off cannot pass on its acknowledged writes. One that leaves must hand them over.
+    // A write may be missing everywhere if the member that acknowledged it stays down or partitioned. This does not apply to a member that
+    // leaves the cluster, which must hand its writes over first.
     const isCutOff = ({ answeredBy }: TrackedWrite): boolean =>
       this.members.some((one) => one.id === answeredBy && !members.includes(one) && !one.isAbsent)
     const owed = this.writes.filter(
@@ -211,7 +216,10 @@ class WriteTracker {
     return this.options.isDurable === false ? gaps.filter(({ started }) => started === undefined) : gaps
   }
 
-  /** Returns `member` if it started after the write began. Otherwise returns the acknowledging member, if that has gone down since. */
+  /**
+   * Returns the member whose restart could explain why `member` lacks an in-memory write: `member` itself if it started after the write
+   * began, or else the acknowledging member if that has gone down since.
+   */
   private startedAfter({ begun, answeredBy }: TrackedWrite, member: NodeView): NodeView | undefined {
     if (this.starts.get(member)!.at > begun) return member
     const origin = this.members.find(({ id }) => id === answeredBy)

@@ -84,7 +84,7 @@ export function unorderedQueue(): Model<readonly (readonly string[])[], QueueInp
   const model = nondeterministic<readonly string[], QueueInput, unknown>({
     name: 'unordered-queue',
     init: () => [],
-    // Elements are stored as sorted keys, because it makes no difference which of two equal elements is removed.
+    // The state is the sorted array of serialized elements, so bags with the same contents are equal whatever the insertion order.
     *steps(elements, input, output) {
       if (input.f === 'enqueue') {
         yield [...elements, structureKey(input.value)].sort()
@@ -171,7 +171,7 @@ export function set(): Model<readonly string[], SetInput, unknown> {
     name: 'set',
     init: () => [],
     partition: (input) => (input.f === 'read' ? undefined : structureKey(input.value)),
-    // Elements are stored as sorted keys, so that equal sets are equal states.
+    // The state is the sorted array of serialized elements, so sets with the same contents are equal states.
     step(elements, input, output) {
       if (input.f === 'read') {
         if (output === undefined) return elements
@@ -257,7 +257,7 @@ export function appendLog(): Model<readonly unknown[], AppendLogInput, unknown> 
   })
 }
 
-/** Marks a built-in model, whose optional fields describe its `step` exactly. The mark does not apply to a copy with another `step`. */
+/** Marks a model as built in, so that checkers trust its optimization hints. A copy that overrides `step` loses this trust. */
 export function markBuiltIn<S, I, O>(model: Model<S, I, O>): Model<S, I, O> {
   // eslint-disable-next-line @typescript-eslint/unbound-method -- it is compared, not called
   return { ...model, proven: model.step }

@@ -58,7 +58,7 @@ export function fencedLock(): Model<FencedLockState, FencedLockInput, number> {
       if (input.f !== 'acquire')
         throw createUnknownOperationError('fenced-lock', (input as { f: unknown }).f, ['acquire', 'release'])
       if (held) return undefined
-      // An unknown token is assumed to be the smallest possible one, which leaves the most possibilities for others.
+      // If the response was lost, assume the smallest valid token. That rules out the fewest tokens for later `acquire` calls.
       if (output === undefined) return { held: true, token: token + 1 }
       // `>` would coerce `null`, booleans and arrays to numbers.
       if (typeof output === 'object' || typeof output === 'boolean') return undefined

@@ -230,7 +230,7 @@ export function kv(options: { initial?: unknown } = {}): Model<unknown, KvInput,
       reaches(state, input, output) {
         if (input.f === 'cas') {
           if (output === undefined || output) return canReachByAppending(state, input.from)
-          // The appended text has at least one character, so it always changes the value.
+          // A compare-and-set can fail from any state, because an append can always make the value differ from the expected one.
           return true
         }
         return canReachByAppending(state, output)

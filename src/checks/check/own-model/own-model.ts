@@ -23,7 +23,7 @@ import { probeModel, type ModelProbeResult } from './probe.js'
 /** The number of initial `step` calls that are all checked for mutating their state. After that, every 16th call is checked. */
 const MUTATION_CHECKED_STEPS = 10_000
 
-/** The step budget of the second search, which compares states exactly. Ten times the first search's steps are added to it. */
+/** The base step budget for confirming a violation with exact state comparison. Ten times the steps of the original search are added. */
 const EXACT_SEARCH_BUDGET = 100_000
 
 const warnedModels = new WeakSet<Model>()
@@ -39,10 +39,11 @@ export function assertModel(field: string, model: unknown): void {
 }
 
 /**
- * Runs a search with the deterministic form of a model. A user-defined model is tested first, and all its return values are validated.
+ * Runs a consistency search with a model, after making the model deterministic if it allows several next states. A user-defined model is
+ * first tested for common mistakes, and all its return values are validated.
  *
- * A search skips a state that equals an earlier one. If two such states differed, as Maps with another order do, a violation may be a false
- * alarm. The search is then repeated with exact states.
+ * The search skips a state that looks equal to a visited one. If the two really differ, as Maps with different insertion orders do, it
+ * may report a false violation. In that case the search is repeated with exact state comparison.
  *
  * @param warns - whether to print a warning, once for each model, if the model seems to ignore outputs
  * @throws InputError if the model returns an invalid value, or mutates a state
@@ -64,7 +65,8 @@ export function searchWithModel<R extends { readonly verdict: string; readonly s
   }
   const first = search(toDeterministic(own.read(false)), budget)
   if (first.verdict !== 'violation' || !own.hasMerged) return first
-  // If the order within states is irrelevant, the exact search is much larger than the first one, whose verdict is then correct.
+  // The exact search gets a limited budget. It blows up when the differences between merged states, such as Map order, are irrelevant, and
+  // then the first verdict is correct anyway.
   const exact = search(
     toDeterministic(own.read(true)),
     Math.min(budget, EXACT_SEARCH_BUDGET + 10 * first.steps),
@@ -82,7 +84,7 @@ const toDeterministic = (model: Model): Model =>
   model.steps ? nondeterministic(model as Required<Model>) : model
 
 class UserModelValidator {
-  /** Whether the search has treated two different states as equal, because they had the same identity. */
+  /** Whether the search has merged two model states that differ, for example in the insertion order of a Map. */
   hasMerged = false
   private readonly exact = new ExactStateKeys()
   private readonly keys = new WeakMap<object, string>()
@@ -177,7 +179,7 @@ class UserModelValidator {
     return identity
   }
 
-  /** Returns the exact key that a state had when it was first seen. */
+  /** Returns the serialized form that a model state had when it was first seen. Comparing with it later reveals a mutation. */
   private keyOf(state: unknown): string {
     if (typeof state !== 'object' || state === null) return this.exact.of(state)
     if (!this.keys.has(state)) this.keys.set(state, this.exact.of(state))

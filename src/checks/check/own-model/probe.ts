@@ -1,6 +1,7 @@
 /**
- * Tests a user-defined model with invented outputs. Return types prove nothing, because `false`, `null` and any string may be valid states.
- * A `step` that returns one of them for an impossible output therefore accepts that output.
+ * Tests a user-defined model by passing impossible outputs to its `step`. A common mistake is to reject an output by returning `false`,
+ * `null` or an error message instead of undefined. These values count as next states, so the output is accepted. A type check cannot
+ * catch this, because they may also be real states.
  */
 import type { Operation } from '../../history/operation.js'
 import { formatValue } from '../../../engine/input/index.js'
@@ -8,7 +9,7 @@ import { UnusableCheck } from '../return-values.js'
 import { describeCall, isModelError, type Model, listNextStates } from '../model.js'
 import { structureKey } from '../values.js'
 
-/** The number of operations of each kind with which a model is tested. */
+/** How many operations of each type, such as reads or writes, are sampled from the history to test a user-defined model. */
 const PROBES_PER_KIND = 6
 
 const IMPOSSIBLE_STRINGS = ['seedbed: no answer', 'seedbed: not an answer either'] as const
@@ -24,13 +25,14 @@ interface ModelProbe {
   readonly state: unknown
   readonly input: unknown
   readonly output: unknown
-  /** The states after the operation, if its response is unknown. */
+  /** The next states that the model returns for this state and input when it is given no output. */
   readonly unknown: readonly unknown[]
 }
 
 /**
- * Tests a model. `rejects` is true if it rejected any output of these operations. Otherwise it may still be correct, because writes need
- * no output. If the model ignores an output that varies, the result also has a warning.
+ * Tests a user-defined model with real and made-up outputs for these operations. `rejects` is true if it rejected any. A model that
+ * rejects none may still be correct, for example if all operations are writes. `doubt` is a warning that it ignores an output that
+ * varies.
  *
  * @throws UnusableCheck if `step` returns `false` or an error message for an impossible output, or is not deterministic
  */
@@ -82,10 +84,13 @@ function createProbes(model: Model, operations: readonly Operation[]): ModelProb
   return walk.flatMap(({ one, operation }) => [one, at(first, operation), at(state, operation)])
 }
 
-/** The maximum number of distinct strings in an input field that still counts as the operation's name. */
+/** An input field with at most this many distinct strings is taken for the operation's name, such as `f: 'get'`, rather than for data. */
 const MAX_OPERATION_KINDS = 8
 
-/** Returns a function that classifies an input by its field names, and by the first string field that has few distinct values. */
+/**
+ * Returns a function that guesses an operation's type from its input, such as "put" for `{ f: 'put', key, value }`. It combines the
+ * field names with the first string field that has few distinct values in the history.
+ */
 function createInputClassifier(operations: readonly Operation[]): (input: unknown) => string {
   const fieldsOf = (input: unknown): [string, unknown][] =>
     typeof input === 'object' && input !== null
@@ -118,8 +123,9 @@ function assertDeterministic(model: Model, probes: readonly ModelProbe[]): void 
 }
 
 /**
- * Returns whether `step` tried to reject an impossible output by returning `false`, `null` or an error message. A real state with such a value
- * would also follow an unknown output. That proves nothing for a model that rejects no output at all, unless its states have that type.
+ * Returns whether `next`, the model's result for an impossible output, is a mistaken attempt to reject it with `false`, `null` or an
+ * error message. If the model returns the same value when given no output, the value is taken for a real state. The exception is `false`
+ * from a model that never rejects anything, and whose state is not a boolean.
  */
 function isMeantAsRejection({ state, input, unknown }: ModelProbe, next: unknown, rejects: boolean): boolean {
   const isComplaint =
@@ -146,7 +152,7 @@ function isOutputIgnored(
     output,
     state,
   ].map((answer) => tryStructureKey(tryStep(model, state, input, answer)))
-  // The next state contains the output, or is computed from it.
+  // Different outputs lead to different states (or to NaN), so the model does use the output.
   if (wrong !== other || (wrong.includes('NaN') && wrong !== likely[0])) return false
   const same = tryStructureKey([state])
   // The model distinguishes correct from impossible outputs, but returns a new state for both, such as `[false, state]`.
@@ -183,7 +189,7 @@ function isInformativeOutput(
   return isData && (states.has(answer) || history.some((other) => isWritten(other.input)))
 }
 
-/** Returns the next states. A model that throws has not accepted the response. */
+/** Returns the states that the model allows after an operation. An exception counts as a rejection of the output, and gives `[]`. */
 function tryStep(model: Model, state: unknown, input: unknown, output: unknown): readonly unknown[] {
   try {
     return listNextStates(model, state, input, output)

@@ -35,7 +35,7 @@ export interface Dependency {
   readonly from: Transaction
   readonly to: Transaction
   readonly reason: string
-  /** The evidence in the history; absent for process order and real-time order. */
+  /** The key and the values that prove this dependency; absent for process order and real-time order. */
   readonly evidence?: Evidence
 }
 
@@ -47,8 +47,8 @@ export interface Evidence {
   /** The value that the second transaction wrote (`ww`, `rw`) or read (`wr`). */
   readonly after: unknown
   /**
-   * For the order of two appends: the transaction that read the list with this order. The list contains the first element before the
-   * second, or only the first.
+   * For a write-write dependency between two appends: the transaction whose read of the list reveals their order. It saw the first element
+   * before the second, or only the first.
    */
   readonly shownBy?: Transaction
   /**
@@ -60,8 +60,8 @@ export interface Evidence {
 }
 
 /**
- * Returns the kinds of some anomalies. A cycle of two transactions, in which one saw a write of the other but missed another write of it,
- * is a fractured read as well.
+ * Returns the distinct kinds of the anomalies. Adds `fractured-read` if one of them is a two-transaction cycle in which one transaction
+ * saw only part of the other's writes.
  */
 export function getAnomalyKinds(anomalies: readonly Anomaly[]): Set<AnomalyKind> {
   const kinds = new Set(anomalies.map(({ kind }) => kind))
@@ -69,13 +69,16 @@ export function getAnomalyKinds(anomalies: readonly Anomaly[]): Set<AnomalyKind>
   return kinds
 }
 
-/** Returns whether an anomaly is a cycle that shows a fractured read, or has one in each case that `read-committed` allows. */
+/**
+ * Returns whether a cycle anomaly is also a fractured read: one transaction saw only part of another's writes. If the anomaly has a
+ * cycle for each possible write order, this must hold for every order that `read-committed` allows.
+ */
 export function isFracturedRead({ kind, cycle, cases }: Anomaly): boolean {
   if (kind !== 'G-single') return false
   const cycles = cases?.map((one) => one.cycle) ?? [cycle ?? []]
   return cycles.every((one) => {
     const kinds = one.map((dependency) => dependency.kind)
-    // A version order that was itself inferred may hold only at stronger levels.
+    // A write order derived from anti-dependencies or other inferred orders may not hold under `read-atomic`, so it proves nothing here.
     const steps = one.flatMap(({ evidence }) => evidence?.order ?? [])
     if (steps.some((step) => step.kind === 'rw' || step.evidence?.order)) return false
     return kinds.includes('rw') ? kinds.length === 2 && kinds.includes('wr') : cases !== undefined
@@ -88,15 +91,15 @@ export interface Anomaly {
   readonly transactions: readonly Transaction[]
   /** The key at which the anomaly occurred; absent for cycles. */
   readonly key?: Key
-  /** The values of the anomaly, as they were written or read, in the order of `description`; absent for cycles. */
+  /** The written or read values involved in the anomaly, in the order in which `description` mentions them; absent for cycles. */
   readonly values?: readonly unknown[]
-  /** For `dirty-update`: the transaction that read the list with the evidence. */
+  /** For `dirty-update`: the transaction whose read shows an append on top of an aborted transaction's append. */
   readonly shownBy?: Transaction
-  /** For cycles: a shortest one of its kind among those that were found. */
+  /** For a cycle anomaly: the dependencies of the shortest such cycle that was found. */
   readonly cycle?: readonly Dependency[]
   /**
-   * In place of `cycle`, if no read shows the order of some writes: a cycle for each of their orders. `assumed` contains the `ww`
-   * dependencies of one order.
+   * A proof by cases, which replaces `cycle` if no read reveals the order of some writes. Each case assumes one order of these writes, as
+   * `ww` dependencies in `assumed`, and gives the dependency cycle that follows.
    */
   readonly cases?: readonly {
     readonly assumed: readonly Dependency[]
@@ -129,7 +132,7 @@ const ANOMALY_DESCRIPTIONS: Readonly<Partial<Record<AnomalyKind, string>>> = {
   'garbage-read': 'a transaction read a value that was never written',
 }
 
-/** Returns the meaning of an anomaly as one clause. @public */
+/** Returns a plain description of an anomaly kind, such as "transactions missed each other's writes" for `G2-item`. @public */
 export function meaningOf(kind: AnomalyKind): string {
   const [, base, time] = /^(.*?)(-process|-realtime)?$/.exec(kind)!
   const meaning =

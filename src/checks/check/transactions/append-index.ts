@@ -2,7 +2,7 @@ import { formatRecorded } from '../values.js'
 import { type Key, type Transaction, TransactionError } from './transaction.js'
 import type { Anomaly } from './anomaly.js'
 
-/** The known contents of the list at one key. */
+/** What a list-append history reveals about the list at one key: the order of its elements, and their writers and readers. */
 export interface ObservedList {
   readonly key: Key
   /** The longest consistent list that was read, with all elements in order. */
@@ -15,15 +15,15 @@ export interface ObservedList {
   readonly intermediate: Map<unknown, unknown>
   /** Maps an element to the previous one that the same transaction appended, if any. */
   readonly continuing: Map<unknown, unknown>
-  /** The committed transactions by the length of the list that they read, without their own appends. */
+  /** `readers[n]` holds the committed transactions that read the list's first n elements, not counting their own appends. */
   readers: number[][]
-  /** Transactions that took effect although `order` contains none of their appends. */
+  /** Transactions that committed appends to this list, none of which appear in its longest read. */
   unobserved: readonly number[]
-  /** Transactions that took effect, and of whose appends `order` contains only some. */
+  /** Transactions that committed several appends to this list, only some of which appear in its longest read. */
   unfinished: readonly number[]
 }
 
-/** All lists of a history, and the anomalies within the lists. */
+/** The reconstructed list at each key of a list-append history, and the anomalies found on the way, such as duplicate elements. */
 export interface AppendIndex {
   readonly lists: ReadonlyMap<Key, ObservedList>
   readonly anomalies: readonly Anomaly[]
@@ -79,7 +79,7 @@ export function indexAppends(transactions: readonly Transaction[]): AppendIndex 
     }
   }
 
-  // The longest read of each key comes first. All others are compared with it.
+  // First finds the longest read of each key. Every other read of that key must be a prefix of it.
   const reads: { list: ObservedList; value: readonly unknown[]; own: number; transaction: Transaction }[] = []
   for (const transaction of transactions) {
     visitReads(transaction, (key, value, own) => {
@@ -171,7 +171,7 @@ function findGarbageReads(
     }))
 }
 
-/** Returns whether a transaction took effect: it committed, or some of its appends were read. */
+/** Returns a test for whether a transaction took effect: it committed, or its outcome is unknown and one of its appends was read. */
 function createTookEffectTest(
   lists: ReadonlyMap<Key, ObservedList>,
   transactions: readonly Transaction[],
@@ -187,8 +187,8 @@ function createTookEffectTest(
 }
 
 /**
- * Visits every read of a committed transaction: below `read-atomic`, each read of a key may show other elements. If the transaction had
- * appended to the key before, its own elements are the last `own` ones of the list.
+ * Visits every read of a committed transaction, including repeated reads of a key, which may differ under weak isolation. `own` is the
+ * number of elements at the end of the list that the transaction itself had appended.
  */
 function visitReads(
   { status, steps }: Transaction,
@@ -233,7 +233,7 @@ function findAbortedReads(list: ObservedList, transactions: readonly Transaction
   )
 }
 
-/** Returns the first read of each element whose writer satisfies a condition. */
+/** For each list element whose appending transaction satisfies `condition` (such as "aborted"), returns another transaction that read it. */
 function findReadsByWriter(
   list: ObservedList,
   transactions: readonly Transaction[],

@@ -21,7 +21,7 @@ export interface EdgeExplanation {
   readonly evidence?: Evidence
 }
 
-/** Returns the reason why one transaction precedes another, from the label of the edge between them. */
+/** Explains a dependency edge between two transactions. `label` is the number stored with the edge, usually the index of its key. */
 export type EdgeExplainer = (
   kind: 'ww' | 'wr' | 'rw',
   from: Transaction,
@@ -57,10 +57,10 @@ const CYCLE_KINDS: readonly {
   },
 ]
 
-/** The extra edges with which each cycle kind is searched: none, process order, and real-time order too. */
+/** The edges that successive cycle searches add to the data dependencies: none, then process order, then process and real-time order. */
 const TIME_ORDER_MASKS = [0, PROCESS_EDGE, PROCESS_EDGE | REALTIME_EDGE]
 
-/** The special cases of each cycle kind. If one of them was found, the general kind adds no information. */
+/** The more specific forms of each cycle anomaly. For example, a G-single cycle is also a G2-item cycle, but is reported only once. */
 const SPECIAL_CASES: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
   G0: [],
   G1c: [],
@@ -72,9 +72,9 @@ const SPECIAL_CASES: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
 const SHORT_CYCLE_LENGTH = 5
 
 /**
- * Finds the cycles of each kind, with a shortest one for each component. Each kind is reported in its weakest variant, and also in a
- * stronger one if that gives a shorter cycle. A special case is not reported again as the general kind: for example, each G-single cycle is
- * also a G2-item cycle. In a large component, cycles with anti-dependencies may be missed.
+ * Finds a shortest dependency cycle of each kind (G0, G1c, …) in each strongly connected component. Process and real-time edges are used
+ * only if they are needed, or give a shorter cycle. A special case is not reported again as the general kind: for example, each G-single
+ * cycle is also a G2-item cycle. In a large component, cycles with anti-dependencies may be missed.
  */
 export function classifyCycles(
   graph: DependencyGraph,
@@ -89,7 +89,7 @@ export function classifyCycles(
     const search = new CycleSearch(own)
     // The number of transactions in the shortest cycle of each kind.
     const found = new Map<CycleKind, number>()
-    // Cycle kinds whose search exceeded its budget. With more edges, only short cycles are worth another search.
+    // Cycle kinds whose search ran out of budget. Later passes add edges and would cost even more, so they look only for short cycles.
     const lost = new Set<CycleKind>()
     for (const time of TIME_ORDER_MASKS) {
       for (const { kind, mask, first, antiDependencies } of CYCLE_KINDS) {
@@ -134,13 +134,13 @@ function reportCycle(
   )
 }
 
-/** Converts a cycle to an anomaly. */
+/** Creates the anomaly report for a cycle of transaction dependencies, with a description of each edge. */
 export function createCycleAnomaly(kind: CycleAnomaly, cycle: readonly Dependency[]): Anomaly {
   const description = `${kind}: ${describeCycle(cycle)}: no order of these transactions is possible`
   return { kind, transactions: cycle.map(({ from }) => from), cycle, description }
 }
 
-/** Returns one clause for each dependency of a cycle. */
+/** Formats a dependency cycle as "T1 precedes T2, because …; T2 precedes T1, because …". */
 export function describeCycle(cycle: readonly Dependency[]): string {
   return cycle
     .map(({ from, to, reason }) => `T${from.operation.id} precedes T${to.operation.id}, because ${reason}`)
@@ -165,7 +165,7 @@ export function toCycleDependencies(
     const time = createTimeDependency(findTimeOrder(from, to, PROCESS_EDGE | REALTIME_EDGE)!, from, to)
     return mergeTimeDependencies([...toPathDependencies(edges, to, graph, transactions, explain), time])
   }
-  // The list begins after an edge that ends at a transaction, so that no dependency is split.
+  // Rotates the cycle to start at a transaction. Starting at a helper vertex would split the dependency that passes through it.
   const begin = edges.findIndex(
     (_, i) => graph.target[edges[(i + edges.length - 1) % edges.length]] < graph.transactions,
   )
@@ -174,7 +174,7 @@ export function toCycleDependencies(
   return mergeTimeDependencies(toPathDependencies(turned, home, graph, transactions, explain))
 }
 
-/** Converts consecutive edges to dependencies between transactions, without auxiliary vertices. */
+/** Converts a path of graph edges to dependencies between transactions. Edges joined by helper vertices become one dependency. */
 export function toPathDependencies(
   edges: readonly number[],
   home: Transaction,
@@ -196,7 +196,7 @@ export function toPathDependencies(
   return mergeTimeDependencies(result)
 }
 
-/** Converts the kind and the label of an edge to a dependency. */
+/** Converts a numerically encoded graph edge to a `Dependency`, with a readable reason why `from` precedes `to`. */
 export function toDependency(
   edgeKind: number,
   from: Transaction,

@@ -6,9 +6,9 @@ import {
   type DependencyGraph,
 } from './dependency-graph.js'
 
-/** The required properties of a cycle. */
+/** The kind of dependency cycle to search for, such as "exactly one anti-dependency" for the anomaly G-single. */
 export interface CycleShape {
-  /** The allowed kinds of edges. */
+  /** A bit mask of the dependency kinds that the cycle may use, such as `WW_EDGE | WR_EDGE`. */
   readonly mask: number
   /** The edge kinds of which the cycle must contain at least one. */
   readonly first: number
@@ -23,23 +23,23 @@ export interface CycleShape {
 /** The result of a search for a cycle. */
 export interface FoundCycle {
   /**
-   * The numbers of the edges, in order; absent if no cycle was found. If the last edge does not lead back to the first vertex, the order of
-   * time closes the cycle.
+   * The indexes of the cycle's edges, in order; absent if no cycle was found. If the last edge does not lead back to the first vertex, an
+   * implicit process-order or real-time edge closes the cycle.
    */
   readonly edges?: readonly number[]
   /** If no cycle was found: whether there certainly is none. */
   readonly complete: boolean
 }
 
-/** The length limits of consecutive searches. They increase, so that the first cycle found is one of the shortest. */
+/** The cycle length limits for iterative deepening. They increase, so that the first cycle found is one of the shortest. */
 const CYCLE_LENGTH_LIMITS = [2, 3, 4, 5, 6, 8, 12, 20, Infinity]
 /** The maximum number of edges that a search checks in one component, first for a shortest cycle, and then for any cycle. */
 const MAX_EDGE_VISITS = 2_000_000
 
 /**
- * Finds short cycles in a graph. The length is the number of transactions, without auxiliary vertices. A *place* is a vertex with the
- * relevant properties of the path to it: whether the last dependency was an anti-dependency, and how many edges of the required kinds the
- * path contains, as far as that matters.
+ * Finds short cycles in a transaction dependency graph by breadth-first search. Only transactions count toward the length, not helper
+ * vertices. A search state (`place`) is `vertex * 8` plus three bits about the path so far: one for whether its last dependency was an
+ * anti-dependency, and two that count its edges of the required kind, up to 2.
  */
 export class CycleSearch {
   private readonly inside: Int32Array
@@ -59,12 +59,13 @@ export class CycleSearch {
     this.visited = new Int32Array(graph.vertices * 8)
   }
 
-  /** Returns a shortest cycle of this shape in a strongly connected component, unless the search is too long. */
+  /** Returns a shortest cycle with the edge kinds that `shape` requires in a strongly connected component, unless the budget runs out. */
   find(component: readonly number[], shape: CycleShape): FoundCycle {
     this.components++
     for (const v of component) this.inside[v] = this.components
     if (shape.time) {
-      // Two real-time edges in one cycle can be replaced by a single one, because real time is an interval order.
+      // First tries data dependencies closed by a single time edge. A cycle never needs two real-time edges: if A precedes B and C precedes D
+      // in real time, then A precedes D or C precedes B, which gives a shorter cycle.
       const homes = component.filter((v) => v < this.graph.transactions).map((home) => ({ home, first: -1 }))
       const { edges } = this.shortest(homes, { ...shape, mask: shape.mask & ~(PROCESS_EDGE | REALTIME_EDGE) })
       if (edges) return { edges, complete: true }
@@ -117,8 +118,8 @@ export class CycleSearch {
   }
 
   /**
-   * Returns a shortest path from a vertex back to it that begins with the edge `first`. If `first` is -1, returns a path to a transaction
-   * that precedes the vertex by the order of time. The search is breadth-first.
+   * Returns a shortest cycle through the vertex `home` that begins with the edge `first`, by breadth-first search. If `first` is -1,
+   * returns a path from `home` to a transaction that precedes it in process or real-time order.
    */
   private walk(shape: CycleShape, home: number, first: number, limit: number): number[] | undefined {
     const { start, target, kind, transactions } = this.graph
@@ -131,7 +132,7 @@ export class CycleSearch {
     // `home` is the cycle's first transaction. Each breadth-first level (`ring`) adds one more.
     for (let length = byTime || target[first] >= transactions ? 1 : 2; ring.length > 0; length++) {
       const next: number[] = []
-      // An auxiliary vertex joins the breadth-first level from which it is reached, so `ring` grows during the loop.
+      // Helper vertices add nothing to a cycle's length, so they are appended to the current breadth-first level (`ring`) during this loop.
       for (let i = 0; i < ring.length; i++) {
         const current = ring[i]
         const v = current >> 3
@@ -149,7 +150,7 @@ export class CycleSearch {
           const closes = byTime ? to < transactions && to !== home && time!(to, home) : to === home
           if (closes && this.isOfShape(shape, successor, byTime)) {
             const edges = this.trace(successor)
-            // A path that visits a vertex twice consists of two cycles, and neither of them necessarily has this shape.
+            // Accepts only simple cycles. A path that repeats a vertex is really two cycles, and neither need have the required edge kinds.
             if (new Set(edges.map((edge) => target[edge])).size === edges.length) return edges
             this.discarded = true
           } else if (to !== home) (to < transactions ? next : ring).push(successor)
@@ -160,7 +161,10 @@ export class CycleSearch {
     return undefined
   }
 
-  /** Returns the search state after following an edge; -1 if the cycle's shape does not allow the edge. */
+  /**
+   * Returns the search state (vertex and path flags) after following an edge; -1 if the wanted kind of cycle allows no anti-dependency
+   * here.
+   */
   private after({ first, antiDependencies }: CycleShape, current: number, edge: number): number {
     const { kind, target } = this.graph
     const nonadjacent = antiDependencies === 'nonadjacent'

@@ -1,22 +1,25 @@
 import type { Transaction } from './transaction.js'
 
-/** Kinds of edges, as bits. */
+/** Bit flags for the kinds of dependency between transactions: write-write, write-read, read-write, process order and real-time order. */
 export const WW_EDGE = 1
 export const WR_EDGE = 2
 export const RW_EDGE = 4
 export const PROCESS_EDGE = 8
 export const REALTIME_EDGE = 16
-/** The second half of an edge through an auxiliary vertex. The first half has the kind. */
+/**
+ * An edge from a helper vertex to a transaction. Many-to-many dependencies are routed through a helper vertex to save edges, and the
+ * edge into that vertex carries the real dependency kind.
+ */
 export const AUXILIARY_EDGE = 32
 /**
- * An order of two appends, one of which has an unknown outcome. It counts as `WR_EDGE`: only a level without dirty reads can conclude from a read
- * that both committed.
+ * A write-write dependency between two appends, one of which has an unknown outcome. Only a read suggests that it committed, and that
+ * proves nothing if dirty reads are allowed. The edge therefore counts as `WR_EDGE`, whose cycles `read-uncommitted` permits.
  */
 export const WW_IF_COMMITTED = WR_EDGE | 64
 
 /**
- * A transaction dependency graph in parallel arrays. Its first vertices are transactions. Auxiliary vertices may follow, so that orders between many transactions
- * (all that returned before, and all that were invoked after) need only linear space.
+ * A transaction dependency graph in parallel arrays. Its first vertices are transactions. Auxiliary (helper) vertices may follow: if m
+ * transactions all precede n others, routing the edges through one helper vertex takes m + n edges instead of m × n.
  */
 export class DependencyGraph {
   edges = 0
@@ -24,7 +27,7 @@ export class DependencyGraph {
   private to = new Int32Array(1024)
   private kinds = new Uint8Array(1024)
   private labels = new Int32Array(1024)
-  /** The position of each vertex's first outgoing edge in the columns below. Valid after {@link seal}. */
+  /** The index of each vertex's first outgoing edge in `target`, `kind` and `label`. Valid once {@link seal} has sorted the edges. */
   start: Int32Array = new Int32Array(0)
   target: Int32Array = new Int32Array(0)
   kind: Uint8Array = new Uint8Array(0)
@@ -35,12 +38,12 @@ export class DependencyGraph {
     public vertices = transactions,
   ) {}
 
-  /** Adds an auxiliary vertex, and returns it. */
+  /** Adds a helper vertex that is not a transaction, and returns its index. Many-to-many dependencies are routed through it to save edges. */
   auxiliary(): number {
     return this.vertices++
   }
 
-  /** Adds an edge. `label` identifies the reason of the edge for explanations. */
+  /** Adds a dependency edge. `label` is kept for explaining the edge later, and is usually the index of the key that caused it. */
   add(from: number, to: number, kind: number, label: number): void {
     if (from === to) return
     const at = this.edges++
@@ -62,7 +65,7 @@ export class DependencyGraph {
     return copy
   }
 
-  /** Sorts the edges by origin. No edge may be added afterwards. */
+  /** Finishes the graph for traversal, by sorting the edges by source vertex. No edge may be added afterwards. */
   seal(): void {
     const { edges, vertices, from } = this
     const start = new Int32Array(vertices + 1)
@@ -94,14 +97,14 @@ export class DependencyGraph {
   }
 }
 
-/** A part of a graph with new numbers for its vertices. Transactions come first, as in every graph. */
+/** A part of a dependency graph, with its vertices renumbered from 0. Transactions still come before helper vertices. */
 interface Subgraph {
   readonly graph: DependencyGraph
   /** The original number of each vertex. */
   readonly vertices: readonly number[]
 }
 
-/** Extracts a component of a sealed graph, so that the cost of further work depends only on its size. */
+/** Copies one component of a finished dependency graph, so that the cost of searching it depends only on its own size. */
 export function extractSubgraph(whole: DependencyGraph, component: readonly number[]): Subgraph {
   const vertices = [...component].sort((a, b) => a - b)
   const numbers = new Map(vertices.map((v, i) => [v, i]))
@@ -153,7 +156,7 @@ export function sortTopologically(graph: DependencyGraph, mask: number): Int32Ar
  */
 export function findStrongComponents(graph: DependencyGraph, mask: number): number[][] {
   const { start, target, kind, vertices } = graph
-  // 0 means not visited yet.
+  // Each vertex's depth-first discovery number, from 1. 0 means not visited yet.
   const order = new Int32Array(vertices)
   const low = new Int32Array(vertices)
   const onStack = new Uint8Array(vertices)

@@ -32,8 +32,9 @@ const INFERENCE_MASKS: readonly { readonly level: ConsistencyLevel; readonly mas
 ]
 
 /**
- * Finds cycles that exist for every order of the versions of registers, for levels that the anomalies in `found` do not violate. The
- * inference is incomplete and slow, so it runs only where the search found no order. Its one cycle is easier to read than several cases.
+ * Finds more anomalies in a register history by inferring the order of writes, for isolation levels that the anomalies in `found` do not
+ * already violate. Inference is slow and may miss cycles, so it runs only if the backtracking search found no valid write order. It is
+ * worth trying then, because it explains the violation with one cycle, where the search needs one for each possible order.
  */
 export function inferAnomalies(
   found: ReadonlySet<AnomalyKind>,
@@ -110,7 +111,10 @@ function findStaleRead(
 
 type NewerVersionLookup = (version: RegisterVersion, reader: Transaction) => RegisterVersion | undefined
 
-/** Finds a newer version of the same process. Only its next version has to be checked: if that came after the read, so did all others. */
+/**
+ * Returns a lookup for stale reads within one process: it finds a write that the process made after the version read, but before the
+ * read. Only the process's next write needs checking: if that came after the read, so did all later ones.
+ */
 function indexNewerByProcess(
   written: readonly RegisterVersion[],
   transactions: readonly Transaction[],
@@ -133,8 +137,8 @@ function indexNewerByProcess(
 }
 
 /**
- * Finds a newer version by real time. Only the one that returned first has to be checked, among all versions whose writes began after the
- * read version's writer had returned: if that was concurrent with the read, so were all others.
+ * Returns a lookup for stale reads in real time: it finds a write that began after the version read was committed, and ended before the
+ * read began. Of the writes that began late enough, only the first to end needs checking.
  */
 function indexNewerByTime(
   written: readonly RegisterVersion[],

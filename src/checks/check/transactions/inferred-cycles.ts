@@ -30,8 +30,8 @@ const CYCLE_SHAPES: readonly Omit<CycleShape, 'time'>[] = [
 ]
 
 /**
- * Returns a shortest cycle in a graph with inferred version orders. Its kind is the weakest of those that other version orders
- * would cause. An isolation level that forbids this kind therefore allows none of the orders.
+ * Returns a shortest dependency cycle in a graph with inferred write orders. Reversing an inferred order would cause another cycle, so
+ * the anomaly is named after the least severe of all these cycles. An isolation level that forbids it is then violated in every order.
  *
  * @param adjacent - whether anti-dependencies may follow each other
  */
@@ -64,7 +64,7 @@ export function findInferredCycle(
   return undefined
 }
 
-/** Explains inferred orders by the dependencies from which they follow. All others keep their explanation. */
+/** Extends `explain` to the edges of inferred write orders. Each is explained by the chain of dependencies from which it was inferred. */
 function explainInferred(
   graph: DependencyGraph,
   inferred: readonly InferredOrder[],
@@ -114,7 +114,10 @@ function explainInferred(
   return explained
 }
 
-/** Returns a shortest path between two transactions over edges with labels below a limit. The search is breadth-first. */
+/**
+ * Returns a shortest path between two transactions, by breadth-first search. It uses only edges with a label below `labels`, so that an
+ * inferred edge is explained only by edges that were known before it.
+ */
 function findShortestPath(
   { start, target, kind, label, vertices, transactions }: DependencyGraph,
   from: number,
@@ -146,7 +149,10 @@ function findShortestPath(
 
 const CYCLE_KINDS: readonly CycleKind[] = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item']
 
-/** Returns the weakest kind among some cycles and those that other orders of their versions would cause. */
+/**
+ * Returns the least severe anomaly kind (from G0 down to G2-item) among these cycles, and among the cycles that would arise if one of
+ * their inferred write orders were reversed.
+ */
 export function findWeakestCycleKind(cycles: readonly (readonly Dependency[])[]): CycleAnomaly {
   const seen = new Set<readonly Dependency[]>()
   let weakest = 0

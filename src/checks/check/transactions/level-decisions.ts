@@ -8,11 +8,11 @@ import { searchVersions } from './version-search.js'
 
 /** The result of checking one isolation level. At most one field is present; none if the level holds without a search. */
 export interface LevelDecision {
-  /** The transactions that took effect, in an order of commits that satisfies the level. */
+  /** If the isolation level holds: the indexes of the transactions that took effect, in a commit order that satisfies it. */
   readonly order?: readonly number[]
-  /** An anomaly that violates the level. */
+  /** If the isolation level is violated: the anomaly that proves it. */
   readonly anomaly?: Anomaly
-  /** The number of steps after which the search gave up. */
+  /** If the isolation level is undecided: the number of steps after which the search for a valid write order gave up. */
   readonly steps?: number
 }
 
@@ -24,10 +24,10 @@ export interface ObservedTransactions {
   readonly graph: DependencyGraph
   readonly transactions: readonly Transaction[]
   readonly lists: boolean
-  /** The keys, indexed by edge label. */
+  /** The database keys. A dependency edge's `label` is an index into this array. */
   readonly keys: readonly Key[]
   readonly explain: EdgeExplainer
-  /** Returns the initial version of each key, and the versions of the transactions that took effect. The graph is sealed by then. */
+  /** Returns each key's initial version and the versions that committed transactions wrote. Call it only after `graph.seal()`. */
   readonly versions: () => readonly KeyVersion[]
 }
 
@@ -41,7 +41,7 @@ export function createLevelDecider({
   versions,
 }: ObservedTransactions): LevelDecider {
   const decisions = new Map<ConsistencyLevel, LevelDecision>([
-    // These levels forbid no anti-dependencies, so any order that respects the known dependencies satisfies them.
+    // These levels allow stale reads, so any write order that respects the known dependencies satisfies them. No search is needed.
     ['read-uncommitted', {}],
     ['read-committed', {}],
   ])

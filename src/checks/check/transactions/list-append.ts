@@ -91,7 +91,7 @@ export function checkListAppend(
   }
   const search = createLevelDecider(observed)
   const orders = new Map<number, readonly number[] | undefined>()
-  // Any order that respects all dependencies of lists is a serial one.
+  // List reads reveal the write order, so any topological order of the dependency graph proves serializability without a search.
   const decide: LevelDecider = (name) => {
     if (!isAtLeastLevel(name, 'serializable')) return search(name)
     const mask = WW_EDGE | WR_EDGE | RW_EDGE | AUXILIARY_EDGE | getTimeOrderMask(name)
@@ -101,7 +101,7 @@ export function checkListAppend(
   return checkIsolation(observed, { direct, decide }, level)
 }
 
-/** Returns the versions of a list whose reads end between the appends of different transactions. */
+/** Returns the versions of the list at one key: the empty list, and its state after each transaction's appends. */
 function getListVersions({ order, writer, readers, unobserved }: ObservedList, label: number): KeyVersion[] {
   const writers = [undefined, ...order.map((value) => writer.get(value))]
   const read = writers.flatMap((by, length) =>
@@ -112,7 +112,7 @@ function getListVersions({ order, writer, readers, unobserved }: ObservedList, l
   return [...read, ...unobserved.map((by) => ({ label, writer: by, readers: [], isOrdered: false }))]
 }
 
-/** Adds the dependencies that the list at one key shows. */
+/** Adds the write-write, write-read and read-write dependencies that follow from the appends and reads at one key. */
 function addAppendDependencies(
   graph: DependencyGraph,
   list: ObservedList,
@@ -136,13 +136,13 @@ function addAppendDependencies(
     next = by ?? next
   }
 
-  // Even the longest read missed the unobserved appends, so it precedes their transactions.
+  // Transactions that read the longest list still missed the appends that nobody read, so they precede the writers of those appends.
   const longest = readers[order.length] ?? []
   if (unobserved.length === 0 || longest.length === 0) return
   const unread = new Set(unobserved)
   const hub = graph.auxiliary()
   for (const reader of longest) {
-    // A reader that made an unobserved append gets direct edges to the other writers, so that it does not depend on itself.
+    // A reader that is itself one of those writers bypasses the shared `hub` vertex, because the path through it would be a false cycle.
     if (!unread.has(reader)) graph.add(reader, hub, RW_EDGE, label)
     else for (const other of unobserved) graph.add(reader, other, RW_EDGE, label)
   }

@@ -2,7 +2,7 @@
 class Adjacency {
   readonly first: Int32Array
   readonly next: number[] = []
-  /** For each edge, the vertex to which it leads in this direction. */
+  /** For each edge, the vertex at its far end: the target in the forward adjacency lists, and the source in the backward ones. */
   readonly end: number[] = []
 
   constructor(vertices: number) {
@@ -24,7 +24,7 @@ export class OrderedGraph {
   readonly order: Int32Array
   /** Each vertex's index in the topological order. */
   readonly place: Int32Array
-  /** The number of edges and vertices that were visited to keep the order. */
+  /** The number of edges and vertices visited to maintain the topological order. It counts toward the caller's search budget. */
   steps = 0
   private readonly forward: Adjacency
   private readonly backward: Adjacency
@@ -53,7 +53,7 @@ export class OrderedGraph {
     return this.backward.end[edge]
   }
 
-  /** Adds an edge before {@link sort}. */
+  /** Adds an edge without updating the topological order. Use it to build the graph before the first {@link sort}. */
   connect(from: number, to: number): void {
     this.forward.push(from, to)
     this.backward.push(to, from)
@@ -94,7 +94,7 @@ export class OrderedGraph {
   }
 
   /**
-   * Adds an edge after {@link sort}.
+   * Adds an edge and repairs the topological order. {@link sort} must have been called before.
    *
    * @returns the edges of a shortest cycle that it closes. The edge must then be removed.
    */
@@ -106,7 +106,8 @@ export class OrderedGraph {
     const later = this.reach(this.forward, to, low, high)
     if (this.visited[from] === this.walks) return this.cycleOf(this.edges - 1)
     const earlier = this.reach(this.backward, from, low, high)
-    // The smaller group of vertices moves, so that most of the topological order stays.
+    // Either the ancestors of `from` move to the front, or the descendants of `to` to the back. Moving fewer vertices disturbs the order
+    // less.
     const [walk, front] = earlier <= later ? [this.walks, true] : [this.walks - 1, false]
     const between = this.order.slice(low, high + 1)
     let at = low
@@ -146,7 +147,7 @@ export class OrderedGraph {
     return queue.length
   }
 
-  /** Returns an edge, and the path back to its origin that the last search found. */
+  /** Returns the cycle that the edge `closing` completes: that edge, then the path back to its source from the last breadth-first search. */
   private cycleOf(closing: number): number[] {
     const from = this.originOf(closing)
     const to = this.forward.end[closing]

@@ -2,7 +2,7 @@ import { sameValue, formatRecorded } from '../values.js'
 import type { Anomaly } from './anomaly.js'
 import { type Key, hasRepeatedKey, type Transaction } from './transaction.js'
 
-/** The known versions of keys. */
+/** Tells the anomaly detectors which transaction wrote each value, for both list-append and register histories. */
 export interface VersionLookup {
   /** Whether keys contain lists, which show all appended elements, or registers. */
   readonly lists: boolean
@@ -12,7 +12,7 @@ export interface VersionLookup {
   readonly unordered: Iterable<readonly [Key, readonly number[]]>
 }
 
-/** The maximum number of pairs of transactions to compare. */
+/** The maximum number of transaction pairs to compare when looking for write conflicts, which takes quadratic time. */
 const MAX_PAIRS = 1_000_000
 
 /**
@@ -58,7 +58,7 @@ export function findWriteConflicts(transactions: readonly Transaction[], version
     for (const [i, one] of seen.entries())
       for (let j = i + 1; j < seen.length && pairs++ < MAX_PAIRS; j++) {
         const other = seen[j]
-        // If both had read the version before their write, this is a lost update.
+        // Skips pairs in which both transactions read the key before writing it. The lost-update check covers those.
         if (one.reads.has(key) && other.reads.has(key)) continue
         if (
           !findMissedWrite(one.reads, other.by, versions) ||
@@ -95,8 +95,8 @@ function getLastWrites({ steps }: Transaction): Map<Key, unknown> {
 }
 
 /**
- * Returns a write that came after the version that was read: the list lacks it, or the register was empty, or the register contained the
- * value that the writer itself had read.
+ * Returns a write of `writer` that another transaction's `reads` certainly missed: the list read lacks the element, or the register read
+ * returned `null` or the value that `writer` overwrote.
  */
 function findMissedWrite(
   reads: ReadonlyMap<Key, unknown>,
@@ -135,7 +135,7 @@ export function findLostUpdates(transactions: readonly Transaction[], { lists }:
         readAndWrote.set(key, (versions = new Map<unknown, { by: Transaction; value: unknown }>()))
       const other = versions.get(version)
       if (!other) versions.set(version, { by: transaction, value })
-      // Different lists with the same last element are reported as another anomaly.
+      // A lost update needs identical reads. Lists that only share their last element are reported elsewhere, as an inconsistent order.
       else if (sameValue(other.value ?? [], value ?? [])) {
         anomalies.push({
           kind: 'lost-update',

@@ -1,19 +1,19 @@
 import { PROCESS_EDGE, type DependencyGraph } from './dependency-graph.js'
 
-/** The maximum number of 32-bit words to store: 0.5 GB. */
+/** The size limit of the transaction reachability table, in 32-bit words: 0.5 GB. */
 const MAX_STORED_WORDS = 2 ** 27
 
 /**
- * All predecessors of each transaction.
+ * The transitive closure of a dependency graph: which transactions precede each transaction.
  *
- * The transactions are split into chains, in which each transaction precedes the next one. The predecessors of a transaction are then
- * defined by one number for each chain. If the order of each process counts, there are about as many chains as processes, so that a long
- * history fits into memory. If there are too many chains, each predecessor is stored as one bit.
+ * To save memory, the transactions are split into chains, in which each precedes the next. A transaction then stores only its latest
+ * predecessor in each chain. With process-order edges there are about as many chains as processes. If there are too many chains, each
+ * transaction stores a bit set of its predecessors instead.
  */
 export interface Predecessors {
-  /** Returns the position of a transaction in an order in which each comes after its predecessors. */
+  /** Returns a transaction's index in a topological order of the dependency graph. */
   place(transaction: number): number
-  /** Returns whether `other` precedes a transaction. */
+  /** Returns whether a path of dependencies leads from the transaction `other` to `transaction`. */
   has(transaction: number, other: number): boolean
 }
 
@@ -70,14 +70,14 @@ function getTopologicalIndexes({ transactions }: DependencyGraph, order: Int32Ar
 
 interface TransactionChains {
   readonly count: number
-  /** For each transaction, its chain, and its position in the chain, from 1. */
+  /** For each transaction, the index of its chain (a path in the dependency graph). `position` is its place in that chain, from 1. */
   readonly of: Int32Array
   readonly position: Int32Array
 }
 
 /**
- * Splits the transactions into chains. A transaction is followed by the next one of its process if that order counts, or else by its first
- * successor that does not yet follow another one.
+ * Covers the dependency graph with disjoint paths ("chains"). If `mask` includes process order, the chains follow it. Otherwise each
+ * transaction's chain continues with its first successor that is not in a chain yet.
  */
 function splitIntoChains(
   { transactions, start, target, kind }: DependencyGraph,
@@ -106,12 +106,12 @@ function splitIntoChains(
 }
 
 interface PredecessorRowEncoding {
-  /** Merges the row of a predecessor into another row. `place` is the position of a transaction after all predecessors in `from`. */
+  /** Adds the predecessor set `from` to the set `row`. No transaction in `from` has a topological index above `place`. */
   readonly merge: (row: Uint32Array, from: Uint32Array, place: number) => void
   readonly add: (row: Uint32Array, transaction: number) => void
 }
 
-/** Calculates a row of `width` words for each vertex, from the rows of its predecessors. */
+/** Computes each transaction's set of transitive predecessors, encoded as a row of `width` words, in topological order. */
 function computePredecessorRows(
   { transactions, vertices, start, target, kind }: DependencyGraph,
   mask: number,
@@ -120,7 +120,7 @@ function computePredecessorRows(
   { merge, add }: PredecessorRowEncoding,
 ): Uint32Array {
   const rows = new Uint32Array(width * transactions)
-  // Rows of auxiliary vertices are needed only until they have been merged into those of their successors.
+  // A helper vertex's predecessor set is needed only until it is passed on to its successors, so these buffers are reused.
   const auxiliary = new Map<number, Uint32Array>()
   const spare: Uint32Array[] = []
   const rowOf = (v: number): Uint32Array => {

@@ -17,9 +17,10 @@ import type { Refutation } from './version-search.js'
 const MAX_DESCRIBED_CASES = 4
 
 /**
- * Converts a refutation to an anomaly with one cycle for each order of some versions.
+ * Converts the search's proof that an isolation level is violated to an anomaly, with one dependency cycle for each possible write
+ * order.
  *
- * @param keys - the keys, by the labels of their edges
+ * @param keys - the database keys, indexed by the `label` of a dependency edge
  */
 export function createRefutationAnomaly(
   refutation: Refutation,
@@ -88,7 +89,7 @@ function explainAssumed(order: VersionPair, transactions: readonly Transaction[]
   })
 }
 
-/** Returns a cycle without auxiliary vertices. A path through them has the kind of its first link. */
+/** Shortens a dependency cycle to its transactions. A path through helper vertices becomes one edge, with the kind of its first edge. */
 function removeAuxiliaryVertices(cycle: readonly DependencyEdge[], transactions: number): DependencyEdge[] {
   const starts = cycle.filter(({ from }) => from < transactions)
   return starts.map((link, i) => ({ ...link, to: starts[(i + 1) % starts.length].from }))

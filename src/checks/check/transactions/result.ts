@@ -26,7 +26,7 @@ export interface TransactionOptions {
 /**
  * Validates a transaction checker's options, and returns the isolation level.
  *
- * @param place - the function with these options
+ * @param place - the name of the calling function, for error messages
  * @throws InputError for an unknown option or level
  */
 export function parseLevelOption(place: string, options: TransactionOptions): ConsistencyLevel {
@@ -39,26 +39,29 @@ export function parseLevelOption(place: string, options: TransactionOptions): Co
 
 /** The result of the transaction checkers. @public */
 export interface TransactionResult {
-  /** Whether some version order satisfies the expected level; `unknown` if one of `undecided` would violate it. */
+  /** Whether the history satisfies the requested isolation level; `unknown` if an anomaly that would violate it could not be ruled out. */
   readonly verdict: Verdict
   readonly level: ConsistencyLevel
-  /** The anomalies. Those that violate the expected level come first, and among them those without `cases` and with the fewest transactions. */
+  /**
+   * The anomalies found. Those that violate the requested isolation level come first, then the simplest: those that need no proof by
+   * cases, and involve the fewest transactions.
+   */
   readonly anomalies: readonly Anomaly[]
   /** Kinds of cycles that may exist although none was found, because the search for a version order was too long. */
   readonly undecided: readonly CycleAnomaly[]
-  /** For the verdict `unknown`: the missing evidence. */
+  /** For the verdict `unknown`: a message that says why the checker could not decide. */
   readonly missing?: string
-  /** The strongest levels without any counter-evidence. */
+  /** The strongest isolation levels that no detected anomaly violates. */
   readonly strongest: readonly ConsistencyLevel[]
-  /** The strongest levels that hold even if all `undecided` cycles exist. */
+  /** The strongest isolation levels that are proven: they hold even if all the anomalies that could not be ruled out (`undecided`) exist. */
   readonly certain: readonly ConsistencyLevel[]
   readonly broken: readonly ConsistencyLevel[]
   readonly transactions: number
-  /** The number of inferred dependencies. */
+  /** The number of edges in the transaction dependency graph, without process order and real-time order. */
   readonly dependencies: number
   /**
-   * Returns an order of the transactions that proves the strongest possible level, from `serializable` on. Returns undefined if none of
-   * these levels is certain.
+   * Returns a serial order of the transactions, as proof that the history is serializable, or also strong-session or strict serializable.
+   * Returns undefined if serializability is not proven.
    */
   certificate(): SerialCertificate | undefined
 }
@@ -72,7 +75,10 @@ export interface HistoryEvidence {
   furtherAnomalies?(found: ReadonlySet<AnomalyKind>): readonly Anomaly[]
 }
 
-/** For each level, the kind of cycle that violates it and as few other levels as possible. */
+/**
+ * For each isolation level, the cycle anomaly that violates it and as few other levels as possible. It is reported as `undecided` if the
+ * search for that level gives up.
+ */
 const VIOLATING_CYCLE_BY_LEVEL: Readonly<Record<ConsistencyLevel, CycleAnomaly>> = {
   'read-uncommitted': 'G0',
   'read-committed': 'G1c',
@@ -128,7 +134,7 @@ export function checkIsolation(
   }
 }
 
-/** The results of the searches for a version order. */
+/** The outcome of searching for a valid write order at each isolation level: the violations proven, and what stayed undecided. */
 interface LevelSearchResults {
   readonly refutations: readonly Anomaly[]
   /** One possible cycle kind for each isolation level whose search exceeded its budget. */
@@ -152,7 +158,7 @@ function decideLevels(
     const unproven = strongest.find((level) => decide(level).anomaly ?? decide(level).steps)
     if (unproven === undefined) return { refutations, undecided, missing }
     const { anomaly, steps } = decide(unproven)
-    // The refutation of a weaker level replaces those of the levels that include it.
+    // Drops earlier anomalies that the new one makes redundant, because it violates every isolation level that they do.
     if (anomaly) refutations = [...refutations.filter((other) => !isAtLeastAsSevere(anomaly, other)), anomaly]
     else {
       undecided.push(VIOLATING_CYCLE_BY_LEVEL[unproven])
@@ -161,7 +167,7 @@ function decideLevels(
   }
 }
 
-/** Returns whether an anomaly violates all levels that another one violates. */
+/** Returns whether `anomaly` violates every isolation level that `other` violates. */
 function isAtLeastAsSevere(anomaly: Anomaly, other: Anomaly): boolean {
   const [broken, others] = [anomaly, other].map((one) => classifyLevels(getAnomalyKinds([one])).broken)
   return others.every((level) => broken.includes(level))
@@ -181,7 +187,7 @@ function sortByRelevance(anomalies: readonly Anomaly[], level: ConsistencyLevel)
     .map(({ anomaly }) => anomaly)
 }
 
-/** Returns the number of transactions in the evidence of an anomaly, including those that determine the version order. */
+/** Counts the transactions that an anomaly's explanation mentions, including those that only justify an inferred write order. */
 function countInvolvedTransactions({ transactions, cycle = [] }: Anomaly): number {
   const all = new Set(transactions)
   const seen = new Set<readonly Dependency[]>([cycle])
@@ -196,9 +202,9 @@ function countInvolvedTransactions({ transactions, cycle = [] }: Anomaly): numbe
 
 /** A serial order of transactions that proves an isolation level. @public */
 export interface SerialCertificate {
-  /** The proven level: `serializable`, or stronger with the order of each process or of real time. */
+  /** The isolation level that the serial order proves: `serializable`, `strong-session-serializable` or `strict-serializable`. */
   readonly level: ConsistencyLevel
-  /** All levels that the order proves: that level, and all levels that it includes. */
+  /** All isolation levels that the serial order proves: `level`, and every weaker level that it implies. */
   readonly shows: readonly ConsistencyLevel[]
   /** All committed transactions, and those with unknown outcome whose effects were observed. */
   readonly order: readonly Transaction[]

@@ -137,7 +137,7 @@ function addDependencies(
     const writers = new Set(later.map((version) => version.writer!))
     for (const reader of readers) {
       if (!writers.has(reader)) graph.add(reader, hub, RW_EDGE, label)
-      // Through the auxiliary vertex, the transaction would precede itself.
+      // A reader that is also one of the later writers gets direct edges, because the path through the shared `hub` would be a false cycle.
       else for (const next of later) graph.add(reader, next.writer!, RW_EDGE, label)
     }
     for (const next of writers) graph.add(hub, next, AUXILIARY_EDGE, label)
@@ -207,7 +207,7 @@ function explainRegisterEdge(
   return { reason, evidence }
 }
 
-/** Finds versions in a cycle: the writer of each had read the previous one. */
+/** Finds a cycle in a register's version order, as when T1 reads 2 and writes 1, while T2 reads 1 and writes 2. */
 function findCyclicVersions(
   { key, versions }: VersionsOfKey,
   transactions: readonly Transaction[],
@@ -237,7 +237,10 @@ function findCyclicVersions(
   }
 }
 
-/** Returns a cycle among the versions that could not be sorted. Each of them follows another one, so a path back always ends in a cycle. */
+/**
+ * Returns a cycle among the register versions that a topological sort left over. Each has a predecessor among them, so walking backwards
+ * must reach a cycle.
+ */
 function extractVersionCycle(unsorted: readonly RegisterVersion[]): RegisterVersion[] {
   const previous = new Map<RegisterVersion, RegisterVersion>()
   for (const version of unsorted) for (const next of version.later) previous.set(next, version)

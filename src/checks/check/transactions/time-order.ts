@@ -4,8 +4,8 @@ import { type ConsistencyLevel, type Dependency, isAtLeastLevel } from './anomal
 import type { Transaction } from './transaction.js'
 
 /**
- * Adds process order and real-time order: each transaction precedes the next one of its process, and those invoked after its return. The latter uses
- * one auxiliary vertex for each completion, connected in a chain, so that its size is linear.
+ * Adds process-order and real-time edges: a transaction precedes the next one of its process, and all that were invoked after it
+ * returned. To avoid an edge for each pair, real-time edges pass through a chain of helper vertices, one for each completion.
  */
 export function addTimeOrder(graph: DependencyGraph, transactions: readonly Transaction[]): void {
   const last = new Map<string | number, number>()
@@ -15,7 +15,7 @@ export function addTimeOrder(graph: DependencyGraph, transactions: readonly Tran
   for (const { index, operation, status } of committed) {
     const previous = last.get(operation.process)
     if (previous !== undefined) graph.add(previous, index, PROCESS_EDGE, -1)
-    // The process did not wait for a transaction with unknown outcome, so later ones do not follow it.
+    // A transaction with unknown outcome may commit after its process has moved on, so it gets no edge to the process's next one.
     if (status === 'committed' && operation.process !== UNNAMED_PROCESS) last.set(operation.process, index)
   }
 
@@ -41,7 +41,7 @@ export function getTimeOrderMask(level: ConsistencyLevel): number {
   return isAtLeastLevel(level, 'strong-session-snapshot-isolation') ? PROCESS_EDGE : 0
 }
 
-/** Returns the order in `mask` (process or real-time) by which one transaction precedes another, if any. */
+/** Returns whether transaction `from` precedes `to` in process order or in real time; undefined if neither. `mask` selects which to test. */
 export function findTimeOrder(
   from: Transaction,
   to: Transaction,

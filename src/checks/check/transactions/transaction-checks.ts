@@ -10,8 +10,8 @@ import { isEmptyTransaction, type Step, TransactionError, type TransactionInput 
 type TransactionHistory = readonly Operation<TransactionInput, readonly Step[]>[]
 
 /**
- * Checks that transactions with appends to lists respect an isolation level. This is `checkListAppend` for a scenario whose clients send
- * `{ f: 'txn', value: steps }`.
+ * Checks that transactions with appends to lists respect an isolation level. Runs `checkListAppend` on the clients' operations at the
+ * end of each run. Clients must send `{ f: 'txn', value: steps }`.
  *
  * @throws InputError for an unknown option or level
  * @example
@@ -26,8 +26,8 @@ export function listAppend(options: TransactionOptions = {}): Check {
 }
 
 /**
- * Checks that transactions on registers respect an isolation level. This is `checkRwRegister` for a scenario whose clients send `{ f:
- * 'txn', value: steps }`.
+ * Checks that transactions on registers respect an isolation level. Runs `checkRwRegister` on the clients' operations at the end of each
+ * run. Clients must send `{ f: 'txn', value: steps }`.
  *
  * @throws InputError for an unknown option or level
  * @example
@@ -58,7 +58,7 @@ function createTransactionCheck(
     ],
     monitor: () => ({
       end({ history }): CheckResult {
-        // If every run has only empty transactions, the coverage goal in `reaches` fails the campaign.
+        // A run with only empty transactions passes. If all seeds are like that, the test still fails, by the coverage goal in `reaches`.
         if ((history as TransactionHistory).every(isEmptyTransaction)) return PASS
         try {
           return toCheckResult(judge((history as TransactionHistory).map(fillEmptyReads), { level }))
@@ -71,7 +71,10 @@ function createTransactionCheck(
   }
 }
 
-/** Replaces `undefined` in reads with `null`. A client in a run that reads `undefined` has found nothing, and its response is not unknown. */
+/**
+ * Replaces read values of `undefined` with `null`. From a simulated client it means "not found", but the checker would skip it as
+ * unknown.
+ */
 function fillEmptyReads(operation: TransactionHistory[number]): TransactionHistory[number] {
   const { output } = operation
   const foundNothing = (step: Step): boolean => step[0] === 'r' && step.length > 2 && step[2] === undefined

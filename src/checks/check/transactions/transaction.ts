@@ -22,7 +22,7 @@ export interface TransactionInput {
   readonly value: readonly Step[]
 }
 
-/** A transaction as the checkers use it. @public */
+/** A transaction parsed from a history, with its commit status and its reads and writes. @public */
 export interface Transaction {
   /** The transaction's index in the history, in invocation order. */
   readonly index: number
@@ -108,7 +108,7 @@ function assertValidStep(step: Step, writes: WriteStepKind, operation: Operation
   }
 }
 
-/** Returns a step whose key and values can be compared by identity. */
+/** Interns the key and the values of a transaction's read or write, so that structurally equal objects can be compared with `===`. */
 function internStep(step: Step, writes: WriteStepKind, intern: (value: unknown) => unknown): Step {
   const [f, key, value] = step
   if (!isObjectOrArray(key) && !isObjectOrArray(value)) return step
@@ -136,7 +136,7 @@ function createInterner(): (value: unknown) => unknown {
   }
 }
 
-/** Returns whether a key occurs in two steps. Only such steps can contradict each other. */
+/** Returns whether a transaction accesses some key twice. Otherwise its reads cannot contradict its own earlier reads and writes. */
 export function hasRepeatedKey(steps: readonly Step[]): boolean {
   for (let i = 1; i < steps.length; i++)
     for (let j = 0; j < i; j++) if (steps[i][1] === steps[j][1]) return true
@@ -150,7 +150,7 @@ export type TransactionModel = 'list-append' | 'rw-register'
 export interface RecordedTransactions {
   readonly model: TransactionModel
   readonly known: ReadonlySet<Operation>
-  /** The `toMapKey` of all written values by key. */
+  /** For each database key, all values written to it, converted with `toMapKey` so that equal objects match. */
   readonly written: ReadonlyMap<unknown, ReadonlySet<unknown>>
 }
 

@@ -100,7 +100,7 @@ function hasEvidence(
     case 'garbage-read':
       return first.some(read) && !written.get(key)?.has(toMapKey(value))
     case 'cyclic-versions': {
-      // Each transaction wrote the value at its position, and had read the previous one.
+      // Transaction i must have read value i - 1 of the cycle, and then written value i.
       const circle = [value, ...(second === undefined ? [] : [second]), ...more]
       return transactions.every((transaction, i) => {
         const steps = getStepsAtKey(transaction, key)
@@ -117,7 +117,7 @@ function hasEvidence(
   }
 }
 
-/** Returns whether the first step at a key is a read that cannot have seen a write of another transaction. */
+/** Returns whether a transaction's first access to `key` is a read that certainly missed the `value` that `writer` wrote there. */
 function hasMissedWrite(
   [first]: readonly Step[],
   value: unknown,
@@ -133,7 +133,7 @@ function hasMissedWrite(
   return before[0] === 'r' && sameValue(before[2], read) && !sameValue(read, value)
 }
 
-/** Returns whether a transaction read a value that another one wrote to another key. */
+/** Returns whether `reader` saw a write of `writer` at any key except `but`. This is one half of the proof of a fractured read. */
 function hasReadOtherWrite(
   reader: Transaction,
   writer: Transaction,

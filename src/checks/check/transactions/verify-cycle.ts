@@ -14,7 +14,8 @@ import {
 type WriteOrderCases = NonNullable<Anomaly['cases']>
 
 /**
- * Verifies a cycle for each of some orders of writes. The cases must cover all orders, and the cycles must be of the stated kind.
+ * Verifies a proof by cases, in which each assumed order of writes leads to a dependency cycle. The cases must cover all orders, and the
+ * cycles must be of the stated anomaly kind.
  *
  * @returns the error, or `undefined` if there is none
  */
@@ -41,7 +42,10 @@ export function verifyCases(
     : 'its dependencies make a cycle of another kind'
 }
 
-/** Returns whether the cases are the leaves of a binary tree, from left to right, that branches into the two orders of two writes. */
+/**
+ * Returns whether a proof by cases is exhaustive. The cases must be the leaves, from left to right, of a binary tree in which each node
+ * splits into "A wrote before B" and "B wrote before A".
+ */
 function coversAllOrders(cases: WriteOrderCases): boolean {
   const open: (readonly Dependency[])[] = []
   const areSiblings = (a: readonly Dependency[] | undefined, b: readonly Dependency[]): boolean =>
@@ -87,7 +91,7 @@ function hasCommittedWrite(
   )
 }
 
-/** Verifies that each dependency follows from the transactions or from an assumed order, and begins where the previous one ended. */
+/** Verifies a reported dependency cycle: its edges must connect, and each must follow from the history or from an `assumed` write order. */
 function verifyCycle(
   cycle: readonly Dependency[],
   assumed: readonly Dependency[],
@@ -109,7 +113,10 @@ function verifyCycle(
   return undefined
 }
 
-/** Returns whether a dependency is an assumed order of two writes, or leads from a reader of the first one to the second one. */
+/**
+ * Returns whether a dependency follows from the assumption "A wrote the key before B": it is the write-write edge from A to B, or an
+ * anti-dependency from a reader of A's value to B.
+ */
 function isImpliedByOrder(order: Dependency, { kind, from, to, evidence }: Dependency): boolean {
   if (!evidence || !isSameWriteOrder(order, kind === 'ww' ? from : order.from, to, evidence.key)) return false
   if (
@@ -145,7 +152,8 @@ function isImpliedByHistory(dependency: Dependency, recorded: RecordedTransactio
 }
 
 /**
- * For registers: returns whether two versions are in the order of their writers, or of the writer of one and a later reader of the other.
+ * Verifies an inferred order of two writes to a register. The dependency chain `order` must lead from the older value's writer to the
+ * newer value's writer (for an `rw` edge), or to a reader of the newer value (for a `ww` edge).
  */
 function isValidVersionOrder(
   { kind, from, to, evidence }: Dependency,
@@ -220,15 +228,15 @@ function isAppendedBefore(from: Dependency['from'], { key, before, after, shownB
 }
 
 /**
- * Returns whether some cycles are of this kind, and use process or real-time order only as its name says. If a version order was inferred, the
- * opposite order would cause another cycle. The name must also cover the kinds of all these cycles.
+ * Returns whether an anomaly name such as `G-single-realtime` fits the reported cycles, including its suffix. It must also cover the
+ * cycles that would arise if an inferred write order were reversed.
  */
 function hasCycleKind(
   cycles: readonly (readonly Dependency[])[],
   name: string,
   model: TransactionModel,
 ): boolean {
-  // If an append has an unknown outcome, only a read establishes its order, so the edge counts as `wr`.
+  // If an append has an unknown outcome, only a read shows that it committed. Its `ww` edge therefore counts as a write-read edge.
   const restsOnRead = ({ kind, from, to }: Dependency): boolean =>
     model === 'list-append' && kind === 'ww' && [from, to].some(({ operation }) => operation.outcome !== 'ok')
   const [, base, suffix] = /^(.*?)(-process|-realtime)?$/.exec(name)!
@@ -246,13 +254,13 @@ function hasCycleKind(
   if (time !== suffix) return false
   const covered = COVERED_CYCLE_KINDS[base as CycleKind]
   const shapes = all.map(classifyCycle)
-  // With at least one anti-dependency, any cycle belongs to the most general kind.
+  // G2-item is the most general anomaly, so any cycle with an anti-dependency (G-single, G-nonadjacent, G2-item) demonstrates it.
   const shown =
     base === 'G2-item' ? shapes.some((shape) => /^G[-2]/.test(shape)) : shapes.includes(base as CycleKind)
   return shown && shapes.every((shape) => covered.includes(shape))
 }
 
-/** For each kind of cycle, the other kinds that are forbidden by every level that forbids it. */
+/** For each cycle anomaly, the kinds that are at least as severe. For example, every isolation level that forbids G1c also forbids G0. */
 const COVERED_CYCLE_KINDS: Readonly<Record<CycleKind, readonly CycleKind[]>> = {
   G0: ['G0'],
   G1c: ['G0', 'G1c'],

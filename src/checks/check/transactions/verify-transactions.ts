@@ -7,10 +7,9 @@ import { verifyAnomaly } from './verify-anomaly.js'
 import { verifySerialOrder } from './verify-serial-order.js'
 
 /**
- * Verifies the certificates of a result against the recorded history: every anomaly by its evidence, cycles edge by edge, and the serial
- * order by running it. It shares no code with the algorithms that found them.
- *
- * It does not confirm a verdict `ok` without a certificate. Levels below `serializable` have none.
+ * Double-checks a transaction checker's result against the history: the evidence of each anomaly, each edge of a cycle, and the serial
+ * order, which it executes. It shares no code with the algorithms that found them.
+ * It can confirm the verdict `ok` only from a serial order, so not for a history that is less than `serializable`.
  *
  * @returns the error, or `undefined` if there is none
  * @example

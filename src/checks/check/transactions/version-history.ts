@@ -1,8 +1,8 @@
 import { RW_EDGE, WR_EDGE, WW_EDGE } from './dependency-graph.js'
 
-/** The version of a key that one transaction wrote last. */
+/** One version of a key: the final value that a transaction wrote to it, or its initial value. */
 export interface KeyVersion {
-  /** The number of the key, which is also the label of its edges. */
+  /** The index of the key. Dependency edges caused by this key store the same number as their `label`. */
   readonly label: number
   /** The transaction that wrote this version; undefined for the initial version. */
   readonly writer: number | undefined
@@ -26,17 +26,20 @@ export interface DependencyEdge {
 export type VersionPair = readonly [older: KeyVersion, newer: KeyVersion]
 
 interface InstalledVersion extends KeyVersion {
-  /** The version's index among the installed versions of its key. */
+  /** The version's index among its key's versions, in the commit order that is being tried. */
   slot: number
 }
 
-/** The versions of all keys, as transactions install them one after the other. Installations can be undone in reverse order. */
+/**
+ * Simulates the database while the search tries a commit order: each transaction installs (commits) new versions of the keys that it
+ * writes. Commits can be undone in reverse order, for backtracking.
+ */
 export class VersionHistory {
   /** The number of versions that were visited in searches for cycles. */
   steps = 0
   private readonly reads: InstalledVersion[][]
   private readonly writes: InstalledVersion[][]
-  /** The installed versions of each key, beginning with the initial one. */
+  /** For each key, the versions committed so far in the order that is being tried, beginning with the initial one. */
   private readonly installed: InstalledVersion[][] = []
   private readonly trail: InstalledVersion[] = []
   private readonly places: number[] = []
@@ -52,7 +55,7 @@ export class VersionHistory {
     }
   }
 
-  /** Installs the versions that a transaction writes. `place` is the transaction's index in the commit order. */
+  /** Applies a transaction's writes to the simulated database. `place` is the transaction's index in the commit order. */
   install(transaction: number, place: number): void {
     for (const version of this.writes[transaction]) {
       version.slot = this.installed[version.label].push(version) - 1
@@ -61,7 +64,7 @@ export class VersionHistory {
     }
   }
 
-  /** Uninstalls the versions of all transactions at or after index `place`. */
+  /** Undoes the writes of all transactions at or after index `place` of the commit order. */
   rewind(place: number): void {
     while (this.places.length > 0 && this.places[this.places.length - 1] >= place) {
       this.places.pop()
@@ -69,13 +72,13 @@ export class VersionHistory {
     }
   }
 
-  /** Returns a version that a transaction read although it is overwritten, with the next version and the latest one. */
+  /** Finds a read of the transaction that is stale in the commit order so far. Returns the version read, its successor and the newest one. */
   staleRead(transaction: number): { read: KeyVersion; next: KeyVersion; latest: KeyVersion } | undefined {
     const read = this.reads[transaction].find((version) => this.next(version))
     return read && { read, next: this.next(read)!, latest: this.latest(read) }
   }
 
-  /** Returns the latest version of a key that a transaction is about to write, if its writer satisfies a condition, and the new version. */
+  /** Finds a key that the transaction is about to overwrite, and whose last writer satisfies `condition`. Returns the old and new versions. */
   overwritten(transaction: number, condition: (writer: number) => boolean): VersionPair | undefined {
     for (const version of this.writes[transaction]) {
       const latest = this.latest(version)
@@ -101,13 +104,13 @@ export class VersionHistory {
     return undefined
   }
 
-  /** Returns a cycle in which the transaction that was installed last missed a write of one on which it depends. */
+  /** Finds a G-single cycle through `reader`, the transaction committed last: it missed a write of a transaction on which it depends. */
   singleAntiDependency(reader: number, place: Int32Array): DependencyEdge[] | undefined {
     const stale = this.staleReads(reader)
     let earliest = place[reader]
     for (const read of stale.values()) earliest = Math.min(earliest, place[this.next(read)!.writer!])
     if (earliest === place[reader]) return undefined
-    // For each transaction on which the reader depends, the first link of a shortest path to the reader.
+    // For each transaction on which the reader depends, the first edge of a shortest path to the reader.
     const paths = new Map<number, DependencyEdge | undefined>([[reader, undefined]])
     for (const transaction of paths.keys()) {
       const missed = transaction === reader ? undefined : this.missed(reader, stale, transaction)
@@ -122,7 +125,7 @@ export class VersionHistory {
     return undefined
   }
 
-  /** Returns the links from the writers of the versions that an installed transaction read or overwrote. */
+  /** Returns the edges into transaction `to` from the writers of the versions that it read or overwrote, in the current commit order. */
   private dependencies(to: number): DependencyEdge[] {
     const links: DependencyEdge[] = []
     for (const { writer, label } of this.reads[to])
@@ -140,7 +143,7 @@ export class VersionHistory {
     return new Map(this.reads[reader].filter((read) => this.next(read)).map((read) => [read.label, read]))
   }
 
-  /** Returns the link from a reader to an installed transaction that overwrote one of its reads. */
+  /** Returns the anti-dependency from `reader` to `writer`, if `writer` overwrote a version that `reader` read. */
   private missed(
     reader: number,
     stale: ReadonlyMap<number, InstalledVersion>,
@@ -159,7 +162,10 @@ export class VersionHistory {
   }
 }
 
-/** Returns the link to the writer of the newer of two versions, from the writer or a reader of the older one. */
+/**
+ * Creates an edge that follows from the order of two versions: from the older one's writer (`ww`) or reader (`rw`) to the newer one's
+ * writer.
+ */
 export function createVersionEdge(kind: number, from: number, order: VersionPair): DependencyEdge {
   const [{ label, isOrdered }, { writer }] = order
   return { kind, from, to: writer!, label, ...(!isOrdered && { order }) }

@@ -2,12 +2,12 @@ import { formatRecorded } from '../values.js'
 import { type Key, type Transaction, TransactionError } from './transaction.js'
 import type { Anomaly } from './anomaly.js'
 
-/** The known data about one value of a register. */
+/** One value of a register, with the transactions that wrote and read it. */
 export interface RegisterVersion {
   readonly value: unknown
   /** The transaction that wrote this version; undefined for the initial value. */
   writer: number | undefined
-  /** Whether the same transaction overwrote this version. */
+  /** Whether the writing transaction itself overwrote this value, so that no other transaction should see it. */
   intermediate: boolean
   /** Committed transactions that read this version before they wrote the key themselves. */
   readonly readers: number[]

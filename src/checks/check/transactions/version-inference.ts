@@ -9,32 +9,32 @@ import { findPredecessors, type Predecessors } from './predecessors.js'
 import type { Transaction } from './transaction.js'
 import type { VersionsOfKey } from './version-index.js'
 
-/** An order of two versions that follows from other orders. */
+/** A dependency between two transactions that no read shows directly, but that follows from other dependencies. */
 export interface InferredOrder {
-  /** `WW_EDGE`: the version of `from` came first. `RW_EDGE`: `to` overwrote the version that `from` read. */
+  /** `WW_EDGE`: transaction `from` wrote the key before transaction `to`. `RW_EDGE`: `to` overwrote the value that `from` read. */
   readonly kind: number
   readonly key: VersionsOfKey
   readonly from: number
   readonly to: number
   /**
-   * `WW_EDGE`: the transaction that read the version of `to` after that of `from` had been written. `RW_EDGE`: the writer of the version that was
-   * read.
+   * The third transaction, which justifies the inferred edge. For `WW_EDGE`, it came after `from` but read the value of `to`. For
+   * `RW_EDGE`, it wrote the value that `from` read.
    */
   readonly witness: number
-  /** The number of orders inferred before this one. It can depend only on these. */
+  /** The number of edges inferred in earlier rounds. The explanation of this edge may use only those, so that it is not circular. */
   readonly restsOn: number
 }
 
 /** A dependency graph, extended with all version orders that follow from it. */
 export interface InferredGraph {
   readonly graph: DependencyGraph
-  /** The inferred orders. Edge labels beyond those of the keys refer to this list. */
+  /** The reasons for the inferred edges. The graph edge for `inferred[i]` has the label `keys.length + i`. */
   readonly inferred: readonly InferredOrder[]
 }
 
 const MAX_INFERENCE_ROUNDS = 8
 
-/** The transactions that wrote the final versions at one key, and their readers. */
+/** For one key, each transaction that committed a write to it, and the transactions that read that write. */
 interface RegisterAccesses {
   readonly of: VersionsOfKey
   readonly versions: readonly { writer: number; readers: readonly number[] }[]
@@ -82,10 +82,10 @@ export function inferVersions(
       const sorted = register.versions.toSorted((a, b) => before.place(a.writer) - before.place(b.writer))
       sorted.forEach((version, i) => {
         const { writer, readers } = version
-        // The readers of the immediately preceding versions come before this version's writer.
+        // Whoever read a value that this write overwrites must precede this writer, so add those anti-dependencies.
         for (const older of findLatestVersionsBefore(writer, sorted, i, before))
           for (const reader of older.readers) infer(register, RW_EDGE, reader, writer, older.writer)
-        // The latest versions written before a read are not newer than the version that was read.
+        // If another write precedes a reader of this version, that write must be the older one. Otherwise the reader would have seen it.
         for (const reader of readers) {
           for (const other of findLatestVersionsBefore(reader, sorted, sorted.length, before)) {
             if (other.writer !== writer && !before.has(other.writer, writer))
@@ -103,7 +103,8 @@ export function inferVersions(
 }
 
 /**
- * Returns the latest versions, among the first `end`, whose writers precede a transaction.
+ * Returns the newest versions of a key whose writers precede `transaction` in the dependency graph. There are several if their writers
+ * are unordered. Only the first `end` versions of `sorted` are considered.
  */
 function findLatestVersionsBefore(
   transaction: number,

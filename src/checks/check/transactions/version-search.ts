@@ -18,13 +18,13 @@ import {
   type VersionPair,
 } from './version-history.js'
 
-/** The number of steps after which a search gives up. A step visits one vertex or one edge. */
+/** The base budget of the search for a valid write order; `STEPS_PER_TRANSACTION` adds to it. A step visits one vertex or one edge. */
 const MAX_STEPS = 5_000_000
 const STEPS_PER_TRANSACTION = 500
 
 /** The versions of all keys, and the part of their order that the history shows. */
 export interface KnownVersions {
-  /** The sealed graph of the dependencies that hold in every version order, including process order and real-time order. */
+  /** The finished graph of the dependencies that hold in every write order, including process order and real-time order. */
   readonly graph: DependencyGraph
   readonly transactions: readonly Transaction[]
   /** Whether keys contain lists or registers. */
@@ -33,7 +33,10 @@ export interface KnownVersions {
   readonly versions: readonly KeyVersion[]
 }
 
-/** A proof that a level does not hold if the orders in `uses` hold: a cycle, or a proof for each order of two more versions. */
+/**
+ * A proof that an isolation level is violated, given the write orders assumed in `uses`. It is either a dependency cycle, or a case
+ * split on the order of two more writes, with a proof for each case.
+ */
 export type Refutation = { readonly uses: ReadonlySet<VersionPair> } & (
   | { readonly cycle: readonly DependencyEdge[] }
   | { readonly cases: readonly [RefutedOrder, RefutedOrder] }
@@ -44,7 +47,7 @@ interface RefutedOrder {
   readonly refutation: Refutation
 }
 
-/** An order of commits that satisfies the level, a proof that there is none, or the number of steps after which the search gave up. */
+/** A commit order that satisfies the isolation level, a proof that there is none, or the number of steps after which the search gave up. */
 export type VersionSearchResult =
   | { readonly order: readonly number[] }
   | { readonly refutation: Refutation }
@@ -54,13 +57,13 @@ interface AssumedOrder {
   readonly order: VersionPair
   /** The graph's edge count before this assumption, for backtracking. */
   readonly edges: number
-  /** The opposite order, if that is already refuted. */
+  /** The reverse order of the two writes and the proof that it fails, if the search has already ruled it out. */
   readonly opposite: RefutedOrder | undefined
 }
 
 /**
- * Searches for a version order that satisfies a level from `read-atomic` on. The history must have no anomaly within a transaction,
- * and must satisfy `read-committed`. The problem is NP-complete for most levels (Biswas and Enea, OOPSLA 2019).
+ * Searches for an order of each key's writes that satisfies an isolation level, `read-atomic` or stronger. The history must satisfy
+ * `read-committed`, and have no anomaly within a transaction. The problem is NP-complete for most levels (Biswas and Enea, OOPSLA 2019).
  *
  * The search runs the transactions in an order that respects the known dependencies, at first close to the order of their completions. If
  * one breaks the level, it assumes an order of the two versions concerned, and adds the edges that follow. If these close a cycle, it
@@ -71,19 +74,23 @@ export function searchVersions(known: KnownVersions, level: ConsistencyLevel): V
 }
 
 class VersionSearch {
-  /** The writes that a transaction must see: all before its commit, all before its begin, those of its dependencies, or those of the writers it read. */
+  /**
+   * Which writes the isolation level requires a transaction to see: all before its `commit` (repeatable read and above), all before its
+   * `begin` (snapshot isolation), those of its transitive `dependencies` (consistent view), or all writes of the `writers` that it read
+   * from (read atomic).
+   */
   private readonly view: 'commit' | 'begin' | 'dependencies' | 'writers'
-  /** The offset from a transaction's commit vertex to its begin vertex under snapshot isolation. Otherwise 0. */
+  /** Under snapshot isolation, transaction t has two vertices: t for its commit, and `t + begin` for its start. Otherwise this is 0. */
   private readonly begin: number
   private readonly ordered: OrderedGraph
   private readonly history: VersionHistory
-  /** For each initial edge, its index in the known graph; -1 for the edge from a transaction's begin to its commit. */
+  /** Maps the search graph's initial edges to their indexes in `known.graph`; -1 for the edge from a transaction's start to its commit. */
   private readonly knownEdges: number[] = []
-  /** The edges that assumed version orders have added. */
+  /** The dependency edges that follow from the search's current guesses about the order of writes. Backtracking removes them. */
   private readonly assumedEdges: DependencyEdge[] = []
   private readonly assumptions: AssumedOrder[] = []
   private readonly assumed = new Map<KeyVersion, Map<KeyVersion, VersionPair>>()
-  /** The first unchecked index in the topological order. */
+  /** The index, in the topological order, of the next vertex to check against the isolation level. */
   private cursor = 0
   private steps = 0
 
@@ -104,7 +111,7 @@ class VersionSearch {
   run(): VersionSearchResult {
     const { graph, transactions } = this.known
     const { ordered, history } = this
-    // For `read-atomic`, the opposite of each assumption is already refuted, so the search never backtracks.
+    // `read-atomic` needs no step limit: each write order that the search assumes is forced, so it never has to try an alternative.
     const most = this.view === 'writers' ? Infinity : MAX_STEPS + STEPS_PER_TRANSACTION * transactions.length
     let refutation = this.sort()
     while (refutation ? this.assumptions.length > 0 : this.cursor < ordered.order.length) {
@@ -119,12 +126,15 @@ class VersionSearch {
     }
   }
 
-  /** Whether a reader has to precede those who overwrote its versions. Below snapshot isolation, it may come after them. */
+  /** Whether a transaction must precede those that overwrote what it read. False for isolation levels below snapshot isolation. */
   private get ordersReaders(): boolean {
     return this.view === 'commit' || this.view === 'begin'
   }
 
-  /** Adds the known edges, and computes the initial topological order. */
+  /**
+   * Adds the dependencies that the history shows, and sorts the transactions topologically. Returns a proof of violation if they form a
+   * cycle.
+   */
   private sort(): Refutation | undefined {
     const { graph, transactions } = this.known
     const mask =
@@ -145,7 +155,10 @@ class VersionSearch {
     return cycle && this.refutationOf(cycle)
   }
 
-  /** Returns the vertex at which an edge begins. An anti-dependency leads from a begin to a commit, all others from a commit to a begin. */
+  /**
+   * Returns the source vertex for a dependency of transaction `from`. Under snapshot isolation, each transaction has a start vertex and a
+   * commit vertex. Anti-dependencies lead from a start to a commit, and all other edges from a commit to a start.
+   */
   private origin(kind: number, from: number): number {
     return kind === RW_EDGE ? from + this.begin : from
   }
@@ -156,7 +169,7 @@ class VersionSearch {
       : to + this.begin
   }
 
-  /** Checks the vertex at the cursor. Advances if it satisfies the isolation level, and otherwise assumes an order of two versions. */
+  /** Checks the next transaction of the candidate order. If it violates the isolation level, guesses an order of two writes to fix that. */
   private advance(): Refutation | undefined {
     const { history, cursor, begin } = this
     const { order, place } = this.ordered
@@ -182,7 +195,7 @@ class VersionSearch {
     return this.avoid(cycle)
   }
 
-  /** Guesses from real time how to resolve a stale read: the reader precedes the overwriting versions, or the version read follows them. */
+  /** Guesses from real time how to fix a stale read in the candidate order: move the reader before the overwrite, or swap the two writes. */
   private likelyOrder(
     reader: number,
     { read, next, latest }: Record<'read' | 'next' | 'latest', KeyVersion>,
@@ -198,7 +211,10 @@ class VersionSearch {
     return status === 'committed' ? (operation.completed ?? operation.invoked) : Infinity
   }
 
-  /** Breaks a cycle by swapping two versions. If all its version orders are already assumptions, returns the cycle as a refutation. */
+  /**
+   * Breaks a dependency cycle by swapping two writes. If earlier guesses fix all its write orders, returns the cycle as proof that they
+   * fail.
+   */
   private avoid(links: readonly DependencyEdge[]): Refutation | undefined {
     const cycle = links.map((link) => {
       const order = link.order && this.assumed.get(link.order[0])?.get(link.order[1])
@@ -213,7 +229,7 @@ class VersionSearch {
     )
   }
 
-  /** Assumes an order of two versions. Returns the refutation if its edges close a cycle. */
+  /** Guesses the order of two writes, and adds the edges that follow. If they close a cycle, returns it as proof that the guesses fail. */
   private assume(order: VersionPair, opposite?: RefutedOrder): Refutation | undefined {
     const [older, newer] = order
     this.assumptions.push({ order, edges: this.ordered.edges, opposite })
@@ -231,7 +247,10 @@ class VersionSearch {
     return undefined
   }
 
-  /** Withdraws the latest assumption, and tries its opposite if the refutation rests on it. Returns the refutation that remains. */
+  /**
+   * Undoes the latest guess about a write order. If the contradiction `refutation` depended on that guess, tries the reverse order.
+   * Returns the contradiction that is still unresolved, if any.
+   */
   private backtrack(refutation: Refutation): Refutation | undefined {
     const { order, edges, opposite } = this.assumptions.pop()!
     this.ordered.truncate(edges)

@@ -10,11 +10,11 @@ import { sameValue, formatRecorded, structureKey } from '../values.js'
  */
 export class CausalOrder {
   private readonly clocks = new Map<KeyAccess, Int32Array>()
-  /** Accesses that precede themselves, if the order has a cycle. */
+  /** If the causal order has a cycle: the first read or write of each process that is on the cycle or depends on it. */
   readonly cyclic: readonly KeyAccess[]
 
   constructor({ processes }: SessionOrder) {
-    // Each process continues until it reads from a write that is not placed yet.
+    // Computes the vector clocks process by process. A process waits when it reads a write whose clock is not computed yet.
     const at = processes.map(() => 0)
     const waiting = new Map<KeyAccess, number[]>()
     const ready = processes.map((_, p) => p)
@@ -47,7 +47,7 @@ export class CausalOrder {
     return a !== b && this.seen(b, a.process) > a.position
   }
 
-  /** Returns the number of accesses of `process` in the past of `access`, including itself. */
+  /** Returns one entry of the vector clock of `access`: how many reads and writes of `process` are in its causal past, counting itself. */
   seen(access: KeyAccess, process: number): number {
     return this.clocks.get(access)?.[process] ?? 0
   }
@@ -93,7 +93,7 @@ export interface KeyAccess {
   readonly after?: KeyAccess | undefined
 }
 
-/** The reads and writes of a history, by process and by key, with the source of each read. */
+/** The reads and writes of a history, by process and by key. Each read is linked to the write whose value it returned. */
 export interface SessionOrder {
   readonly processes: readonly (readonly KeyAccess[])[]
   readonly writesByKey: ReadonlyMap<string | number, readonly KeyAccess[]>
@@ -102,9 +102,9 @@ export interface SessionOrder {
 }
 
 /**
- * Converts a history of registers, or of another model that describes registers, such as a store with only get and put. Failed operations
- * and reads without a response are omitted. A write with unknown outcome is kept if a read returned its value. It may take effect
- * after later operations of its client, so it becomes a process of its own if there are any.
+ * Groups the reads and writes of a register or key-value history by process, and links each read to the write that it saw. Failed
+ * operations and reads without a response are omitted. A write with unknown outcome is kept if a read returned its value. It may take
+ * effect after later operations of its client, so it becomes a process of its own if there are any.
  *
  * @throws Error if the model does not describe registers or does not know an operation, for operations other than reads and writes, or if a
  * value is written to a key twice, because the source of a read would then be ambiguous
@@ -185,8 +185,8 @@ export function buildSessionOrder(
 }
 
 /**
- * Checks every operation with `step`. The order of sessions uses only the model's description as a register, which may treat an unknown
- * operation as a write.
+ * Validates every operation with `model.step`. The causal checks otherwise use only `model.register`, which could silently classify an
+ * unsupported operation as a write.
  *
  * @throws Error naming the first operation that `step` does not accept as a read or a write
  */
@@ -194,7 +194,7 @@ function assertReadsAndWrites(history: readonly Operation<unknown, unknown>[], m
   assertKnownOperations(history, model)
   for (const { id, input, outcome } of history) {
     const kind: string = model.register!.kind(input)
-    // Every register can be written, and can be read by a client that ignores the response.
+    // A real write, or a read without an output, is legal in any state. If `step` rejects the operation, it must be something else.
     const isKnown =
       outcome === 'fail' ||
       (['read', 'write'].includes(kind) &&

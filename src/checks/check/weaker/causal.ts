@@ -14,7 +14,10 @@ import { formatRecorded, structureKey } from '../values.js'
 
 /** A violation of a weak consistency model, such as causal consistency. @public */
 export interface Contradiction {
-  /** The name of the pattern (Bouajjani et al. 2017, figure 4) or of the guarantee (Terry et al. 1994). */
+  /**
+   * The name of the violation: a bad pattern such as `ThinAirRead` (Bouajjani et al. 2017, figure 4), or a session guarantee such as
+   * `read-your-writes` (Terry et al. 1994).
+   */
   readonly kind: string
   readonly operations: readonly Operation[]
   readonly description: string
@@ -110,8 +113,8 @@ function findOverwrittenRead(
 }
 
 /**
- * Finds processes that cannot agree on one order of writes. If a process reads a write and has another one in its past, the other one must
- * come first.
+ * Finds writes on whose order the processes disagree. If a read returns write A and has write B of the same key in its causal past, B
+ * must come before A. A cycle of such constraints is a violation.
  */
 function findCyclicConflicts(
   { processes }: SessionOrder,

@@ -10,9 +10,9 @@ import { structureKey } from '../values.js'
 /** The result of {@link checkSequentialConsistency}. @public */
 export interface SequentialResult {
   readonly verdict: Verdict
-  /** The number of placed operations, including backtracking. */
+  /** How often the search appended an operation to a candidate order, including steps that it undid. */
   readonly steps: number
-  /** For the verdict `ok`: an order that agrees with every process. Otherwise the longest one that was found. */
+  /** For the verdict `ok`: a legal order of the operations that keeps each process's own order. Otherwise the longest legal prefix found. */
   readonly order: readonly Operation[]
 }
 
@@ -23,7 +23,7 @@ export interface SequentialResult {
  *
  * An operation with unknown outcome may take effect at any position after the earlier operations of its process, or never.
  *
- * @param options.steps the maximum number of operations to place, including backtracking (default 2 million); beyond it, the verdict is `unknown`
+ * @param options.steps the maximum number of search steps (default 2 million); beyond it, the verdict is `unknown`
  * @example
  * ```ts
  * checkSequentialConsistency(history, kv()).verdict
@@ -120,7 +120,10 @@ class SequentialOrderSearch {
     return this.lines.every(({ operations, optional }, l) => optional || this.at[l] === operations.length)
   }
 
-  /** Places the next operation of the first process sequence, at or after `from`, that leads to an unvisited configuration. */
+  /**
+   * Extends the candidate order by one operation. Tries the next operation of each process, from index `from` on, and skips those that are
+   * illegal or lead to a visited search state.
+   */
   private advance(from: number) {
     for (let l = from; l < this.lines.length; l++) {
       const { operations, process, after } = this.lines[l]
@@ -143,7 +146,7 @@ class SequentialOrderSearch {
       }
       this.seen.add(key)
       this.order.push(operation)
-      // A read-only operation can be placed now, without trying the other processes.
+      // Delaying a legal read-only operation never helps, so backtracking need not try other processes at this position.
       const next = this.model.pure?.(input, output) ? this.lines.length : l + 1
       return { line: l, before, part, next }
     }

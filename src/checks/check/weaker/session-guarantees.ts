@@ -79,7 +79,7 @@ export function checkSessionGuarantees(
   return toConsistencyResult(contradictions)
 }
 
-/** Returns the writes to the key of `read` that its session may expect to see. */
+/** Returns the writes that a session guarantee, such as read-your-writes, requires `read` to reflect. */
 function listRequiredWrites(
   guarantee: SessionGuarantee,
   view: SessionView,
@@ -97,7 +97,7 @@ function listRequiredWrites(
   }
 }
 
-/** Returns a write that is later than the one that was read. */
+/** Returns a required write that the read missed, because the read returned a causally older value. */
 function findMissedWrite(
   entitlement: Iterable<KeyAccess>,
   { source }: KeyAccess,
@@ -116,12 +116,12 @@ function describeAccess({ operation: { process, input, output } }: KeyAccess): s
 type LatestWritesByKey = Map<string | number, Map<number, KeyAccess>>
 
 /**
- * The versions that one session may expect, while its accesses are processed in order. For each key, only the last write of each process
- * counts: a read that returns it, or a later one, also satisfies the expectations for earlier writes.
+ * Tracks the writes that one client session's next read must reflect, while its operations are processed in order. For each key, only
+ * the last such write of each process is kept: a read that reflects it also reflects that process's earlier writes.
  */
 class SessionView {
   private readonly read: LatestWritesByKey = new Map()
-  /** For each process, the number of its accesses that preceded a write which this session has read. */
+  /** For each process, how many of its operations came before the latest of its writes that this session has read. */
   private readonly before: number[] = []
   /** The version that the session has read last, by key. */
   private readonly current = new Map<string | number, KeyAccess>()
@@ -134,7 +134,7 @@ class SessionView {
     private readonly sources: ReadSources,
   ) {}
 
-  /** Updates the session's expectations after one of its accesses. */
+  /** Records which write a read of this session returned, because its later reads must not go back behind it. Ignores writes. */
   passed({ source }: KeyAccess): void {
     if (!source) return
     recordLatestWrite(this.read, source)
@@ -145,7 +145,7 @@ class SessionView {
     this.before[process] = Math.max(this.before[process] ?? 0, source.after ? position + 1 : position)
   }
 
-  /** If a read returns to an earlier version, returns the version that the session read in between. */
+  /** Detects a session that reads A, then B, then A again. For the second read of A, returns the write of B. */
   replacement({ source }: KeyAccess): KeyAccess | undefined {
     return source && this.replaced.get(source)
   }
@@ -160,19 +160,25 @@ class SessionView {
     return this.read.get(key)?.values() ?? []
   }
 
-  /** Returns the writes to the key that preceded a write which the session has read, in the same process. */
+  /**
+   * Returns the writes that monotonic-writes requires: if the session has seen a process's write, that process's earlier writes to the
+   * key.
+   */
   earlierWrites({ key }: KeyAccess): Iterable<KeyAccess> {
     return this.writes.before(key, (process) => this.before[process] ?? 0)
   }
 
-  /** Returns the earlier reads of the key by the writers whose values the session has read. */
+  /**
+   * Returns the writes that writes-follow-reads requires: if the session has seen a process's write, the writes to the key that this
+   * process had read before making it.
+   */
   *writersReads({ key }: KeyAccess): Generator<KeyAccess> {
     for (const [process, position] of this.before.entries())
       if (position > 0) yield* this.sources.before(process, key, position)
   }
 }
 
-/** Indexes, for each process and key, the latest write of each writer that the process had read by any position. */
+/** Answers "which writes to this key had this process read by its n-th operation?". Only the latest write of each writer is returned. */
 class ReadSources {
   private readonly lists = new Map<string, Map<number, { positions: number[]; latest: KeyAccess[] }>>()
 

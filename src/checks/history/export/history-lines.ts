@@ -8,12 +8,12 @@ import type { Operation } from '../operation.js'
 /** The formats in which a history can be written; see `HistoryReader` for reading them. @public */
 export type ExportFormat = 'json' | 'edn'
 
-/** Names of event fields that the fields of an operation cannot use. */
+/** Field names that Jepsen's event format uses itself. Input fields with these names are not exported. */
 const RESERVED_FIELDS = new Set(['index', 'time', 'type', 'process', 'output', 'error'])
 
 /**
- * Writes a history in Jepsen's format: one line for each invocation and each completion, in order of time. At the same time, invocations
- * come first, so that concurrent operations stay concurrent.
+ * Writes a history in Jepsen's format: one line for each invocation and each completion, in order of time. Among events with equal
+ * timestamps, invocations come first, so that concurrent operations stay concurrent.
  *
  * @example
  * ```ts
@@ -82,7 +82,8 @@ function toEventFields(
   const cas = f === 'cas'
   const asked = cas ? [others.from, others.to] : (value ?? null)
   const answered = !invoke && outcome === 'ok' && output !== undefined
-  // The `value` of a compare-and-set holds its request, so its response needs a separate field. So does a response that looks like another written value.
+  // The response normally goes into `value`. It goes into `output` instead for a compare-and-set, whose `value` holds `[from, to]`, and
+  // for a write whose response an importer would mistake for a different written value.
   const isApart = cas || (answered && isWrittenValueMismatch(String(f), asked, output))
   const known = {
     type: invoke ? 'invoke' : outcome,

@@ -15,7 +15,10 @@ const ECHOING_OPERATIONS: ReadonlySet<string> = new Set([
 
 const ACKNOWLEDGEMENT = /^(ok|done|success)?$/i
 
-/** Returns whether a write's completion has a different value than its invocation. Ids, offsets and values of another type, such as `true` or a revision, count as responses. */
+/**
+ * Returns whether a write's completion contradicts its invocation, as in `:invoke :write 3`, `:ok :write 4`. Generated ids, log offsets
+ * and values of another type, such as `true` or a revision, are taken for real responses, and are no mismatch.
+ */
 export function isWrittenValueMismatch(
   f: string,
   written: unknown,

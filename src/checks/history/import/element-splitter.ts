@@ -25,7 +25,10 @@ export class ElementSplitter {
   private escaped = false
   /** A slash at the end of the previous chunk. The next chunk shows whether it begins a comment. */
   private held = ''
-  /** The bracket that closes the vector around the whole history; empty after that bracket, and `null` without such a vector. */
+  /**
+   * The closing bracket of a top-level vector that wraps all events, such as `]`. It is `''` once that bracket has been read, `null` if
+   * the file has no such vector, and undefined until that is known.
+   */
   private around: string | null | undefined
   private aroundLine = 0
   /** The closing brackets that the current element still needs, innermost last. */
@@ -89,7 +92,7 @@ export class ElementSplitter {
     if (this.mode !== 'comment') this.parts?.push(text.slice(from))
   }
 
-  /** @throws HistoryFormatError when the text ends within an element, or within the vector around all of them */
+  /** Marks the end of the input. @throws HistoryFormatError if an event, or the vector around all events, is still unclosed */
   end(): void {
     this.assertWhole()
     if (this.around)
@@ -99,7 +102,7 @@ export class ElementSplitter {
       )
   }
 
-  /** @throws HistoryFormatError when the text read so far ends within an element */
+  /** @throws HistoryFormatError if the text read so far ends in the middle of an event, with a bracket or a string still open */
   assertWhole(): void {
     if (this.parts === undefined) return
     if (this.closers.length === 0 && this.mode !== 'string') return this.emit('')
@@ -112,7 +115,7 @@ export class ElementSplitter {
 
   private beginsComment(char: string, next: string | undefined): boolean {
     if (char === ';') return true
-    // In EDN a slash may be part of a name.
+    // `//` begins a comment anywhere in JSON. In EDN it does so only between events, because names may contain slashes.
     return char === '/' && next === '/' && (this.syntax === 'json' || this.parts === undefined)
   }
 

@@ -3,18 +3,18 @@ import { stringifyValue } from '../../../engine/input/input-error.js'
 /** One event of a recorded history: the invocation or the completion of an operation. */
 export interface HistoryEvent {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
-  /** Undefined if the history has one process without a name. */
+  /** The client that performed the operation; undefined if the event names none. */
   readonly process: string | number | undefined
   readonly f: string
-  /** The name of an independent part of the state, if the format has a field for it. */
+  /** The key that the operation accesses, such as a key-value store's key, if the event has a separate field for it. */
   readonly key: string | number | undefined
   /** The request or the response. */
   readonly value: unknown
   /** The response, if the format separates it from `value`. */
   readonly output: unknown
-  /** Whether the event has seedbed's own export format, in which a completion's `value` may be any response. */
+  /** Whether seedbed itself seems to have exported the event. A write's completion then need not repeat the written value. */
   readonly isOfRun: boolean
-  /** The process that requests a mutex. */
+  /** For a mutex operation: the owner on whose behalf the lock is acquired or released. */
   readonly owner: unknown
   /** The fencing token that a write carries. */
   readonly token: unknown
@@ -46,7 +46,7 @@ export function parseHistoryEvent(fields: unknown): HistoryEvent | undefined {
   const plainType = stripKeywordColon(type).toLowerCase()
   if (!EVENT_TYPES.includes(plainType))
     throw new Error(`type: expected invoke, ok, fail or info, found ${formatEventValue(type)}`)
-  // Transactions are recognised by their steps, because Elle's histories may omit the name.
+  // Histories from the Elle checker may omit `f`, so a value such as `[['r', 'x', 1]]` is enough to identify a transaction.
   const plainF = stripKeywordColon(f) || (isAbsent(f) && isTransaction(value) ? 'txn' : '')
   if (plainF === '') throw new Error(`f: expected the name of an operation, found ${formatEventValue(f)}`)
   const plainKey = typeof key === 'bigint' ? String(key) : key

@@ -1,9 +1,12 @@
-/** `jepsen-log`: the log of Jepsen, or its `history.txt`; `edn` and `json`: operations in a vector, or one after the other. @public */
+/**
+ * The format of a history file. `jepsen-log`: Jepsen's log or its `history.txt`. `edn` and `json`: events in one array, or in sequence.
+ * @public
+ */
 export type HistoryFormat = 'jepsen-log' | 'edn' | 'json'
 
 const WHITESPACE_AND_COMMENTS = /(?:[\s,]|;[^\r\n]*[\r\n]|\/\/[^\r\n]*[\r\n])*/y
 
-/** Detects the format from the beginning of a text. Returns `undefined` if more text is needed. */
+/** Detects whether a history file is a Jepsen log, EDN or JSON from its first characters. Returns `undefined` if more text is needed. */
 export function detectFormat(text: string): HistoryFormat | undefined {
   const first = skipBlank(text, 0)
   const opener = text[first]
@@ -17,7 +20,7 @@ export function detectFormat(text: string): HistoryFormat | undefined {
   const next = text[at]
   if (next === undefined) return undefined
   if (next === ':' || next === '#') return 'edn'
-  // A log may begin with the name of a thread in brackets.
+  // `[` followed by a word is a log line's thread name, such as `[main]`, rather than a JSON array.
   return opener === '[' && /\w/.test(next) ? 'jepsen-log' : 'json'
 }
 

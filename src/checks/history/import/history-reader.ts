@@ -16,9 +16,9 @@ import type { TimeConflict } from './recorded-times.js'
 
 /** @public */
 export interface HistoryReaderOptions {
-  /** Default: detected from the beginning of the text. */
+  /** The format of the history file. Default: detected from the beginning of the text. */
   readonly format?: HistoryFormat
-  /** The name of the source in errors. Default: `history`. */
+  /** The file or stream name to show in error messages. Default: `history`. */
   readonly source?: string
   /**
    * Whether values are pairs `[key value]`, as Jepsen's `independent` writes them. Default: false. `auto` detects it from the history, and
@@ -28,8 +28,9 @@ export interface HistoryReaderOptions {
   /** The built-in model that will check the history. Operation names of other tools are translated to its names. */
   readonly model?: string
   /**
-   * How to order events whose `time` fields contradict the line order. Default: by time, if the lines cannot have been written as the
-   * events happened, as in concatenated logs. Otherwise both orders count.
+   * Whether line order or the `time` fields decide the order of events when they disagree. By default, timestamps decide if the lines
+   * cannot have been written as the events happened, as in concatenated logs. Otherwise one operation precedes another if either the lines
+   * or the timestamps say so.
    */
   readonly order?: 'lines' | 'time'
 }
@@ -58,8 +59,8 @@ function assertOptions(options: HistoryReaderOptions): void {
 
 /**
  * Reads a recorded history: the log of Jepsen, its `history.txt`, EDN or JSON, in chunks of any size or line by line. The text is not
- * stored. Times are positions in the file: the lines of events, or their sequence numbers if a line has several events. In a history that
- * is ordered by the field `time`, they are the sequence numbers in that order.
+ * stored. An operation's `invoked` and `completed` are the line numbers of its events, or their sequence numbers if a line has several
+ * events. If the events have to be sorted by their `time` field, they are the sequence numbers after sorting.
  *
  * @example
  * ```ts
@@ -174,7 +175,7 @@ export class HistoryReader {
     return this.pairs.times.ignored
   }
 
-  /** Whether reads have completed, and none has a field for its response. @internal */
+  /** Whether the history has completed reads, but none with a `value` or `output` field for the response. @internal */
   get lacksAnswers(): boolean {
     return this.pairs.readsHaveValues === false
   }
@@ -217,7 +218,7 @@ export class HistoryReader {
   }
 
   /**
-   * Whether the history has completions without invocations, which is possible for transactions. Real time then carries little information.
+   * Whether the history has only completion events, as some transaction histories do. Real-time order is then mostly unknown.
    */
   get completionsOnly(): boolean {
     return this.pairs.completionsOnly
@@ -260,7 +261,7 @@ export class HistoryReader {
   private $withPairedCas(event: HistoryEvent, line: number): HistoryEvent {
     const { f, value } = event
     if (f !== 'cas' || !this.options.independent || !Array.isArray(value) || value.length !== 3) return event
-    // Only invocations count, because a `fail` event's value may be its error.
+    // Remembers the first such line for error messages. Completions are skipped, because a `fail` event's value may be an error instead.
     if (event.type === 'invoke') this.$keyedCas ??= line
     return { ...event, value: [value[0], value.slice(1)] }
   }

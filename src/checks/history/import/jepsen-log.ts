@@ -2,19 +2,23 @@ import { parseEdn } from './edn.js'
 import { parseHistoryEvent, type HistoryEvent } from './history-event.js'
 import { extractLogTimestamp } from './timestamp.js'
 
-// INFO  jepsen.util - 3	:invoke	:cas	[1 2]                                       until 2016; spaces in some logs
-// 2021-02-26 11:42:48,914{GMT}	INFO	[jepsen worker 3] jepsen.util: 3	:invoke …    jepsen.log, without the time on screen
+// Matches the logger prefix of an event in a Jepsen log. Fields are separated by tabs, or by spaces in some logs.
+// Until 2016: `INFO  jepsen.util - 3 :invoke :cas [1 2]`
+// Later: `2021-02-26 11:42:48,914{GMT} INFO [jepsen worker 3] jepsen.util: 3 :invoke …` (console output has no timestamp)
 const LOGGER_LINE_PATTERN = /\bjepsen\.(?:util|print)(?:(\s+-)|:)\s+(.*)$/s
-// 3	:invoke	:cas	[1 2]	:timeout                                                     history.txt
+// Matches an event as in Jepsen's history.txt: process, type, function, then value and error. `3 :invoke :cas [1 2] :timeout`
 const EVENT_PATTERN = /^(\d+|:?[\w.-]+)\s+:([\w-]+)\s+(:?\S+)(?:\s+(.*?))?\s*$/s
 const BEGINS_LIKE_EVENT = /^(\d+\s+(?::|(?:invoke|ok|fail|info)\s+:)|:nemesis\s)/
-/** A word, or a vector of words. */
+/** Matches a single EDN word or a flat vector, such as `nil` or `[1 2]`, with no error text after it. */
 const SIMPLE_EDN_VALUE = /^(?:[\w:-]*|\[[\w :-]*\])$/
 const EVENT_TYPES = ['invoke', 'ok', 'fail', 'info']
 
 /** Reads the log of Jepsen, or its `history.txt`, line by line. */
 export class JepsenLog {
-  /** Whether operation lines have a logger prefix. The first operation decides. */
+  /**
+   * Whether the file's events have a logger prefix such as `INFO jepsen.util -`. The first event decides; lines of the other form are
+   * skipped.
+   */
   private logged: boolean | undefined
   private errorMayFollow = false
 
@@ -47,7 +51,7 @@ export class JepsenLog {
     return unexplained ? { ...event, unexplained } : event
   }
 
-  /** Handles a line without an operation. Logs may contain any other lines; `history.txt` contains only errors with several lines. */
+  /** Handles a line that is not an event. A log may contain any such lines, but `history.txt` only the continuation of a multi-line error. */
   private other(line: string): undefined {
     if (this.logged === false && !this.errorMayFollow && line.trim() !== '')
       throw new Error(`expected "process :type :f value", found ${JSON.stringify(line.slice(0, 80))}`)

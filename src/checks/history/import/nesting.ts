@@ -1,7 +1,7 @@
 /** The maximum nesting depth of a value. Parsers and checkers are recursive, and Node's stack overflows at about 2,000 levels. */
 const MAX_NESTING_DEPTH = 1000
 
-/** A string, a character of EDN, a bracket, or a word such as a tag. */
+/** Matches one token of EDN or JSON: a string, an EDN character such as `\{`, a bracket, or a word such as `#inst`. */
 const TOKEN_PATTERN = /"[^"\\]*(?:\\.[^"\\]*)*"|\\.|[[({]|[\])}]|[^\s,"\\[\](){}]+/gs
 
 /** @throws Error if the brackets and tags of an EDN or JSON text are nested too deeply */

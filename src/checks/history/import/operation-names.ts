@@ -43,7 +43,10 @@ const MODEL_ALIASES: Readonly<Record<string, string>> = {
   'counter-bounds': 'counter',
 }
 
-/** Operations whose completion always carries a response, even if the invocation carries the same value. */
+/**
+ * Operations that return data, such as reads. Their completion's value is the response even if it equals the invocation's value, whereas
+ * for a write that would be just an echo of the request.
+ */
 const OPERATIONS_WITH_OUTPUT = new Set([
   ...['read', 'r', 'get', 'load', 'txn', 'add-and-get', 'acquire', 'contains'],
   ...[
@@ -79,7 +82,7 @@ export class OperationNames {
     return this.operations.get(f) ?? this.operations.get(toKebabCase(f)) ?? f
   }
 
-  /** Translates the steps of a transaction. Other values stay. */
+  /** Renames the steps of a transaction, such as `['read', 'x', 1]` to `['r', 'x', 1]`. Returns other values unchanged. */
   transaction(value: unknown): unknown {
     if (this.steps.size === 0 || !Array.isArray(value)) return value
     return value.map((step: unknown) =>

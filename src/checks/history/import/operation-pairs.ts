@@ -21,7 +21,7 @@ interface EventPosition {
   readonly number: number
 }
 
-/** Operations that write their value, even if it is nil. */
+/** Operations for which a `nil` value is data to write. For all others, `nil` means that there is no argument. */
 const WRITE_OPERATIONS = new Set(['write', 'put', 'enqueue', 'push', 'append'])
 
 /** Combines invocations and completions into operations. */
@@ -31,14 +31,17 @@ export class OperationPairs {
   readsHaveValues: boolean | undefined
   private readonly recorded: Operation<RecordedInput, unknown>[] = []
   private readonly open = new Map<string | number, { id: number; place: EventPosition }>()
-  /** The sequence numbers of the invocation and the completion, at twice the operation's id and the next index. */
+  /** The sequence number of each event in the file: `numbers[2 * id]` for an operation's invocation, `[2 * id + 1]` for its completion. */
   private readonly numbers: number[] = []
   private latest = 0
   /** Whether operation times are event numbers, because a line has several events. Otherwise they are line numbers. */
   private byNumber = false
-  /** The time of the last completion without an invocation, by process. */
+  /** For histories without invocation events: the time of each process's last completion. */
   private readonly uninvoked = new Map<string | number, number>()
-  /** The compare-and-sets that failed without a reason, and whether other operations failed without one. */
+  /**
+   * The ids of compare-and-sets that an old Jepsen log marks as `:fail` without a reason. They count as failed comparisons, unless other
+   * operations also fail without a reason (`unexplained`).
+   */
   private readonly refused: number[] = []
   private unexplained = false
 
@@ -56,7 +59,7 @@ export class OperationPairs {
     return this.byNumber
   }
 
-  /** Whether the history has only completions, like the examples for Elle. */
+  /** Whether the history has only completion events, like the example histories of the Elle transaction checker. */
   get completionsOnly(): boolean {
     return this.uninvoked.size > 0
   }
@@ -103,7 +106,7 @@ export class OperationPairs {
     const { process = UNNAMED, f } = event
     const open = this.open.get(process)
     if (!open) {
-      // Jepsen logs its changes to the cluster as :info of a process with a name.
+      // Ignores a lone `:info` event of a named process. That is how Jepsen logs its own changes to the cluster, which are not operations.
       if (outcome === 'info' && typeof process === 'string' && process !== UNNAMED) return
       if (f === 'txn' && (this.recorded.length === 0 || this.uninvoked.size > 0))
         return this.completeUninvoked(event, outcome, place)
@@ -127,7 +130,7 @@ export class OperationPairs {
     if (outcome === 'ok' && (f === 'read' || f === 'get'))
       this.readsHaveValues ||= event.value !== undefined || event.output !== undefined
     const unexplained = event.unexplained && f === 'cas'
-    // Some tools report in the failure that the comparison failed.
+    // Some tools record a failed comparison as `fail` with `output: false`. It becomes a completed operation that returned false.
     const refused = unexplained || (f === 'cas' && outcome === 'fail' && event.output === false)
     if (unexplained) this.refused.push(open.id)
     else if (event.unexplained) this.unexplained = true
@@ -150,7 +153,7 @@ export class OperationPairs {
     event: HistoryEvent,
     input: RecordedInput,
   ): [field: string, asked: unknown, found: unknown] | undefined {
-    // A `fail` event's value may be its error.
+    // Only `ok` events are split into `[key value]`, because the value of a `fail` event may be an error instead.
     const isAnswer = event.type === 'ok' && (event.output === undefined || Array.isArray(event.value))
     const { key, value } = isAnswer ? this.keyed(event) : event
     const differ = (asked: unknown, found: unknown): boolean =>
@@ -179,7 +182,7 @@ export class OperationPairs {
       : [asked, value]
   }
 
-  /** Adds an operation without an invocation. Its invocation can only be placed after the previous operation of the same process. */
+  /** Adds a transaction that has a completion event but no invocation. It is assumed to have begun when its process's previous one ended. */
   private completeUninvoked(event: HistoryEvent, outcome: Outcome, place: EventPosition): void {
     const { process = UNNAMED, f, value } = event
     const invoked = this.uninvoked.get(process) ?? 0
@@ -220,7 +223,8 @@ export class OperationPairs {
     const { value } = this.keyed(event)
     // In most histories, a failed compare-and-set has the type :fail. In some, the response is whether it succeeded.
     if (input.f === 'cas') return this.withoutSameKey(input, value)[1] !== false
-    // A missing field is nil, as in Jepsen. An undefined output would fit every state. Some tools write the response into the invocation.
+    // A read whose completion has no `value` returned nil, as in Jepsen, unless the tool wrote the response into the invocation. The output
+    // must not stay undefined, because checkers treat that as unknown and accept it in every state.
     if (value === undefined && hasResponseValue(input.f) && input.f !== 'acquire' && input.f !== 'txn')
       return input.value ?? null
     if (input.value === undefined || hasResponseValue(input.f)) return value
@@ -290,13 +294,13 @@ export function hasMismatchedKey({ input, output }: ImportedOperation): boolean 
   return Array.isArray(output) && output[0] !== (getRequestValue(input) as unknown[])[0]
 }
 
-/** Returns the same operations with the keys separated from their values. */
+/** Moves the key out of Jepsen's `[key value]` pairs: `{ f: 'write', value: [3, 7] }` becomes `{ f: 'write', key: 3, value: 7 }`. */
 export function splitIndependentKeys(history: readonly ImportedOperation[]): ImportedOperation[] {
   return history.map((operation) => {
     const { input, output } = operation
     const [key, value] = getRequestValue(input) as [unknown, unknown]
     const answer: unknown = Array.isArray(output) ? ((output as unknown[])[1] ?? null) : output
-    // Transactions keep their form. The key becomes part of the names in their steps.
+    // For a transaction, the outer key becomes a prefix of each step's key: `[3, [['r', 'x', 1]]]` becomes `[['r', '3/x', 1]]`.
     const within = (steps: unknown): unknown =>
       (steps as unknown[][]).map(([f, name, ...rest]) => [f, `${String(key)}/${String(name)}`, ...rest])
     return {

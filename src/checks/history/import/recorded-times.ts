@@ -26,7 +26,7 @@ export interface TimeConflict {
  * can complete before the time of an invocation whose line precedes its own. If one does, the lines are not in the order of time.
  */
 export class RecordedTimes {
-  /** The times of the invocation and the completion, at twice the operation's id and the next index. */
+  /** The timestamp of each event: `times[2 * id]` for an operation's invocation, and `times[2 * id + 1]` for its completion. */
   private readonly times: number[] = []
   /** Subtracted from all times, because nanoseconds since 1970 do not fit a number. */
   private origin: bigint | undefined
@@ -65,7 +65,10 @@ export class RecordedTimes {
     else this.decrease ??= { line, earlierLine: this.latest.line }
   }
 
-  /** Parses a timestamp; undefined if it is absent or invalid. A time zone with an unknown offset is comparable only with itself. */
+  /**
+   * Parses a timestamp; undefined if it is absent or invalid. A zone name such as `CEST` is not converted to an offset, so it is valid
+   * only if all timestamps of the file use it.
+   */
   private read(given: unknown, line: number): number | bigint | undefined {
     if (given === undefined || given === null || given === '' || this.invalid !== undefined) return undefined
     const time = parseTimestamp(given)
@@ -92,8 +95,8 @@ export class RecordedTimes {
   }
 
   /**
-   * Returns the operations in the order of their times, if `order` asks for it or the lines are not in that order. Otherwise lines and
-   * times both count: a completion moves before the first invocation that has a later time.
+   * Reconciles line order and timestamps. Sorts the operations by timestamp if `order` is `time`, or if the file consists of concatenated
+   * logs. Otherwise keeps the line order, but moves each completion before the first invocation that has a later timestamp.
    */
   ordered(history: readonly Operation[], order?: 'time'): readonly Operation[] {
     if (order === 'time' || this.conflict(history)?.isJoined) return this.byTime(history)
@@ -105,7 +108,7 @@ export class RecordedTimes {
     })
   }
 
-  /** Returns, by id, the position of the first invocation whose time is after the operation's completion; Infinity if there is none. */
+  /** Returns, for each operation, the file position of the first invocation timestamped after its completion; Infinity if there is none. */
   private firstLater(history: readonly Operation[]): number[] {
     const records: { time: number; position: number }[] = []
     for (const { id, invoked } of [...history].sort((a, b) => a.invoked - b.invoked)) {

@@ -27,7 +27,10 @@ export function extractLogTimestamp(line: string): string | undefined {
   return date && date + ZONE_IN_LOG.exec(line.slice(date.length))![0]
 }
 
-/** Returns whether a value begins like `2025-06-01T12:00:00`. Ignoring the rest of it could change a verdict. */
+/**
+ * Returns whether a value begins like `2025-06-01T12:00:00`. If the rest (such as the time zone) cannot be parsed, the caller reports an
+ * error, because ignoring it could misorder events.
+ */
 export const beginsWithDate = (stated: unknown): boolean =>
   typeof stated === 'string' && ISO_DATE_PATTERN.test(stated.trim())
 

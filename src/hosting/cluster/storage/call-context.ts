@@ -12,10 +12,13 @@ export interface StoreCall {
   readonly store: object
   readonly write?: StoreWrite | undefined
   readonly isAsync?: boolean
-  /** The enclosing write. This field and `nestedCalls` are set only inside a transaction's callback. */
+  /**
+   * Inside a callback such as that of `store.transaction(callback)`: the record of that outer call. `nestedCalls` then collects the store
+   * calls that the callback makes.
+   */
   readonly transactionOf?: StoreWrite
   readonly nestedCalls?: NestedCall[]
-  /** The recorded clock readings and random numbers, while a write is replayed. */
+  /** While a logged write is replayed after a restart: the clock readings and random numbers that its original execution got. */
   readonly replayedInputs?: NondeterministicInputs
   isSettled?: boolean
 }
@@ -64,7 +67,10 @@ export class CallContext {
     return call === undefined ? act : () => this.within(call, act)
   }
 
-  /** Records a time or a random number for the current write, or returns the recorded one. */
+  /**
+   * Intercepts a clock reading or a random number. During a store write, it records `value`. When that write is replayed after a restart,
+   * it returns the recorded value instead, so that the write stores the same data.
+   */
   read(source: keyof NondeterministicInputs, value: number): number {
     const call = this.current
     if (call?.write !== undefined) (call.write.inputs[source] ??= []).push(value)

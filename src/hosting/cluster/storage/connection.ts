@@ -4,10 +4,10 @@ import { StepQueue, type StorageTiming } from '../../machine/storage-timing.js'
 export class StoreConnection {
   private readonly commits: StepQueue
   private readonly results: StepQueue | undefined
-  /** The calls that wait for the last write that is not yet durable. */
+  /** Callbacks that deliver the results of store calls once the latest write is durable; undefined if no write is in flight. */
   private waiting: (() => void)[] | undefined
 
-  /** @param isOrdered - whether results arrive in the order of the calls */
+  /** @param isOrdered - whether store calls complete in the order in which they were made, as on a single database connection */
   constructor(
     private readonly timing: StorageTiming,
     isOrdered: boolean,
@@ -17,7 +17,7 @@ export class StoreConnection {
   }
 
   /**
-   * Calls `complete` when the result of a call arrives.
+   * Simulates the latency of one store call, and then calls `complete` to deliver its result.
    *
    * @param commit - makes a write durable
    */

@@ -1,4 +1,7 @@
-/** The implementation of `persist` in version 1.2.0. Failures stored by that version depend on its exact timing and records. */
+/**
+ * The implementation of `persist` from seedbed 1.2.0. Failure files saved by that version replay only with its exact timing and disk
+ * records.
+ */
 import { unpackValue } from '../packed-values.js'
 import type { MemberContext } from '../member-context.js'
 import { isThenable, type StoreMethods, recordCall, type RecordedCall } from './values.js'

@@ -18,7 +18,7 @@ interface KeyValueRecord {
   readonly value?: unknown
 }
 
-/** Gives one incarnation of a member access to its simulated disk. */
+/** Implements `store` and `persist` on a cluster member's simulated disk. Each restart of the member creates a new instance. */
 export class MemberStorage {
   private values: Map<string, unknown> | undefined
   private readonly openFiles: string[] = []
@@ -108,7 +108,7 @@ export class MemberStorage {
 
   private flush(file: string): void {
     const { effects } = this.site
-    // Behind an asynchronous adapter, a slow disk delays the adapter's promise instead of the member.
+    // A flush on a slow disk normally blocks the whole member. Inside an async method of a `persist` store, it delays only that method.
     const blocks = this.context?.current?.isAsync !== true
     effects.attempt(
       () => (blocks ? effects.env.disk.flushOnly([file]) : effects.env.disk.completeFlush(file)),

@@ -1,4 +1,7 @@
-/** Makes an in-memory store behave like a database. A method runs at its call, a write becomes durable later, and the result arrives later still. */
+/**
+ * Makes an in-memory store behave like a database. A method runs as soon as it is called, but its write becomes durable only after a
+ * delay, and its result reaches the caller after a further one.
+ */
 import { types } from 'node:util'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { formatCall, type StorageTiming } from '../../machine/storage-timing.js'
@@ -41,7 +44,7 @@ interface StoreInvocation extends StoreCall {
   readonly given: readonly unknown[]
   isAsync: boolean
   write?: StoreWrite
-  /** Whether the method has returned something other than a promise. */
+  /** Whether the store method has already returned without a promise, so it is either synchronous or callback-style. */
   hasReturned?: boolean
   hasCalledBack?: boolean
   outcome?: { readonly hasFailed: boolean; readonly value: unknown; readonly at: number }
@@ -61,7 +64,7 @@ export class PersistedStore {
     this.connection = new StoreConnection(parts.timing, options.ordered ?? true)
   }
 
-  /** Replaces the methods of the store, or of one of its iterators. */
+  /** Wraps the methods of the user's store, or of one of its async iterators, to add latency and to log the calls listed in `writes`. */
   wrap(object: StoreMethods, writes: readonly PropertyKey[]): void {
     const { store, file } = this.parts
     for (const method of new Set([...listMethods(object), ...writes])) {
@@ -85,7 +88,7 @@ export class PersistedStore {
       if (isWrite && outer.nestedCalls) return log.recordNested(outer, -1, String(method), given, original)
       if (!isWrite || outer.write) return original(...given)
     }
-    // Views and checks read the store directly.
+    // Reads by checks and by the cluster's `view` callback only observe the store, so they get no simulated latency.
     if (!isWrite && (site.isViewed || current()?.effects !== site.effects)) return original(...given)
     site.effects.env.$traceStorageCall?.(() => formatInvocation(call), isWrite)
     if (this.options.ordered !== false || !call.isAsync) return this.start(call, original, isWrite)
@@ -106,7 +109,7 @@ export class PersistedStore {
     const values = call.given.map((one, i) => (isFunction(one) ? this.wrapCallback(one, call, i) : one))
     const run = (): unknown => {
       const result = original(...values)
-      // The thenable of a read may be a query builder, which must keep its methods.
+      // Converts a write's thenable result to a real promise. A read's is left alone: it may be a query builder with chainable methods.
       return isWrite && isThenable(result) && !types.isPromise(result) ? Promise.resolve(result) : result
     }
     const settle = (hasFailed: boolean, value: unknown): void => {
@@ -135,7 +138,10 @@ export class PersistedStore {
     return result
   }
 
-  /** Commits a write after its method has returned, if it was synchronous. A write that has not called its callback yet is asynchronous. */
+  /**
+   * Decides when a write becomes durable, once its method has returned. A synchronous write is committed now. One whose callback has not
+   * run yet is committed after a simulated delay. `complete` commits one that returned a promise.
+   */
   private afterReturn(call: StoreInvocation, write: StoreWrite): void {
     if (call.isAsync) return this.parts.log.noteReturn(write)
     if (call.hasCalledBack || !isFunction(call.given.at(-1))) return this.commit(write, true)
@@ -163,7 +169,8 @@ export class PersistedStore {
     const commit = write && (() => this.commit(write, false))
     return new Promise((resolve, reject) => {
       const deliver = (): void => (call.outcome!.hasFailed ? reject : resolve)(call.outcome!.value)
-      // A method that waits for something else must not block the connection. It queues again when it has ended.
+      // If the method is still running when its simulated latency ends, for example because it waits for a lock, it must not hold up later
+      // calls. It joins the connection's queue again when it has finished.
       const requeue = (): void => this.connection.send(label, commit, deliver)
       this.connection.send(label, commit, () => {
         const isComplete = write ? write.isCommitted : call.outcome?.at === begun
@@ -199,7 +206,8 @@ export class PersistedStore {
     const apply = (_: StoreMethod, self: unknown, given: unknown[]): unknown => {
       const run = (values: unknown[]): unknown => callback.apply(self, values)
       const incarnation = current()
-      // Delays completion callbacks only. A listener can be told apart because it runs within another store call.
+      // Adds latency to a Node-style completion callback: the last argument, called after the method has returned. An event listener looks the
+      // same, but fires during another store call, so it is not delayed.
       if (
         call.hasReturned &&
         position === call.given.length - 1 &&
@@ -216,7 +224,7 @@ export class PersistedStore {
       }
       if (write === undefined || call.isSettled) return context.within(undefined, () => run(given))
       call.hasCalledBack = true
-      // The callback may mean that the write is done.
+      // A callback that runs synchronously may tell the member that the write is done, so the write must be committed first.
       if (!call.isAsync) this.commit(write, true)
       const isTransaction =
         call.method !== this.options.flushedBy && (position === 0 || isObjectOrArray(given[0]))

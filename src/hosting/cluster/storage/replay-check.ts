@@ -1,22 +1,31 @@
-/** Detects a write whose replay has another effect than its first execution. It compares results, and samples of the store's public fields. */
+/**
+ * A persisted store is rebuilt after a restart by replaying its writes. This file detects a write whose replay has a different effect
+ * than the original call, by comparing return values and hashes of the store's public fields.
+ */
 import { types } from 'node:util'
 import { isObjectOrArray } from '../../../engine/input/is-object.js'
 import { hashString, mix } from '../../../engine/kernel/hash.js'
 import type { StoreFile } from './store-files.js'
 import { isFunction, isPlainData, listMethods, type StoreMethods, type RecordedCall } from './values.js'
 
-/** The number of calls of each method whose effect is sampled. A method with a callback, or with an effect after its return, is always sampled. */
+/**
+ * The store's fields are hashed around only this many calls of each write method, for comparison with the replay after a restart. A
+ * method that takes a callback, or changes the store after returning its promise, is hashed at every call.
+ */
 const SAMPLED_CALLS = 2
 const MAX_HASHED_VALUES = 500
 
 /** The hashes of the store's fields. A field that is too large has none. */
 type FieldHashes = ReadonlyMap<string, number>
 
-/** Writes whose methods have run at the same time. Usually it is a single write. */
+/** A group of store writes whose executions overlapped, so that only their combined effect can be compared. Usually it is a single write. */
 interface ConcurrentWrites {
   size: number
   readonly before: FieldHashes | undefined
-  /** The field hashes right after the last method returned its promise. The member may then mutate data that it shares with the store. */
+  /**
+   * The store's field hashes right after the group's last method returned its promise. A replay may match these instead of `after`,
+   * because the member may have mutated objects that it shares with the store in between.
+   */
   onReturn?: FieldHashes
   after?: FieldHashes
 }
@@ -39,7 +48,7 @@ export class ReplayCheck {
     | { readonly group: ConcurrentWrites; readonly before: FieldHashes | undefined; count: number }
     | undefined
 
-  /** @param version - the member's code version. Another version may store the same data in another form */
+  /** @param version - the member's code version. The replayed data of another version's writes is not compared, as its format may differ */
   constructor(
     private readonly store: StoreMethods,
     private readonly file: StoreFile,
@@ -117,7 +126,7 @@ export class ReplayCheck {
 
 const keepIfPrimitive = (value: unknown): unknown => (Object(value) === value ? undefined : value)
 
-/** Returns whether a result has async methods, as a chained batch has. */
+/** Returns whether a store method's result is an object with async methods of its own, such as the batch from `db.batch()`. */
 const isHandle = (value: unknown): boolean =>
   isObjectOrArray(value) &&
   !isPlainData(value) &&
@@ -134,7 +143,7 @@ function hashFields(store: object): FieldHashes {
   return hashes
 }
 
-/** Hashes plain data, maps, sets and dates. Other instances, such as timers and locks, differ after any restart. */
+/** Hashes plain data, Maps, Sets and Dates. Ignores other instances, such as timers and locks, because they differ after any restart. */
 function hashData(root: unknown): number | undefined {
   const queue = [root]
   let hash = 0

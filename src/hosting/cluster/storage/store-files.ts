@@ -3,7 +3,7 @@ import type { MachineResource, HostEnv } from '../../../engine/kernel/host-env.j
 /** Identifies a persisted store across restarts. */
 interface StoreIdentity {
   readonly name: string | undefined
-  /** The line and column of the call of `persist`. */
+  /** The `line:column` in the user's code that passed the store to `persist`. It tells unnamed stores apart after a restart. */
   readonly position: string
   readonly writes: readonly string[]
 }
@@ -19,7 +19,7 @@ export interface StoreFile {
 
 const STORE_FILES_KEY = 'persisted-stores'
 
-/** The files of a node's persisted stores. A member may open its stores in another order after a restart. */
+/** Maps a node's persisted stores to their disk files, so that each finds its data even if a restart opens the stores in another order. */
 export class StoreFiles implements MachineResource {
   $inaccuracy: string | undefined
   private readonly files: StoreFile[] = []
@@ -35,7 +35,8 @@ export class StoreFiles implements MachineResource {
     const { files } = this
     const { name, position, writes } = identity
     const candidates = files.filter((file) => file.identity.name === name && !taken.includes(file.name))
-    // Another version of the member may open the store at another line, and with more methods.
+    // Falls back to the store's name or a shared write method, because upgraded code may call `persist` on another line or with more
+    // methods.
     const known =
       candidates.find(
         ({ identity: other }) => other.position === position && String(other.writes) === String(writes),

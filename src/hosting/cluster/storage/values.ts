@@ -29,7 +29,10 @@ export const isPlainData = (value: unknown): value is Record<string, unknown> =>
     isRootPrototype(Reflect.getPrototypeOf(value)) &&
     !Object.values(value).some(isFunction))
 
-/** @param previous - an earlier call, whose unchanged arguments are shared */
+/**
+ * Copies the arguments of a store call for the write log.
+ * @param previous - an earlier recorded call. Unchanged parts of its arguments are reused instead of copied
+ */
 export function recordCall(
   site: MemberContext,
   method: string,

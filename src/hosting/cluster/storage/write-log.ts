@@ -17,14 +17,14 @@ import {
 } from './values.js'
 import type { CallbackResult, NestedCall, StoreWrite } from './write.js'
 
-/** The key under which a log record holds a snapshot of its write. Reports do not show symbols. */
+/** The property under which a disk record holds the data for replaying its write. It is a symbol, so that failure reports omit it. */
 const WRITE_STATE_KEY = Symbol('seedbed.write')
 
 type LogRecord = RecordedCall & { readonly [WRITE_STATE_KEY]: StoreWrite }
 
 export class WriteLog {
   private readonly check: ReplayCheck
-  /** The last call of each method with each key. */
+  /** The last recorded call for each store method and key, such as `put log`. The next such call reuses its unchanged arguments. */
   private readonly lastCalls = new Map<string, RecordedCall>()
 
   constructor(
@@ -36,7 +36,7 @@ export class WriteLog {
     this.check = new ReplayCheck(store, file, site.effects.env.version)
   }
 
-  /** @throws DiskFullError */
+  /** Starts recording a call of one of the store's write methods. @throws DiskFullError */
   begin(method: string, given: readonly unknown[]): StoreWrite {
     const { site, lastCalls } = this
     site.attempt(method, () => site.effects.env.disk.assertSpace(this.file.name))
@@ -66,7 +66,10 @@ export class WriteLog {
     site.attempt(write.call.method, () => site.effects.env.disk.append(this.file.name, record, false))
   }
 
-  /** Runs a callback of a write. Records its result, its changes to its arguments and, for a transaction, its calls. */
+  /**
+   * Runs a callback passed to a store write, as in `update(key, fn)` or `transaction(fn)`. Records its result, its changes to its
+   * arguments and a transaction's store calls, so that the write can be replayed after a restart without the callback.
+   */
   recordCallback(
     write: StoreWrite,
     given: unknown[],
@@ -117,12 +120,12 @@ export class WriteLog {
     return result
   }
 
-  /** Replays the durable writes, one after the other. */
+  /** Rebuilds the in-memory store after a restart, by replaying the writes that reached the disk, one after the other. */
   async restore(records: readonly LogRecord[]): Promise<void> {
     const { context, store, check } = this
     const durable = new Map<RecordedCall, StoreWrite>()
     for (const { [WRITE_STATE_KEY]: write } of records) {
-      // A transaction takes effect at its end.
+      // A transaction may be logged while it runs and again when it ends. It takes effect at its end, so it is replayed at the later position.
       if (write.callbackResults.some((result) => result?.nestedCalls.length)) durable.delete(write.call)
       durable.set(write.call, write)
     }
@@ -166,7 +169,7 @@ export class WriteLog {
     for (let i = from; i < result.nestedCalls.length; i++) {
       const nested = result.nestedCalls[i]
       const receiver = (given[nested.target] ?? this.store) as StoreMethods
-      // Errors are ignored: the original callback either handled them, or its own failure is recorded.
+      // Ignores errors of the replayed store call. The original callback either caught them, or threw, which is replayed below.
       const done = new Promise((resolve) =>
         resolve(receiver[nested.method](...restoreArguments(nested, () => {}))),
       ).catch(() => {})

@@ -2,17 +2,17 @@
 import type { ObservedWriteEffect } from './replay-check.js'
 import type { RecordedCall } from './values.js'
 
-/** The times and random numbers that a write has read. */
+/** The clock readings and random numbers that a store's write method used. Its replay after a restart gets the same values. */
 export type NondeterministicInputs = Partial<Record<'now' | 'random', number[]>>
 
-/** A call in the callback of a transaction. */
+/** A call made inside a store transaction's callback, such as `tx.put(…)` in `store.transaction((tx) => …)`. */
 export interface NestedCall extends RecordedCall {
-  /** The index of the call's receiver among the callback's arguments, or -1 for the store. */
+  /** The object whose method was called: an index into the transaction callback's arguments, or -1 for the store itself. */
   readonly target: number
   isAsync?: boolean
 }
 
-/** The effects of one invocation of a write's callback. Values are serialised to plain data. */
+/** The recorded effects of a callback passed to a store write, such as `fn` in `update(key, fn)`. Values are serialised to plain data. */
 export interface CallbackResult {
   readonly nestedCalls: readonly NestedCall[]
   readonly hasFailed: boolean
