@@ -6,11 +6,11 @@ export interface SizeParameter {
   readonly byDefault: number
   readonly least: number
   readonly most: number
-  /** The meaning of the number, in a few words. */
+  /** A short description of the parameter, such as "the number of acceptors". */
   readonly meaning: string
 }
 
-/** Parameters with their values. @public */
+/** The values of a model's size parameters, by name, such as `{ acceptors: 3 }`. @public */
 export type Sizes<Name extends string = string> = Readonly<Record<Name, number>>
 
 /** A variant of a model that contains a well-known bug. @public */
@@ -21,7 +21,7 @@ export interface ModelVariant<Name extends string = string> {
   readonly summary: string
   /** The property that the variant violates. */
   readonly violates: string
-  /** Parameters that the violation needs, if they differ from the defaults. */
+  /** The model sizes at which the bug shows, if they differ from the model's defaults. */
   readonly parameters?: Partial<Sizes<Name>>
   /** Returns the model with the bug. */
   model(parameters: Sizes<Name>): Model<any, any>
@@ -35,7 +35,7 @@ export interface Explorable<Name extends string = string> {
   readonly parameters: Readonly<Record<Name, SizeParameter>>
   /** Variants with bugs that model checking must find. */
   readonly variants: readonly ModelVariant<Name>[]
-  /** Returns the correct model. Use `buildModel` for unchecked parameters. */
+  /** Returns the model without any bug. It does not validate the parameters; `buildModel` does. */
   model(parameters: Sizes<Name>): Model<any, any>
 }
 

@@ -6,7 +6,10 @@ import { serializeState } from './state-sample.js'
 /** The number of explored states between two checks of the abort signal. */
 const PROGRESS_INTERVAL = 1 << 10
 
-/** The state limit of the second pass, which compares states by content if the model's `key` has merged different states. */
+/**
+ * The state limit of the second exploration. That one runs if the model's `key` gave different states the same key, and compares states by
+ * their full contents instead. The limit is raised to the state count of the first exploration.
+ */
 const EXACT_PASS_STATE_LIMIT = 50_000
 
 /**
@@ -38,8 +41,8 @@ export function explore<State, Action>(
 }
 
 /**
- * Like `explore`, in small portions. The generator yields the progress, so that its caller can do other work in between, and
- * end the exploration with the signal.
+ * Runs the model checker like `explore`, but pauses after each batch of states. The generator yields the progress, so that its caller can
+ * do other work in between, and end the exploration with the signal.
  *
  * @throws InputError for an option that is invalid for this model
  *
@@ -61,7 +64,8 @@ export function* exploring<State, Action>(
   if (first.violations.length > 0 || first.endedBy === 'interrupted') return first
   if (model.refine?.()) return yield* exploreInBatches(new Explorer(model, options), options)
   if (!explorer.hasMerged) return first
-  // A key may omit fields on purpose, and the full state space may be infinite. So the second pass counts only if it finds a violation.
+  // The model's `key` gave different states the same key, so explore again and compare full contents. The key may omit fields on purpose,
+  // and with them the state space may be infinite. So this pass is bounded, and its result is used only if it finds a violation.
   const states = Math.min(options.states ?? Infinity, Math.max(EXACT_PASS_STATE_LIMIT, first.states))
   const exact = { ...options, states, order: 'breadth', symmetry: false, reduction: false } as const
   const second = yield* exploreInBatches(new Explorer(keyByContents(model), exact), options)

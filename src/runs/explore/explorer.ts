@@ -24,7 +24,7 @@ interface FrontierEntry<State> {
   readonly depth: number
 }
 
-/** The waiting states, in the order in which they will be explored. */
+/** The states whose successors are still to be explored, in search order. */
 interface Frontier<State> {
   readonly size: number
   /** Adds the new successors of one state, in the order in which they were found. */
@@ -113,7 +113,7 @@ export class Explorer<State, Action> {
     this.sometimes = properties.filter(({ kind }) => kind === 'sometimes')
   }
 
-  /** Whether the key of the model is the same for states with different contents. */
+  /** Whether the model's `key` function has returned the same key for two states with different contents. */
   get hasMerged(): boolean {
     return this.sample?.hasMerged === true
   }
@@ -257,7 +257,7 @@ export class Explorer<State, Action> {
     if (stopAt === 'first' || (stopAt !== 'never' && stopAt.property === name)) this.ended = 'violation'
   }
 
-  /** Returns the keys on the path from this state back to an initial state. */
+  /** Yields the indexes of the states on the path from this state back to an initial state. */
   private *chainBack(index: number): Generator<number> {
     for (let at = index; at !== NO_PARENT; at = this.parents.get(at)) yield at
   }
@@ -308,7 +308,7 @@ function validateOptions<State, Action>(model: Model<State, Action>, options: Ex
     throw unknownWord('stopAt.property', stopAt.property, names, `a property of "${model.name}"`)
 }
 
-/** Creates a table for keys of the same type as this one. */
+/** Creates the table of visited states. The type of the first state's key, number or string, selects the implementation. */
 function createKeyTable(first: StateKey): KeyTable {
   return typeof first === 'number' ? new NumberTable() : new StringTable()
 }

@@ -1,6 +1,6 @@
 import type { Counterexample, Model, StateKey, Step } from './model.js'
 
-/** Returns the key of an action. */
+/** Returns the string or number that identifies an action: the model's `actionKey`, or else the action itself or its JSON. */
 export function getActionKey<State, Action>(model: Model<State, Action>, action: Action): StateKey {
   if (model.actionKey !== undefined) return model.actionKey(action)
   return typeof action === 'string' || typeof action === 'number' ? action : JSON.stringify(action)

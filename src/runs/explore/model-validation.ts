@@ -59,8 +59,9 @@ export function validateProperties<State>(
 }
 
 /**
- * Returns whether a returned string is a failure message. It is if it contains a word that the property wrote itself, unless it is a single
- * word and the property can also return false.
+ * Guesses whether a string returned by a property is a failure message, as in `ok || 'two leaders'`, or truthy data, as in `state.leader`.
+ * It is a message if it contains a word that comes from the property's code rather than from the state. A single word does not count if the
+ * property can also return false.
  */
 function isFailureMessage<State>(
   text: string,

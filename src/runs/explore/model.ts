@@ -25,23 +25,24 @@ export interface Model<State, Action = unknown> {
   /** Visits each successor of a state, in a fixed order, including successors equal to the state itself. */
   successors(state: State, visit: Visit<State, Action>): void
   key(state: State): StateKey
-  /** Returns the same state for all states that differ only in the names of interchangeable parts. Used if symmetry is requested. */
+  /** Maps all states that differ only in the names of interchangeable parts to one representative. Used with the option `symmetry`. */
   canonical?(state: State): State
   /**
-   * Returns the key of an action, if reduction is requested. From one state, each key must lead to only one state. Default: numbers and
-   * strings are their own keys, and all other actions use their JSON text.
+   * Returns the key of an action, for partial-order reduction (the option `reduction`). From one state, each key must lead to only one
+   * state. Default: numbers and strings are their own keys, and all other actions use their JSON text.
    */
   actionKey?(action: Action): StateKey
   /** Returns whether two possible actions lead to the same state in either order, and neither disables the other. */
   independent?(one: Action, other: Action): boolean
   /**
-   * Returns whether the successors of a state are explored. Other states are only counted, and the exploration is then bounded. Default:
-   * all states are within.
+   * Bounds the search, like a state constraint in TLC. If it returns false, the state is counted, but its successors are not explored, so
+   * the exploration is incomplete. Default: true for all states.
    */
   within?(state: State): boolean
   /**
-   * Called after an exploration without a violation. Returns whether the model had merged states that it now distinguishes, so that it must be
-   * explored again. Without this function, `explore` compares the contents of states.
+   * Lets the model switch to more precise state keys after an exploration that found no violation. Returns true if it did, because its old
+   * keys treated different states as equal; `explore` then starts again. Without this function, `explore` detects such keys itself, by
+   * comparing the contents of states.
    * @internal
    */
   refine?(): boolean
@@ -86,7 +87,7 @@ export interface ExploreOptions {
   readonly depth?: number
   /** The largest number of distinct states. Default: no limit. */
   readonly states?: number
-  /** Whether states that differ only in names, according to the model, are explored only once. Default: false. */
+  /** Whether to use symmetry reduction: states with the same `model.canonical` form are explored only once. Default: false. */
   readonly symmetry?: boolean
   /**
    * Whether to omit orders of independent actions that lead to the same states as other orders. This generates fewer successors, and finds

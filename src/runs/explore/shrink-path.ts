@@ -39,7 +39,7 @@ export function shrinkPath<State, Action>(
   }
 }
 
-/** Removes sequences of steps, the longest first. Returns undefined if none can be removed. */
+/** Shortens a counterexample by deleting ranges of consecutive steps, long ranges first. Returns undefined if none can be deleted. */
 function removeStepRanges<State, Action>(
   model: Model<State, Action>,
   found: Counterexample<State, Action>,
@@ -57,7 +57,7 @@ function removeStepRanges<State, Action>(
   return best === found ? undefined : best
 }
 
-/** Returns the path up to one of its states, followed by a nearer violation; undefined if there is none within a few steps. */
+/** Searches a few steps around each state of a counterexample for a shorter way to violate the same property; undefined if there is none. */
 function findShortcut<State, Action>(
   model: Model<State, Action>,
   { property, initial, path }: Counterexample<State, Action>,

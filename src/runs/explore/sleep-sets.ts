@@ -25,14 +25,14 @@ export class SleepSets<State, Action> {
   private readonly actions: Action[] = []
   /** The sleep sets that are not empty, by state. */
   private readonly asleep = new Map<number, ActionIndexes>()
-  /** The actions that an explored state still has to take, by state. */
+  /** For each state that must be expanded again, the actions that were skipped earlier but have since left its sleep set. */
   private readonly again = new Map<number, Set<number>>()
   private readonly expanded = new Set<number>()
   /** The sleep set of the current state, followed by the actions taken from it in this expansion. */
   private sleeping: number[] = []
   private slept = 0
   private todo: ReadonlySet<number> | undefined
-  /** For each action, the last expansion (`round`) in which it occurred. */
+  /** For each action, the number (`round`) of the last state expansion that offered it. Detects an action offered twice by one state. */
   private readonly seen: number[] = []
   private round = 0
   private kept = 0

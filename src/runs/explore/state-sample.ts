@@ -3,13 +3,13 @@ import { structureKey } from '../../checks/check/values.js'
 import { readModelResult } from './model-validation.js'
 import type { Model } from './model.js'
 
-/** The number of states whose contents are kept, and the number of comparisons with them. */
+/** The number of states whose full contents are stored, and the limit on comparing them with later states that have the same key. */
 const MAX_SAMPLED_STATES = 500
 const MAX_COMPARISONS = 2000
 
 /** Keeps the contents of the first states, to detect a `key` that merges different states or a `successors` that mutates its argument. */
 export class StateSample<State> {
-  /** Whether two states with one key have differed. For example, `JSON.stringify` gives `{}` forevery Set. */
+  /** Whether two different states have had the same key. For example, a key from `JSON.stringify` has `{}` for every Set. */
   hasMerged = false
   private readonly contents: (string | undefined)[] = []
   private comparisons = 0
@@ -29,7 +29,7 @@ export class StateSample<State> {
     }
   }
 
-  /** Runs the exploration of a state. @throws InputError if this changes the state */
+  /** Calls `explore`, which visits the successors of a state. @throws InputError if the call mutates the state */
   exploring(state: State, index: number, explore: () => void): void {
     const before = index < MAX_SAMPLED_STATES && serializeState(state)
     explore()

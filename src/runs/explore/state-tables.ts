@@ -1,12 +1,12 @@
 import { invalidValue } from '../../engine/input/index.js'
 import type { StateKey } from './model.js'
 
-/** All known keys, numbered from 0 in the order of their insertion. */
+/** The keys of all states that the model checker has found, indexed from 0 in insertion order. */
 export interface KeyTable<Key extends StateKey = StateKey> {
   readonly size: number
-  /** Adds a key. Returns its number, or `~number` if the key is already known. */
+  /** Adds a state key. Returns its new index, or the negative number `~index` if the key is already present. */
   add(key: Key): number
-  /** Returns the number of a key, or -1 for an unknown key. */
+  /** Returns the index of a state key, or -1 if it is absent. */
   find(key: Key): number
   at(index: number): Key
   /** The memory of the table, in bytes. */
@@ -22,7 +22,7 @@ const EMPTY_SLOT = 0
 export class NumberTable implements KeyTable<number> {
   size = 0
   private keys = new Float64Array(1 << 6)
-  /** The index of each key plus one; 0 marks an empty slot. */
+  /** The hash table's slots. Each holds an index into `keys` plus one, so that 0 can mark an empty slot. */
   private slots = new Int32Array(1 << 7)
 
   add(key: number): number {
@@ -57,7 +57,7 @@ export class NumberTable implements KeyTable<number> {
   /** Returns the slot that contains a key, or the free slot for it. */
   private slotOf(key: number): number {
     const mask = this.slots.length - 1
-    // The key is split into two halves for bit operations. `| 0` rounds the upper half down, which is exact for all integer keys.
+    // Bit operations see only 32 bits and a key has up to 53, so its low and high parts are hashed separately.
     let hash = Math.imul(key | 0, 0x9e3779b1) ^ Math.imul((key / 0x1_0000_0000) | 0, 0x85ebca6b)
     hash = Math.imul(hash ^ (hash >>> 15), 0xc2b2ae35)
     let slot = (hash ^ (hash >>> 13)) & mask

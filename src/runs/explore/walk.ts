@@ -17,7 +17,7 @@ export interface WalkOptions {
 
 /** The result of random walks. @public */
 export interface Walks<State = unknown, Action = unknown> {
-  /** The number of walks, including the last one. */
+  /** The number of random walks that were made, including the one that found a violation. */
   readonly walks: number
   /** The total number of steps. */
   readonly steps: number

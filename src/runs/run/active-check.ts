@@ -6,11 +6,13 @@ import { InputError, findThrowLocation, withCode, appendLocation } from '../../e
 import { formatThrown } from './violations.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 
-/** A check or a `sometimes` state, with its monitor for one run. */
+/** A check or a `sometimes` state (a coverage goal), together with the monitor object that evaluates it during one run. */
 export class ActiveCheck<M extends Monitor | SometimesMonitor> {
   readonly name: string
   readonly monitor: M
-  /** The return value that marked a `sometimes` state as reached, if it came from the hook's first call. */
+  /**
+   * The value with which a `sometimes` predicate held on its very first call. It is kept to warn about a string that is truthy by accident.
+   */
   firstReturnValue: unknown
   private readonly origin: DefinitionSite | undefined
 
@@ -68,7 +70,7 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     // Warn only about user-defined checks: built-in checks have `reaches`, and protocol checks have a `kind`.
     const isUnheard =
       (kind ?? reaches ?? own) === undefined && kinds.length > 0 && !kinds.some((one) => noted.has(one))
-    // A check without hooks is valid if its purpose is to extend the recovery phase.
+    // A check without hooks is valid if it only keeps the run going for longer after the faults have ended.
     const isEmpty = !fairPhase && !('waits' in monitor) && !REPORTING_HOOKS.some((hook) => monitor[hook])
     return this.placed([
       ...(isEmpty
@@ -96,7 +98,7 @@ export class ActiveCheck<M extends Monitor | SometimesMonitor> {
     const place = this.origin?.place
     const who = this.field === 'checks' ? `the check ${this.name}` : `the state "${this.name}"`
     const location = place === undefined ? '' : `. See ${place}`
-    // The warning code stays at the end, after the source location.
+    // Insert the source location before a trailing warning code such as `[check-without-notes]`.
     return found.map((text) => `${who} ${text}`.replace(/( \[[a-z\d-]+\])?$/, (code) => location + code))
   }
 }

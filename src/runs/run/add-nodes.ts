@@ -8,9 +8,10 @@ import { GLOBALS_USE } from '../../engine/kernel/member-state.js'
 import type { SimulationOptions } from './simulation-options.js'
 
 /**
- * Adds the servers and clients of a scenario to a world. Returns their disks.
+ * Adds the servers and clients of a scenario to the simulation. Returns their disks.
  *
- * @param faults - determine which nodes get a twin (a second instance with the same name). With a story, all servers get one if the fault model allows twins
+ * @param faults - determine which nodes get a twin (a second instance with the same name). A scripted test may ask for a twin at any time,
+ * so there all servers get one if the fault model allows twins
  */
 export function addNodes(
   world: World,

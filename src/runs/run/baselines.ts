@@ -7,7 +7,10 @@ import type { RunResult } from './run-result.js'
 /** Transforms the scenario options for one run. */
 export type OptionsTransform = (parts: ScenarioOptions) => ScenarioOptions
 
-/** Caches each scenario's last baseline run without requests. That run does not depend on the seed, so programs need not be loaded twice per run. */
+/**
+ * Caches each scenario's last idle baseline: a run without client requests, with which a check compares the real run. It is the same for
+ * all seeds, and the cache avoids loading the programs under test twice per seed.
+ */
 const idleBaselineCache = new WeakMap<
   Scenario,
   { key: string; mutant: Mutant | undefined; view: RunView | undefined }

@@ -24,15 +24,15 @@ export interface ClientLoad {
 
 /** Runs the operations of one client, one after the other, and records their outcomes. */
 export class ClientDriver {
-  /** The time of the last `ok` response, ms. */
+  /** The time of the client's first `ok` response to a request sent after the faults ended, ms. */
   answered: number | null = null
   /** The next operation of the plan; undefined after the last one. */
   private upcoming: PlannedOperation | undefined
   private operations: Iterator<PlannedOperation, void> = [].values()
-  /** The requests of a story that have not begun, and the one in progress. */
+  /** The queued requests from a scripted test. `request` is the one in progress. */
   private readonly requests: StoryRequest[] = []
   private request: StoryRequest | undefined
-  /** The number of operation ids that the story has used. The ids of planned operations are offset by this number. */
+  /** The number of operation ids that the scripted test has used. The ids of planned operations are offset by this number. */
   idsOfStory = 0
   private open: number | null = null
   private nextProbe: (() => unknown) | null = null
@@ -43,13 +43,16 @@ export class ClientDriver {
   private probeId = 1_000_000_000
   /** The start of the current or the last operation. */
   private begun: Micros = 0
-  /** The earliest time of the next recovery probe. */
+  /** The earliest time at which the client may send its next request to test recovery. */
   private probeFrom: Micros = 0
   private incarnations = 0
-  /** The serial number of the scheduled operation start, if any. Starts with lower numbers are cancelled. */
+  /** Identifies the scheduled callback that will start the next operation; null if there is none. Callbacks with another number do nothing. */
   private due: number | null = null
   private schedules = 0
-  /** The scheduler sequence number that the next operation would have had if the plan had listed it. */
+  /**
+   * The event queue's tie-breaking number, reserved when the client became idle. An operation that is added during the run uses it, so that
+   * events have the same order in a replay, where the operation is known in advance.
+   */
   private sequence = 0
   private cause = NONE
   private idle: (() => void) | undefined
@@ -62,7 +65,7 @@ export class ClientDriver {
     private readonly operates: (isBegun: boolean, step: OperationStep) => void,
   ) {}
 
-  /** Adds a request of a story. It begins when the earlier ones have ended. */
+  /** Queues a request from a scripted test. It is sent when the client's earlier requests have ended. */
   ask(request: StoryRequest): void {
     this.world.actFirst(() => {
       this.requests.push(request)
@@ -70,7 +73,10 @@ export class ClientDriver {
     })
   }
 
-  /** Makes the client send only recovery probes, until one gets an `ok` response. With a load, the client keeps sending at the load's times. */
+  /**
+   * Drops the remaining planned operations, and sends requests from `draw` until one succeeds, to test recovery. If `load` is given, the
+   * client keeps sending after a success, at the times that `load` chooses.
+   */
   probe(draw: () => unknown, load?: ClientLoad): void {
     this.load = load
     this.upcoming = undefined
@@ -80,7 +86,7 @@ export class ClientDriver {
     this.next()
   }
 
-  /** Ends the probes or the load. An operation in progress continues. */
+  /** Stops sending the requests that test recovery. An operation in progress continues. */
   stopProbing(): void {
     this.nextProbe = null
     this.due = null
@@ -152,7 +158,7 @@ export class ClientDriver {
       if (this.load === undefined) this.nextProbe = null
     }
     this.load?.ended(this.input, this.begun, outcome === 'ok')
-    // A client that fails without any delay would otherwise repeat its request for ever at the same time.
+    // Delay the retry of a request that ended instantly. Otherwise the client would retry forever, and virtual time would never advance.
     this.probeFrom = this.probing && now === this.begun ? now + RETRY_DELAY : now
     this.probing = false
     this.next()
@@ -212,7 +218,7 @@ export class ClientDriver {
     this.begun = world.now
     this.input = input
     this.operates(true, { client: node.id, input })
-    // A story has seen the responses of all clients, so its next request is not concurrent with their operations.
+    // A scripted test has seen all earlier responses, so the history must order its request after them, even at the same timestamp.
     if (this.request !== undefined) this.history.separate(toMillis(world.now))
     this.open = this.history.invoke(this.process, input, toMillis(world.now))
     world.invoke(

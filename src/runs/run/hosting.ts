@@ -1,6 +1,7 @@
 /**
- * The interface through which hosted programs take part in runs and campaigns. `src/hosting/plug-in.ts` implements it. The process of each
- * program carries that object, so the core finds it in the scenario and imports nothing.
+ * The plug-in interface for hosted programs: real applications, such as an HTTP server, that run inside the simulator.
+ * `src/hosting/plug-in.ts` implements it. The plug-in is attached to each program's process factory, so the runner finds it in the scenario
+ * and need not import `src/hosting`.
  */
 import type { Check, Recovery } from '../../checks/check/index.js'
 import type { HistoryRecorder } from '../../checks/history/index.js'
@@ -16,13 +17,13 @@ import type { SimulationOptions } from './simulation-options.js'
 import type { Strategy } from './strategies/strategy.js'
 import type { ScenarioInstance } from './scenario-instance.js'
 
-/** The properties of a scenario's processes to which the search adapts. */
+/** The ways in which real programs differ from processes written against `Env`. The search for failing seeds adapts to them. */
 interface HostingTraits {
   /** Whether a run may take seconds. The search then makes few runs, and records details at once instead of rerunning. */
   readonly isCostly: boolean
   /** Whether each node has its own modules and options. Nodes then share no variables, expose no state, and are not interchangeable. */
   readonly isIsolated: boolean
-  /** Whether incidents may last longer than the scenario. */
+  /** Whether an incident (a generated production-style outage) may last longer than the scenario's `duration`. */
   readonly hasLongIncidents: boolean
   /** The largest number of restarts that are drawn during one run. */
   readonly mostRestarts: number
@@ -33,7 +34,7 @@ export interface HostingPlugIn extends HostingTraits {
   watch(site: ProgramWatchContext): ProgramWatch
   /** Adds to a trace the data that reports need to decode the programs' messages. */
   inspect(trace: Trace, parts: ScenarioOptions): void
-  /** Returns the outcome for users. It may repeat the run to find the lines that explain a violation. */
+  /** Adds diagnostics to the outcome of a run. It may repeat the run to find the source lines that explain a violation. */
   explain(
     outcome: RunOutcome,
     parts: ScenarioOptions,
@@ -41,21 +42,25 @@ export interface HostingPlugIn extends HostingTraits {
     again: (changes: SimulationOptions) => Promise<RunOutcome>,
   ): Promise<RunOutcome>
 
-  /** Returns the default strategy. */
+  /** Returns the default strategy for generating each seed's faults and requests. */
   portfolio(parts: ScenarioOptions): Strategy
-  /** The strategy with the name `incidents`. */
+  /** The search strategy named `incidents`, which generates production-style outages. */
   readonly incidents: Strategy
   readonly smokeTest: SmokeTesting
-  /** Returns the plans of the standard outages. */
+  /** Returns a plan for each predefined outage test, with the name of the outage and the affected node. */
   outages(subject: ScenarioInstance): Promise<readonly { outage: string; node: string; plan: Plan }[]>
   /**
-   * Returns the database groups that a campaign must reach, and a message that suggests additional incident kinds.
+   * Returns data for the summary of a multi-seed campaign: the groups of database nodes that its runs must have reached, and a hint about
+   * more kinds of outages to enable.
    *
    * @param strategies - the names of the strategies that have planned its runs
    */
   conclude(parts: ScenarioOptions, strategies: readonly string[]): { databases: string[][]; offer?: string }
 
-  /** Has the type `CampaignHooks` of `src/tools/campaign/hooks.ts`, which this layer cannot name. */
+  /**
+   * The hooks for multi-seed campaigns. Their type is `CampaignHooks` of `src/tools/campaign/hooks.ts`, which this lower layer may not
+   * import.
+   */
   readonly forTools: object
 }
 
@@ -74,15 +79,18 @@ export interface ProgramWatchContext {
   readonly options: SimulationOptions
 }
 
-/** Watches the programs of one run. */
+/** Observes the real programs under test during one run. */
 export interface ProgramWatch extends Pick<WorldListener, 'sent' | 'noted'> {
-  /** Set if this observer decides the run's verdict. Only these checks then apply, and `settle` replaces the recovery phase. */
+  /**
+   * Set if this observer decides the run's verdict. Its `checks` then replace the scenario's, and `settle` runs instead of the usual
+   * fault-free phase at the end.
+   */
   readonly judge?: { readonly checks: readonly Check[]; settle(site: RunComponents): Promise<void> }
   /** Called in a run with a trace, after each event of a node. */
   looked(node: SimNode, trace: Trace, events: number): void
   /** Called before the end-of-run checks, because those may end the programs' transactions. */
   beforeChecks(): void
-  /** Returns the observations of the run, and may add violations to the monitors. */
+  /** Returns what was observed of the programs, such as their HTTP traffic. It may also report violations. */
   end(site: RunComponents, recovery: Recovery | undefined): Pick<RunOutcome, 'traffic' | 'observed'>
 }
 
@@ -93,7 +101,7 @@ export const DEFAULT_HOSTING_TRAITS: HostingTraits = {
   mostRestarts: Infinity,
 }
 
-/** Returns a scenario's plug-in for hosted programs. Processes that use `Env` need no plug-in, so their scenario gets only the default traits. */
+/** Returns the plug-in that runs a scenario's real programs. If all processes are written against `Env`, returns only the default traits. */
 export const getHosting = ({ servers, clients }: ScenarioOptions): HostingTraits & Partial<HostingPlugIn> =>
   (findHostingPlugIn([servers.process, clients?.process]) as HostingPlugIn | undefined) ??
   DEFAULT_HOSTING_TRAITS

@@ -1,4 +1,4 @@
-/** Decides during a run when clients send their requests. The result lists them in its plan, which therefore gives the same run. */
+/** Decides during a run when clients send their requests. The chosen times are saved in the result's plan, so that it replays the same run. */
 import type { FaultTrigger } from '../../engine/faults/live/fault-triggers.js'
 import { type RunContext, drawSubset } from '../../engine/faults/live/run-context.js'
 import {
@@ -15,16 +15,22 @@ import { getRequestSignature, type RequestSupply, collectPrimitives } from './tr
 
 type RequestPreference = 'read' | 'write' | 'any'
 
-/** The client modes: which requests clients send between probes. Each mode lasts a few server timeouts. */
+/** The kinds of background requests that clients may send. The mode is redrawn after 1 to 4 failure-detection timeouts. */
 const CLIENT_MODES: readonly (RequestPreference | 'nothing')[] = ['nothing', 'read', 'write', 'any']
 
-/** The fraction of runs in which clients send only probes. */
+/** The fraction of runs without background requests. Clients then send only probes: one write, followed by reads from different servers. */
 const PROBES_ONLY_PROBABILITY = 0.5
 
-/** The fraction of probes that write to the server whose role changed. The rest write to the client's current server, often the former leader. */
+/**
+ * The probability that the write after a role change goes to the server whose role changed. Otherwise it goes to the client's current
+ * server, often the former leader.
+ */
 const TARGETED_PROBE_PROBABILITY = 0.6
 
-/** The maximum time between probes, in server timeouts. It lets servers time out on each other while no client writes. */
+/**
+ * The maximum time between two probes (a write followed by reads), in multiples of the servers' failure-detection timeout. The gap is long
+ * enough for that timeout to expire while no client writes.
+ */
 export const PROBE_PERIOD = 2.5
 
 /** The number of upcoming requests from which a client chooses. The client skips the requests before the chosen one. */
@@ -50,16 +56,16 @@ interface LiveClient {
  * writes to that server, and then each client reads from a different server.
  */
 export class LiveClients {
-  /** The operations with fixed times, and those that were sent so far. */
+  /** The operations for the result's plan: those whose times were fixed in advance, and those that this class has sent so far. */
   readonly operations: PlannedOperation[]
   private readonly supplied: readonly PlannedOperation[]
   private readonly clients: ReadonlyMap<NodeId, LiveClient>
   private readonly random: RandomStream
-  /** The clients with a probe write in progress, and the target server of each. */
+  /** The clients whose write is in progress and will be followed by reads, each with the server that it writes to. */
   private readonly writers = new Map<LiveClient, NodeId | undefined>()
   /** The values of the last write, such as its key. Reads with the same values are preferred. */
   private focus: readonly unknown[] = []
-  /** For leader changes and for restarts, the time until which they trigger no additional probe. */
+  /** The end of the cooldown during which another leader change, or another restart, triggers no new client requests. */
   private readonly resting = new Map<FaultTrigger['cause'], number>()
   private lastId: number
   private left: number
@@ -91,7 +97,7 @@ export class LiveClients {
     )
   }
 
-  /** Starts the clients. Plan times are relative to `origin`. @param ofStory - the operations that the story has sent */
+  /** Starts the clients. Plan times are relative to `origin`. @param ofStory - the operations that the test script has already sent */
   beginAt(origin: Micros, ofStory: readonly { readonly input: unknown }[]): void {
     const { random, supply } = this
     this.origin = origin
@@ -134,7 +140,10 @@ export class LiveClients {
     this.at(this.lastProbe + period, () => this.probeRegularly())
   }
 
-  /** Schedules a probe after about a round trip, which a new leader needs before it serves. Handling a probe looks like a role change, so a cooldown follows. */
+  /**
+   * Schedules a probe (a write followed by reads) about one round trip from now, when a new leader is ready to serve. Replicating the write
+   * can itself look like a leader change, so a cooldown keeps it from triggering the next probe.
+   */
   private probeSoon({ node: server, cause }: FaultTrigger): void {
     const { timeout, roundTrip } = this.supply
     if (this.now < (this.resting.get(cause) ?? 0)) return
@@ -148,7 +157,7 @@ export class LiveClients {
     const { world } = this
     this.lastProbe = this.now
     const idle = this.random.shuffle([...this.clients.values()].filter(({ driver }) => driver.isIdle))
-    // A custom client chooses its server itself.
+    // Prefer a client that last contacted this server, because a user-defined client cannot be told which server to use.
     const asksThere = ({ id }: LiveClient): boolean => world.nodeIds[world.nodeNamed(id).contacted] === server
     const writer = [...idle.filter(asksThere), ...idle].find((one) => this.send(one, 'write', server))
     if (writer === undefined) this.readAll(server)
@@ -160,14 +169,17 @@ export class LiveClients {
     if (this.writers.delete(client)) this.readAll(server)
   }
 
-  /** @param written - the server that received the write, and is therefore the least likely to return a stale value */
+  /**
+   * Makes each idle client read from a different server.
+   * @param written - the server that received the write; it is asked last, because it is the least likely to be stale
+   */
   private readAll(written: NodeId | undefined): void {
     const servers = this.random.shuffle(this.world.nodesOf('server').filter((id) => id !== written))
     for (const client of this.clients.values())
       if (this.send(client, 'read', servers.at(-1) ?? written)) servers.pop()
   }
 
-  /** Returns whether the client has sent a request. */
+  /** Sends a request of the wanted kind if the client is idle and has one left. Returns whether it did. */
   private send(client: LiveClient, wanted: RequestPreference, server?: NodeId): boolean {
     const at = toMillis(this.world.now - this.origin + 1)
     if (this.left === 0 || !client.driver.isIdle || at >= this.duration) return false

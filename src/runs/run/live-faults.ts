@@ -17,7 +17,10 @@ import { shiftFault } from './story/plan-times.js'
 import { getHosting } from './hosting.js'
 import { STORAGE_STALLS } from '../../engine/kernel/storage-event.js'
 
-/** Returns whether faults may be added to a run in progress. They may not if a check has a baseline run, which needs all faults in advance. */
+/**
+ * Returns whether faults may be added to a run in progress. They may not if a check compares the run with a baseline run, which needs all
+ * faults in advance.
+ */
 export function canAddLiveFaults({ checks }: ScenarioOptions): boolean {
   return checks.every(({ baseline }) => baseline === undefined)
 }
@@ -45,9 +48,9 @@ function canSlowAnyDisk({ faults, faultModel = defaultFaultModel }: ScenarioOpti
   )
 }
 
-/** The faults and settings that are drawn during a run. */
+/** Generates faults and random configuration values while a run executes, rather than in advance. */
 export class LiveFaults {
-  /** In the order in which a plan must list them. */
+  /** The faults generated so far, in the order in which a plan must list them to replay the run. */
   readonly added: Fault[] = []
   readonly settings: SeededSettings
   readonly adversary: Adversary | undefined
@@ -65,15 +68,15 @@ export class LiveFaults {
     const servers = serverIds(parts)
     const clients = clientIds(parts)
     const bounds = { nodes: [...servers, ...clients], duration }
-    // The digest depends on the order of fields, so faults take the form that they have when they are read from a plan.
+    // Normalise the fault as if it were read from a saved plan. The run's hash depends on field order, and must be the same in a replay.
     const add = (drawn: Fault): Fault => {
-      // The values of settings come from the user's code.
+      // A `setting` entry holds a configuration value from the user's code, so it needs full validation.
       const fault =
         drawn.fault === 'setting' ? validateFault(drawn, bounds, 'faults') : normalizeFault(drawn, bounds)
       this.added.push(fault)
       return fault
     }
-    // During a story, a rare code path is taken only if the scenario lists it.
+    // While a test script runs, rarely enabled code paths stay off, except those that the scenario's `faults` name.
     const listed = parts.story ? listSettingFaults(parts.faults).map(({ name }) => name) : []
     let mayStall: boolean | undefined
     this.settings = new SeededSettings(planned, {
@@ -85,7 +88,8 @@ export class LiveFaults {
       used: (fault, isDrawn) => injector.note(isDrawn ? add(fault) : fault),
     })
     if (parts.schedules === false) this.settings.valueOf(GOROUTINE_DELAYS.longest, [0])
-    // With `plan.supply`, clients need the adversary only to detect role changes and restarts.
+    // If request times are chosen during the run (`supply`), an `Adversary` is needed even without a fault generator: it tells the clients
+    // about role changes and restarts.
     const { generator, nemesis = 0, usage } = live ?? {}
     if (generator === undefined && supply === undefined) return
     const { groups } = parts.servers

@@ -1,6 +1,6 @@
 import type { ScenarioInstance } from './scenario-instance.js'
 
-/** Memoises `observe` by scenario, mutant and parameters. The cache affects only speed. */
+/** Memoises `observe` by scenario, mutant (deliberately buggy variant) and parameters. The cache affects only speed. */
 export function memoiseByScenario<T, S extends ScenarioInstance = ScenarioInstance>(
   observe: (subject: S) => Promise<T>,
 ): (subject: S) => Promise<T> {

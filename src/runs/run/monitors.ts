@@ -39,7 +39,7 @@ import { createWaitPredicate } from './wait-predicate.js'
 import { ActiveCheck } from './active-check.js'
 import type { DefinitionSite } from '../../checks/check/definition-site.js'
 
-/** Tells the adapters of test runners whether an assertion belongs to a check. */
+/** Whether a check's callback is running. The test runner adapters read it to tell whether an assertion was made inside a check. */
 export const currentCheck = { isRunning: false }
 
 type AnyActiveCheck = ActiveCheck<Monitor> | ActiveCheck<SometimesMonitor>
@@ -47,7 +47,7 @@ type AnyActiveCheck = ActiveCheck<Monitor> | ActiveCheck<SometimesMonitor>
 /** A callback of a check's monitor. */
 interface MonitorHook {
   readonly watcher: AnyActiveCheck
-  /** Whether the hook detects a `sometimes` state rather than a violation. */
+  /** Whether the hook detects a coverage goal (a `sometimes` state) rather than a violation. */
   readonly isOfState: boolean
   readonly call: (given?: unknown, kind?: string, data?: unknown) => unknown
   calls: number
@@ -62,20 +62,23 @@ export class Monitors {
   errorStack: string | undefined
   readonly undecided: string[] = []
   readonly reached = new Set<string>()
-  /** The `sometimes` states that depend on notes which the processes are not required to emit. */
+  /** The coverage goals (`sometimes` states) that need not be reached, for example because they rely on optional `env.note` calls. */
   readonly optionalStates: string[] = []
-  /** Warnings about possible mistakes in the story, and about story names and filters that matched nothing. */
+  /** Warnings for a scripted test. `doubts` are likely mistakes; `idle` are timer names, message types and filters that matched nothing. */
   readonly storyWarnings = { doubts: new Set<string>(), idle: new Set<string>() }
   /** The error of the first check that returned a value of the wrong type. The run then has no verdict. */
   unusable: InputError | undefined
   overdue: RunOutcome['overdue']
   private readonly vacuousChecks: string[] = []
   private readonly views: CurrentNodeView[]
-  /** The version of each node at its last check. */
+  /** Each node's `version` when the checks last saw it. A different value means that its disk has changed or it has restarted. */
   private readonly versions: number[]
   private readonly checks: ActiveCheck<Monitor>[] = []
   private readonly states: ActiveCheck<SometimesMonitor>[] = []
-  /** The hooks of the checks, followed by those of the `sometimes` states. `wrote` includes the `changed` hooks. */
+  /**
+   * The callbacks for each event type: those of checks, then those of coverage goals. A disk write is a change too, so the list `wrote`
+   * also contains the `changed` callbacks.
+   */
   private readonly hooks: Record<HookName, MonitorHook[]> = {
     changed: [],
     wrote: [],
@@ -86,7 +89,7 @@ export class Monitors {
     end: [],
   }
   private readonly operating: NonNullable<Monitor['operates']>[] = []
-  /** The hooks that receive each kind of note. */
+  /** Caches which check callbacks subscribe to each kind of `env.note`. */
   private readonly receiversByKind = new Map<string, readonly MonitorHook[]>()
   private readonly notedKinds = new Set<string>()
   private readonly run: { -readonly [K in keyof RunView]: RunView[K] }
@@ -152,7 +155,7 @@ export class Monitors {
     )
   }
 
-  /** Returns the functions that the world calls for each message, if any check needs messages. */
+  /** Returns the listeners that pass sent and received messages to the checks. Each is omitted if no check uses it. */
   messageListeners(): Pick<WorldListener, 'sent' | 'received'> {
     const { sent, received } = this.hooks
     return {
@@ -224,7 +227,7 @@ export class Monitors {
     for (const call of this.operating) call(isBegun, step)
   }
 
-  /** Returns whether a check waits for an event. */
+  /** Returns whether any check still waits for something to happen, so that the run must continue. */
   wait(): boolean {
     const acting = this.world.turn.beginLooking()
     const waits = this.hooks.waits.some(({ watcher, call }) => {
@@ -245,9 +248,9 @@ export class Monitors {
 
   /** Reports an error of the user's code as a violation. The message names the line that threw. */
   uncaught(check: string, who: string, error: unknown, node?: SimNode): void {
-    // The error is a mistake in the test, such as a ready-made fault that does not fit its node.
+    // `isUnusable` marks a mistake in the test rather than a bug in the system, such as a predefined fault that cannot apply to its node.
     if ('isUnusable' in Object(error)) this.unusable ??= error as InputError
-    // If source maps are active, the first access to a stack runs code of the host.
+    // The first read of `error.stack` may run source map code, which must not count as the activity of a simulated node.
     this.add(
       outsideHandlers(() => createErrorViolation(check, who, error, node)),
       node,
@@ -335,8 +338,8 @@ export class Monitors {
   }
 
   /**
-   * Reports an error of a check, which is not an error of the checked process. The check is not called again, because its state may be
-   * invalid.
+   * Reports an exception in a check's own code, as opposed to one in the system under test. The check is then disabled for this run,
+   * because its state may be invalid.
    */
   private threw(watcher: AnyActiveCheck, error: unknown, node?: SimNode): void {
     outsideHandlers(() => {

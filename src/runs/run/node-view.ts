@@ -3,8 +3,8 @@ import type { MessageView, NodeView } from '../../checks/check/index.js'
 import { isCallMessage, type Micros, type SimNode, toMillis } from '../../engine/kernel/index.js'
 
 /**
- * The view of a node for checks. It always shows the current state. Checks use views after every event, so all views have the same class,
- * whose getters an engine compiles to direct reads.
+ * The read-only object through which checks inspect a node's current state. Checks read it after every event, so it is a single class whose
+ * getters the JIT compiler can inline.
  */
 export class CurrentNodeView implements NodeView {
   readonly id: string
@@ -57,7 +57,7 @@ export class CurrentNodeView implements NodeView {
 
   get process(): unknown {
     const { process } = this.#node
-    // Checks see a cluster member as running only once its state is available.
+    // A cluster member that is still starting has no state to inspect yet, so checks get null, as for a node that is down.
     return this.#isOfCluster && (process as HostedProcess | null)?.isStarting ? null : process
   }
 

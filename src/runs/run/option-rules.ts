@@ -5,7 +5,7 @@ import { isScenario } from '../scenario/scenario.js'
 /** Validates an option and returns its normalised value; undefined if the option is absent. @throws InputError */
 export type OptionValidator = (found: unknown, field: string) => unknown
 
-/** The maximum number of seeds in a campaign that returns a verdict. */
+/** The maximum number of seeds that one test may run to reach its verdict. */
 export const MAX_SEEDS = 1e9
 
 /**
@@ -68,13 +68,13 @@ export const getField = (value: unknown, name: PropertyKey): unknown =>
 export const hasMethod = (value: unknown, name: PropertyKey): boolean =>
   typeof getField(value, name) === 'function'
 
-/** Like `invalidValue`, but names a promise, which would be printed as `{}`. */
+/** Creates the error for an invalid option. A promise gets a hint about the missing `await`, because it would otherwise be printed as `{}`. */
 const invalidOption = (field: string, expected: string, found: unknown): InputError =>
   isPromise(found)
     ? new InputError(field, `${field} must be ${expected}, but got a promise without await.`, '')
     : invalidValue(field, expected, found)
 
-/** Returns the rule for a field that must be present. */
+/** Returns a validator for a required option. */
 export const requiredRule =
   (expected: string, accepts: (found: unknown) => boolean): OptionValidator =>
   (found, field) => {
@@ -82,7 +82,7 @@ export const requiredRule =
     throw invalidOption(field, expected, found)
   }
 
-/** Returns the rule for a field that may be absent or null. */
+/** Returns a validator for an option that may be absent or null. */
 export function optionalRule(expected: string, accepts: (found: unknown) => boolean): OptionValidator {
   const rule = requiredRule(expected, accepts)
   return (found, field) => (found === undefined || found === null ? undefined : rule(found, field))
@@ -112,7 +112,7 @@ export const booleanRule = optionalRule('true or false', (found) => typeof found
 export const functionRule = optionalRule('a function', (found) => typeof found === 'function')
 export const stringRule = optionalRule('a string', (found) => typeof found === 'string')
 export const objectRule = optionalRule('an object', (found) => isObject(found) && !isPromise(found))
-/** The rule for a field that other code checks, or that only seedbed sets. */
+/** A validator that accepts anything. It is for options that are validated elsewhere, or that only seedbed sets. */
 export const anyValueRule: OptionValidator = (found) => found
 
 export const signalRule = optionalRule(
@@ -125,10 +125,10 @@ const isMutant = (found: unknown): boolean =>
 
 export const mutantRule = requiredRule('a mutant, such as one of `mutants` of seedbed/scenarios', isMutant)
 
-/** The options that select the code of a run. */
+/** Validators for the options that select what is run: scenario parameters, mutant and search strategy. */
 export const VARIANT_OPTION_RULES = {
   parameters: objectRule,
-  // `isBroken && mutant` gives false.
+  // Treat false as absent, so that users can write `mutant: isBroken && mutant`.
   mutant: (found, field) =>
     found === undefined || found === null || found === false ? undefined : mutantRule(found, field),
   strategy: optionalRule(

@@ -25,19 +25,22 @@ const DEFAULT_GRACE_MS = 1000
 /** The retry delays for a membership change: after a member rejected it, and after a member did not respond. */
 const RETRY_MS = { refused: 250, unanswered: 5000 }
 
-/** The argument of a command. */
+/** The options of a cluster command, such as `join` or `deploy`. */
 interface CommandOptions {
   readonly version?: string
   readonly strategy?: string
   readonly grace?: number
-  /** Limits the number of members, also in a plan from which shrinking has removed other commands. */
+  /**
+   * The minimum and maximum cluster size. A command that would exceed them is skipped, which matters once shrinking has removed other
+   * commands.
+   */
   readonly between?: readonly [number, number]
 }
 
 /** A coroutine that yields a description of what it is waiting for. */
 type ClusterTask<Result = void> = Generator<string, Result>
 
-/** The last request to a member to accept a change. */
+/** The latest request that asked one cluster member to accept a join or a leave. */
 interface MembershipRequest {
   readonly incarnation: number
   readonly at: number
@@ -84,7 +87,10 @@ export class Orchestrator {
     return CLUSTER_COMMANDS.includes(command) && this.roles.some(({ names }) => names.includes(node))
   }
 
-  /** Returns whether to skip a fault. With `mostDown`, faults must not stop a server during a command, because the command may stop another server. */
+  /**
+   * Returns whether to skip a fault that would stop a server during a cluster command such as `deploy`. The command may stop a server too,
+   * and both together could exceed the limit `mostDown`.
+   */
   skips(fault: Fault): boolean {
     return this.isDisrupting && getDowntime(fault, this.site.world.nodesOf('server')) !== undefined
   }
@@ -117,7 +123,7 @@ export class Orchestrator {
     this.pending = undefined
   }
 
-  /** Returns whether the command had an effect. */
+  /** Executes a cluster command such as `join` or `deploy`, and returns whether it changed anything. */
   private *execute(
     command: string,
     node: SimNode,
@@ -163,7 +169,7 @@ export class Orchestrator {
     status.isMember = true
     status.joinedWith = this.membersOf(role).map(({ id }) => id)
     this.site.world.launch(node)
-    // The start of the new member may wait until the others have accepted it.
+    // Wait only until the process is up, not until it is ready: its startup may block until the other members have accepted it.
     do yield `${node.id} to start`
     while (!node.up && !this.site.lost.has(node.id))
     yield* this.announce({ type: 'join', id: node.id }, others)
@@ -204,7 +210,7 @@ export class Orchestrator {
       world.operate(member, { command: `${change.id} ${change.type}s`, given: undefined, run })
     }
     for (;;) {
-      // The new member may be elected before another one has confirmed its join.
+      // Ask the joining node too if it is the leader: it may have been elected before any other member confirmed its join.
       const asked = new Set(isLeader(getNodeState(subject)) ? [...members, subject] : members)
       for (const member of [...asked].filter(isDue)) ask(member)
       const silent = members.find(
@@ -241,7 +247,7 @@ export class Orchestrator {
   }
 }
 
-/** Returns the orchestrator of a cluster; undefined for other servers. */
+/** Creates the orchestrator for membership changes and deployments; undefined unless the servers were defined with `cluster()`. */
 export function createOrchestrator(
   site: Site,
   parts: ScenarioOptions,
@@ -254,7 +260,7 @@ export function createOrchestrator(
 const hasStarted = ({ process }: SimNode): boolean =>
   process !== null && !(process as HostedProcess).isStarting
 
-/** Validates the argument of a command. The result has a version exactly if the command installs one. @throws InputError */
+/** Validates the options of a cluster command. The result has a `version` only for `deploy` and `roll-back`. @throws InputError */
 function readOptions(
   { node, command, given = {} }: ClusterCommand,
   { versions }: ClusterRole,

@@ -5,12 +5,13 @@ import type { RecoveryLoadOptions } from './recovery-load.js'
 import { type RunOutcome, withWarning, appendToViolation } from './run-outcome.js'
 import type { SimulationOptions } from './simulation-options.js'
 
-/** The options in which the runs of one plan differ. */
+/** The options that change when a run is repeated to find out why a liveness check missed its deadline. */
 export type RerunOptions = Pick<SimulationOptions, 'load' | 'ignoredChecks'>
 export type RerunPlan = (variation: RerunOptions) => Promise<RunOutcome>
 
 /**
- * Runs a plan without added requests. If a liveness check misses its deadline, reruns the plan with them. A passing rerun exempts only that check.
+ * Runs a plan without continued client traffic after the faults. If a liveness check misses its deadline, reruns the plan with that
+ * traffic. If the rerun passes, that one check is excused; the others must still pass without the traffic.
  *
  * @param load - undefined if the clients cannot send more requests
  * @param excused - the checks that have already passed with added requests
@@ -30,7 +31,8 @@ export async function retryOverdueChecks(
     return appendToViolation(quiet, '. Clients stop after their first answer, so it got no further requests')
   if (loaded.verdict !== 'pass') return appendToViolation(quiet, '. It also fails if the clients go on')
   if (overdue.load !== true) {
-    // Stop the traffic again. A closed circuit breaker stays closed, but a batch without a flush timer is stuck again after the next request.
+    // Test whether the check still holds once the traffic stops. A circuit breaker that has closed stays closed, which is fine. A batch
+    // without a flush timer is stuck again after the next single request, which is a bug.
     const ignoredChecks = parts.checks.map(({ name }) => name).filter((name) => name !== check)
     const tapered = await attempt({ load: { ...load, tapersOff: true }, ignoredChecks }).catch(
       () => undefined,

@@ -8,7 +8,7 @@ export interface PlannedOperation {
   readonly client: string
   readonly at: number
   readonly input: unknown
-  /** The server that a `callers` client tries first, if it is one of that client's servers. Default: the client's current server. */
+  /** The server to try first. It applies only to clients made by `callers()` that know this server. Default: the client's current server. */
   readonly server?: string
 }
 
@@ -18,7 +18,7 @@ interface ClientTimetable extends Timetable {
   readonly inputs: unknown[]
 }
 
-/** The operations of a plan, each of which is generated when it is first needed. They are numbered by time, and then by client. */
+/** A lazy list of a plan's client operations: each is generated when first needed. Ids are assigned by time, and then by client. */
 export class PendingOperations {
   private constructor(
     private readonly rows: readonly ClientTimetable[],
@@ -42,7 +42,7 @@ export class PendingOperations {
     return this.rows.every(({ client }) => known.has(client))
   }
 
-  /** Returns the same operations with other times. */
+  /** Returns the same lazy operations, with each start time mapped through `move`. */
   moved(move: (at: number) => number): PendingOperations {
     return new PendingOperations(this.rows, (at) => move(this.move(at)))
   }
@@ -59,7 +59,7 @@ export class PendingOperations {
     }
   }
 
-  /** Generates all operations, in the order of their numbers. */
+  /** Generates all operations, in the order of their ids. */
   all(): PlannedOperation[] {
     const operations: { -readonly [K in keyof PlannedOperation]: PlannedOperation[K] }[] = []
     for (const row of this.rows)
@@ -75,7 +75,7 @@ export class PendingOperations {
 }
 shareClassIdentity('PendingOperations', PendingOperations)
 
-/** Returns operations with other times. */
+/** Returns the client operations with each start time mapped through `move`. */
 export function withOperationsMoved(
   operations: readonly PlannedOperation[] | PendingOperations,
   move: (at: number) => number,
@@ -89,7 +89,7 @@ function getOrCreateInput({ inputs, input }: ClientTimetable, n: number): unknow
   return inputs[n]
 }
 
-/** Returns the number of ascending times before `at`, or up to it if `inclusive` is true. */
+/** Counts the entries of a sorted array that are less than `at`, or at most `at` if `inclusive` is true. */
 function countBefore(times: ArrayLike<number>, at: number, inclusive: boolean): number {
   let low = 0
   let high = times.length

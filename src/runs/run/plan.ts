@@ -25,37 +25,43 @@ export type { PlannedOperation }
 /** All decisions that make up a run. A seed generates the plan. It can be saved, edited, and run again. @public */
 export interface Plan {
   readonly faults: readonly Fault[]
-  /** The client operations. If an `onDemand` workload has more than 10,000, they are generated when this field is first read. A run does not read it. */
+  /**
+   * The client operations. If a workload made with `onDemand` has more than 10,000, this field is a getter that generates them all. Running
+   * the plan does not trigger it: a run generates them one by one.
+   */
   readonly operations: readonly PlannedOperation[]
   /**
-   * The time during which faults are injected and clients send requests, ms. Default and maximum: the scenario's duration; with hosted programs, the
-   * maximum is two hours more. Delays and losses of messages that are sent later have no effect.
+   * The time during which faults are injected and clients send requests, ms. Default and maximum: the scenario's duration; with real
+   * programs as nodes, the maximum is two hours more. Delays and losses of messages that are sent later have no effect.
    */
   readonly duration?: number
-  /** The number of extra clients, numbered after the scenario's own. They send no requests in the recovery phase. Default: 0. */
+  /** The number of extra clients, numbered after the scenario's own. They send no requests after the faults have ended. Default: 0. */
   readonly crowd?: number
   /** The time at which the scenario's story (scripted test) ended, ms. If the story ends at another time, all plan times shift with it. Default: 0. */
   readonly storyEnd?: number
-  /** Additional faults that may be injected during the story. Their times do not shift with its end. Once one has begun, an error in the story only ends the story. */
+  /**
+   * Additional faults that may be injected while the story (scripted test) runs. Their times are absolute. Once one has begun, an error in
+   * the script ends the script, but does not fail the run.
+   */
   readonly furtherFaults?: readonly Fault[]
   /** Individual random values that replace those of the seed. */
   readonly overrides?: readonly Override[]
   /**
-   * Delays of single messages in addition to their latency. The schedule decides about all other messages. Messages that are sent after the
-   * faults have ended are not delayed.
+   * Delays of single messages in addition to their latency. `schedule` determines the delays of all other messages. Messages that are sent
+   * after the faults have ended are not delayed.
    */
   readonly delays?: readonly Delay[]
   /** Individual messages to drop. Messages that are sent after the faults have ended are never dropped. */
   readonly losses?: readonly Loss[]
-  /** The only places at which programs receive a TCP write in two parts. Default: the seed decides. */
+  /** The exact positions at which TCP writes are split, so that the receiving program gets two chunks. Default: the seed decides. */
   readonly splits?: readonly WriteSplit[]
-  /** Generates delays for all messages until the faults end. */
+  /** The scheduling algorithm (PCT or partial-order sampling) that reorders messages by delaying them, until the faults end. */
   readonly schedule?: Schedule
-  /** Whether latencies are not random: each is the median of its model, unless it is overridden. Default: false. */
+  /** Whether each message takes the median of its latency distribution instead of a random time, unless overridden. Default: false. */
   readonly calm?: boolean
   /** The seed for all decisions that the plan does not contain. Default: the seed of the run. */
   readonly chanceOf?: number
-  /** Whether clients send requests in the recovery phase, after the planned operations. Default: true. */
+  /** Whether clients send extra requests after the faults have ended, to test that the system recovers. Default: true. */
   readonly probes?: boolean
   /**
    * Whether clients keep sending requests after the faults, at their workload's rate. With `steady`, they send until the system has recovered; with
@@ -63,29 +69,35 @@ export interface Plan {
    * continued requests. Default: each client stops after its first successful response.
    */
   readonly load?: 'steady' | 'together' | 'if-needed'
-  /** Whether this is the smoke test of hosted programs, which checks only that they start and respond; see `smokeTest`. Default: false. */
+  /** Whether this is the smoke test of real programs, which checks only that they start and respond; see `smokeTest`. Default: false. */
   readonly smoke?: boolean
   /** The versions of installed programs that the nodes use, such as `{ db: 'PostgreSQL 15.18' }`. Default: the preferred ones. */
   readonly software?: Readonly<Record<string, string>>
   /**
-   * The Node defaults that programs get, such as `{ highWaterMark: 16384 }`. A missing entry has the value used by the seedbed releases that did not record it.
-   * Default: those of the running Node.
+   * The version-dependent Node.js defaults that simulated programs get, such as `{ highWaterMark: 16384 }`. A missing entry has the value
+   * used by the seedbed releases that did not record it. Default: those of the running Node.
    */
   readonly nodeDefaults?: NodeDefaults
-  /** The checks to disable, because accepted bugs violate them before the run reaches another bug. Default: none. */
+  /** The checks to disable, because a known bug would violate them and end the run before it reaches another bug. Default: none. */
   readonly ignoredChecks?: readonly string[]
-  /** The date at which programs see the run begin. Default: that of the scenario, or `2030-01-01` if the scenario has a list. */
+  /** The simulated date at the start of the run. Default: the scenario's `startDate`, or `2030-01-01` if that is a list of dates. */
   readonly startDate?: string
-  /** The faults and settings to draw during the run. The plan of the run's result lists them instead. @internal */
+  /**
+   * Requests that faults and random configuration values be generated during the run. The result's plan lists the generated ones instead.
+   * @internal
+   */
   readonly live?: LiveFaultOptions
-  /** Lets the run decide when later operations are sent. The plan of the run's result lists them with their times. @internal */
+  /** Makes the run choose the send times of the operations from `supply.from` on. The result's plan lists the chosen times. @internal */
   readonly supply?: RequestSupply
 }
 
 /** The parts of a plan that depend on what is installed, and not on the seed. */
 export type InstalledVersions = Pick<Plan, 'software' | 'nodeDefaults'>
 
-/** Selects the faults to generate while a run is in progress. Settings are always generated then. @internal */
+/**
+ * Selects how faults are generated while a run is in progress. Without `generator`, only random configuration values are generated.
+ * @internal
+ */
 export interface LiveFaultOptions {
   readonly generator?: GeneratorName
   /** The index in `getLiveNemeses` of the nemesis whose options limit the generator. */
@@ -105,7 +117,7 @@ const MAX_EAGER_OPERATIONS = 10_000
 /** The operations of plans whose field `operations` is a getter. */
 const lazyOperations = shareAcrossCopies('pending-operations', new WeakMap<Plan, PlanFields['operations']>())
 
-/** Returns a plan with these fields. Pending operations are generated when `operations` is first read. */
+/** Creates a plan. If its operations are lazy, `operations` becomes a getter that generates them on first access. */
 export function createPlan(fields: PlanFields): Plan {
   if (!(fields.operations instanceof PendingOperations)) return fields as Plan
   const plan = { ...fields } as Plan
@@ -119,7 +131,7 @@ export function createPlan(fields: PlanFields): Plan {
   return Object.defineProperty(plan, 'operations', { get, set })
 }
 
-/** Returns the fields of a plan. Unlike `{ ...plan }`, it does not generate pending operations. */
+/** Returns the fields of a plan. Unlike `{ ...plan }`, it does not generate lazy operations. */
 export function getPlanFields(plan: Plan): PlanFields {
   const operations = lazyOperations.get(plan)
   if (operations === undefined) return plan
@@ -247,7 +259,7 @@ const decisionSchemas = {
   nodeDefaults: v.optional(nodeDefaultsSchema),
 }
 
-/** A plan from a file. Its faults and clients are compared with the scenario later. */
+/** The schema of a saved plan. It checks only the structure; faults and client names are validated against the scenario later. */
 export const planSchema = v.strictObject({
   faults: v.array(v.unknown(), 'an array of faults'),
   operations: v.array(operationSchema, 'an array of operations'),
@@ -304,7 +316,7 @@ export function validateDecisions(plan: Plan, nodes: readonly string[], field = 
   for (const [link, entry] of named) {
     const ends = link.split('>')
     const where = `${within}${entry}.link`
-    // A program may connect to itself.
+    // Only a split TCP write may have a link such as `n1>n1`, because a program can connect to itself.
     if (ends.length !== 2 || (ends[0] === ends[1] && !entry.startsWith('splits')))
       throw invalidValue(where, 'a link from one node to another, such as "n1>n2"', link)
     for (const id of ends)

@@ -4,7 +4,10 @@ import { InspectorSession, type ScopeVariables } from '../../engine/kernel/guard
 
 type FieldEntries = readonly (readonly [name: string, value: unknown])[]
 
-/** A class with this static field keeps its private fields out of reports. It is a registered symbol, because protocols import only public names. */
+/**
+ * A class with this static field keeps its private fields out of reports. It is a registered symbol, so that the built-in protocols can use
+ * it without importing this internal module.
+ */
 const HIDES_PRIVATE_FIELDS = Symbol.for('seedbed.hidesPrivateFields')
 
 const privateNameCache = new WeakMap<object, readonly string[]>()
@@ -63,12 +66,12 @@ export function createPrivateFieldReader(): (value: object) => FieldEntries {
   }
 }
 
-/** Returns the variables that a handler shares with the function that has created its process. */
+/** Returns the closure variables of a handler. They hold the state of a process that is written as a factory function. */
 export function readClosureVariables(handler: object, env: unknown): ScopeVariables {
   const scopes = readWithInspector((session) => session.readScopes(session.listHidden(handler)))
     .filter(({ description }) => /^(Closure|Block)/.test(description))
     .map(({ object }) => object)
-  // All processes share the scopes outside the scope that holds `env`.
+  // Stop at the factory's scope, which holds `env`. The scopes outside it are shared by all processes, and are not this one's state.
   const last = scopes.findIndex((scope) => Object.values(scope).includes(env))
   return Object.assign({}, ...scopes.slice(0, Math.max(0, last) + 1).reverse()) as ScopeVariables
 }

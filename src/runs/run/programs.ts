@@ -5,13 +5,16 @@ import type { Plan } from './plan.js'
 import type { RunResult } from './run-result.js'
 import type { Monitors } from './monitors.js'
 
-/** Returns the date at which programs see a run begin, if the plan or the scenario contains one. */
+/** Returns the simulated date at the start of the run, if the plan or the scenario sets one. */
 export function getStartDate(parts: ScenarioOptions, plan: Plan): string | undefined {
   const startDate = plan.startDate ?? parts.startDate
   return typeof startDate === 'string' ? startDate : undefined
 }
 
-/** Returns the facts about hosted programs that the result of a run contains. Time zones matter only if the run has a start date. */
+/**
+ * Collects the `RunResult` fields that describe real programs: long timers, loaded modules and Node defaults. Time zones are included only
+ * if the run has a start date.
+ */
 export function collectProgramInfo(
   nodes: readonly SimNode[],
   startDate: string | undefined,
@@ -35,7 +38,10 @@ export function collectProgramInfo(
   }
 }
 
-/** Returns whether a run used real installed servers. If one behaved nondeterministically, `doubted` replaces the violations, which would not replay. */
+/**
+ * Returns whether a run used an installed server, such as PostgreSQL. If a server behaved nondeterministically, violations might not
+ * replay; `doubted` then holds an undecided result to report instead of them.
+ */
 export function assessRealServers(
   nodes: readonly SimNode[],
   { violations, storyWarnings: ofStory }: Monitors,
@@ -58,6 +64,6 @@ export function assessRealServers(
   return { hasRealServers, ...(reason !== undefined && { doubted: { violations: [], undecided: [reason] } }) }
 }
 
-/** Names the source of an error. For a hosted program, it names only the node, because the author wrote no handlers. */
+/** Returns who threw an error, for its message: `a handler of n1`, or just `n1` if the node runs a real program, which has no handlers. */
 export const describeThrower = ({ id, lastEnv }: SimNode): string =>
   lastEnv?.host ? id : `a handler of ${id}`

@@ -2,30 +2,33 @@
 import { type Micros, RandomStreams, toMicros, toMillis, type World } from '../../engine/kernel/index.js'
 import type { ClientDriver, ClientLoad } from './client-driver.js'
 
-/** The configuration of the client load after the faults. */
+/** Configures the steady client traffic that tests whether the system recovers after the faults have ended. */
 export interface RecoveryLoadOptions {
-  /** Whether the load runs before or during the time limits of liveness checks. With `together`, all clients send simultaneously. */
+  /**
+   * Whether the traffic is sent before the deadlines of liveness checks start to run, or while they run. With `together`, all clients send
+   * simultaneously.
+   */
   readonly when: 'before' | 'during'
   readonly together: boolean
   /** The mean time between two requests of a client, ms. */
   readonly gap: number
   /** The time that the system has to recover, ms. */
   readonly within: number
-  /** The success counts that indicate recovery. Without them, the load continues for the whole time. */
+  /** The success counts of a healthy system. The traffic stops early when its success rate comes close to them, and never without them. */
   readonly goal?: SuccessCounts
-  /** The number of requests after the recovery deadline whose successes are counted. */
+  /** The sample size: how many requests are sent after the recovery deadline to measure the final success rate. */
   readonly judged: number
-  /** Whether the load ends with single requests, after each of which the checks must hold without traffic. */
+  /** Whether the steady traffic is followed by single requests with long pauses, to test that liveness checks also hold on an idle system. */
   readonly tapersOff?: boolean
 }
 
-/** The last line of a violation that does not occur without the load. */
+/** The hint that is appended to a violation which occurs only with the extra client traffic after the faults. */
 export const ADDED_REQUESTS_HINT =
   '\nThis occurs only with the requests that seedbed adds after the faults. To switch them off, add recovers({ within, load: false }) to the checks'
 
-/** The result of a load during which the system did not recover. */
+/** The request statistics of a run whose success rate did not return to normal after the faults. */
 export interface FailedRecovery {
-  /** The times at which the faults and the load have ended, ms. */
+  /** The period of extra client traffic, ms: from the end of the faults until the measurement stopped. */
   readonly from: number
   readonly until: number
   /** The successes before and after the recovery deadline. */
@@ -38,7 +41,7 @@ export interface FailedRecovery {
 /** The request category that includes all requests. */
 export const ALL_REQUESTS = ''
 
-/** The maximum number of request categories to count, and of requests in a load. */
+/** The limits on the distinct request categories that are counted, and on the requests sent before the recovery deadline. */
 const MAX_REQUEST_CATEGORIES = 200
 const MAX_REQUESTS = 20_000
 
@@ -107,7 +110,7 @@ export class RecoveryLoad {
     this.from = site.world.now
   }
 
-  /** Returns the load of one client. The request times use a separate random stream, which shrinking does not change. */
+  /** Returns one client's request schedule for after the faults. It uses a separate random stream, which shrinking does not change. */
   of(client: string): ClientLoad {
     const { order, from } = this
     const random = new RandomStreams(this.site.world.streams.seed).get(`load/${order.together ? '' : client}`)
@@ -131,7 +134,7 @@ export class RecoveryLoad {
     const { gap, within, judged } = order
     const from = toMillis(this.from)
     const perRequest = gap / drivers.length
-    // Clients that wait for time-outs send fewer requests.
+    // Allow extra time to collect the sample, because clients that are waiting for timeouts send fewer requests.
     const latest = from + 3 * Math.max(within, 1000) + 2 * judged * perRequest
     let since = this.from
     while (

@@ -14,16 +14,19 @@ import type { Monitors } from './monitors.js'
 import type { Plan } from './plan.js'
 import type { Orchestrator } from './orchestrator.js'
 
-/** The first operation id for polling requests. It exceeds the ids of planned operations and probes. */
+/** The first operation id for the workload's `poll` requests. It is large enough not to collide with the ids of any other requests. */
 const FIRST_POLL_ID = 2_000_000_000
 
-/** The number of isolated requests after a load ends. Several are needed, because a workload may mix reads with the relevant writes. */
+/**
+ * The number of single requests sent after the steady traffic stops, to see whether one gets stuck on an idle system. Several are needed,
+ * because some may be reads while only writes get stuck.
+ */
 const REQUESTS_AFTER_LOAD = 12
 
-/** The time after the faults in which a member must start, and a change of the cluster must complete. */
+/** How long after the faults to wait for a cluster member to start, or for a membership change or deployment to complete. */
 const MAX_WAIT_MS = 60_000
 
-/** The simulation components that the story and the recovery phase use. */
+/** The simulation components that scripted tests and the fault-free final phase of a run use. */
 export interface RunComponents {
   readonly world: World
   readonly parts: ScenarioOptions
@@ -38,11 +41,12 @@ export interface RunComponents {
 }
 
 /**
- * The recovery phase of a run: faults end, at least a quorum of servers (the core) recovers, and each client sends requests until one succeeds.
- * If the plan disables these requests, the servers have half of the phase to recover.
+ * The recovery phase of a run: faults end, at least a quorum of servers (the core) recovers, and each client sends requests until one
+ * succeeds. If the plan disables these requests (`probes: false`), the servers just get the phase's first half, without requests, to
+ * recover.
  */
 export class RecoveryPhase {
-  /** The scenario's own clients. The extra clients of `plan.crowd` send nothing in this phase. */
+  /** The clients that send requests after the faults: the scenario's own, without the extra ones that `plan.crowd` adds. */
   private readonly drivers: readonly (readonly [string, ClientDriver])[]
 
   /** The number of requests that each client has made after the faults. */
@@ -59,7 +63,7 @@ export class RecoveryPhase {
     this.drivers = [...site.drivers].slice(0, site.drivers.size - (site.plan.crowd ?? 0))
   }
 
-  /** Runs the phase and returns its results; undefined if no check requests one, or the run has ended. */
+  /** Runs the fault-free recovery phase and returns its results; undefined if no check needs this phase, or the run has already ended. */
   async run(): Promise<Recovery | undefined> {
     const { world, parts } = this.site
     const length = Math.max(0, ...parts.checks.map((check) => check.fairPhase ?? 0))
@@ -68,7 +72,8 @@ export class RecoveryPhase {
     if (orchestrator?.pending !== undefined && !(await this.waitOut(() => orchestrator.pending)))
       return undefined
     if (length === 0 || this.site.monitors.violations.length > 0) return undefined
-    // Success rates are comparable only if all nodes have recovered.
+    // Skip the success rate measurement if a node is permanently lost, because the rate could not be compared with that of a healthy
+    // system.
     if (this.order?.when === 'before' && this.site.injector.lost.size === 0) await this.runLoad(this.order)
     if (this.site.monitors.violations.length > 0) return undefined
     const phase: FairPhase = {
@@ -86,11 +91,12 @@ export class RecoveryPhase {
     const drivers = this.drivers.filter(([client]) => !this.site.injector.lost.has(client))
     const unanswered = (): boolean => drivers.some(([, driver]) => driver.answered === null)
     const hasOnlyPolls = this.site.plan.probes === false && parts.clients?.workload.poll !== undefined
-    // The second half gives monitors time to wait: an event that begins within the phase may take as long as the phase itself.
+    // Run for up to twice `length`, in 40 slices. Only checks can ask for the second half: something that they await may begin late in the
+    // first half, and then take up to `length`.
     for (let step = 1; step <= 40; step++) {
       const isWaiting = (step <= 20 && !hasOnlyPolls && unanswered()) || this.site.monitors.wait()
       if (!isWaiting || this.site.monitors.violations.length > 0) break
-      // A client may wait for a message that a fault has delayed beyond the phase, and that is not sent again.
+      // Halfway to the deadline, make delayed messages arrive by that deadline. A client may be waiting for one that is never resent.
       if (step === 11 && unanswered()) this.site.network.settle(from + length)
       this.poll(step, from + (length * (step - 0.1)) / 20)
       await world.run(from + (length * step) / 20)
@@ -111,12 +117,15 @@ export class RecoveryPhase {
     }
   }
 
-  /** Waits until each recoverable cluster member has completed its last start. Checks skip a member without state, so the run must not pass earlier. */
+  /**
+   * Waits until each recoverable cluster member has finished starting. Checks skip members that are still starting, so the run would
+   * otherwise pass although a member never comes up.
+   */
   async awaitStarts(recovery: Recovery | undefined): Promise<void> {
     const { world, injector, monitors } = this.site
     const isComplete =
       injector.lost.size === 0 && (recovery?.core ?? this.survivors()).length === this.survivors().length
-    // A starting member may be waiting for another member that never comes back.
+    // Do not wait unless all servers could recover: a member's startup may rightly block on a peer that never comes back.
     if (!isComplete || monitors.undecided.length > 0) return
     const starting = world.nodes.filter(
       ({ up, exitReason, withdrawn, lastEnv }) =>
@@ -142,7 +151,7 @@ export class RecoveryPhase {
     return false
   }
 
-  /** Replaces the load by isolated requests if `tapersOff` is set. Before each request, the checks get their whole time limit. */
+  /** If `tapersOff` is set, stops the steady traffic and sends single requests. Between them, liveness checks get their whole time limit. */
   private async taperOff(length: number): Promise<void> {
     if (this.order?.tapersOff !== true) return
     const { world, monitors } = this.site
@@ -159,7 +168,10 @@ export class RecoveryPhase {
     }
   }
 
-  /** Ends the faults, and keeps the clients sending until the system has recovered. The time limits of checks begin afterwards. */
+  /**
+   * Ends the faults, and keeps the clients sending until the system has recovered. The deadlines of liveness checks start to run only after
+   * that.
+   */
   private async runLoad(order: RecoveryLoadOptions): Promise<void> {
     const { world, parts } = this.site
     const load = new RecoveryLoad(
@@ -178,7 +190,7 @@ export class RecoveryPhase {
 
   private begin(phase: FairPhase): void {
     const { site, order } = this
-    // The core is empty if no quorum can recover. In that case, heal all surviving servers.
+    // `core` lists the servers chosen to recover. It is empty if no quorum has survived; then heal all surviving servers.
     if (!this.isHealed) this.heal(phase.core.length > 0 ? phase.core : this.survivors())
     site.monitors.beginFairPhase(phase)
     if (order?.when === 'during') this.send(new RecoveryLoad(site, order, []))
@@ -192,7 +204,7 @@ export class RecoveryPhase {
     this.isHealed = true
   }
 
-  /** Lets each client send probes, or the requests of a load. */
+  /** Starts the clients' requests after the faults: steady traffic if `load` is given, otherwise retries until the first success. */
   private send(load: RecoveryLoad | undefined): void {
     for (const [client, driver] of this.drivers)
       driver.probe(this.requestsOf(client, load !== undefined), load?.of(client))
@@ -218,7 +230,8 @@ export class RecoveryPhase {
       this.asked.set(client, asked + 1)
       const input = request({ ...site, asked })
       if (allowsUndefined || !hasUndefined(input)) return input
-      // `fixtures[n]` is undefined beyond the end of the array. An optional field is also undefined in planned requests.
+      // An input that contains undefined suggests that the workload ran out of data, as with `fixtures[n]` past the array's end. But it may
+      // be just an optional field, so accept it if the workload's regular requests contain undefined too.
       const planned = workload.draw({ ...site, random: new RandomStreams(0).get('requests') })
       allowsUndefined = planned.some((operation) => hasUndefined(operation.input))
       if (allowsUndefined) return input
@@ -233,7 +246,10 @@ export class RecoveryPhase {
       driver.continueWith([{ id: FIRST_POLL_ID + step, client, at, input }].values())
   }
 
-  /** Returns the last operation of a client. After an operation with unknown outcome, the client continues under its name and a number. */
+  /**
+   * Returns a client's last operation, for the report. The history lists client `c1` as `c1.1`, `c1.2`, … after operations with unknown
+   * outcome, so that suffix is ignored.
+   */
   private lastOperationOf(id: string, from: number): Omit<RecoveryRequest, 'client' | 'asked'> {
     const { world, history } = this.site
     const attempts = history
@@ -271,7 +287,7 @@ export class RecoveryPhase {
     return serverIds(parts).filter((id) => !injector.lost.has(id) && !absent.includes(id))
   }
 
-  /** Draws a quorum, or more, of the servers that can recover. */
+  /** Randomly chooses the servers whose faults are healed: at least a quorum, or none if too few have survived. */
   private drawCore(): string[] {
     const { parts, injector, orchestrator } = this.site
     const gone = injector.removed.length + (orchestrator?.absent.length ?? 0)

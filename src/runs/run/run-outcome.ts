@@ -8,7 +8,7 @@ import type { ScenarioInstance } from './scenario-instance.js'
 /** The result of a simulation, without the fields that identify the run. */
 export interface RunOutcome
   extends Omit<RunResult, 'scenario' | 'seed' | 'parameters' | 'plan'>, InstalledVersions {
-  /** The faults that were drawn during the run. */
+  /** The faults that were generated while the run executed, rather than planned in advance. */
   readonly added?: readonly Fault[]
   /** The operations that were sent, if their times were chosen during the run (`plan.supply`). */
   readonly sent?: Plan['operations'] | undefined

@@ -20,21 +20,21 @@ export interface RunResult {
   readonly scenario: string
   readonly seed: number
   readonly parameters: Parameters
-  /** The mutant that replaced the correct protocol, if there was one. */
+  /** The name of the mutant (a deliberately buggy variant) that ran instead of the correct protocol, if any. */
   readonly mutant?: string
   readonly verdict: RunVerdict
   /** The violations. A run ends at its first violation. */
   readonly violations: readonly Violation[]
   /** The reasons why the run is undecided, if it is. */
   readonly undecided: readonly string[]
-  /** Sixteen hexadecimal digits that identify everything that happened. */
+  /** A hash of all events of the run, as sixteen hexadecimal digits. */
   readonly digest: string
   /** The number of events handled. */
   readonly events: number
   readonly virtualMs: number
-  /** The date at which programs saw the run begin, if the scenario sets it. */
+  /** The simulated date at the start of the run, if the scenario sets one. */
   readonly startDate?: string
-  /** Whether each long timer of a hosted program has fired, by node and source location; absent if there were none. */
+  /** Whether each long timer of a real program under test has fired, by node and source location; absent if there were none. */
   readonly longTimers?: Readonly<Record<string, boolean>>
   /** The time zones of programs, by node, if the run has a start date. Default: UTC. */
   readonly timeZones?: Readonly<Record<string, string>>
@@ -42,30 +42,33 @@ export interface RunResult {
   readonly loadedModules?: number
   /** The HTTP responses by route and status, and the servers that no request reached; absent if no server is a program. */
   readonly traffic?: Traffic
-  /** Data that the code which hosts programs has collected during the run. The core passes it on unread. @internal */
+  /** Data that `src/hosting` has collected about real programs during the run. The runner treats it as opaque. @internal */
   readonly observed?: unknown
-  /** Whether the run is undecided because a premise of `sim.assume` does not hold. A campaign does not count it. */
+  /** Whether the run is undecided because a `sim.assume` condition was false. Such a seed does not count towards the test's verdict. */
   readonly discarded?: true
   /** The checks that had nothing to check, if the run is undecided only for that reason. @internal */
   readonly vacuousChecks?: readonly string[]
-  /** Messages about story calls that matched no message or timer. @internal */
+  /** Warnings about calls in a scripted test, such as `sim.hold`, that matched no message or timer. @internal */
   readonly idleRules?: readonly string[]
   /** Warnings about possible mistakes in checks, such as a returned string that could be a name or an error message. @internal */
   readonly doubts?: readonly string[]
   /** Warnings about checks that had nothing to evaluate. @internal */
   readonly idleChecks?: readonly string[]
-  /** Whether a story assertion failed after an additional fault, which does not count as a violation. @internal */
+  /** Whether an assertion of the scripted test failed after seedbed injected an additional fault. That is not a violation. @internal */
   readonly failedAssertion?: true
-  /** Counts of the additional faults with which the story passed. @internal */
+  /** How many additional faults were tried in reruns of the scripted test, none of which failed. @internal */
   readonly tried?: ExtraFaultCounts
   readonly faults: FaultCounts
   /** The kinds of faults in the plan that the protocol does not claim to survive. Consider them when you read the verdict. */
   readonly outsideModel: readonly FaultKind[]
-  /** The names of the `sometimes` states that were reached. */
+  /** The names of the coverage goals (`sometimes` states) that the run reached. */
   readonly reached: readonly string[]
-  /** The `sometimes` states that were written for a different implementation. A campaign need not reach them. */
+  /** The coverage goals (`sometimes` states) that no seed has to reach, because they were written for a different implementation. */
   readonly optionalStates?: readonly string[]
-  /** The conformance rules that were skipped because they were written for a different implementation; absent if there are none. */
+  /**
+   * The conformance rules (checks of a protocol's internals) that were skipped because they were written for a different implementation;
+   * absent if there are none.
+   */
   readonly skippedRules?: readonly string[]
   readonly history: readonly Operation[]
   /** Errors of service methods that their callers received as failures, by the line that threw them; absent if there were none. */
@@ -90,17 +93,17 @@ export interface RunResult {
   readonly situations?: readonly number[]
   /** The latency and additional delay of each sent message, if requested. */
   readonly decisions?: MessageDecisions
-  /** The TCP writes that the seed has split, if `decisions` are requested. @internal */
+  /** The positions at which TCP writes were randomly split in two. Present with the option `decisions`. @internal */
   readonly splits?: Plan['splits']
 }
 
-/** The result of the run without faults with which a campaign of programs begins. @public */
+/** The result of the smoke test: one run without faults that checks that real programs start and respond, before any seeds are run. @public */
 export interface SmokeResult {
   /** `skipped` if the scenario has `smokeTest({ skip: true })`. */
   readonly verdict: 'pass' | 'fail' | 'undecided' | 'skipped'
   /** The reason why the smoke test did not pass, in several lines, with the programs' last output. */
   readonly message?: string
-  /** Whether the programs do so little that no seed was run. */
+  /** Whether the programs did so little in the smoke test that running seeds would be pointless, so none was run. */
   readonly endsCampaign: boolean
   /** Warnings about parts of the system that the campaign tests little or not at all. */
   readonly warnings: readonly string[]
@@ -132,32 +135,35 @@ export interface RunSummary {
   readonly virtualMs: number
   readonly faults: FaultCounts
   readonly reached: readonly string[]
-  /** As in `RunResult`. */
+  /** The coverage goals (`sometimes` states) that no seed has to reach; see `RunResult`. */
   readonly optionalStates?: readonly string[]
-  /** As in `RunResult`. */
+  /** The checks of a protocol's internals that were skipped, because they were written for a different implementation. */
   readonly skippedRules?: readonly string[]
-  /** As in `RunResult`. From seed 100 on, a passing run without hosted programs has this field only if the seed is a multiple of seven. */
+  /**
+   * The errors that service methods threw, by source line. To save time, passing runs from seed 100 on record them only for every seventh
+   * seed, unless they run real programs.
+   */
   readonly thrown?: readonly ThrownError[]
   readonly silenced?: true
   /** The installed programs that nodes used, such as `{ db: 'PostgreSQL 15.18' }`. */
   readonly software?: Plan['software']
-  /** See `RunResult`. */
+  /** Whether each long timer of a real program has fired, by node and source location. */
   readonly longTimers?: RunResult['longTimers']
-  /** See `RunResult`. */
+  /** The HTTP responses by route and status, and the servers that no request reached. */
   readonly traffic?: Traffic
-  /** See `RunResult`. */
+  /** Whether the seed is ignored because a `sim.assume` condition was false. */
   readonly discarded?: true
-  /** See `RunResult`. @internal */
+  /** Hashes of the abstract states that processes reached, as a measure of coverage. @internal */
   readonly situations?: readonly number[]
-  /** See `RunResult`. @internal */
+  /** The checks that had nothing to check, if the run is undecided only for that reason. @internal */
   readonly vacuousChecks?: readonly string[]
-  /** See `RunResult`. @internal */
+  /** Warnings about calls in a scripted test, such as `sim.hold`, that matched no message or timer. @internal */
   readonly idleRules?: readonly string[]
-  /** See `RunResult`. @internal */
+  /** Warnings about possible mistakes in the user's checks. @internal */
   readonly doubts?: readonly string[]
-  /** See `RunResult`. @internal */
+  /** Warnings about checks that had nothing to evaluate. @internal */
   readonly idleChecks?: readonly string[]
-  /** See `RunResult`. @internal */
+  /** How many additional faults were tried in reruns of the scripted test. @internal */
   readonly tried?: ExtraFaultCounts
   /** @internal */
   readonly requestKinds?: RequestKindCounts
@@ -170,7 +176,7 @@ export interface RunSummary {
   }
 }
 
-/** Returns whether a run keeps its campaign from passing. */
+/** Returns whether this one run prevents a multi-seed test from passing. */
 export const isBlockingPass = ({
   verdict,
   discarded,
@@ -263,7 +269,10 @@ export class ThrownErrors {
     this.byFrame.set(frame, { error: formatThrown(error), ...(place !== undefined && { place }), times: 1 })
   }
 
-  /** Returns an error's innermost frame, cached by code position. Servers may reject thousands of requests, and test runners apply source maps to each stack. */
+  /**
+   * Returns an error's innermost stack frame, cached by code position. Reading a stack is slow when a test runner applies source maps, and
+   * servers may throw thousands of errors in one run.
+   */
   private frameOf(error: unknown): string {
     const position = getErrorPosition(error)
     if (position === undefined) return getInnermostFrame(error)
@@ -303,7 +312,7 @@ function sortByFrequency(counts: Iterable<ThrownError>): readonly ThrownError[] 
 
 /** Returns the line of the stack at which an error was thrown. For an error without a stack, returns its message. */
 function getInnermostFrame(error: unknown): string {
-  // A test runner may load code into a realm with its own `Error` class.
+  // Avoid `instanceof Error`: a test runner may load code into a realm with its own `Error` class.
   const { stack, message } = Object(error) as Partial<Error>
   if (typeof stack !== 'string' || typeof message !== 'string') return formatThrown(error)
   const begin = stack.indexOf('\n    at ', stack.indexOf(message) + message.length)

@@ -42,11 +42,13 @@ export interface RunOptions<G = Parameters> {
   readonly seed: number
   /** Parameters of the scenario that replace the defaults. */
   readonly parameters?: G
-  /** The strategy that makes a plan from the seed, or its name. Default: the portfolio. */
+  /**
+   * The search strategy that generates faults and requests from the seed, or its name. Default: `portfolio`, which rotates through several.
+   */
   readonly strategy?: Strategy | string
   /** A plan to run instead of the one that a strategy would make from the seed. */
   readonly plan?: Plan
-  /** A mutant that replaces the correct protocol. */
+  /** A deliberately buggy variant to run instead of the correct protocol. */
   readonly mutant?: Mutant
   /** Whether to keep all events. Default: false. */
   readonly trace?: boolean
@@ -162,8 +164,8 @@ export function seedRunner(
 }
 
 /**
- * Does the same as `seedRunner`, but returns whole results. Runs of programs keep their last events, so that a failure can be described without
- * a second run. For other runs, a trace would cost more than repeating the few that fail.
+ * Like `seedRunner`, but returns full results. Runs of real programs are slow, so they keep a trace of their last events, and a failure
+ * needs no second run. Other runs keep no trace, because repeating the few that fail is cheaper.
  *
  * @param events - whether each run keeps its events, which are enough for a failure file
  * @internal
@@ -216,11 +218,14 @@ export class StrategyRunner {
     private readonly given: Strategy,
     /** Whether to cache coverage for later coverage-guided seeds. */
     private readonly remembers: boolean,
-    /** The scenario options from which plans are generated. Default: the options of `subject`, which trial runs always use. */
+    /**
+     * Alternative scenario options to generate plans from. Default: those of `subject`. The run that profiles the scenario always uses
+     * `subject`.
+     */
     private readonly drawsFrom?: ScenarioOptions,
   ) {}
 
-  /** Whether the scenario hosts programs. Their runs need stack traces, because programs and their packages read them. */
+  /** Whether the nodes run real programs. Stack traces must then stay enabled, because the programs and their dependencies may read them. */
   private get hostsPrograms(): boolean {
     return (this.isIsolated ??= getHosting(this.subject().parts).isIsolated)
   }
@@ -235,7 +240,7 @@ export class StrategyRunner {
   async run(seed: number, options: SimulateOptions): Promise<RunResult> {
     const lessons = await this.lessonsFor(seed)
     const teaches = this.remembers && lessons.length === 0 && this.teaches(seed)
-    // Recording abstract states takes time, so only two seeds in ten do it.
+    // State coverage (`situations`) is slow to record, so only two seeds in ten record it.
     const situations = seed % 10 === 3 || seed % 10 === 6
     const all = Object.assign({}, options, { situations, confirms: true }, teaches && { coverage: true })
     const quick =
@@ -253,7 +258,10 @@ export class StrategyRunner {
     return this.planOf(this.subject(), seed, lessons)
   }
 
-  /** Makes the runs that the plan of a seed depends on. */
+  /**
+   * Executes the runs that the strategy needs before it can plan this seed: a profiling run, and earlier seeds whose coverage guides it.
+   * Returns the plans and coverage of those seeds.
+   */
   private async lessonsFor(seed: number): Promise<Lesson[]> {
     const prepared = await memberOf(this.strategy, seed).prepare?.(this.subject())
     if (prepared !== undefined) this.observed = prepared.observed

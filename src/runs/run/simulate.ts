@@ -16,19 +16,25 @@ import { type ScenarioInstance, instantiateScenario } from './scenario-instance.
 import { runWithPlannedLoad } from './under-load.js'
 import { getClusterMetadata, type GlobalsUse } from '../../engine/kernel/member-state.js'
 
-/** The options of a simulation, and those of the steps around it. */
+/** The options of one simulation, plus those for the reruns that detect nondeterminism or confirm a failure. */
 export interface SimulateOptions extends SimulationOptions {
   /** Whether to check that only the seed decides what happens. Default: true. */
   readonly guard?: boolean
-  /** Whether the determinism guard starts in `close` mode. In `light` mode it may repeat the run, and the repetition sees state left by the first run. */
+  /**
+   * Whether to detect nondeterminism in the thorough mode (`close`) from the start. The cheap mode (`light`) repeats a suspicious run, and
+   * the repetition would see any state that the first run left behind.
+   */
   readonly watchesClosely?: boolean
-  /** Whether a failure with real servers counts only if it occurs again. */
+  /** Whether a failure that involves an installed server, such as PostgreSQL, counts only if a rerun reproduces it. */
   readonly confirms?: boolean
-  /** Transforms the scenario options of a baseline run. Such a run has no baselines of its own. */
+  /** Transforms the scenario options for a baseline run, with which a check compares the main run. If set, no further baselines are run. */
   readonly adapt?: OptionsTransform
 }
 
-/** Scenarios for which the determinism guard's `light` mode gives false alarms, for example because handlers use the real `process.nextTick`. */
+/**
+ * Scenarios for which the cheap (`light`) nondeterminism detection gives false alarms, for example because handlers use the real
+ * `process.nextTick`.
+ */
 const scenariosNeedingFullGuard = new WeakSet<Scenario>()
 
 /** For each scenario whose cluster members load modules, whether those modules have ever changed a global or a built-in object. */
@@ -54,7 +60,10 @@ export async function simulate(
   )
 }
 
-/** Skips the isolation of globals while no run has changed them. A run that does is repeated with isolation, so its result is the same. */
+/**
+ * Runs a plan. For speed, cluster members share their global objects as long as no run of the scenario has modified one. A run that does is
+ * repeated with separate globals, so the result is unaffected.
+ */
 async function runIsolatingOnDemand(
   subject: ScenarioInstance,
   plan: Plan,
@@ -74,7 +83,7 @@ async function runIsolatingOnDemand(
     : outcome
 }
 
-/** Runs a plan with one load configuration. Most runs need only step 3 below. */
+/** Runs a plan, and repeats it where needed to diagnose or confirm a failure. Most runs need only step 3 below. */
 async function runWithDiagnostics(
   subject: ScenarioInstance,
   plan: Plan,
@@ -98,7 +107,8 @@ async function runWithDiagnostics(
     })
   const adapt = options.adapt ?? (await runBaselines(subject, plan, baseline))
 
-  // 3. The run itself. The determinism guard uses `light` mode if possible: `close` mode records each promise's origin, which takes 25 % more time.
+  // 3. The run itself. Nondeterminism is detected in the cheap `light` mode if possible. The thorough `close` mode records each promise's
+  // origin, which takes 25 % more time.
   let watch = chooseGuardMode(subject, options)
   const placesOfCalls = options.placesOfCalls ?? (onStep !== undefined || hosting.isCostly)
   const simulation = (of: ScenarioInstance, changes?: SimulationOptions): Simulation => {
@@ -119,21 +129,23 @@ async function runWithDiagnostics(
     return undefined
   })
 
-  // 4. A rerun in `close` mode, if `light` mode suspects nondeterminism. Only `close` mode can name the cause.
+  // 4. A rerun in the thorough `close` mode, if the cheap mode suspects nondeterminism. Only the thorough mode can name the cause.
   if (outcome === undefined || first.guard.suspected) {
     watch = 'close'
     const second = again()
     const light = outcome
     outcome = await second.run()
     if (!second.guard.hasStrayError && !outcome.violations.some(isGuardViolation)) {
-      // 5. A digest comparison, if no cause was found. Only `close` mode waits for ticks, so a run with ticks is compared with another `close` run.
+      // 5. If no cause was found, compare the hashes of both runs. Only the thorough mode waits for `process.nextTick` callbacks, so a run
+      // that uses them is compared with a second thorough run instead.
       const other = second.guard.hasDeferred && light?.digest !== outcome.digest ? await again().run() : light
       if (other?.digest !== outcome.digest) return markNondeterministic(outcome)
       scenariosNeedingFullGuard.add(scenario)
     }
   }
 
-  // 6. The line of an error, for a report. Errors of failed calls have no stack, and recording the line of each call would slow all runs.
+  // 6. A rerun that records where each `env.call` was made, if an uncaught error lacks a source line. The errors of failed calls have no
+  // stack, and always recording these lines would slow all runs.
   if (
     (options.trace === true || options.events === true) &&
     !placesOfCalls &&
@@ -141,11 +153,11 @@ async function runWithDiagnostics(
   )
     outcome = await again({ placesOfCalls: true }).run()
 
-  // 7. The lines at which programs wait or leak, for a report. Finding them takes a stack trace for each promise.
+  // 7. A rerun to find the source lines at which real programs hang or leak. It needs a stack trace for each promise, which is slow.
   if (hosting.explain !== undefined)
     outcome = await hosting.explain(outcome, parts, options, (changes) => again(changes).run())
 
-  // 8. The confirmation of a failure with real servers, because other programs of the machine may have disturbed them.
+  // 8. A rerun to confirm a failure with an installed server, such as PostgreSQL, which other processes on the machine may have disturbed.
   if (
     options.confirms === true &&
     isRealServerFailure(outcome) &&
@@ -156,7 +168,10 @@ async function runWithDiagnostics(
   return outcome
 }
 
-/** Returns the determinism guard's initial mode. `onStep` needs `close`, because a debugger must not stop in a run that is repeated. So do programs, whose resources always alarm `light` mode. */
+/**
+ * Chooses how to detect nondeterminism: `light` is cheap but repeats a suspicious run, and `close` is thorough. A debugger (`onStep`) needs
+ * `close`, so that it does not step through the run twice. Real programs need it too, because they always look suspicious to `light`.
+ */
 function chooseGuardMode(
   { scenario, parts }: ScenarioInstance,
   { guard, onStep, watchesClosely }: SimulateOptions,
@@ -190,7 +205,7 @@ function markUnconfirmed(outcome: RunOutcome): RunOutcome {
   return { ...outcome, verdict: 'undecided', violations: [], undecided: [reason] }
 }
 
-/** The maximum time by which a plan with a long incident may exceed the scenario's duration, ms. */
+/** The maximum time by which a plan with a long simulated outage may exceed the scenario's duration, ms. */
 const MAX_EXTRA_DURATION_MS = 2 * 3_600_000
 
 /**

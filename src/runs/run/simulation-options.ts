@@ -15,7 +15,7 @@ export type OnStep = (event: TraceEvent, process: object | null) => void
 /** The data to keep in addition to the verdict, and whether faults may exceed the fault model. `RunOptions` describes the public fields. */
 export interface SimulationOptions {
   readonly trace?: boolean
-  /** Whether to record only the events, which costs far less than a full trace. */
+  /** Whether to record the list of events without details such as process states. This costs far less than `trace`. */
   readonly events?: boolean
   /** Called before each event, and requires a trace. With this callback, the run is never repeated for diagnostics. */
   readonly onStep?: OnStep | undefined
@@ -26,15 +26,15 @@ export interface SimulationOptions {
   readonly situations?: boolean
   readonly outsideModel?: boolean
   readonly quiet?: boolean
-  /** Whether to record the line of each call. Default: true with `onStep`, and if a second run would cost more. */
+  /** Whether to record the source line of each `env.call`. Default: true with `onStep`, or if runs are too slow to repeat for that purpose. */
   readonly placesOfCalls?: boolean
-  /** Whether errors of handlers have stack traces, and those of `serve` are counted by their lines. Default: true. */
+  /** Whether errors thrown by handlers get stack traces. Errors of `serve` handlers are then also counted by source line. Default: true. */
   readonly stacks?: boolean
-  /** Whether messages and records are frozen and hashed. Default: true. */
+  /** Whether messages and disk records are deep-frozen and hashed. Default: true. */
   readonly seals?: boolean
   /** Replaces `validateFaults`, for faults that need less than a full validation. */
   readonly readFaults?: (faults: readonly Fault[], bounds: PlanBounds) => readonly Fault[]
-  /** A keyword that tells the hosting plug-in what to observe in its programs. */
+  /** Selects which extra data `src/hosting` collects about the real programs in this run. */
   readonly observes?: string
   readonly steering?: RandomSteering
   /** The requests that clients keep sending after the faults. */
@@ -42,8 +42,8 @@ export interface SimulationOptions {
   readonly globalsUse?: GlobalsUse
   /** The names of checks to skip. The recovery phase keeps its length. */
   readonly ignoredChecks?: readonly string[]
-  /** Called before the run, and before each repetition. */
+  /** Gives access to the simulation's components just before it runs. It is called again for each diagnostic rerun. */
   readonly observe?: (site: RunComponents, trace: Trace | null) => void
-  /** The result of the scenario's set-up steps. */
+  /** The disk contents and saved values from the scenario's setup, such as migrations. The nodes start with them. */
   readonly beginning?: SetUpResults
 }

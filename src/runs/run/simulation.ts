@@ -207,7 +207,7 @@ export class Simulation implements WorldListener {
     this.world.end()
     const { reached, unusable, errorStack } = this.monitors
     if (this.recorder.trace !== null) this.recorder.trace.processes.errorStack = errorStack
-    // A determinism violation takes precedence, because it explains why a cluster member did not start.
+    // Report a determinism violation even if the run is also undecided: it may be the very reason why a cluster member did not start.
     const isExplained = !hasRealServers && this.monitors.violations[0]?.check === 'determinism'
     const { violations, undecided } = isExplained ? this.monitors : (doubted ?? this.monitors)
     const optionalStates = [...this.monitors.optionalStates, ...this.layout.optionalStates()]
@@ -271,7 +271,7 @@ export class Simulation implements WorldListener {
     } catch (error) {
       await guard.rest()
       if (error instanceof LimitError) return void this.monitors.undecided.push(error.message)
-      // Otherwise the changes of programs to built-in objects would reach later runs.
+      // Clean up before rethrowing. Otherwise the programs' changes to built-in objects would leak into later runs.
       this.world.end()
       throw this.monitors.unusable ?? error
     }

@@ -1,8 +1,8 @@
-/** The first seed from which only a sample of a campaign's runs has stack traces. */
+/** From this seed on, most runs disable stack traces for speed. */
 export const FIRST_STACKLESS_SEED = 100
 
 /**
- * Returns whether a campaign first runs a seed without stack traces. If that run does not pass, it is repeated with them. The other seeds are
- * the sample in which the errors of `serve` are counted. The interval of seven is prime, so that the sample includes all strategies.
+ * Returns whether a seed is first run without stack traces, for speed. If it does not pass, it is repeated with them. Every seventh seed
+ * keeps them, as a sample of where servers throw errors. Strategies rotate by seed, and a prime interval samples them all.
  */
 export const isStacklessSeed = (seed: number): boolean => seed >= FIRST_STACKLESS_SEED && seed % 7 !== 0

@@ -33,7 +33,7 @@ export function countSuccessesOverTime(
 
 const SPARKLINE_BARS = '▁▂▃▄▅▆▇█'
 
-/** Returns a line with a bar for the share of successes in each span. A dot stands for a span in which no operation has ended. */
+/** Formats the success rate over time as sparklines, such as `▇▃▁·▅█`. A dot marks an interval in which no operation ended. */
 export function describeSuccesses(history: readonly Operation[], faultsEnd: number, until: number): string {
   const bars = (from: number, to: number): string =>
     countSuccessesOverTime(history, from, to, 16)

@@ -11,13 +11,16 @@ import { createPrivateFieldReader, readClosureVariables } from './private-fields
 import type { SimulationOptions } from './simulation-options.js'
 import { getHosting } from './hosting.js'
 
-/** The number of calls whose stacks every trace records. Later calls get one only within the window of `states`, or with `onStep`. */
+/**
+ * A traced run captures stacks for this many side effects of handlers, such as sends and writes. After that, it does so only within the
+ * time window of the `states` option, or under a debugger (`onStep`).
+ */
 const MAX_INITIAL_STACKS = 4_000
 
-/** The additional stack frames between a cluster member's code and the kernel. */
+/** The extra stack depth to capture for a `cluster()` member, because more seedbed frames lie between its code and the simulator. */
 const MEMBER_STACK_FRAMES = 14
 
-/** The minimum number of recent calls whose stacks are kept for the HTML report. */
+/** The minimum number of recent side effects of handlers, such as sends and writes, whose stacks are kept for the HTML report. */
 const MIN_KEPT_CALLS = 10_000
 
 /** The maximum number of closure variable reads per run. A read costs as much as about a hundred events. */
@@ -53,15 +56,15 @@ export function installTraceHooks(
   processes.grader = parts.grader ?? []
   processes.privateFieldsOf = createPrivateFieldReader()
   processes.liveness = new Map(parts.checks.map(({ name, fairPhase }) => [name, fairPhase]))
-  // Call positions are invalid in a partial trace.
+  // Ignore the window if the trace is partial (`traceAround`): recorded calls refer to events by position, which needs a complete trace.
   const states = traceAround === undefined ? window : undefined
   const isInWindow = (): boolean =>
     states !== undefined && toMillis(world.now) >= states.from && toMillis(world.now) <= states.to
   let stacksLeft = MAX_INITIAL_STACKS
-  /** @param frames - the number of the caller's own frames, in addition to the usual ones */
+  /** Captures the running handler's stack, if one is wanted. @param frames - how many additional seedbed frames lie on top of it */
   const captureStack = (frames = 0): Error | undefined => {
     const host = turn.node?.lastEnv?.host
-    // A hosted program does its I/O through Node's modules, so its own frame is too deep in the stack.
+    // Skip real programs: they do I/O through Node's modules, so a short stack would not reach the user's code.
     if (turn.node === null || (host && !host.sharesModules)) return undefined
     if (stacksLeft-- <= 0 && onStep === undefined && !isInWindow()) return undefined
     return captureShortStack(1 + frames + (host ? MEMBER_STACK_FRAMES : 0))
@@ -92,7 +95,7 @@ export function installTraceHooks(
   }
   const onTimer = (name: string, micros: number): void => {
     const isHosted = Boolean(turn.node?.lastEnv?.host)
-    // A host also uses timers for its event loop and for the steps of storage calls.
+    // Skip the simulated runtime's internal timers, which drive a program's event loop and storage calls.
     if (isHosted && (micros === 0 || name.startsWith(STORAGE_LABEL_PREFIX))) return
     const stack = captureStack(1)
     if (stack)
@@ -101,7 +104,7 @@ export function installTraceHooks(
   Object.assign(turn, { onOutput, onRefusal, onStorageCall, onTimer })
   const onKept = (): void => {
     const event = trace.get(trace.length - 1)
-    // The recorder has three frames of its own.
+    // Capture three extra frames, because the recorder's own calls are on top of the stack.
     const stack = OUTPUT_EVENT_KINDS.has(event.kind) && captureStack(3)
     if (stack) keep(event.kind === 'log' ? 'other' : 'result', stack)
     if (onStep !== undefined && HANDLER_EVENT_KINDS.has(event.kind))

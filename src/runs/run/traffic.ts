@@ -1,4 +1,4 @@
-/** Counts HTTP responses per run, and sums them per campaign. */
+/** Counts HTTP responses per run, and sums them over all seeds. */
 
 /** One server's HTTP responses for one route. @public */
 export interface RouteAnswers {
@@ -11,12 +11,13 @@ export interface RouteAnswers {
   readonly statuses: Readonly<Record<string, number>>
 }
 
-/** The HTTP requests and responses of hosted programs in a run or a campaign. @public */
+/** The HTTP response statistics of the programs under test, for one run or for all seeds. @public */
 export interface Traffic {
   readonly answers: readonly RouteAnswers[]
   /**
-   * The bodies of HTTP/1 responses with status 500 or above, the most frequent first: at most 50, each of at most 200 characters. `*` stands for a word
-   * with a digit that differs between the responses. Absent if there are none.
+   * The bodies of HTTP/1 responses with status 500 or above, the most frequent first: at most 50, each of at most 200 characters. Bodies
+   * that differ only in words with digits are merged: `order 17 failed` and `order 18 failed` become `order * failed`. Absent if there are
+   * none.
    */
   readonly reasons?: readonly {
     readonly server: string
@@ -24,9 +25,12 @@ export interface Traffic {
     readonly body: string
     readonly times: number
   }[]
-  /** The servers that no request reached. A program without a port is listed if it never connected to another node. */
+  /**
+   * The servers that no request reached. A program that listens on no port, such as a worker, is listed only if it never connected to
+   * another node.
+   */
   readonly unreached: readonly string[]
-  /** The number of runs in which every client's last response had status 500 or above, and the client accepted it. Absent if 0. */
+  /** The number of runs in which every client's last response had status 500 or above, and the client treated it as a success. Absent if 0. */
   readonly endedInErrors?: number
 }
 

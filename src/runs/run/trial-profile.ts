@@ -1,33 +1,44 @@
-/** Properties of a scenario inferred from a trial run, such as which requests are reads. They guide request selection, and never affect a verdict. */
+/**
+ * Properties of a scenario that are inferred from a preliminary profiling run, such as which requests are reads. They only guide which
+ * requests clients send, and are never used to judge correctness.
+ */
 import type { Operation } from '../../checks/history/index.js'
 import type { LinkUsage } from '../../engine/faults/link-usage.js'
 import { isObject } from '../../engine/input/index.js'
 import { getMessageLabel, MAX_LABEL_LENGTH } from '../../engine/kernel/label.js'
 import type { PlannedOperation } from './pending-operations.js'
 
-/** The facts about the requests of a workload. @internal */
+/** What profiling has inferred about a workload: which requests are reads, and whether their order matters. @internal */
 export interface WorkloadProfile {
-  /** The kind of the read requests; absent if all requests have one kind, or no kind gets varying responses. */
+  /**
+   * The signature (`getRequestSignature`) of the requests that seem to be reads. Absent if all requests have one signature, or none gets
+   * varying responses.
+   */
   readonly read?: string
-  /** Whether request kinds may occur in any order. Only then may a client skip a request: `cancel` may need its `order`. */
+  /**
+   * Whether the workload generates its request kinds in any order. If not, clients must not skip requests: a `cancel` may depend on an
+   * earlier `order`.
+   */
   readonly areIndependent: boolean
 }
 
 /** Marks a plan's operations from time `from` on as a pool of requests, whose send times are chosen during the run. @internal */
 export interface RequestSupply extends WorkloadProfile {
-  /** ms */
+  /** The time from which the run itself chooses when requests are sent, ms. */
   readonly from: number
   /** The time after which servers consider each other failed, and the typical round-trip time, ms. */
   readonly timeout: number
   readonly roundTrip: number
-  /** Whether clients send nothing but probes. Default: the seed decides. */
+  /**
+   * Whether clients send only probes (a write followed by reads from other servers), and no background requests. Default: the seed decides.
+   */
   readonly onlyProbes?: boolean
 }
 
-/** The results of a trial run. @internal */
+/** The measurements of a profiling run: the links in use, timer durations and the properties of requests. @internal */
 export interface TrialRunProfile extends LinkUsage {
   readonly requests: Omit<RequestSupply, 'from'>
-  /** The longest timer of each order of magnitude, ms, in ascending order. */
+  /** The timer durations that nodes used, ms, ascending. Only the longest is kept for each power of two. */
   readonly timers: readonly number[]
 }
 
@@ -49,7 +60,7 @@ export function collectPrimitives(input: unknown, values: unknown[] = []): unkno
 
 /**
  * @param history - the operations of a run without faults
- * @param samples - the operations of some seeds
+ * @param samples - the operations that the workload generates for several seeds
  */
 export function profileWorkload(
   history: readonly Operation[],

@@ -1,4 +1,4 @@
-/** Observes in a trial run which links a protocol uses, how long its round trips take, and how long its servers wait for each other. */
+/** Profiles a scenario in one preliminary run: which links it uses, how long round trips take, and how soon servers time out on each other. */
 import type { Check, MessageView } from '../../checks/check/index.js'
 import type { Fault } from '../../engine/faults/index.js'
 import type { LinkUsage } from '../../engine/faults/link-usage.js'
@@ -17,16 +17,22 @@ import { simulate } from './simulate.js'
 /** The number of round trips that are measured. */
 const ROUND_TRIP_SAMPLES = 200
 
-/** The fraction of the trial run after which all servers are partitioned, and the maximum server count for doing so. */
+/**
+ * To measure failure-detection timeouts, the profiling run isolates all servers after this fraction of its duration, unless there are more
+ * than `MAX_SERVERS`.
+ */
 const [FAULT_FREE_FRACTION, MAX_SERVERS] = [0.75, 32]
 
 /** The number of seeds and operations that are sampled to learn in which orders a workload generates requests. */
 const [SAMPLED_SEEDS, SAMPLED_OPERATIONS] = [40, 2_000]
 
-/** `profileTrialRun`, memoised by scenario, mutant and parameters. */
+/** Returns the links and timing of a scenario, measured in a profiling run that is cached by scenario, mutant and parameters. */
 export const getTrialProfile = memoiseByScenario(profileTrialRun)
 
-/** Runs the operations of seed 0 without checks, and without faults until the servers are cut off. */
+/**
+ * Measures a scenario's links and timing. It runs the requests of seed 0 without checks. The only fault is a late partition of all servers,
+ * which reveals their timeouts.
+ */
 export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialRunProfile> {
   const { parts } = subject
   const at = FAULT_FREE_FRACTION * parts.duration
@@ -51,7 +57,7 @@ export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialR
   const { history } = await simulate(unchecked, plan, 0, { quiet: true, outsideModel: true, observe })
   const { patience } = traffic
   const times = traffic.roundTrips.sort((a, b) => a - b)
-  // Use the lower quartile, because a late message in the opposite direction is often not a response.
+  // Any message in the opposite direction was counted as a response, so long samples are often wrong. Use the lower quartile.
   const roundTrip = Math.max(0.01, 2 * getMedianLatency(parts), times[times.length >> 2] ?? 0)
   const longestWait = Math.max(1.25 * (patience ?? 0), longest.server || longest.client, 5 * roundTrip)
   const timeout = Math.min(parts.duration / 8, longestWait)
@@ -64,7 +70,7 @@ export async function profileTrialRun(subject: ScenarioInstance): Promise<TrialR
   }
 }
 
-/** Returns the operations of the first seeds; none if the workload is too large to generate in advance. */
+/** Generates the client operations of seeds 0, 1, 2, … as a sample of the workload; none if it is too large to generate in advance. */
 function sampleOperations(parts: ScenarioOptions): Plan['operations'][] {
   const samples: Plan['operations'][] = []
   for (let count = 0; count < SAMPLED_OPERATIONS && samples.length < SAMPLED_SEEDS;) {
@@ -80,11 +86,11 @@ class LinkTraffic {
   readonly pairs = new Map<string, LinkUsage['pairs'][number]>()
   readonly roundTrips: number[] = []
   patience: number | undefined
-  /** The message types that servers exchanged in the second half of the period before the partition. */
+  /** The message types that servers exchanged in steady state, before the partition. A new type after it shows that a timeout has fired. */
   private readonly usual = new Set<string>()
   private readonly servers: ReadonlySet<string>
   private readonly groups = new Map<string, readonly string[]>()
-  /** The time of the last message on each link that has had no message back. */
+  /** For each link, the send time of the last message that is still unanswered. It is used to measure round trips. */
   private readonly asked = new Map<string, number>()
 
   readonly check: Check = {

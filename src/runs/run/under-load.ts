@@ -1,4 +1,4 @@
-/** Chooses the client load after the faults, and compares its success rate with that of a run without faults. */
+/** Tests recovery under load: clients keep sending after the faults, and their success rate is compared with that of a fault-free run. */
 import type { Violation } from '../../checks/check/index.js'
 import { formatRecorded } from '../../checks/check/values.js'
 import type { Operation } from '../../checks/history/index.js'
@@ -28,11 +28,14 @@ type PlanExecutor = (
   options: SimulationOptions,
 ) => Promise<RunOutcome>
 
-/** The number of requests that are evaluated, and the minimum per request kind for a difference to count. */
+/** The number of requests from which the success rate after recovery is measured, and the minimum sample for judging one kind of request. */
 const SAMPLE_SIZE = 64
 const MIN_SAMPLES_PER_KIND = 12
 
-/** The first seed that may have a steady load. Lower seeds give the same runs as in earlier releases, because tests often name them. */
+/**
+ * The first seed whose clients may keep sending steady traffic after the faults. Lower seeds keep the runs that they had in earlier
+ * releases, because users' tests often hard-code them.
+ */
 const FIRST_SEED_WITH_LOAD = 20
 
 /** The system has not recovered if its success rate is below this fraction of the fault-free rate. */
@@ -48,7 +51,10 @@ const EXHAUSTED_BY_LOAD = withCode(
   'recovers was not checked under load in some runs: the added requests also fail without faults, as they do when a stock is used up',
 )
 
-/** Returns whether the workload can generate additional requests. This is false for hosted programs, stories, and workloads without that support. */
+/**
+ * Returns whether the workload can generate additional requests. This is false for real programs, scripted tests, and workloads without
+ * that support.
+ */
 const canExtendWorkload = (parts: ScenarioOptions): boolean =>
   parts.clients !== undefined &&
   getExtraRequests(parts.clients.workload) !== undefined &&
@@ -59,11 +65,14 @@ const getRecoveryTimeout = ({ checks }: ScenarioOptions): number | undefined =>
   checks.find(({ recoversWithin, forbidsLoad }) => recoversWithin !== undefined && !forbidsLoad)
     ?.recoversWithin
 
-/** Returns the field `load` for a plan that needs no steady load. */
+/** Returns `plan.load` for a seed without steady traffic after the faults: `if-needed` if a liveness check may depend on such traffic. */
 export const getMinimalLoad = (parts: ScenarioOptions): Plan['load'] =>
   canExtendWorkload(parts) && parts.checks.some(({ mayNeedLoad }) => mayNeedLoad) ? 'if-needed' : undefined
 
-/** Returns `plan.load` for a seed. About a quarter of the seeds have a steady load, but none whose coverage guides other seeds. */
+/**
+ * Decides whether a seed's clients keep sending steady traffic after the faults. About a quarter of the seeds do, but none whose plan the
+ * coverage-guided strategy mutates.
+ */
 export function chooseLoadForSeed(parts: ScenarioOptions, seed: number): Plan['load'] {
   const turn = seed + Math.floor(seed / 20)
   const hasTurn = seed >= FIRST_SEED_WITH_LOAD && seed % 10 >= 3 && turn % 3 === 0
@@ -72,7 +81,10 @@ export function chooseLoadForSeed(parts: ScenarioOptions, seed: number): Plan['l
   return turn % 2 === 0 ? 'steady' : 'together'
 }
 
-/** Runs a plan with the load that it asks for. The plan also runs without load, so that added requests cannot hide a violation. */
+/**
+ * Runs a plan with the extra client traffic after the faults that `plan.load` requests. It also runs the plan without that traffic, which
+ * could hide a violation.
+ */
 export async function runWithPlannedLoad(
   subject: ScenarioInstance,
   plan: Plan,
@@ -97,19 +109,22 @@ export async function runWithPlannedLoad(
   }
   const order = getLoadOptions(parts, plan, 'before')
   const loaded = order && (await runUnderLoad({ subject, plan, seed, run, order }, attempt))
-  // A violation during the faults precedes all added requests.
+  // The run failed before any extra request was sent, so a rerun without them would fail in the same way.
   if (typeof loaded === 'object' && loaded.verdict === 'fail' && !loaded.hasAddedRequests) return loaded
   const plain = await (parts.clients
     ? retryOverdueChecks(attempt, parts, getLoadOptions(parts, plan, 'during'))
     : attempt({}))
   const outcome = loaded === undefined ? plain : combineOutcomes(plain, loaded)
-  // `observe` and `steering` keep the data of the last simulation, so the returned simulation must run last.
+  // The `observe` and `steering` callbacks remember only the latest simulation. If the result comes from an earlier one, repeat that one.
   if ((options.observe ?? options.steering) && attempts.at(-1)!.digest !== outcome.digest)
     await attempt(attempts.find(({ digest }) => digest === outcome.digest)!.variation)
   return outcome
 }
 
-/** Returns the outcome of a plan from its runs without and with added requests. A string is the warning of an inconclusive run. */
+/**
+ * Merges the outcomes of a plan without (`plain`) and with (`loaded`) extra client traffic. `loaded` is a warning text if that run was
+ * inconclusive.
+ */
 function combineOutcomes(plain: RunOutcome, loaded: RunOutcome | string): RunOutcome {
   if (typeof loaded === 'string') return plain.verdict === 'pass' ? withWarning(plain, loaded) : plain
   if (loaded.verdict === 'pass') return plain.verdict === 'fail' ? plain : loaded
@@ -126,7 +141,7 @@ interface LoadedRun {
   readonly order: RecoveryLoadOptions
 }
 
-/** Runs a plan with a steady load after its faults. Returns a warning if the load makes the run inconclusive. */
+/** Runs a plan with steady client traffic after its faults. Returns a warning text instead of an outcome if the run is inconclusive. */
 async function runUnderLoad(loadedRun: LoadedRun, attempt: RerunPlan): Promise<RunOutcome | string> {
   const { subject, plan, run, order } = loadedRun
   const goal = await BASELINE_SUCCESS_METERS[order.together ? 'together' : 'steady']({
@@ -134,7 +149,7 @@ async function runUnderLoad(loadedRun: LoadedRun, attempt: RerunPlan): Promise<R
     order,
     run,
   })
-  // An error that does not depend on the added requests is thrown again by the run without them.
+  // Errors can be ignored here: unless the extra requests caused one, the following run without them throws it again.
   const outcome = goal && (await attempt({ load: { ...order, goal } }).catch(() => undefined))
   if (outcome === undefined) return NOT_CHECKED_UNDER_LOAD
   const check = outcome.violations.at(0)?.check
@@ -163,7 +178,10 @@ function runWithoutFaults({ run, subject, plan, seed, order }: LoadedRun): Promi
   return run(unchecked, plan, seed, { quiet: true, outsideModel: true, load: order }).catch(() => undefined)
 }
 
-/** Returns a memoised function that measures a scenario's normal success rate, with seed 0 and no faults. A load may end when it nears that rate. */
+/**
+ * Returns a memoised function that measures a scenario's normal success rate, with seed 0 and no faults. A run counts as recovered once it
+ * comes close to that rate.
+ */
 const createBaselineMeter = () =>
   memoiseByScenario(
     async ({
@@ -179,7 +197,7 @@ const createBaselineMeter = () =>
 
 const BASELINE_SUCCESS_METERS = { steady: createBaselineMeter(), together: createBaselineMeter() }
 
-/** Returns the load of a plan; undefined if it has none. */
+/** Returns the rate and deadline of the extra client traffic after the faults; undefined if the plan has no such traffic. */
 function getLoadOptions(
   parts: ScenarioOptions,
   plan: Plan,
@@ -193,7 +211,7 @@ function getLoadOptions(
   return { when, together: plan.load === 'together', gap, within, judged: SAMPLE_SIZE }
 }
 
-/** Returns a plan with the same requests and settings, and without faults. */
+/** Returns a plan with the same requests and configuration values, and without faults. */
 function withoutFaults(plan: Plan, { added = [], sent }: Pick<RunOutcome, 'added' | 'sent'>): Plan {
   const { faults, operations, duration, crowd, calm, chanceOf, startDate } = getPlanFields(plan)
   const settings = [...faults, ...added].filter(({ fault }) => fault === 'setting')
@@ -208,7 +226,10 @@ function withoutFaults(plan: Plan, { added = [], sent }: Pick<RunOutcome, 'added
   })
 }
 
-/** Compares a load that missed the normal success rate with a fault-free run, and adds any resulting violation or warning to the outcome. */
+/**
+ * Compares a run whose success rate stayed low after the faults with the same run without faults. If it is clearly worse, adds a violation
+ * or a warning.
+ */
 function compareWithBaseline(
   outcome: RunOutcome,
   calm: FailedRecovery | undefined,

@@ -23,7 +23,7 @@ export function createErrorViolation(check: string, who: string, error: unknown,
   const at = findThrowLocation(error)
   const plain = appendLocation(`${who} ${formatThrown(error)}`, at)
   const message = node === undefined ? plain : appendErrorHint(plain, error, Boolean(node.lastEnv?.host))
-  // The message omits the package name, because stored failures are matched by their message.
+  // The name of the npm package that threw goes into `stack`. The message must stay stable, because saved failures are matched by it.
   const inside = findThrowingPackage(error)
   const below = at ? { lines: [at.stack] } : getErrorDetails(error)
   const stack = [...(inside ? [`in ${inside.text}`] : []), ...below.lines].join('\n')
@@ -40,7 +40,7 @@ export function createCheckErrorViolation(
 ): Violation {
   const plain = createErrorViolation(check, `the check ${check} threw:`, error, node)
   const origin = { ...plain.origin, thrownByCheck: /^\w+/.exec(formatThrown(error))?.[0] }
-  // Users compare violations without a stack field by field, so those must not get an additional field.
+  // Add `origin` only if the violation has a stack. Users' tests compare the others with deep equality, which a new field would break.
   const violation = plain.stack === undefined ? plain : { ...plain, origin }
   if (node?.role !== 'client' || !(error instanceof TypeError)) return violation
   const hint = `${node.id} is a client, and this check sees clients too. Test the node's role, or use a check of typed(), which sees only servers`
@@ -50,8 +50,8 @@ export function createCheckErrorViolation(
 type FailedCheckResult = Extract<CheckResult, { verdict: 'fail' }>
 
 /**
- * Returns the violation that a check of a whole run has found. A check may compute its message only when it is first read, and so does this
- * violation: the message can take far longer than the verdict, and is often not needed.
+ * Creates the violation for a failed end-of-run check. If the check's `message` is a getter, it stays lazy: explaining a failure can take
+ * far longer than detecting it, and is often not needed.
  */
 export function createEndViolation(check: string, result: FailedCheckResult): Violation {
   const violation = {
@@ -70,7 +70,7 @@ export function createEndViolation(check: string, result: FailedCheckResult): Vi
       }
     },
   }
-  // Shrinking compares messages, but not those that are computed on access.
+  // If the check's message is a plain value, store it as one. The shrinker compares messages, but skips getters.
   if (Object.getOwnPropertyDescriptor(result, 'message')?.get === undefined)
     Object.defineProperty(violation, 'message', { value: violation.message, enumerable: true })
   // Shows the computed message when the violation is printed.
@@ -92,7 +92,7 @@ export function createEndViolation(check: string, result: FailedCheckResult): Vi
   })
 }
 
-/** The note kind that a server emits when it refuses a connection because it listens only on `localhost`. */
+/** The kind of the `env.note` that a server emits when it refuses a connection because it listens only on `localhost`. */
 export const UNREACHABLE_NOTE = 'seedbed/unreachable'
 
 export interface RefusedConnection {
@@ -106,7 +106,10 @@ interface VerdictSink {
   violated(check: string, message: string, node: SimNode): void
 }
 
-/** Fails the run if a client was refused, because no later request could succeed. If a server was refused, the run continues as undecided, because the program may handle the error. */
+/**
+ * Reports a connection that was refused because the server listens only on `localhost`. If it came from a client, the run fails, because no
+ * request can ever succeed. If it came from a server, which may handle the error, the run continues, but is undecided.
+ */
 export function reportUnreachable(
   verdicts: VerdictSink,
   world: World,
@@ -140,7 +143,7 @@ export const IMPLICIT_CHECKS: readonly string[] = [
   'story',
 ]
 
-/** Marks the violation of a conformance rule. */
+/** Sets `kind: 'conformance'` if the violated check is a conformance rule: one that tests the internals of a specific implementation. */
 export const markConformance = (violation: Violation, checks: readonly Check[]): Violation =>
   checks.some(({ name, kind }) => name === violation.check && kind === 'conformance')
     ? { ...violation, kind: 'conformance' }

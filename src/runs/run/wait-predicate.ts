@@ -2,8 +2,8 @@ import type { Check, Monitor, RunView } from '../../checks/check/index.js'
 import { toMicros } from '../../engine/kernel/index.js'
 
 /**
- * Returns a predicate for whether a check needs the recovery phase to continue. A check without `waits` cannot signal that it is
- * done, so it gets the whole phase that it requested.
+ * Returns a function that tells whether a check needs the run to continue after the faults have ended. That is the monitor's `waits`
+ * callback if it has one. Otherwise the run continues for the check's full `fairPhase` time.
  */
 export function createWaitPredicate({ fairPhase }: Check, monitor: Monitor, run: RunView): Monitor['waits'] {
   if (monitor.waits !== undefined) return monitor.waits.bind(monitor)

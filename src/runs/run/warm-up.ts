@@ -10,7 +10,10 @@ const WARM_UP_CHECK_NAME = 'nemesis.after'
 
 type WarmUpCondition = NonNullable<NemesisOptions['after']>
 
-/** The first part of a run, in which `nemesis({ after })` skips faults. Enforcing it here also covers the plans of searches and of shrinking. */
+/**
+ * The fault-free start of a run that `nemesis({ after })` requests. Faults are skipped at injection time, so that this also holds for
+ * mutated and shrunk plans.
+ */
 export class WarmUp {
   /** The time at which all `after` predicates first returned true, ms. */
   private formedAt: number
@@ -36,7 +39,7 @@ export class WarmUp {
     return Math.max(this.earliestEnd, this.formedAt)
   }
 
-  /** Commands and hand-written faults are never skipped. */
+  /** Returns whether a fault falls within the warm-up and must be skipped. Operator commands and hand-written faults never are. */
   skips({ fault, at }: Fault): boolean {
     if (at >= this.end || fault === 'operate') return false
     return !listFaultSources(this.parts.faults).some(
@@ -44,7 +47,7 @@ export class WarmUp {
     )
   }
 
-  /** Evaluates the conditions after each event. A run in which they never hold has tested no fault, and must not pass. */
+  /** Evaluates the `nemesis({ after })` conditions after each event. If they never hold, no fault was injected, so the run must not pass. */
   readonly check: Check = {
     name: WARM_UP_CHECK_NAME,
     monitor: (run) => ({

@@ -1,18 +1,18 @@
 import type { RunResult } from './run-result.js'
 
 /**
- * The work that a search may do by default, such as shrinking one failure. Work is an estimate of CPU time that is the same on every machine
- * and under every load. This amount takes some seconds with processes that use `Env`, and about half a minute with programs.
+ * The default budget of a search, such as shrinking one failure, in work units: a deterministic estimate of CPU time, about one unit per
+ * event. It amounts to a few seconds with processes that use `Env`, and about half a minute with real programs.
  */
 export const MAX_WORK = 1_100_000
 
 /** The fixed cost of setting up and checking a run, in events. */
 export const RUN_OVERHEAD_WORK = 500
 
-/** The number of runs that `MAX_WORK` always allows, however long they are. */
+/** A search can always afford this many runs, because the cost charged for one run is capped at this share of `MAX_WORK`. */
 const MIN_RUNS_PER_BUDGET = 40
 
-/** The number of runs with an endless handler that `MAX_WORK` allows. Each takes some seconds. */
+/** How many runs with an infinite loop in a handler use up a search's budget. Detecting such a loop takes a few seconds. */
 const MAX_ENDLESS_RUNS = 6
 
 /**

@@ -21,8 +21,8 @@ export type Adaptable<F extends FactoryBuilder> = F & {
 }
 
 /**
- * The origin of a factory: the function that created it, and its arguments. It is stored under fixed names, so that two copies of the
- * library can use it.
+ * Records how a process factory was made: the function's name, such as `raft`, and its arguments. These are plain properties of the
+ * factory, so that a second loaded copy of seedbed can read them.
  */
 interface FactoryOrigin {
   readonly madeBy: string
@@ -30,16 +30,19 @@ interface FactoryOrigin {
   readonly classes: unknown
 }
 
-/** A factory from `with`, which modifies the scenario's own factory instead of replacing it. */
+/**
+ * The result of a call such as `raft.with(Class)`. `applyTo` derives a new process factory from the scenario's existing one, and keeps its
+ * options.
+ */
 export interface FactoryModifier {
   readonly applyTo: (own: ProcessFactory) => ProcessFactory
 }
 
 /** Options of `adaptable`. @public */
 export interface AdaptableOptions<O> {
-  /** The options to use if the scenario's processes were not created by this function. Default: none. */
+  /** The protocol options that `.with(Class)` falls back on if it cannot inherit any from the scenario's processes. Default: none. */
   readonly usual?: O
-  /** The names of the classes, if there are several. */
+  /** The keys that `.with({ … })` accepts, if the protocol has several replaceable classes. */
   readonly classes?: readonly string[]
 }
 
@@ -89,21 +92,25 @@ export function adaptable<F extends FactoryBuilder>(
   return Object.assign(made, { with: change }) as unknown as Adaptable<F>
 }
 
-/** Returns the process that replaces a scenario's own: `given`, or the changed `own` if `given` was created by `with`. @public */
+/**
+ * Returns the process factory to use in place of a scenario's `own`. That is `given`, unless it comes from a call such as
+ * `raft.with(Class)`: then it is `own` with that class swapped in.
+ * @public
+ */
 export function adapted<F extends ProcessFactory>(own: F, given: ProcessFactory | undefined): F {
   if (given === undefined) return own
   const applyTo = (given as Partial<FactoryModifier> | null)?.applyTo
   return (applyTo === undefined ? given : applyTo(own)) as F
 }
 
-/** Combines the classes: with several named classes, only the given names are replaced. */
+/** Applies the argument of `.with()` to a factory's current classes. A single class replaces them; an object overrides only its own keys. */
 function mergeClasses(present: unknown, classes: unknown): unknown {
   return typeof classes === 'function'
     ? classes
     : { ...(present as object | undefined), ...(classes as object) }
 }
 
-/** Rejects a class under an unknown name, because it would never run. */
+/** Validates the argument of `.with()`. A class under an unknown key is rejected, because it would silently never run. */
 function checkClasses(maker: string, classes: unknown, names: readonly string[] | undefined): void {
   if (names === undefined) {
     if (typeof classes !== 'function')

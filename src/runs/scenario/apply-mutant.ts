@@ -4,7 +4,8 @@ import type { ScenarioOptions } from './options.js'
 import { applyReplacement } from './variant.js'
 
 /**
- * Applies a mutant to a scenario's options. The scenario's conformance rules stay active, and the rule in `caughtBy` is enabled.
+ * Swaps a mutant's deliberately buggy server or client into a scenario. Implementation-specific checks (conformance rules) stay active, and
+ * the one that should detect the bug (`caughtBy`) is enabled if it was off.
  *
  * @throws InputError if the mutant belongs to another protocol
  */

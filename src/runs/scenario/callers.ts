@@ -157,12 +157,15 @@ function resolveWorkload(options: Partial<CallersOptions & CallersWorkloadOption
   return workload
 }
 
-/** The field in which a client has its `ServerChoice`. The copies of seedbed for ESM and CommonJS share it. */
+/**
+ * The key under which a client process exposes its choice of target server. A registered symbol, so that the ESM and CommonJS builds share
+ * it.
+ */
 export const SERVER_CHOICE_KEY = Symbol.for('seedbed.servers')
 
 /** The servers of a client, and the one that it calls next. */
 export class ServerChoice {
-  /** A server that overrides the rotation: the leader hint of a `Refusal`, or the choice of a story. */
+  /** A target that overrides the round-robin order: the leader that a rejecting server pointed to, or a server that a scripted test chose. */
   private named: NodeId | undefined
 
   constructor(
@@ -174,7 +177,10 @@ export class ServerChoice {
     return this.named ?? this.names[this.position]
   }
 
-  /** Advances to the next server. A leader hint does not change the position, so that an outdated hint cannot cause a cycle. */
+  /**
+   * Advances to the next server in round-robin order. It continues from where the client was before any redirect to a leader, so that
+   * outdated redirects cannot trap it in a cycle.
+   */
   goOn(): void {
     const { named, names } = this
     this.named = undefined
@@ -207,7 +213,7 @@ class Caller implements ClientProcess {
     servers: readonly NodeId[],
     private readonly options: CallerSettings,
   ) {
-    // In a real environment, `env.nodes('client')` may not include this client.
+    // Outside the simulator, `env.nodes('client')` may not include this client.
     const first = servers.length === 1 ? 0 : Math.max(0, env.nodes('client').indexOf(env.id)) % servers.length
     this[SERVER_CHOICE_KEY] = new ServerChoice(servers, first)
   }

@@ -7,8 +7,8 @@ import { SKIPPED_FILE_SEPARATOR } from './disk-layout-filter.js'
 export const isConformanceRule = ({ kind }: Check | Sometimes): boolean => kind === 'conformance'
 
 /**
- * Selects the conformance rules that apply to a scenario's processes. The other rules move from `checks` to `skippedRules`, and their
- * `sometimes` states become optional.
+ * Selects the conformance rules (checks of one implementation's internals) that apply to a scenario's processes. The other rules move from
+ * `checks` to `skippedRules`, and their `sometimes` states become optional.
  *
  * An active rule is bound to the current processes. It is therefore skipped once `variant` or a copy of the options replaces them.
  *
@@ -29,7 +29,7 @@ export function selectConformanceRules(
     typeof conformance === 'boolean' ? conformance : (conformance?.includes(rule.name) ?? fits(rule))
   const stateOf = (state: Sometimes): Sometimes => {
     if (!isConformanceRule(state)) return state
-    // Enabling rules does not make their `sometimes` states required: correct processes can follow every rule and still avoid a state.
+    // A rule's coverage goals stay optional for another implementation, which can follow every rule and still never reach those states.
     return fits(state) ? copyCheck(state, { writtenFor: processes }) : copyCheck(state, { isOptional: true })
   }
   const tied = (rule: Check): Check => {
@@ -48,7 +48,10 @@ export function selectConformanceRules(
   }
 }
 
-/** Keeps the length of the recovery phase when rules are skipped, so that a stored plan gives the same events with and without them. */
+/**
+ * Keeps the fault-free final phase as long as the skipped checks would have made it, so that a saved plan gives the same events with and
+ * without them.
+ */
 function keepRecoveryDuration(skipped: readonly Check[], checks: readonly Check[]): readonly Check[] {
   const longest = (some: readonly Check[]): number =>
     Math.max(0, ...some.map(({ fairPhase = 0 }) => fairPhase))

@@ -16,7 +16,10 @@ const DEFAULT_RECOVERY_MS = 30_000
 const DEFAULT_RECOVERS_HINT =
   '.\nrecovers is a default check of scenarios with clients. `defaultChecks: false` turns it off, and `recovers({ within })` in `checks` sets another time'
 
-/** The counters of goroutine delays. They are scheduling decisions, so they do not count as effective faults. */
+/**
+ * The keys under which goroutine delays appear in a run's fault statistics. They are only scheduling decisions, so they do not count as
+ * faults.
+ */
 const GOROUTINE_DELAY_COUNTERS = Object.values(GOROUTINE_DELAYS).map((name) => `setting:${name}`)
 
 /** Returns the number of faults that have had an effect. */
@@ -34,18 +37,18 @@ const clientResponseState = sometimes('a client that was answered', () => ({
   end: ({ history }) => history.some(({ outcome }) => outcome === 'ok'),
 }))
 
-/** Returns one `sometimes` state per custom fault kind, which requires that the kind has an effect. */
+/** Returns one coverage goal per custom fault kind: in at least one run, a fault of that kind must have an effect. */
 export function createCustomFaultStates({ customFaults = [] }: ScenarioOptions): readonly Sometimes[] {
   return customFaults.map(({ kind }) => sometimesFault(`a fault "${kind}" that had an effect`, kind))
 }
 
-/** The names of the `sometimes` states that scenarios get by default. */
+/** The names of the coverage goals (`sometimes` states) that scenarios get by default. */
 export const DEFAULT_STATES: readonly string[] = [effectiveFaultState.name, clientResponseState.name]
 
 /**
- * Adds the default checks to a scenario, unless it opts out. The system must recover when the faults end. In a campaign, some fault must
- * take effect, some client must get a response, and no check may pass vacuously. A scenario that opts out needs a response only if one of
- * its checks reads client operations. The result may be passed to this function again, after parts of it were replaced.
+ * Adds the default checks to a scenario: the system must recover when the faults end, and, over all seeds, some fault must take effect,
+ * some client must get a response, and no check may pass vacuously. With `defaultChecks: false`, only the response is still required, and
+ * only if a check reads client operations. It is safe to call this again on a modified copy of the result.
  */
 export function addDefaultChecks(options: ScenarioOptions): ScenarioOptions {
   const listed = (options.sometimes ?? []).filter(({ isDefault }) => !isDefault)
@@ -79,7 +82,7 @@ function addRecoversCheck({ clients, checks }: ScenarioOptions): readonly Check[
 
 function listDefaultStates(options: ScenarioOptions): readonly Sometimes[] {
   const { clients, checks, faults = [], story, defaultChecks } = options
-  // Without `handOver`, a story's script decides everything that happens, so no default states are required.
+  // A scripted test without `handOver` has no random faults or requests, so it gets no default coverage goals.
   if (story?.handsOver === false) return []
   const answers = clients === undefined ? [] : [clientResponseState]
   if (defaultChecks === false) return checks.some(({ needsClients }) => needsClients) ? answers : []

@@ -6,11 +6,11 @@ import type { ScenarioOptions } from './options.js'
 export const SKIPPED_FILE_SEPARATOR = ' reads '
 
 /**
- * Skips checks that read the original servers' files if replacement servers have another disk layout: they use the disk, but none of these
- * files. All guarantees still apply to servers that read or write even one of the files, or that use no file at all.
+ * Some checks read the built-in servers' disk files, such as `log`. This class skips them if the user's replacement servers store their
+ * data under other names. No check is skipped if the servers use even one of the original files, or no file at all.
  */
 export class DiskLayoutFilter {
-  /** The checks for one run. */
+  /** The scenario's checks, wrapped so that they report nothing if they read files that the servers do not use. */
   readonly checks: readonly Check[]
   /** For each check, the first file of the original servers that it has read. */
   private readonly needs = new Map<string, string>()
@@ -31,7 +31,10 @@ export class DiskLayoutFilter {
     )
   }
 
-  /** Called when a check reads a file. Checks cannot get separate `RunView`s to track this, because they share data through that object. */
+  /**
+   * Records that the currently running check has read a disk file. A `RunView` per check would identify the reader too, but checks share
+   * data through that one object.
+   */
   readonly peeked = (file: string): void => {
     const { asking } = this
     if (asking !== undefined && !this.needs.has(asking) && this.files!.test(file))
@@ -45,7 +48,7 @@ export class DiskLayoutFilter {
       .map(([name, file]) => `${name}${SKIPPED_FILE_SEPARATOR}"${file}"`)
   }
 
-  /** Returns the `sometimes` states that only the skipped checks need. */
+  /** Returns the coverage goals (`sometimes` states) that only the skipped checks need. */
   optionalStates(): string[] {
     const skipped = this.checks.filter(({ name }) => this.excuses(name))
     return skipped.flatMap(({ reaches = [] }) => reaches.map(({ name }) => name))

@@ -4,8 +4,9 @@ import type { ScenarioOptions } from './options.js'
 import { shareAcrossCopies } from '../../engine/input/index.js'
 
 /**
- * Returns normalised options: a single fault becomes an array, an array that contains nemeses becomes one nemesis, and the `mostDown` of the
- * nemesis moves to the fault model. There it also limits plans that strategies, shrinking or users change later.
+ * Returns normalised options: a single fault becomes an array, an array that contains nemeses becomes one nemesis, and the nemesis's limit
+ * on servers that are down at once (`mostDown`) is copied to the fault model. There it also limits plans that strategies, shrinking or
+ * users change later.
  */
 export function normalizeFaultOptions(options: ScenarioOptions): ScenarioOptions {
   const { faults: given, faultModel = defaultFaultModel } = options
@@ -24,7 +25,7 @@ export function normalizeFaultOptions(options: ScenarioOptions): ScenarioOptions
 /** Maps each fault model that was limited by a nemesis's `mostDown` to the scenario's original model. */
 const originalFaultModels = shareAcrossCopies('stated-fault-models', new WeakMap<FaultModel, FaultModel>())
 
-/** Replaces the faults. The `mostDown` of the former nemesis stays, unless the new one has its own. */
+/** Replaces a scenario's faults. The old limit on servers that are down at once (`mostDown`) stays, unless the new nemesis sets its own. */
 export function replaceFaults(
   options: ScenarioOptions,
   faults: NonNullable<ScenarioOptions['faults']>,

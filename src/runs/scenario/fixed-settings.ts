@@ -1,4 +1,7 @@
-/** Handles the settings that a scenario fixes in `faults`. Every generated plan has them, so every modified plan must keep them. */
+/**
+ * Settings are configuration values that the seed normally chooses; a scenario can pin them with `setting` entries in `faults`. Every
+ * generated plan contains those entries, so mutated and shrunk plans must keep them.
+ */
 import { toPlainFaults, listSettingFaults } from '../../engine/faults/combine.js'
 import type { Fault } from '../../engine/faults/index.js'
 import type { SettingFault } from '../../engine/faults/kinds/settings.js'
@@ -7,7 +10,7 @@ import type { ScenarioOptions } from './options.js'
 export const getFixedSettings = ({ faults }: ScenarioOptions): readonly SettingFault[] =>
   toPlainFaults(listSettingFaults(faults)) as readonly SettingFault[]
 
-/** Returns whether a plan entry has the same name and value as one of these settings. It ignores `at` and `until`. */
+/** Returns whether a plan entry has the same name and value as one of these pinned configuration values. It ignores `at` and `until`. */
 export const hasSameSetting = (settings: readonly SettingFault[], fault: Fault): boolean =>
   fault.fault === 'setting' &&
   settings.some(
@@ -15,13 +18,13 @@ export const hasSameSetting = (settings: readonly SettingFault[], fault: Fault):
       name === fault.name && value === fault.value && probability === fault.probability,
   )
 
-/** Returns those of `settings` that occur in `faults`. */
+/** Returns the pinned configuration values that a plan's `faults` already contain. */
 export const filterPresentSettings = (
   faults: readonly Fault[],
   settings: readonly SettingFault[],
 ): SettingFault[] => settings.filter((one) => faults.some((fault) => hasSameSetting([one], fault)))
 
-/** Returns a plan with these settings, and with no other value for their names; the same object if it has them all. */
+/** Adds pinned configuration values to a plan, replacing other values of the same names. Returns the same object if it has them all. */
 export function applyFixedSettings<P extends { readonly faults: readonly Fault[] }>(
   plan: P,
   settings: readonly SettingFault[],

@@ -3,7 +3,7 @@ import { clientIds, serverIds } from './node-ids.js'
 import type { ScenarioOptions } from './options.js'
 
 /**
- * Checks the groups of a scenario's servers.
+ * Validates `servers.groups`, the named sets of servers that faults can target.
  *
  * @throws InputError if a name already has another meaning, or a group contains a node that is not a server
  */

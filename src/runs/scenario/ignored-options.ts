@@ -14,7 +14,10 @@ export function listOptionWarnings(parts: ScenarioOptions): string[] {
   return [...new Set([...ofNemeses, ...listQuorumWarnings(parts), ...listStoryWarnings(parts)])]
 }
 
-/** Warns about hand-written faults that a story (scripted test) ignores. A story keeps only the `setting` entries. */
+/**
+ * Warns about hand-written faults that a story (scripted test) ignores. It keeps only the `setting` entries, which pin configuration
+ * values.
+ */
 function listStoryWarnings({ story }: ScenarioOptions): string[] {
   if (story?.handsOver !== false) return []
   const kinds = listFaultSources(story.replaced?.faults).flatMap((one) =>

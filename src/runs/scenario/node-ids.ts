@@ -36,7 +36,7 @@ export function getNamesForFaults(
   return { servers: serverIds(parts), clients: clientIds(parts), ...(groups && { groups }), customFaults }
 }
 
-/** Returns the number of servers that recovery needs; undefined if the scenario has no liveness check. */
+/** Returns how many servers must be healthy for the system to make progress; undefined if the scenario has no liveness check. */
 export function getRecoveryQuorum({ servers, checks }: ScenarioOptions): number | undefined {
   if (!checks.some(({ fairPhase = 0 }) => fairPhase > 0)) return undefined
   return servers.quorum ?? Math.floor(servers.count / 2) + 1

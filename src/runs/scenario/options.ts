@@ -15,15 +15,18 @@ export interface Servers<F = ProcessFactory, Name extends string = string> {
   readonly process: F | ProcessFactory
   /** The names of the nodes. Default: n1, n2, … */
   readonly names?: readonly Name[] | readonly string[]
-  /** The size of a quorum. Default: a majority. If members change, set it to `count`, because any of them may be needed. */
+  /**
+   * The number of healthy servers that the system needs to make progress. Default: a majority. If cluster membership changes during a run,
+   * set it to `count`, because the current quorum may need any of the servers.
+   */
   readonly quorum?: number
   /** Names for some servers, which faults can use: `{ payment: 'n3', storage: ['n4', 'n5'] }`. Default: none. */
   readonly groups?: Readonly<Record<string, NodeId | readonly NodeId[]>>
-  /** The setup steps, such as migrations, that produce the initial state of every run. `programs` sets them. @internal */
+  /** The setup steps, such as migrations, that produce the initial state of every run. Set by `programs()`. @internal */
   readonly setUp?: SetUp
-  /** The groups of servers that run one program with the same options. `programs` sets them. @internal */
+  /** The groups of servers that run one program with the same options. Set by `programs()`. @internal */
   readonly replicas?: readonly (readonly NodeId[])[]
-  /** The groups of servers that run one file, with any options. `programs` sets them. @internal */
+  /** The groups of servers that run the same entry file, possibly with different options. Set by `programs()`. @internal */
   readonly sameFile?: readonly (readonly NodeId[])[]
 }
 
@@ -36,8 +39,8 @@ export interface Clients<F = ProcessFactory> {
 }
 
 /**
- * Changes a request of `seedbed races` each time before it is sent. It returns the headers to add, or another URL or body. It runs in the simulation, and
- * may call `fetch`. It must keep nothing between calls.
+ * Modifies each HTTP request that the command `seedbed races` is about to send. It returns the headers to add, or another URL or body. It
+ * runs in the simulation, and may call `fetch`. It must keep no state between calls.
  */
 export type RequestHook = (request: {
   /** The method and path template, such as `POST /orders/{id}/pay`. */
@@ -69,9 +72,12 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   readonly disk?: { readonly flush?: Latency }
   /** A nemesis (random fault generator), a single fault, or an array of both. Default: no faults. */
   readonly faults?: FaultSource | readonly FaultSource[]
-  /** Kinds of faults from `defineFault`. A nemesis draws them, and plans may contain them, with every fault model. Default: none. */
+  /**
+   * User-defined fault kinds from `defineFault`. The nemesis injects them at random, and they are allowed whatever `faultModel` says.
+   * Default: none.
+   */
   readonly customFaults?: readonly FaultDefinition[]
-  /** The faults that the protocol claims to survive. Default: all faults of honest machines whose disks keep flushed writes. */
+  /** The faults that the protocol claims to survive. Default: all non-Byzantine faults that leave flushed disk writes intact. */
   readonly faultModel?: FaultModel
   /**
    * Whether strategies may delay messages beyond their latency, up to a few times that latency. Default: true if a nemesis draws the faults
@@ -81,8 +87,9 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
   /** The time during which faults are injected and clients send requests, ms. */
   readonly duration: number
   /**
-   * The date at which programs see the run begin, such as `2030-03-31T00:30Z`, half an hour before daylight saving time begins in Europe. `TZ` in the environment
-   * of a program sets its time zone. Each seed selects one from an array, such as `specialDates('Europe/Berlin', minutes(180))`. Default: `2030-01-01`.
+   * The simulated date at the start of a run, such as `2030-03-31T00:30Z`, half an hour before daylight saving time begins in Europe. `TZ`
+   * in the environment of a program sets its time zone. Each seed selects one from an array, such as `specialDates('Europe/Berlin',
+   * minutes(180))`. Default: `2030-01-01`.
    */
   readonly startDate?: string | readonly string[]
   readonly checks: readonly Check[]
@@ -91,13 +98,23 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
    * lists individually, but not those from a protocol's array, such as `raftInvariants`.
    */
   readonly conformance?: boolean | readonly string[]
-  /** The conformance rules that were removed from `checks`, because they were written for other processes. @internal */
+  /**
+   * The checks of one implementation's internals that were removed from `checks`, because the scenario runs a different implementation.
+   * @internal
+   */
   readonly skippedRules?: readonly Check[]
-  /** Matches the names of the files that the scenario's own servers use. @internal */
+  /**
+   * Matches the disk files of the scenario's original servers. Checks that read them are skipped for replacement servers that use other
+   * files.
+   * @internal
+   */
   readonly ownFiles?: RegExp
   /** Set if a variant has replaced the servers. @internal */
   readonly hasOtherServers?: true
-  /** The nodes that belong to a lab's grader. Diagrams show only their messages to and from the other nodes. @internal */
+  /**
+   * In a teaching exercise (lab), the nodes that belong to the grader. Diagrams show only their messages to and from the other nodes.
+   * @internal
+   */
   readonly grader?: readonly NodeId[]
   /** The source location that defines `checks`, for error messages. @internal */
   readonly origin?: DefinitionSite
@@ -111,9 +128,12 @@ export interface ScenarioOptions<F = ProcessFactory, G = ProcessFactory, Name ex
    */
   readonly defaultChecks?: boolean
   readonly limits?: Partial<Limits>
-  /** Functions that change each request of `seedbed races`, in this order, such as a login or `signedWebhook`. Default: none. */
+  /**
+   * Functions that change each HTTP request that the command `seedbed races` sends, in this order, such as a login or `signedWebhook`.
+   * Default: none.
+   */
   readonly beforeRequest?: RequestHook | readonly RequestHook[]
-  /** What the scenario's faults and `sometimes` states assume about the servers. Read this before you run the scenario with your own servers. */
+  /** What the scenario's faults and coverage goals assume about the servers. Read this before you run the scenario with your own servers. */
   readonly reliesOn?: ServerAssumptions
 }
 
@@ -122,7 +142,7 @@ export interface StoryParts {
   readonly script: (sim: any) => unknown
   readonly handsOver: boolean
   readonly furtherFaults?: number
-  /** The scenario's original options, which the story has replaced. */
+  /** The scenario's random faults, workload and duration, from before the test script replaced them. */
   readonly replaced?: Pick<ScenarioOptions, 'faults' | 'clients' | 'duration'>
 }
 
@@ -132,6 +152,6 @@ export interface ServerAssumptions {
    * The message types that faults refer to. A run is undecided if one of these types was never sent, because the fault could have no effect.
    */
   readonly messages?: readonly string[]
-  /** Other requirements as text, such as timeouts and notes. */
+  /** Other requirements in prose, such as timeout values or the `env.note` calls that servers must make. */
   readonly also?: readonly string[]
 }

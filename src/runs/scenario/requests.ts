@@ -3,7 +3,7 @@ import { invalidValue, rejectUnknownFields, unknownWord } from '../../engine/inp
 import type { RandomStream } from '../../engine/kernel/index.js'
 import { attachExtraRequests, type Workload } from './workload.js'
 
-/** The client and the number of a request. @public */
+/** The argument of a function that generates requests: the client, the request's serial number, and a random stream. @public */
 export interface RequestSite {
   /** The client: c1, c2, … */
   readonly client: string
@@ -25,7 +25,8 @@ const LOAD_SHAPES: Readonly<Record<Load, (random: RandomStream) => number>> = {
 }
 
 /**
- * Creates a workload from a function that returns a client's request, as plain data. The function also generates the requests of the recovery phase.
+ * Creates a workload from a function that returns a client's request, as plain data. The function also generates the requests that test
+ * recovery after the faults.
  *
  * @param options - `requests`, `load` and `keepsTimes`, as for `callers`
  * @throws InputError for an unknown option or an invalid value
@@ -57,7 +58,7 @@ export function createRequestWorkload(
   if (!Object.hasOwn(LOAD_SHAPES, load))
     throw unknownWord(`${field}.load`, load, Object.keys(LOAD_SHAPES), 'a load')
   if (typeof keepsTimes !== 'boolean') throw invalidValue(`${field}.keepsTimes`, 'true or false', keepsTimes)
-  // Each recovery probe gets a new request number. Otherwise the client would send the same request twice.
+  // Requests sent after the faults continue the numbering, so that none repeats an earlier request.
   const probe: Workload['probe'] = ({ client, random, asked = 0 }) =>
     request({ client, n: requests + 1 + asked, random })
   const workload: Workload = {

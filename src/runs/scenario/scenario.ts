@@ -34,9 +34,9 @@ export interface Scenario<_P = Parameters, _N = Record<string, any>, _C = { requ
   readonly parameters: Parameters
   /** Parameters that shrinking may reduce, each with its smallest value. */
   readonly shrinks?: Readonly<Record<string, number>>
-  /** The allowed values of parameters that take only some values. */
+  /** For each enum-like parameter, its allowed values, such as `{ mode: ['fast', 'safe'] }`. */
   readonly choices?: ParameterChoices
-  /** Returns the scenario with these parameters instead of their defaults. Use `configure` for unchecked input. */
+  /** Returns the scenario's options for these parameter values. It does not validate them; `configure` does. */
   options(parameters: Parameters): ScenarioOptions
 }
 
@@ -53,14 +53,14 @@ export interface PlainScenario<
   readonly summary?: string
 }
 
-/** A scenario whose parts depend on parameters. @public */
+/** A scenario whose options depend on parameters. @public */
 export interface ParametricScenario<P extends Parameters> {
   readonly name: string
   readonly summary?: string
   readonly parameters?: P
   /** Parameters that shrinking may reduce, such as the number of servers, each with its smallest value. */
   readonly shrinks?: { readonly [K in keyof P]?: number }
-  /** Parameters that take only some values, with all of these values. Others are rejected. `seedbed compare` compares the values. */
+  /** For each enum-like parameter, its allowed values. Others are rejected. `seedbed compare` compares the results for these values. */
   readonly choices?: { readonly [K in keyof P]?: readonly Parameters[string][] }
   readonly build: (parameters: P) => ScenarioOptions
 }
@@ -167,7 +167,10 @@ export function checkScenarioName(name: unknown): void {
   }
 }
 
-/** Checks external parameters against those of the scenario, and converts them to their types. @public */
+/**
+ * Validates parameter values, such as strings from the command line, against a scenario, and converts them to the types of its defaults.
+ * @public
+ */
 export function configure(of: Scenario, given: Readonly<Record<string, unknown>>): Parameters {
   const configured: Record<string, number | string | boolean> = { ...of.parameters }
   for (const [key, value] of Object.entries(given)) {

@@ -11,7 +11,7 @@ import type { Servers } from './options.js'
 import type { Makes, ProcessOf } from './types.js'
 import { findHostingPlugIn } from '../../engine/kernel/process.js'
 
-/** Processes by the names of their nodes. */
+/** Maps each node's name to the class or function that creates its process. */
 export type Services = Readonly<Record<string, ProcessFactory>>
 
 /**
@@ -55,7 +55,7 @@ export const services = Object.assign(
     processes: S,
   ): Servers<ProcessFactory & Makes<{ '~nodes': { [K in keyof S]: ProcessOf<S[K]> } }>> => {
     const names = Object.keys(processes)
-    // Services cannot replace each other, so recovery needs all of them.
+    // The quorum is all nodes: services are not replicas, so the system works only if each one is up.
     return { count: names.length, names, quorum: names.length, process: combineFactories(processes) }
   },
   {

@@ -29,23 +29,23 @@ export interface SetUp {
   readonly steps: readonly SetUpStep[]
   /** The nodes that do not start while the steps run. */
   readonly stopped: readonly NodeId[]
-  /** The placeholder process of the `stopped` nodes between steps. It exits immediately. */
+  /** The placeholder process that a `stopped` node runs while no setup step runs on it. It exits immediately. */
   readonly idle: ProcessFactory
-  /** Returns the simulated start date of the setup, given the start dates of the runs. */
+  /** Returns the simulated date at which the setup steps run. It precedes `dates`, the possible start dates of the runs. */
   startBefore(dates: readonly string[]): string
   /** Runs the setup steps for a run's scenario and plan, and returns the resulting state. @throws InputError when a step fails */
   run(subject: object, plan: object): Promise<SetUpResults>
 }
 
-/** The state of the set-up steps, for a server. @public */
+/** Tells a server whether setup steps, such as migrations, are running, and what it saved after them. @public */
 export interface SetUpState {
-  /** Whether the steps are running now. */
+  /** Whether the setup steps are running now. */
   readonly isRunning: boolean
-  /** The value that the server has returned from `afterSetUp`. */
+  /** The state that the server's `afterSetUp` hook saved when the setup steps had finished, to be restored in each run. */
   readonly saved?: unknown
 }
 
-/** The key of `SetUpState` in `SimNode.belongings`. */
+/** The key under which a node's `SetUpState` is stored in its map of attached resources (`SimNode.belongings`). */
 const SET_UP_STATE_KEY = 'seedbed/set-up'
 
 export function storeSetUpState({ belongings }: SimNode, state: SetUpState): void {

@@ -39,11 +39,14 @@ export type Truthy<T> = Exclude<T, false | 0 | '' | null | undefined>
 
 /** A message that is in flight. @public */
 export interface SimMessage extends MessageView {
-  /** The field `type`, `kind`, `method`, `op`, `tag` or `t` of its body. Without these, the names of its first four fields. */
+  /**
+   * The message's label: the value of its body's field `type`, `kind`, `method`, `op`, `tag` or `t`. If the body has none of these, the
+   * names of its first four fields.
+   */
   readonly type: string
 }
 
-/** Selects messages: by a function, or by fields that must all match. A message selects itself. */
+/** Selects messages: by a function, or by fields that must all match. A message object from `sim.messages()` matches only that message. */
 export type MessageFilter<
   S = Scenario,
   F extends SimNodeRefs = SimNodeRefs,
@@ -110,17 +113,26 @@ export interface Sim<S = Scenario> {
   advance(ms: number): Promise<void>
   /** Runs the next event, or the next `count` events. Resolves to false if no event happens before the timeout. */
   step(count?: number, options?: SimWaitOptions): Promise<boolean>
-  /** Lets a timer of a node expire at once, as a fast clock would. Resolves to false if the timer is not set now. Programs do not support this. */
+  /**
+   * Lets a timer of a node expire at once, as a fast clock would. Resolves to false if the timer is not set now. Not available for nodes
+   * that run real programs.
+   */
   expire<T extends string>(node: SimNodeRef<S, T>, timer: string): Promise<boolean>
   /** Evaluates a condition now and after every event. Resolves to its first truthy return value. A promise or an empty array is an error. */
   until<T>(condition: () => T, options?: SimWaitOptions): Promise<Truthy<T>>
-  /** Runs until a node has handled its next timer, or the next one with this `name`. The end of a sleep and the time limit of a call count too. */
+  /**
+   * Runs until a node has handled its next timer, or the next one with this `name`. The timers of `env.sleep` and of `env.call` timeouts
+   * count too.
+   */
   nextTimer<T extends string>(
     node: SimNodeRef<S, T>,
     options?: SimWaitOptions & { readonly name?: string },
   ): Promise<void>
 
-  /** Sends a client's request, and resolves to its response. It is rejected if the request ends as `fail` or `info`. */
+  /**
+   * Sends a client's request, and resolves to its response. It is rejected if the request fails (`fail`) or its outcome is unknown
+   * (`info`).
+   */
   ask<
     T extends string,
     Q extends ClientField<S, 'request'> = ClientField<S, 'request'>,
@@ -140,7 +152,7 @@ export interface Sim<S = Scenario> {
     request: ClientRequest<S, Q>,
     options?: SimRequestOptions<S, U>,
   ): RequestState<ClientReply<S, Q>>
-  /** Gives an operator's command to a node. The method `operate(command, given)` of its process gets it. */
+  /** Sends an administrative command to a node, by calling its process's method `operate(command, given)`. */
   operate<T extends string>(node: SimNodeRef<S, T>, command: string, given?: unknown): void
 
   /** Crashes a node. It stays down until the fault ends. */
@@ -169,7 +181,7 @@ export interface Sim<S = Scenario> {
       SimNodeRef<S, T>
     >,
   ): FaultHandle
-  /** Ends partitions, link faults, `hold` and `loseAll`. Node faults continue. */
+  /** Ends all network faults: partitions, link faults, `sim.hold` and `sim.loseAll`. Node faults, such as crashes, continue. */
   heal(): void
 
   /** Returns the messages that are in flight or held, in the order in which they were sent. */

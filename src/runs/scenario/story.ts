@@ -10,11 +10,15 @@ import type { Sim } from './sim.js'
 export interface StoryOptions {
   /** The name of the new scenario. Default: that of the given one. */
   readonly name?: string
-  /** Whether the faults and the workload of the scenario follow the story. A number is their duration, ms. Default: false. */
+  /**
+   * Whether the run continues with the scenario's own faults and workload after the script ends. A number is their duration, ms. Default:
+   * false.
+   */
   readonly handOver?: boolean | number
   /**
-   * The number of additional faults. With 1, each passing seed is rerun many times: with one more fault at a step of the story, or with
-   * another value of a setting. With 2, pairs of these follow. After such a fault, only the scenario's checks can fail the run. Default: 0.
+   * The number of additional faults. With 1, each passing seed is rerun many times: with one more fault at some point of the script, or
+   * with another value of a setting (a seed-chosen configuration value). With 2, pairs of these follow. After such a fault, only the
+   * scenario's checks can fail the run. Default: 0.
    */
   readonly furtherFaults?: 0 | 1 | 2
 }
@@ -52,7 +56,7 @@ export function story<P, N, C>(
   if (typeof handOver !== 'boolean' && !(typeof handOver === 'number' && handOver > 0 && handOver < Infinity))
     throw invalidValue('handOver', 'true, false or a positive number of milliseconds', handOver)
   if (![0, 1, 2].includes(furtherFaults)) throw invalidValue('furtherFaults', '0, 1 or 2', furtherFaults)
-  // Do not shrink parameters: with fewer nodes, a story could fail at the same line for another reason.
+  // Do not shrink parameters: with fewer nodes, the test script could fail at the same line for another reason.
   const { shrinks: _, ...rest } = scenario
   return recordCreationStack<Scenario>({
     ...rest,
@@ -72,7 +76,7 @@ export function story<P, N, C>(
   })
 }
 
-/** Removes the scenario's faults and workload, so that only the recovery phase follows the story. */
+/** Removes the scenario's faults and workload, so that the test script is followed only by the fault-free recovery phase. */
 function removeFaultsAndWorkload({
   clients,
   faults,
@@ -90,7 +94,10 @@ function removeFaultsAndWorkload({
   }
 }
 
-/** Returns the options for `handOver`. It keeps only the default `sometimes` states, because the others assume a fresh start and the full duration. */
+/**
+ * Returns the options for continuing with the scenario's own faults and workload after a test script. Only the default coverage goals are
+ * kept, because the others assume a fresh start and the full duration.
+ */
 function prepareHandOver(parts: ScenarioOptions, duration: true | number): ScenarioOptions {
   const states = (parts.sometimes ?? []).filter(({ isDefault }) => isDefault)
   return { ...parts, ...(duration !== true && { duration }), sometimes: states }

@@ -1,6 +1,6 @@
 /**
- * Derives the types of nodes, requests and parameters from the parts of a scenario. The results are type arguments that no field uses. So all
- * scenarios stay assignable to each other, and programs that mix them keep compiling.
+ * Infers the types of nodes, requests and parameters from a scenario's definition. They become phantom type arguments of `Scenario`, which
+ * no field uses, so that all scenarios stay assignable to each other.
  */
 import type { Process } from '../../engine/kernel/index.js'
 import type { Parameters } from './options.js'
@@ -11,7 +11,7 @@ import type { Parameters } from './options.js'
  * @public
  */
 export interface Makes<P> {
-  /** Exists only for the compiler. */
+  /** A phantom field that carries the process type. It does not exist at run time. */
   readonly '~makes'?: Makes<P>
 }
 
@@ -36,7 +36,7 @@ export type ProcessOf<F> = 0 extends 1 & F
         : FactoryResult<F>
     : never
 
-/** The processes of servers, by name. */
+/** Maps each server's name to the type of its process. */
 export type NodesOf<F, Name extends string> = 0 extends 1 & ProcessOf<F>
   ? Record<string, any>
   : [ProcessOf<F>] extends [{ '~nodes': infer N }]
@@ -45,7 +45,10 @@ export type NodesOf<F, Name extends string> = 0 extends 1 & ProcessOf<F>
 
 export type NameOf<N> = keyof N & string
 
-/** Accepts a name among `Names`. It also accepts any `string`, such as the sender of a message. */
+/**
+ * Checks a node name at compile time: a string literal must be one of `Names`. The general type `string`, as for a message's sender, is
+ * accepted.
+ */
 export type KnownName<T extends string, Names extends string> = string extends T
   ? T
   : T extends Names
@@ -72,7 +75,10 @@ type Signatures<F> = F extends {
   ? [A, RA] | [B, RB] | [C, RC] | [D, RD] | [E, RE] | [G, RG] | [H, RH] | [I, RI]
   : UntypedFallback<F, [any, any]>
 
-/** Like `Signatures`, without return types. These are not yet inferred while a handler calls a node of its own type. */
+/**
+ * The first-argument types of a function's overloads. It avoids return types, whose inference is circular if a handler calls a node of its
+ * own type.
+ */
 type Arguments<F> = F extends {
   (first: infer A, ...rest: any[]): void
   (first: infer B, ...rest: any[]): void
@@ -93,7 +99,10 @@ export type HandlerInput<P, Handler extends string> = 0 extends 1 & P
     ? Arguments<F>['any']
     : never
 
-/** The type of a request. It is `Q` only if `serve` is overloaded, because the compiler does not check inferred types for excess properties. */
+/**
+ * The parameter type for a request to process `P`. It prefers the declared input type of `serve`, so that the compiler reports excess
+ * properties. Only an overloaded `serve` needs the inferred type `Q`, to select the overload.
+ */
 export type ServeRequest<P, Q> = true extends HasOverloads<P> ? Q : HandlerInput<P, 'serve'>
 
 type HasOverloads<P> = 0 extends 1 & P
@@ -130,14 +139,17 @@ type MemberCalls<I> = I extends unknown
 
 type UndefinedToNull<R> = R extends undefined ? null : R
 
-/** The requests and replies of `memberClient`. The exports of a program in a file are unknown. */
+/**
+ * The request and reply types of `memberClient`, derived from a cluster member's exports. They are `any` for a program that is given as a
+ * file path.
+ */
 type MemberProtocol<I> = 0 extends 1 & I
   ? { request: any; reply: any }
   : [MemberCalls<I>] extends [never]
     ? { request: any; reply: any }
     : { request: MemberCalls<I>[0]; reply: MemberCalls<I>[1]; calls: MemberCalls<I> }
 
-/** The requests and replies of a client. */
+/** Infers the request and reply types of the client process `C`, given the servers `N`. */
 export type ClientProtocol<C, N> = 0 extends 1 & C
   ? { request: any; reply: any }
   : C extends { '~calls': infer To }

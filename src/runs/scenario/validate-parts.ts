@@ -65,7 +65,7 @@ const NETWORK_KEYS: Record<keyof NonNullable<ScenarioOptions['network']>, true> 
 }
 
 /**
- * Checks the parts of a scenario before a run.
+ * Validates a scenario's options before a run.
  *
  * @param name - the name of the scenario, for error messages
  * @param named - other allowed fields
@@ -206,7 +206,10 @@ function validateNodeCount(field: string, value: unknown): void {
     throw invalidValue(field, 'an integer from 1 to 1000', value)
 }
 
-/** Checks names of servers. Plans and the command line use `>` and `/` as separators, and clients are named c1, c2, … */
+/**
+ * Validates server names. They must not contain `>` or `/`, which are separators in plans and on the command line, or look like the client
+ * names c1, c2, …
+ */
 function validateServerNames(field: string, given: readonly unknown[], count: number): void {
   if (!Array.isArray(given) || given.length !== count)
     throw invalidValue(field, `an array of ${count} names, one for each server`, given)
@@ -256,7 +259,10 @@ function validateCheckArray(field: string, list: unknown, what: keyof typeof EXP
   }
 }
 
-/** A named function may also be a factory, such as `linearizable`, that the user forgot to call. */
+/**
+ * Creates the error for a bare function in `checks` or `sometimes`. If it has a name, the user may have forgotten to call it, as with
+ * `linearizable`.
+ */
 function createPlainFunctionError(
   field: string,
   name: string,
@@ -291,7 +297,8 @@ function validateCheckFields(
   if (!(typeof fairPhase === 'number' && fairPhase >= 0))
     throw invalidValue(`${place}.fairPhase`, 'a non-negative number of milliseconds', fairPhase)
   if (reaches !== undefined) validateCheckArray(`${place}.reaches`, reaches, 'state')
-  // A check may have hooks itself if its `monitor` returns `this`.
+  // Callbacks such as `changed` belong on the object that `monitor()` returns. They may be on the check itself only if that object is
+  // `this`.
   const misplaced = REPORTING_HOOKS.find((hook) => typeof Reflect.get(one, hook) === 'function')
   if (misplaced !== undefined && !/\bthis\b/.test(String(one.monitor)))
     throw new InputError(

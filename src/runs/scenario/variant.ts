@@ -13,7 +13,7 @@ import { validateScenarioOptions } from './validate-parts.js'
 import type { Workload } from './workload.js'
 import { DefinitionSite } from '../../checks/check/definition-site.js'
 
-/** The parts that a variant replaces. @public */
+/** The scenario options that `variant()` replaces. @public */
 export interface Replacement {
   /** The name of the variant. Default: the name of the scenario. */
   readonly name?: string
@@ -33,8 +33,8 @@ export interface Replacement {
    */
   readonly conformance?: ScenarioOptions['conformance']
   /**
-   * The states that a campaign must reach. Default: those of the scenario. Another server or client need not reach those that read notes or
-   * have the kind `conformance`.
+   * The coverage goals: states that at least one seed must reach. Default: those of the scenario. If the server or client is replaced,
+   * goals that depend on `env.note` calls or have the kind `conformance` become optional.
    */
   readonly sometimes?: ScenarioOptions['sometimes']
   /** New defaults for some parameters. */
@@ -121,7 +121,10 @@ export function variant(scenario: Scenario, replacement: Replacement): Scenario 
   return recordCreationStack<Scenario>({ ...scenario, name, parameters, options })
 }
 
-/** Returns a variant's `sometimes` states: those of an equivalent scenario, but some are optional or omitted if processes or faults were replaced. */
+/**
+ * Returns the coverage goals of a scenario variant. Goals that its replaced processes or faults may be unable to reach become optional or
+ * are dropped.
+ */
 function resolveVariantStates(own: ScenarioOptions, whole: ScenarioOptions, given: Replacement): Sometimes[] {
   const before = new Map(own.sometimes?.map((state) => [state.name, state]))
   const custom =
@@ -129,10 +132,11 @@ function resolveVariantStates(own: ScenarioOptions, whole: ScenarioOptions, give
   const hasOthers = (given.server ?? given.client) !== undefined
   return whole.sometimes!.flatMap((state) => {
     const { name, isDefault } = state
-    // New `faults` alone need not contain the scenario's custom faults.
+    // Drop the goal that a custom fault has an effect, because the variant's `faults` may never inject that fault.
     if (isDefault && custom.includes(name) && (given.faults !== undefined || !before.has(name))) return []
     if (given.sometimes === undefined || isDefault) {
-      // With replaced processes, an explicit `sometimes` array makes the checks' own states optional, since they may be unreachable.
+      // If the user replaces the processes and lists their own goals, the goals that checks add become optional: the new code may never
+      // reach them.
       const isOptional = hasOthers && given.sometimes !== undefined && !DEFAULT_STATES.includes(name)
       if (isOptional || before.get(name)?.isOptional) return copyCheck(state, { isOptional: true })
       if (hasOthers || before.get(name)?.notesMayLack) return copyCheck(state, { notesMayLack: true })
@@ -147,7 +151,7 @@ function inheritConformance(own: ScenarioOptions, { server, client, checks }: Re
   return checks !== undefined && (server ?? client) === undefined && areJudged ? true : undefined
 }
 
-/** Makes a `sometimes` state required, because the variant lists it explicitly. */
+/** Strips the flags that could make a coverage goal optional. A goal that the user passes to `variant()` explicitly must be reached. */
 function makeRequired(state: Sometimes): Sometimes {
   return isConformanceRule(state) || state.isDefault
     ? { name: state.name, monitor: (run) => state.monitor(run) }
@@ -155,7 +159,8 @@ function makeRequired(state: Sometimes): Sometimes {
 }
 
 /**
- * Applies replacements to a scenario's options. The conformance rules stay active, because mutants need them.
+ * Applies replacements to a scenario's options. Unlike `variant`, it keeps implementation-specific checks active, because mutation tests
+ * rely on them to detect planted bugs.
  *
  * @throws InputError if a process was created by `with` of another protocol, or if a client or workload is given for a scenario without
  * clients

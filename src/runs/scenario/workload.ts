@@ -1,14 +1,20 @@
 import type { RandomStream } from '../../engine/kernel/index.js'
 
-/** The operations of clients. @public */
+/** Generates the requests that clients send in a run. @public */
 export interface Workload {
   /** Draws the operations of one client, in order, each with its earliest time, ms. */
   draw(site: WorkloadSite): readonly { readonly at: number; readonly input: unknown }[]
-  /** Returns an operation for the recovery phase. It must succeed once faults have ended. */
+  /**
+   * Returns a request that a client sends after the faults have ended, to test that the system recovers. It must succeed on a healthy
+   * system.
+   */
   probe(site: WorkloadSite): unknown
   /** Whether each operation must be sent, and at its time. Default: false, so that some seeds move operations, or leave some out. */
   readonly keepsTimes?: boolean
-  /** An operation that checks use to observe the clients. Each client repeats it shortly before the end of each stage of the recovery phase. @internal */
+  /**
+   * A request that each client repeats at regular intervals after the faults have ended, so that checks can observe its responses.
+   * @internal
+   */
   readonly poll?: unknown
   /**
    * Returns simpler operations for shrinking. Each item can replace all given inputs, with the same number of inputs in the same order; the
@@ -17,17 +23,17 @@ export interface Workload {
   simpler?(inputs: readonly unknown[]): readonly (readonly unknown[])[]
 }
 
-/** The client, the random numbers and the time for which a workload is drawn. @public */
+/** The context for generating one client's requests: its name, a random stream and the run's duration. @public */
 export interface WorkloadSite {
   readonly client: string
   readonly random: RandomStream
   /** The time during which clients send requests, ms. */
   readonly duration: number
-  /** The number of earlier `probe` calls for this client. */
+  /** The number of requests that this client has already sent after the faults ended. Set only for `Workload.probe`. */
   readonly asked?: number
 }
 
-/** The operations of one client: the times of all of them, and a function for their inputs. @public */
+/** One client's request schedule: all send times, and a function that generates each request on demand. @public */
 export interface Timetable {
   /** The earliest time of each operation, ms, in ascending order. */
   readonly times: ArrayLike<number>
@@ -56,7 +62,7 @@ export function onDemand(timetable: (site: WorkloadSite) => Timetable): Workload
     const { times, input } = timetable(site)
     return Array.from(times, (at, n) => ({ at, input: input(n) }))
   }
-  // The timetable is attached to the method, so a copy of the workload with another `draw` does not keep it.
+  // Attach the lazy generator to `draw` itself, so that `{ ...workload, draw: other }` does not keep a stale one.
   return Object.assign(draw, { timetable })
 }
 
@@ -75,7 +81,10 @@ export interface ExtraRequests {
 
 const EXTRA_REQUESTS_KEY = Symbol.for('seedbed.further-requests')
 
-/** Lets a workload continue after the faults. Other workloads have only `probe`, which may be a final request that must not be repeated. */
+/**
+ * Marks a workload as able to generate steady traffic after the faults. This is opt-in, because a user's `probe` may return a one-off
+ * request that must not be repeated.
+ */
 export function attachExtraRequests(workload: Workload, further: ExtraRequests): Workload {
   // Attach the generator to both methods, so that a copy of the workload that replaces either one loses it.
   if (further.count > 0)

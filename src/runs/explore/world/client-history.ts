@@ -3,8 +3,8 @@ import type { ValueKeyEncoder } from './keys.js'
 import type { ClientEvent } from './handler-execution.js'
 
 /**
- * An operation, and for each client the number of its operations that had ended when this one began. A history needs no other information
- * about the order of events, so that equivalent orders lead to the same state.
+ * A client operation in a model-checked history. Instead of timestamps it has `after`: for each client, how many of its operations had
+ * ended when this one began. Checkers need no more than that, and equivalent interleavings then give the same state.
  */
 interface ExploredOperation {
   readonly input: unknown
@@ -16,7 +16,7 @@ interface ExploredOperation {
 /** The operations of the clients and their outcomes. */
 export class ClientHistory {
   private operationList: readonly Operation[] | null = null
-  /** Caches the successors of this history, by client and event. */
+  /** Caches the histories that result from appending one client event to this history, by client and event. */
   readonly next = new Map<string, ClientHistory>()
 
   constructor(
@@ -25,7 +25,7 @@ export class ClientHistory {
     readonly operations: readonly (readonly ExploredOperation[])[],
   ) {}
 
-  /** Returns the history for checkers. The positions preserve which operations ended before others began. */
+  /** Returns the history in the format of the consistency checkers. Its made-up times preserve which operations ended before others began. */
   recorded(): readonly Operation[] {
     return (this.operationList ??= this.record())
   }
@@ -59,7 +59,7 @@ export class ClientHistory {
   }
 }
 
-/** All known histories. Each is stored once. */
+/** Interns client histories, so that equal histories share one object and index. */
 export class ClientHistories {
   readonly none: ClientHistory
   private readonly known = new Map<string, ClientHistory>()
@@ -99,7 +99,7 @@ export class ClientHistories {
     return operations.map((clientOperations, i) => (i === client ? own : clientOperations))
   }
 
-  /** Returns the history with these operations, by client. */
+  /** Returns the interned history for these operations, which are given as one array per client. */
   of(operations: readonly (readonly ExploredOperation[])[]): ClientHistory {
     const key = this.keys.of(operations)
     let history = this.known.get(key)

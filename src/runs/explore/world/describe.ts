@@ -59,7 +59,10 @@ export class WorldFormatter {
     )
   }
 
-  /** Formats a value on one line as JSON. Maps and Sets are shown by their contents. Values that all processes receive are omitted. */
+  /**
+   * Formats a value on one line as JSON. Maps and Sets are shown by their contents. Functions and shared constants, such as options, are
+   * omitted.
+   */
   private show(value: unknown): string {
     return JSON.stringify(this.plain(value, []))
   }

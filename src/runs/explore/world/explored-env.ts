@@ -4,7 +4,10 @@ import type { HandlerExecution } from './handler-execution.js'
 import type { Outcome } from '../../../checks/history/index.js'
 import { PlainStyleError } from './snapshots.js'
 
-/** A disk without faults: it keeps flushed records, and a crash loses all others. Each write and each flush is an effect. */
+/**
+ * A disk without faults: it keeps flushed records, and a crash loses all others. Each write and each flush counts as a side effect, after
+ * which a crash may be injected.
+ */
 class ExploredDisk implements Disk {
   constructor(private readonly step: () => HandlerExecution) {}
 
@@ -47,7 +50,7 @@ class ExploredDisk implements Disk {
   }
 }
 
-/** The properties of the world that an environment needs. */
+/** The model's configuration that a node's `Env` needs during model checking. */
 export interface ExploredEnvOptions {
   readonly roles: Readonly<Record<string, readonly NodeId[]>>
   /** The values to explore for each random number. If empty, using random numbers is an error. */
@@ -56,7 +59,7 @@ export interface ExploredEnvOptions {
   readonly now: number | undefined
 }
 
-/** The environment of one node in an exploration. It records the effects of the process in the current step. */
+/** The `Env` of one node during model checking. It records the sends, timers and disk writes of the running handler. */
 export class ExploredEnv implements ClientEnv {
   readonly peers: readonly NodeId[]
   readonly disk: Disk
@@ -176,7 +179,7 @@ export class ExploredEnv implements ClientEnv {
     )
   }
 
-  /** Returns the step in which to record an effect: the current one, or a throwaway if the handler continues after its crash. */
+  /** Returns the record that collects the running handler's side effects. If its node has already crashed, this is a dummy record. */
   private step(): HandlerExecution {
     if (this.current === null)
       throw new Error(

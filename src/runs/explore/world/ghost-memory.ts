@@ -46,7 +46,7 @@ export class GhostMemory {
     return after
   }
 
-  /** Returns the stored object for this value. */
+  /** Deep-freezes and interns a value of the ghost variables: equal values get the same object and index. */
   of(value: unknown): InternedGhosts {
     seal(value)
     const key = this.keys.of(value)

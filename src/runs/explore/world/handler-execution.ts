@@ -1,12 +1,12 @@
 import type { Outcome } from '../../../checks/history/index.js'
 import { CRASH_SIGNAL } from '../../../engine/kernel/index.js'
 
-/** An operation that a client started, or its outcome, in one step. */
+/** The start or the end of a client operation, recorded while a handler runs. */
 export type ClientEvent =
   | { readonly kind: 'invoke'; readonly input: unknown }
   | { readonly kind: 'end'; readonly outcome: Outcome; readonly output: unknown }
 
-/** A fact that a process recorded for checks. @public */
+/** A fact that a process recorded with `env.note`, for checks to read. @public */
 export interface Note {
   readonly kind: string
   readonly data: unknown
@@ -21,7 +21,7 @@ export class HandlerExecution {
   effects = 0
   /** For each random draw so far, the index of the chosen value. Draws beyond `choices` get the first value. */
   readonly taken: number[] = []
-  /** The reason why the process cannot be explored. It is stored because the process may catch the exception. */
+  /** The error for something that model checking does not support, such as `env.sleep`. It is stored because the handler may catch it. */
   refusal: Error | null = null
   crashed = false
 
@@ -46,7 +46,7 @@ export class HandlerExecution {
     return this.crashed || this.refusal !== null
   }
 
-  /** Returns the index of the value for the next random draw. */
+  /** Returns which of the configured `random` values the handler's next random draw gets, as an index. */
   choose(): number {
     const choice = this.choices[this.taken.length] ?? 0
     this.taken.push(choice)

@@ -19,7 +19,7 @@ import type { ExploredEnv } from './explored-env.js'
 /** The mutable copy of a process that handles the current event. */
 interface LiveProcess {
   process: Process | null
-  /** The number of operations that a client has received. */
+  /** The number of operations that this process has started, if it is a client. */
   asked: number
 }
 
@@ -90,7 +90,7 @@ export type LocalEvent =
   | { readonly kind: 'timeout'; readonly timer: string }
   | { readonly kind: 'invoke' }
 
-/** The constant properties of a node. */
+/** The data of a model-checked node that is the same in all states. */
 export interface ExploredNode {
   readonly index: number
   readonly id: NodeId

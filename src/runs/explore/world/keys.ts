@@ -3,9 +3,9 @@ import { RandomStream } from '../../../engine/kernel/index.js'
 import type { Snapshots } from './snapshots.js'
 
 /**
- * Creates strings that are equal only for equal snapshots and messages. Primitives are compared by value, arrays in order, objects by class
- * and fields. The order of fields, Maps and Sets counts only if that is requested; see `Mirror`.
- * Two references to one mutable object differ from references to two equal objects.
+ * Serialises process snapshots and messages to key strings, which are equal only for equal values. Primitives are compared by value, arrays
+ * in order, objects by class and fields. The order of fields, Map entries and Set items counts only with `keepsOrder`; see
+ * `OrderSensitivityProbe`. Aliasing counts too: for a mutable object `a`, `[a, a]` and `[a, { ...a }]` have different keys.
  */
 export class ValueKeyEncoder {
   private readonly texts = new WeakMap<object, string>()
@@ -14,7 +14,10 @@ export class ValueKeyEncoder {
 
   /** Whether two values with the same key have differed in the order of their fields, Map entries or Set items. */
   hasMerged = false
-  /** Whether the current values are reversed copies from `Mirror`, which are not reachable states. */
+  /**
+   * True while encoding the order-reversed copies that `OrderSensitivityProbe` makes. They are not real states, so they must not set
+   * `hasMerged`.
+   */
   isMirrored = false
   private readonly ordered: ValueKeyEncoder | undefined
   private readonly orders = new Map<string, string>()

@@ -3,11 +3,11 @@ import type { ClientEvent, DiskContents, Note } from './handler-execution.js'
 /** The result of an event at a node. */
 export interface LocalOutcome {
   readonly node: LocalState
-  /** The indexes of the sent messages in `Messages.all`, in order. */
+  /** The messages that the handler sent, in order, as indexes into `MessageTable.all`. */
   readonly sent: readonly number[]
   readonly clientEvents: readonly ClientEvent[]
   readonly notes: readonly Note[]
-  /** The number of effects before the node crashed; absent if it did not crash. */
+  /** The number of sends, writes and flushes that the handler made before its node crashed; absent if it did not crash. */
   readonly crashedAfter?: number
 }
 
@@ -19,10 +19,10 @@ export interface LocalContent {
   readonly process: object | null
   /** The timers that are set and may expire, sorted by name. */
   readonly timers: readonly string[]
-  /** The number of times that each budgeted timer has expired at this node, in the order of the budgets. */
+  /** For each entry of `budgets.timers`, how often its timers have fired at this node. */
   readonly fired: readonly number[]
   readonly disk: DiskContents
-  /** The number of operations that a client has received. */
+  /** The number of operations that this node has started, if it is a client. */
   readonly asked: number
   /** Whether the client has an operation in progress. */
   readonly open: boolean

@@ -10,9 +10,9 @@ import { PLAIN_STATE_ADVICE, PlainStyleError, type Snapshots } from './snapshots
 
 /** The limits on how often timers may expire. */
 export interface TimerLimits {
-  /** The number of times that the timers of each budget may expire at one node; Infinity if only the world's budget limits them. */
+  /** For each entry of `budgets.timers`, how often its timers may fire at one node; Infinity if it limits only the total of all nodes. */
   readonly each: readonly number[]
-  /** Returns the index of a timer's budget; -1 if it has none. */
+  /** Returns the index of the `budgets.timers` entry that limits this timer; -1 if there is none. */
   of(timer: string): number
 }
 
@@ -32,7 +32,7 @@ export class LocalSteps {
     private readonly mirror: OrderSensitivityProbe,
   ) {}
 
-  /** The number of known states of single nodes. */
+  /** The number of distinct per-node states found so far. */
   get count(): number {
     return this.known.size
   }
@@ -62,7 +62,7 @@ export class LocalSteps {
     return this.remembered(local, getEventKey(event), () => this.runAll(local, event, Infinity))
   }
 
-  /** Returns the results of an event in which the node crashes between two effects. */
+  /** Returns the outcomes of an event if the node crashes in the middle of the handler, after each of its sends, writes or flushes. */
   crashOutcomes(local: LocalState, event: LocalEvent): readonly LocalOutcome[] {
     return this.remembered(local, `${getEventKey(event)}!`, () => {
       const found: LocalOutcome[] = []
@@ -119,7 +119,7 @@ export class LocalSteps {
         local.process === null ? null : copy(this.snapshots.materialise(local.process) as Process)
       this.handlers.handle(site, event, step, after, copy)
     } catch (error) {
-      // Errors thrown after a crash are ignored. A server whose disk fails stops without a failure.
+      // An error thrown after an injected crash is not a bug of the process. Nor is a `DiskError`, which only takes the server down.
       const excused = step.refusal !== null || step.crashed || error instanceof DiskError
       if (!excused) after.failure = this.uncaught(site, error)
       down = true
@@ -148,8 +148,8 @@ export class LocalSteps {
   }
 
   /**
-   * Checks that a handler is deterministic: reruns it with reversed collections, and then unchanged. Outcomes are cached, so they must depend
-   * only on the state and the event.
+   * Checks that a handler is deterministic: reruns it with fields, Maps and Sets in reverse order, and, if order has ever changed a result,
+   * with the original order. Outcomes are cached, so they must depend only on the state and the event.
    */
   private confirm(one: LocalOutcome, again: (isMirrored: boolean) => LocalOutcome): void {
     const { keys, sites, mirror } = this
@@ -171,7 +171,7 @@ export class LocalSteps {
 
   private uncaught(site: ExploredNode, error: unknown): string {
     const text = error instanceof Error ? error.message : String(error)
-    // Match the engines' errors for access to a `#private` field, which a field-by-field copy of the process lacks.
+    // Match the JavaScript engines' errors for access to a `#private` field, which a field-by-field copy of the process lacks.
     const hidden = error instanceof TypeError && /private (member|field|name|method)/i.test(text)
     if (hidden)
       throw new PlainStyleError(site.id, `a private field cannot be copied (${text}); ${PLAIN_STATE_ADVICE}`)
@@ -197,7 +197,7 @@ export class LocalSteps {
     return this.sites.findIndex((site) => site.id === id)
   }
 
-  /** Returns the stored state with this content. */
+  /** Returns the one shared `LocalState` object with this content, and creates it if it is new. */
   intern(content: LocalContent): LocalState {
     const { node, process, timers, fired, disk, asked, open, failure } = content
     const { keys } = this

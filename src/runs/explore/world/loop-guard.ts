@@ -5,9 +5,15 @@ import { STEPS_PER_EFFECT, MAX_STEPS, StepLimit } from '../../../engine/kernel/s
 import { PlainStyleError } from './snapshots.js'
 import { HandlerExecution } from './handler-execution.js'
 
-/** The maximum number of effects per event. Each write copies its file, so a loop of writes would take hours to reach the step limit. */
+/**
+ * The maximum number of sends, writes and flushes in one handler call. Each write copies its file, so an endless loop of writes would take
+ * hours to reach the general limit, `MAX_STEPS`.
+ */
 const MAX_EFFECTS = 10_000
-/** The maximum number of random draws per event, if each has several values. A rejection sampling loop would branch forever. */
+/**
+ * The maximum number of random draws in one handler call. The model checker branches on each value of a draw, so a loop that draws until it
+ * gets a certain value would never end.
+ */
 const MAX_DRAWS = 1_000
 
 /** Stops infinite loops in a node's handlers by counting steps. Such a loop is an error of the exploration, because its event leads to no state. */
@@ -19,7 +25,7 @@ export class LoopGuard {
   /** Absorbs the effects of a handler that continues after a crash or an unsupported call. */
   private scratch: HandlerExecution | undefined
 
-  /** @param hasChoices - whether a draw has several results */
+  /** @param hasChoices - whether the model checker tries several values for each random draw */
   constructor(
     private readonly id: NodeId,
     private readonly hasChoices: boolean,
@@ -48,13 +54,16 @@ export class LoopGuard {
     counter.withoutWorld = undefined
   }
 
-  /** Grants instrumented code more steps, or stops it at the step limit. */
+  /** Called when instrumented code has used up its loop counter. Refills the counter, or throws if the handler has run too long or crashed. */
   refill(offset: number): void {
     if (this.step.isOver) throw CRASH_SIGNAL
     this.limit.refill(offset)
   }
 
-  /** Counts a use of the environment, and returns the step that records its effect. After the end of the step, it throws or has no effect; see `CrashUnwinder`. */
+  /**
+   * Counts an `env` call towards the loop limits, and returns the record for its side effect. If the handler continues after a crash or an
+   * unsupported call, this throws or returns a dummy record; see `CrashUnwinder`.
+   */
   use(): HandlerExecution {
     const { step } = this
     if (step.isOver) return this.afterEnd(step)

@@ -33,7 +33,7 @@ export class MessageTable {
   }
 }
 
-/** The messages in flight: their numbers in ascending order. A number is repeated if several copies are in flight. Immutable. */
+/** The messages in flight, as sorted indexes into `MessageTable.all`. An index is repeated for each copy in flight. Immutable. */
 export type InFlightIndexes = readonly number[]
 
 /** Adds a message to a copy of the messages in flight. If the network is a set, a message that is already in flight is not added again. */

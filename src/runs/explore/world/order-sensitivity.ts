@@ -4,8 +4,8 @@ import type { Snapshots } from './snapshots.js'
 
 /**
  * Detects whether the iteration order of fields, Maps and Sets affects behaviour. States that differ only in this order count as one, which
- * saves most states of a protocol that collects votes. So handlers and properties also get a reversed copy of each state, and must give the
- * same results.
+ * saves most states of a protocol that collects votes. That is sound only if the order is irrelevant, so handlers and properties are also
+ * run on an order-reversed copy of each state, and the results are compared.
  */
 export class OrderSensitivityProbe {
   /** Whether a handler or a property has given a different result for a state with reversed iteration order. */
@@ -23,7 +23,7 @@ export class OrderSensitivityProbe {
     }
   }
 
-  /** Like `copy`, but cached. The value must be immutable. */
+  /** Returns a cached deep copy with fields, Maps and Sets in reverse order. The value must be immutable. */
   of<T>(value: T): T {
     if (typeof value !== 'object' || value === null) return value
     if (!this.known.has(value)) this.known.set(value, this.copy(value))

@@ -17,7 +17,7 @@ export class PlainStyleError extends Error {
   }
 }
 
-/** The allowed state of a process, for error messages. */
+/** The advice in error messages on which values the state of a model-checked process may hold. */
 export const PLAIN_STATE_ADVICE =
   'keep the state of a process in fields that hold plain data, arrays, Maps, Sets, or objects of classes made of these'
 
@@ -38,7 +38,7 @@ export class Snapshots {
   private path: string[] = []
   private node = ''
 
-  /** Excludes an object from copying, such as an environment. */
+  /** Marks an object, such as a node's `Env`, as a constant that snapshots refer to instead of copying it. */
   share(constant: object): void {
     this.constants.add(constant)
   }
@@ -69,8 +69,9 @@ export class Snapshots {
   }
 
   /**
-   * Compares two processes that were created in the same way, to find the values that all processes receive, such as functions of the
-   * module and options. These are frozen. A function that is created for each process is a closure, whose variables cannot be copied.
+   * Finds shared constants, such as options and module-level functions: they are identical in two instances from the same process factory.
+   * They are frozen and never copied. A function that differs between the instances is rejected, because a closure's variables cannot be
+   * copied.
    */
   compare(one: unknown, other: unknown, node: string): void {
     this.node = node

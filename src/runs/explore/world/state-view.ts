@@ -5,7 +5,7 @@ import type { ExploredNode } from './handlers.js'
 import type { OrderSensitivityProbe } from './order-sensitivity.js'
 import type { MessageTable } from './messages.js'
 
-/** The tables that contain the parts of a state. */
+/** The lookup tables that resolve the node and message indexes in a `WorldState`. */
 interface StateTables {
   readonly sites: readonly ExploredNode[]
   readonly messages: MessageTable
@@ -13,7 +13,7 @@ interface StateTables {
   nodeView(local: LocalState, isMirrored: boolean): WorldNode
 }
 
-/** The view of a world's state for properties. Its parts are created only when they are read. */
+/** The read-only form of a global state that is passed to a property's `holds`. Its fields are computed on access. */
 export class StateView implements WorldView {
   private made: readonly WorldNode[] | null = null
 

@@ -137,7 +137,7 @@ export class Successors {
     })
   }
 
-  /** Visits all results of an event that count as steps, including those with a crash between two effects. */
+  /** Calls `found` for each outcome of an event that changes something, including outcomes in which the node crashes in mid-handler. */
   private each(
     node: LocalState,
     event: LocalEvent,
@@ -198,11 +198,11 @@ const toCrashField = (crashedAfter: number | undefined): { crashAfter?: number }
  * Determines which actions commute. Actions at two different nodes do: each handler sees only its own node, removes only its own message
  * and adds others, and neither action disables the other. There are exceptions:
  *
- * - both use the same budget of the whole world: the first may leave nothing for the second;
- * - both are at clients with a history: the history depends on the order of ends and beginnings;
- * - the world has ghosts: they observe the order of events;
+ * - both use the same global budget, such as the number of crashes: the first may leave nothing for the second;
+ * - both are at clients, and a history is kept: it records the order in which operations start and end;
+ * - the model has ghost (history) variables: they observe the order of events;
  * - both concern the same message: one action may remove it;
- * - one is a timer of a synchronous world: it waits for the messages, and removes those that remain.
+ * - one is a timer, with `timing: 'synchronous'`: it waits for the messages, and removes those that remain.
  */
 export class IndependenceRelation {
   constructor(
@@ -223,8 +223,8 @@ export class IndependenceRelation {
   }
 
   /**
-   * Returns the world's budgets that an action uses. The budget of a message belongs to its receiver: actions with the same message are at
-   * the same node.
+   * Returns the global budgets (crashes, losses, duplicates, timer firings) that an action consumes. Messages need not be listed as a
+   * shared resource: two actions on one message are both at its receiver, and so are already dependent.
    */
   private spends(action: WorldAction): readonly number[] {
     const spent: number[] = []

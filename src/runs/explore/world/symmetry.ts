@@ -95,7 +95,7 @@ class RenamedValues {
   }
 }
 
-/** The largest number of permutations. More of them cost more than they save. */
+/** The maximum number of server permutations that symmetry reduction tries per state. More would cost more time than they save. */
 const MAX_PERMUTATIONS = 720
 
 /** One permutation of the nodes, and the values that it has already renamed. */

@@ -9,9 +9,9 @@ import { SymmetryReducer } from './symmetry.js'
 import { WorldSpace } from './world-space.js'
 import { DefinitionSite } from '../../../checks/check/definition-site.js'
 
-/** A model of processes, for `explore` and for tests. @public */
+/** A model whose transitions are computed by running real process code. Pass it to `explore`. @public */
 export interface WorldModel extends Model<WorldState, WorldAction> {
-  /** The number of known states of single nodes, and of known messages. */
+  /** The number of distinct per-node states and of distinct messages found so far. */
   readonly size: { readonly local: number; readonly messages: number }
 }
 

@@ -63,20 +63,20 @@ export interface WorldModelOptions<G = any> {
   readonly random?: readonly number[]
   /** The time that clocks show, ms. Default: reading a clock is rejected. */
   readonly now?: number
-  /** Whether the history of the clients is part of the state. Default: true. */
+  /** Whether the history of client operations is part of each state, so that properties can check it. Default: true. */
   readonly history?: boolean
   readonly ghosts?: Ghosts<G>
   readonly properties: readonly WorldProperty<G>[]
   /**
-   * Groups of servers that differ only in their names. No process or ghost may compare these names or depend on their order, and the order
-   * in which messages are sent must have no effect. Used if symmetry is requested.
+   * Groups of servers that differ only in their names. No process or ghost variable may compare these names or depend on their order, and
+   * the order in which messages are sent must have no effect. Used if symmetry is requested.
    */
   readonly interchangeable?: readonly (readonly NodeId[])[]
-  /** Returns whether the successors of a state are explored. Other states are only counted. Default: all states are within. */
+  /** Bounds the search: if it returns false, the state is counted, but its successors are not explored. Default: true for all states. */
   readonly within?: (world: WorldView<G>) => boolean
 }
 
-/** Checks options that would otherwise lead to wrong counts. @throws InputError naming the field, the value found and the allowed values */
+/** Validates the options of `worldModel`. @throws InputError naming the field, the value found and the allowed values */
 export function checkWorldOptions(options: WorldModelOptions): void {
   checkSpelling(options)
   const { servers, budgets = {}, random = [], timing, network } = options
@@ -145,7 +145,7 @@ function checkCounts(field: string, counts: Readonly<Record<string, number | und
       throw invalidValue(`${field}.${name}`, 'a non-negative integer', count)
 }
 
-/** The indexes of the world's budgets in `WorldState.spent`. */
+/** The positions of the loss, duplication and crash counters in `WorldState.spent`. */
 export const LOSS_BUDGET = 0
 export const DUPLICATION_BUDGET = 1
 export const CRASH_BUDGET = 2
@@ -176,12 +176,14 @@ export class Budgets {
     this.nothingSpent = this.limits.map(() => 0)
   }
 
-  /** Returns the index of a timer's budget for the whole world. */
+  /** Returns the position in `WorldState.spent` that counts this timer's firings at all nodes. */
   timer(name: string): number {
     return FIRST_TIMER_BUDGET + this.timers.of(name)
   }
 
-  /** Returns the budget with that name, or the one whose name is the longest prefix of it. */
+  /**
+   * Returns the index of the budget for a timer: an exact name match, or else the longest matching pattern such as `branch/*`; -1 for none.
+   */
   private budgetOf(names: readonly string[], timer: string): number {
     let found = this.known.get(timer)
     if (found === undefined) {
@@ -209,12 +211,12 @@ export class Budgets {
     return spent[budget] < this.limits[budget]
   }
 
-  /** Returns whether the whole world shares this budget, and it is limited. */
+  /** Returns whether this budget has a finite limit for all nodes together. */
   isShared(budget: number): boolean {
     return this.limits[budget] !== Infinity
   }
 
-  /** Returns the spent amounts with one more for this budget. Unlimited budgets are not counted. */
+  /** Returns the usage counters with this budget's counter incremented. Unlimited budgets are not counted. */
   spend(spent: readonly number[], budget: number): readonly number[] {
     if (!this.isShared(budget)) return spent
     return spent.map((count, i) => (i === budget ? count + 1 : count))

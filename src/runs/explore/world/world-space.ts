@@ -16,7 +16,7 @@ import { Snapshots } from './snapshots.js'
 import { StateView } from './state-view.js'
 import type { WorldNode, WorldState, WorldView } from './world-state.js'
 
-/** The nodes of a world, and all parts of its states. Each part is stored once. */
+/** Holds the nodes of a model, and the tables that intern the components of its states: node states, messages, histories and ghost values. */
 export class WorldSpace {
   readonly sites: readonly ExploredNode[]
   readonly snapshots = new Snapshots()
@@ -62,7 +62,7 @@ export class WorldSpace {
     )
   }
 
-  /** Returns the view of a state for properties. All properties of one state are checked before the next state. */
+  /** Returns the read-only form of a state that properties receive. Only the last one is cached, because states are checked one at a time. */
   view(state: WorldState, isMirrored = false): WorldView {
     if (this.lastViews?.state !== state)
       this.lastViews = { state, views: [new StateView(this, state, false), new StateView(this, state, true)] }
@@ -120,7 +120,10 @@ export class WorldSpace {
     })
   }
 
-  /** Creates the process twice and discards both. Values that both share are the ones that every process receives. */
+  /**
+   * Finds the constants, such as options, that snapshots need not copy. It creates the process twice, and looks for objects that both
+   * instances share.
+   */
   private learnConstants({ id, env, factory }: ExploredNode): void {
     const make = (): unknown => {
       const step = new HandlerExecution(new Set(), EMPTY_DISK, false, [], Infinity)

@@ -5,7 +5,7 @@ import type { LocalState } from './local-state.js'
 import type { InFlightIndexes } from './messages.js'
 import type { Note } from './handler-execution.js'
 
-/** The view of a node for properties. Its process can be read, but not modified. @public */
+/** A node as the properties of a `worldModel` see it. Its process can be read, but not modified. @public */
 export interface WorldNode<P = any> {
   readonly id: NodeId
   readonly role: string
@@ -16,7 +16,7 @@ export interface WorldNode<P = any> {
   readDisk<R>(file: string): readonly R[]
 }
 
-/** The view of a world's state for properties. @public */
+/** A global state as the properties of a `worldModel` see it: nodes, messages in flight and client history. @public */
 export interface WorldView<G = any> {
   readonly nodes: readonly WorldNode[]
   /** The operations of the clients and their outcomes. Empty if no history is kept. */
@@ -44,7 +44,7 @@ export interface WorldProperty<G = any> {
  */
 export interface Ghosts<G = any> {
   readonly initial: G
-  /** Returns the new value after an event at a node, with the facts that the node recorded during the event. */
+  /** Returns the history variables after a node has handled an event. `notes` are the handler's `env.note` calls. */
   after(ghosts: G, node: WorldNode, notes: readonly Note[]): G
 }
 
@@ -54,17 +54,17 @@ export interface InternedGhosts {
   readonly value: unknown
 }
 
-/** A state of the world. Immutable. @public */
+/** A global state of a `worldModel`: all nodes and the network. Immutable. @public */
 export interface WorldState {
   readonly nodes: readonly LocalState[]
   readonly flight: InFlightIndexes
   readonly history: ClientHistory
   readonly ghosts: InternedGhosts
-  /** The used amounts of the budgets, in the order: loss, duplication, crashes, then each budgeted timer. */
+  /** How many losses, duplications and crashes have happened so far, followed by the firings for each timer budget. */
   readonly spent: readonly number[]
 }
 
-/** An action in a world. Equal actions are the same object. @public */
+/** A transition of a `worldModel`, such as a message delivery or a crash. Equal actions are the same object. @public */
 export type WorldAction =
   | {
       readonly kind: 'deliver'
@@ -73,7 +73,7 @@ export type WorldAction =
       /** Whether a copy was delivered, so that the message stays in flight. */
       readonly copy: boolean
       readonly crashAfter?: number
-      /** The index of the result, if the process draws random numbers. */
+      /** Which of the handler's possible outcomes this is. There are several if it draws random numbers. */
       readonly choice: number
     }
   | {
@@ -98,8 +98,8 @@ export type WorldAction =
 const LARGE_NUMBER_MARKER = 0xffff
 
 /**
- * Encodes the numbers of a state's parts as a string, usually with one character for each. All states of a model have the same number of
- * nodes and budgets, so these parts need no separators. The messages come last, because their number varies.
+ * Encodes the indexes of a state's interned components as a string, usually with one character for each. All states of a model have the
+ * same number of nodes and budgets, so these parts need no separators. The messages come last, because their number varies.
  */
 export function encodeStateKey({ nodes, flight, history, ghosts, spent }: WorldState): string {
   const letters: number[] = []

@@ -20,21 +20,27 @@ import { type ScenarioTiming, FaultDurations } from './fault-durations.js'
 import type { NodeStep } from './steps.js'
 import type { RunSurvey } from './survey.js'
 
-/** The number of seeds that are sampled to discover operator commands, `defineFault` faults and the faults of custom nemeses. */
+/**
+ * The number of seeds whose fault plans are generated to collect examples of user-defined faults: operator commands, `defineFault` faults
+ * and the faults of custom nemeses.
+ */
 const SAMPLED_SEEDS = 20
 
-/** The maximum number of sampled faults of one kind that are tried at a step. */
+/** The maximum number of user-defined faults of one kind that are tried at each injection point. */
 const MAX_FAULTS_PER_KIND = 2
 
 /** The scenario data needed to generate additional faults. */
 export interface ExtraFaultContext {
-  /** The scenario options. For a story with `furtherFaults`, they include the faults and workload that the story replaced. */
+  /** The scenario options. A scripted test replaces the random faults and workload; if it sets `furtherFaults`, they are restored here. */
   readonly parts: ScenarioOptions
   readonly allowed: AllowedFaults
   readonly requests: TrialRunProfile['requests']
 }
 
-/** Returns the data needed to generate additional faults. A story with `furtherFaults` needs no nemesis: the fault model then decides what is allowed. */
+/**
+ * Returns the data needed to generate additional faults. A scripted test with the option `furtherFaults` needs no nemesis: the fault model
+ * then decides what is allowed.
+ */
 export const getExtraFaultContext = memoiseByScenario(async (subject): Promise<ExtraFaultContext> => {
   const { story } = subject.parts
   const parts = story?.furtherFaults ? { ...subject.parts, ...story.replaced } : subject.parts
@@ -43,10 +49,13 @@ export const getExtraFaultContext = memoiseByScenario(async (subject): Promise<E
   return { parts, allowed, requests: trial.requests }
 })
 
-/** The maximum number of a seed's operations from which additional requests are chosen. */
+/** The maximum number of generated client operations that are available to a rerun with additional faults. */
 const MAX_REQUESTS = 500
 
-/** Returns a seed's operations that may be rescheduled. Returns none if a check has a baseline run, which needs all operations in advance. */
+/**
+ * Returns the seed's client operations, for a rerun to send at times of its own choice. Returns none if the workload fixes its times, or if
+ * a check needs all operations in advance for a comparison run.
+ */
 export const getMovableOperations = (parts: ScenarioOptions, seed: number): readonly PlannedOperation[] =>
   parts.clients?.workload.keepsTimes || !canAddLiveFaults(parts)
     ? []
@@ -72,7 +81,7 @@ export class AllowedFaults {
     this.drawn = mixing.length > 0 ? this.drawnBy(combine(mixing)) : []
   }
 
-  /** Returns the additional faults that are allowed at a step, given the run's planned faults. */
+  /** Returns the faults that may be injected at one step of a node, in addition to the `planned` ones. */
   at(step: NodeStep, planned: readonly Fault[], run: RunSurvey): WeightedFault[] {
     const sizes = new FaultDurations(this.scale, run)
     const listed = this.nemeses.flatMap((options) =>
@@ -85,7 +94,10 @@ export class AllowedFaults {
     return [...listed, ...drawn.map((further) => ({ further, weight: 1 }))]
   }
 
-  /** Returns the untried values of the settings that a run has read, unless the scenario fixes them. Goroutine delays are excluded: they belong to the schedule. */
+  /**
+   * Returns one plan entry for each untried value of each setting (a seed-chosen configuration value) that the run has read. Skips settings
+   * that the scenario fixes, and goroutine delays, which are part of scheduling.
+   */
   settingsOf({ untried }: RunSurvey): ExtraFault[] {
     if (!canAddLiveFaults(this.parts)) return []
     const fixed = listSettingFaults(this.parts.faults).map(({ name }) => name)
@@ -128,7 +140,10 @@ export class AllowedFaults {
     })
   }
 
-  /** Samples the faults of kinds that no `nemesis()` generates. Faults with the same kind and time form a group, such as a command to all servers. */
+  /**
+   * Collects examples of user-defined faults, by generating the plans of several seeds and dropping the kinds that the built-in `nemesis()`
+   * covers. Faults with the same kind and time stay together, such as a command to all servers.
+   */
   private drawnBy(faults: Nemesis): ExtraFault[] {
     const { clients, ...parts } = this.parts
     const listed = new Set(this.nemeses.flatMap((options) => this.scopeOf(options, []).kinds))
@@ -144,7 +159,7 @@ export class AllowedFaults {
     return [...groups.values()]
   }
 
-  /** Returns the first sampled faults that affect the step's node, moved to the time of the step. */
+  /** Returns a few examples of each user-defined fault kind that affect the step's node, rescheduled to just after the step. */
   private drawnAt({ node, at }: NodeStep): ExtraFault[] {
     const kinds = new Map<string, ExtraFault[]>()
     for (const further of this.drawn) {

@@ -4,16 +4,16 @@ import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { normalizeLogLine } from '../../../engine/trace/log-level.js'
 import { getStorageLabel, getTimerName } from '../../../engine/kernel/storage-event.js'
 
-/** One description of an event. The arrival of a late, duplicated or repeated message has several. */
+/** A short text for a trace event. One delivery may have several, such as `n2 gets vote from n1` and `n2 gets vote from n1 late`. */
 export interface EventDescription {
   readonly event: TraceEvent
   /** Such as `n2 gets vote from n1`. */
   readonly text: string
-  /** Whether the event is an outside stimulus: a client operation, or the effect of a fault. */
+  /** Whether the event comes from outside the system under test: a client operation, or the effect of a fault. */
   readonly disturbs: boolean
 }
 
-/** The largest number of events that are read. A shrunk run has far fewer. */
+/** The maximum number of trace events that are described. A minimised failing run has far fewer. */
 export const MAX_EVENTS = 50_000
 
 /** A message counts as late if its latency exceeds the median by this factor. */
@@ -47,9 +47,12 @@ export class DescribedRun {
   private readonly arrived = new Set<number>()
   /** For each event id, the invocation of the client operation that caused the event. */
   private readonly operations: (TraceEvent | undefined)[] = []
-  /** The message deliveries that each operation has caused. They distinguish a retry from the next operation. */
+  /** The deliveries seen so far, keyed by the client operation that caused them. An equal delivery for the same operation is a retry. */
   private readonly caused = new Set<string>()
-  /** The nodes that host programs. Their timer and file events are ignored, because the hosting layer also causes such events. */
+  /**
+   * The nodes that run real programs, recognised by their TCP traffic. Their timer and file events are ignored, because the simulated
+   * runtime causes such events too.
+   */
   private readonly hosts = new Set<string | undefined>()
 
   constructor(trace: Trace) {
@@ -93,7 +96,7 @@ export class DescribedRun {
   private describe(event: TraceEvent): void {
     const { id, kind, node, cause = -1, payload } = event
     const operation = kind === 'invoke' ? event : this.operations[cause]
-    // Any step may reset a server's timer, so its expiry is not attributed to an operation.
+    // A server's timer does not belong to the client operation that last set it, because any event may reset that timer.
     this.operations[id] = kind === 'timeout' && node !== operation?.node ? undefined : operation
     if (kind === 'deliver' || kind === 'drop') this.describeArrival(event)
     else if (kind === 'fault') this.describeFault(event)
@@ -108,7 +111,9 @@ export class DescribedRun {
       this.add(event, `${node} writes ${normalizeLogLine((payload as { file: string }).file)}`)
   }
 
-  /** Describes a fault of a hosted program. Such faults act inside connections and machines, so no other event shows them. */
+  /**
+   * Describes a fault on a node that runs a real program. It acts inside a TCP connection or the machine, so no other trace event shows it.
+   */
   private describeFault(event: TraceEvent): void {
     const { fault, node } = event.payload as { readonly fault?: string; readonly node?: string }
     if (this.hosts.has(node) && fault !== undefined) this.add(event, `${node} has the fault ${fault}`, true)
@@ -163,7 +168,10 @@ function getMessageName(message: unknown): string | undefined {
   return undefined
 }
 
-/** The maximum number of equal operations or crashes that count per node. Later ones are mostly recovery probes. */
+/**
+ * How often an event such as `c1 begins get` or `n1 crashes` may repeat and still count as distinctive. Later repetitions are mostly
+ * requests that test recovery.
+ */
 const MAX_EQUAL_EVENTS = 3
 
 /** Returns the events that distinguish this run from others: `last`, then operations and fault effects, then the rarest events. */

@@ -1,16 +1,19 @@
 import { formatCount, formatThousands } from '../../../engine/input/format-count.js'
 
-/** Counts of the additional faults that have been tried. @internal */
+/** Statistics of the reruns of a passing test in which one or two additional faults were injected. @internal */
 export interface ExtraFaultCounts {
   readonly steps: number
-  /** The number of possible single faults at all steps. */
+  /** The number of candidate faults, summed over all injection points. */
   readonly listed: number
-  /** The number of single faults that have been run. */
+  /** The number of reruns with exactly one additional fault. */
   readonly singles: number
   readonly pairs: number
-  /** The number of steps that got no additional faults, because they repeat others or exceed a limit. Absent in journals of 1.1.0. */
+  /**
+   * The number of injection points that were skipped, because they repeat others or exceed a limit. Absent in journal files written by
+   * 1.1.0.
+   */
   readonly skippedSteps?: number
-  /** The number of runs in which an assertion of the story has failed. Journals of 1.1.0 lack it. */
+  /** The number of reruns in which an assertion of the scripted test failed. Absent in journal files written by 1.1.0. */
   readonly failedAssertions?: number
 }
 
@@ -44,7 +47,7 @@ export function formatExtraFaultCounts({
   ]
 }
 
-/** Describes the additional faults with which a story has passed. */
+/** Describes the additional faults with which a scripted test has passed. */
 export function describeTriedFaults(tried: ExtraFaultCounts): string {
   const { failedAssertions = 0 } = tried
   const broken = failedAssertions === 0 ? '' : `; ${formatThousands(failedAssertions)} broke an assertion`

@@ -1,4 +1,7 @@
-/** Reruns a passing plan many times, each time with one or two additional faults at its steps. */
+/**
+ * Reruns a passing plan many times, each time with one or two additional faults. They are injected at steps: moments at which a node runs
+ * code.
+ */
 import type { Fault } from '../../../engine/faults/index.js'
 import { RandomStreams } from '../../../engine/kernel/index.js'
 import { serverIds } from '../../scenario/index.js'
@@ -14,47 +17,61 @@ import { countSteps, type NodeStep, selectNodeSteps } from './steps.js'
 import { runPlanVariant, type RunSurvey, surveyRun } from './survey.js'
 import type { ExtraFaultCounts } from './extra-fault-counts.js'
 
-/** The base plan to which faults are added. It continues past the original failure or the end of the story. */
+/** The passing run to which faults are added: a scripted test, or the replay of a fixed failure, extended past its original end. */
 export interface FaultSearchBase {
-  /** The plan, with times relative to the end of the story. It has `furtherFaults` if faults may also be injected during the story. */
+  /**
+   * The faults and operations, timed from the end of the test script. It has `furtherFaults` if faults may also be injected during the
+   * script.
+   */
   readonly plan: Plan & { readonly duration: number }
-  /** The time of the last step of the original failure, ms. Default: the end of the story. */
+  /** The time at which the replayed failure originally happened, ms. Default: the end of the test script. */
   readonly accident?: number
-  /** The longest duration of a plan, ms. */
+  /** The limit to which a rerun's duration may be extended, ms. */
   readonly longest: number
   /** The time after which servers consider each other failed, ms. */
   readonly timeout: number
-  /** The maximum number of distinct steps before and after the end of the original failure or the story. */
+  /** The maximum number of distinct injection points up to and after the original failure, or the end of the test script. */
   readonly mostSteps: { readonly until: number; readonly after: number }
   readonly allowed: AllowedFaults
   readonly subject: () => ScenarioInstance
   readonly seed: number
 }
 
-/** How long a run continues after its last additional fault begins, in server timeouts. Clients send probes during and after the fault. */
+/**
+ * How long a run continues after its last additional fault begins, in multiples of the servers' failure-detection timeout. This leaves time
+ * for one round of client requests during the fault, and one after it.
+ */
 const TIMEOUTS_AFTER_LAST_FAULT = 2 * PROBE_PERIOD + 1
 
-/** The maximum number of steps caused by a first fault at which a second fault is tried. */
+/** For fault pairs: the maximum number of points in the servers' response to the first fault at which a second fault is tried. */
 const MAX_CAUSED_STEPS = 8
 
-/** The maximum number of repeated steps with a write or a role change, before the end of the original failure or the story. */
+/**
+ * The maximum number of injection points that resemble earlier ones, but are kept because the node writes to disk or changes its role. It
+ * applies up to the original failure, or the end of the test script.
+ */
 const MAX_REPEATED_STEPS = 100
 
-/** The maximum number of restarts and of settings that `runSample` tries. */
+/** The maximum number of node restarts and of alternative configuration values that `runSample` tries. */
 const SAMPLE_LIMITS = { restarts: 48, settings: 8 }
 
 export class ExtraFaultSearch {
-  /** The steps at which faults are injected, sorted by distance from the end of the original failure or the story. */
+  /** The fault injection points. Those nearest in time to the original failure, or to the end of the test script, come first. */
   private readonly steps: readonly NodeStep[]
   private readonly skippedSteps: number
   private readonly settings: readonly ExtraFault[]
-  /** All single faults and setting changes to try. The most promising come first, because a test may not have time for all. */
+  /**
+   * All single faults and alternative configuration values to try. The most promising come first, because a test may not have time for all.
+   */
   private readonly singles: readonly ExtraFault[]
   private readonly storyEnd: number
   private readonly texts: ReadonlySet<string>
   private readonly serversTalk: boolean
   private readonly servers: ReadonlySet<string | undefined>
-  /** The single faults that caused new server events, grouped by the kind of the fault and the kinds of those events. */
+  /**
+   * The faults that led to server events which the base run lacks, grouped by fault kind and event kinds. Each is tried as the first of a
+   * pair.
+   */
   private readonly causing = new Map<string, ExtraFault[]>()
   private readonly done = { singles: 0, pairs: 0, failedAssertions: 0 }
 
@@ -92,7 +109,10 @@ export class ExtraFaultSearch {
     return { steps: steps.length, listed: singles.length, ...this.done, skippedSteps }
   }
 
-  /** Runs each single fault. @param beforePairs - whether to record the steps that each fault causes, which takes time */
+  /**
+   * Reruns the plan once for each candidate fault.
+   * @param beforePairs - whether to record the events that each fault causes, which `runPairs` needs and which takes time
+   */
   async *runSingles(beforePairs: boolean): AsyncGenerator<RunResult, void> {
     for (const further of this.singles) {
       const result = await this.runWith(further, beforePairs)
@@ -107,7 +127,10 @@ export class ExtraFaultSearch {
     }
   }
 
-  /** Runs fault pairs, after all single faults. In two of three pairs, the second fault is at a step that the first fault caused. */
+  /**
+   * Reruns the plan with two additional faults; call `runSingles` first. In two of three pairs, the second fault hits the servers while
+   * they respond to the first.
+   */
   async *runPairs(): AsyncGenerator<RunResult, void> {
     const caused = this.causedPairs()
     const independent = this.independentPairs()
@@ -123,7 +146,10 @@ export class ExtraFaultSearch {
     }
   }
 
-  /** Runs restarts after steps, other settings, and one fault of each other kind. These runs detect changes in code that only faults reach. */
+  /**
+   * Reruns the plan with a small sample of the candidate faults: node restarts, alternative configuration values, and one fault of each
+   * kind. Such runs can reveal a change in code that executes only under faults.
+   */
   async *runSample(): AsyncGenerator<RunResult, void> {
     const followsStep = ({ fault, at }: Fault): boolean =>
       fault === 'crash' && this.steps.some((step) => at > step.at && at < step.at + 0.0015)
@@ -139,10 +165,13 @@ export class ExtraFaultSearch {
       yield runPlanVariant(this.centre, this.planWith(further), false)
   }
 
-  /** Yields pairs whose second fault is at a step that the first caused. Many faults have equal consequences, such as an election, so it cycles through the distinct consequences. */
+  /**
+   * Yields fault pairs whose second fault hits the servers while they respond to the first. Many first faults cause the same response, such
+   * as an election, so they are grouped by response and taken round-robin.
+   */
   private async *causedPairs(): AsyncGenerator<ExtraFault, undefined> {
     const random = new RandomStreams(this.centre.seed).get('further')
-    // Neighbouring steps are similar, so each group starts with its nearest fault and continues in random order.
+    // Faults at neighbouring times behave alike, so each group keeps its best-ranked fault first, and shuffles the rest.
     const groups = [...this.causing.values()].map(([nearest, ...others]) => [
       nearest,
       ...random.shuffle(others),
@@ -186,20 +215,23 @@ export class ExtraFaultSearch {
         if (this.centre.allowed.allowsBoth(first, second, planned)) yield [...first, ...second]
   }
 
-  /** Returns the allowed faults at a step that begin before the faults end. */
+  /** Returns the faults that are allowed at a node's step, except those that would begin after the fault injection period. */
   private faultsAt(step: NodeStep, planned: readonly Fault[], run: RunSurvey): WeightedFault[] {
     const all = this.centre.allowed.at(step, planned, run)
     return all.filter(({ further }) => further.every(({ at }) => at < this.lastTime + 0.005))
   }
 
-  /** The plan's faults, with absolute times. Settings are excluded, because they do not count towards a nemesis's limits. */
+  /**
+   * The plan's faults, with absolute times. Entries that only set a configuration value are excluded, because they do not count towards a
+   * nemesis's limits.
+   */
   private get planned(): Fault[] {
     const { faults, furtherFaults = [] } = this.centre.plan
     const own = faults.filter(({ fault }) => fault !== 'setting')
     return [...own.map((fault) => shiftFault(fault, this.storyEnd)), ...furtherFaults]
   }
 
-  /** The latest time of a step. A fault just after it must still begin before the faults end. */
+  /** The latest injection point, ms. It leaves a margin, so that a fault just after it still begins within the fault injection period. */
   private get lastTime(): number {
     return this.storyEnd + this.centre.longest - 0.01
   }
@@ -246,7 +278,7 @@ const getEventsBeforeRecovery = ({ all }: DescribedRun, { plan }: RunResult): Ev
 const clampFaultEnd = (fault: Fault, time: number): Fault =>
   (fault.until ?? 0) > time ? { ...fault, until: time } : fault
 
-/** Orders faults by their weight times the position of their step, and leaves out repetitions. */
+/** Sorts candidate faults by weight × the rank of their injection point, lowest first, and removes duplicates. */
 function rankFaults(bySteps: readonly (readonly WeightedFault[])[]): ExtraFault[] {
   const ranked = bySteps
     .flatMap((all, i) => all.map(({ further, weight }) => ({ further, rank: weight * (i + 1) })))

@@ -11,19 +11,28 @@ export interface ScenarioTiming {
   readonly isFifo: boolean
 }
 
-/** The duration of a partition or pause, in server timeouts. Other servers consider the node failed, and clients send probes before it returns. */
+/**
+ * The duration of a partition or pause, in multiples of the failure-detection timeout. It is long enough for the other servers to consider
+ * the node failed, and for clients to send requests before the node returns.
+ */
 const OUTAGE_IN_TIMEOUTS = 3
 
-/** The largest clock jump that a nemesis generates, ms. It also exceeds deadlines that code checks without a timer. */
+/**
+ * The largest clock jump that a nemesis generates, ms. A jump this large also passes deadlines that code checks by reading the clock, and
+ * that no timer reveals.
+ */
 export const MAX_CLOCK_JUMP_MS = 60_000
 
-/** The maximum number of role changes by which a message is delayed. Three complete a cycle such as follower, candidate, leader, follower. */
+/**
+ * A message is delayed until after each of its receiver's next role changes, up to this many. Three complete a cycle such as follower,
+ * candidate, leader, follower.
+ */
 const MAX_ROLE_CHANGES = 3
 
 export class FaultDurations {
   /** The duration of a partition, a pause or a downtime, ms. */
   readonly outage: number
-  /** Times that just exceed a timer of the scenario or the run, ms, in ascending order. Timers of one order of magnitude count once. */
+  /** Fault durations just long enough for one of the observed timers to fire, ms, ascending. There is at most one per power of two. */
   readonly pastTimers: readonly number[]
   /** The longest fault that a nemesis draws, ms. */
   private readonly longest: number
@@ -37,7 +46,10 @@ export class FaultDurations {
     this.pastTimers = this.past([...scale.timers, ...[...survey.timers.values()].flatMap((all) => [...all])])
   }
 
-  /** Returns a fault duration that outlasts the longest timer of this node and the servers; none unless it exceeds `usual` and is allowed. */
+  /**
+   * Returns at most one fault duration, which just outlasts the longest timer of this node or any server. Only durations above `usual` and
+   * up to half the scenario's duration count.
+   */
   pastLongTimer(node: string, usual: number): number[] {
     const timers = [node, 'server'].flatMap((owner) => [...(this.survey.timers.get(owner) ?? [])])
     return this.past(timers)
@@ -53,8 +65,8 @@ export class FaultDurations {
   }
 
   /**
-   * Returns the time of the first reading of a node's clock after a step, ms. All jumps before it have the same effect. Returns undefined if
-   * there is none until the faults end.
+   * Returns when a node next reads its wall clock, ms; undefined if it does not before the faults end. Only this time needs a clock jump,
+   * because an earlier jump would have the same effect.
    */
   nextReading(node: string, after: number): number | undefined {
     const times = this.survey.readings.get(node)
@@ -83,7 +95,10 @@ export class FaultDurations {
   }
 }
 
-/** Returns the first distinct times of role changes. It cycles through the fields, because a data field may change far more often than a role. */
+/**
+ * Picks the times of a node's next few role changes. Any field may be the role, and a data field may change far more often, so the first
+ * change of every field is taken before any second change.
+ */
 function pickRoleChangeTimes(changes: readonly RoleFieldChange[]): number[] {
   const counts = new Map<string, number>()
   const ranked = changes.map(({ field, at }) => {

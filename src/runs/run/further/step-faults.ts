@@ -1,4 +1,4 @@
-/** Lists the single faults that could be injected at a step of a run. */
+/** Lists the faults that could be injected at one step of a run: a moment at which a node runs code. */
 import type { Fault } from '../../../engine/faults/index.js'
 import { roundToThousandths } from '../../../engine/faults/kinds/kind.js'
 import type { UntimedFault } from '../../../engine/faults/live/run-context.js'
@@ -14,7 +14,7 @@ export type ExtraFault = readonly Fault[]
 
 export interface WeightedFault {
   readonly further: ExtraFault
-  /** The priority; lower weights are tried first. Doubling the weight equals doubling the step's distance from the original failure. */
+  /** The priority; lower is tried first. It is multiplied by the injection point's rank in distance from the original failure. */
   readonly weight: number
 }
 
@@ -34,7 +34,7 @@ const createFault = (at: number, ms: number, ...effects: readonly UntimedFault[]
 const withWeight = (weight: number, all: readonly ExtraFault[]): WeightedFault[] =>
   all.map((further) => ({ further, weight }))
 
-/** Gives faults the highest priority. It is used for restarts after steps, because many fixes rely on in-memory state. */
+/** Gives faults the highest priority. Node restarts get it, because many bug fixes rely on in-memory state that a restart loses. */
 const withHighPriority = (...all: ExtraFault[]): WeightedFault[] => withWeight(0.05, all)
 const withNormalPriority = (...all: ExtraFault[]): WeightedFault[] => withWeight(1, all)
 const withLowPriority = (...all: ExtraFault[]): WeightedFault[] => withWeight(3, all)
@@ -82,7 +82,7 @@ function listDiskFaults(
     ...withNormalPriority(
       createFault(at, TICK_MS, { fault: 'disk-full', node }),
       ...counts.map((count) => damaged('torn-write', count)),
-      // A recovery may delete or rewrite the records that it has read. Only a second recovery shows the damage.
+      // Crash twice in a row: the first recovery may delete or rewrite the records that it has read, which only a second recovery reveals.
       [
         ...createFault(at + TICK_MS, TICK_MS, crash),
         ...createFault(at + TICK_MS + scale.roundTrip / 2, TICK_MS, crash),
@@ -116,7 +116,7 @@ function listOutages({ node, at }: NodeStep, sizes: FaultDurations, scope: Fault
 /** Returns clock jumps for the node, forwards and backwards, that exceed each of the timers. */
 function listClockJumps({ node, at }: NodeStep, sizes: FaultDurations): WeightedFault[] {
   const reading = sizes.nextReading(node, roundToThousandths(at + TICK_MS))
-  // If the node does not read its clock again, only the recovery after the faults can notice a jump.
+  // Jump at the node's next clock read. If there is none, jump just before the faults end, so that it can still affect recovery.
   const jump = (by: number): ExtraFault => [
     { fault: 'clock-jump', node, by, at: reading ?? roundToThousandths(Math.max(at, sizes.end - 1)) },
   ]
@@ -150,7 +150,7 @@ function listMessageFaults(
   const twice: UntimedFault = { fault: 'duplicate', ...link, rate: 1 }
   // The duplicate arrives on time, and the original message arrives late.
   const lateCopy = (ms: number): ExtraFault => (canOvertake ? createFault(at, TICK_MS, twice, late(ms)) : [])
-  // The message comes after one timer has expired, and perhaps before a longer one.
+  // Delays that make the message arrive after a short timer has fired, but possibly before a longer one.
   const pastShort = sizes.pastTimers.filter((ms) => ms < 1.5 * timeout).slice(0, 2)
   const pastLong = sizes.pastLongTimer(peer!, 2 * timeout)
   const pastChanges = sizes.pastChanges(arrived)

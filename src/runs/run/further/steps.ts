@@ -1,12 +1,12 @@
-/** Finds the steps of a run at which additional faults may be injected. */
+/** Selects the fault injection points of a run. Each is a step: everything that one node does at one instant. */
 import type { Trace, TraceEvent } from '../../../engine/trace/index.js'
 import { rankDistinctiveEvents } from './described-run.js'
 import type { RunSurvey } from './survey.js'
 
-/** The events of one node at one time, with their effects. */
+/** Everything that one node does at one instant of virtual time. Additional faults are injected at such steps. */
 export interface NodeStep {
   readonly node: string
-  /** ms */
+  /** The virtual time of the step, ms. */
   readonly at: number
   /** The step's sends, writes and flushes. */
   readonly effects: readonly TraceEvent[]
@@ -19,13 +19,15 @@ export interface ReceivedMessage {
   readonly arrived: TraceEvent
 }
 
-/** A time range of a run, ms, and the maximum number of steps to select from it. */
+/** A time range of a run, ms, and the maximum number of fault injection points (steps) to select from it. */
 interface StepRange {
   readonly from: number
   readonly until: number
-  /** The limit for steps that differ from all earlier steps. Rare steps are preferred. */
+  /** The maximum number of selected steps whose events have not occurred before. Rare events are preferred. */
   readonly mostNew: number
-  /** The limit for repeated steps with a write or a role change. They are sampled evenly. */
+  /**
+   * The maximum number of selected steps that repeat earlier events, but write to disk or change a role. They are sampled evenly over time.
+   */
   readonly mostRepeated: number
 }
 
@@ -36,7 +38,7 @@ const SIDE_EFFECT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set(['send', 'wri
 /** The event kinds that can occur without their node running any code. */
 const PASSIVE_EVENT_KINDS: ReadonlySet<TraceEvent['kind']> = new Set(['drop', 'fault'])
 
-/** If at most this many steps of a time range would be skipped, all steps are selected. */
+/** If sampling would skip at most this many injection points of a time range, all are used instead. */
 const MAX_LEFTOVER_STEPS = 4
 
 const getStepKey = ({ node, at }: StepPosition): string => `${at} ${node}`
@@ -44,7 +46,7 @@ const getStepKey = ({ node, at }: StepPosition): string => `${at} ${node}`
 const isNodeActivity = ({ node, kind }: TraceEvent): boolean =>
   node !== undefined && !PASSIVE_EVENT_KINDS.has(kind)
 
-/** Returns the steps in consecutive spans of time, without repetitions that change nothing, such as most heartbeats. */
+/** Selects the fault injection points in consecutive time ranges. Skips repeated events that change nothing, such as most heartbeats. */
 export function selectNodeSteps(survey: RunSurvey, spans: readonly StepRange[]): NodeStep[] {
   const { events, names } = survey.run
   const steps = new Map<string, NodeStep & { effects: TraceEvent[]; received: ReceivedMessage[] }>()
@@ -65,7 +67,7 @@ function selectPositions(
 ): StepPosition[] {
   const isWithin = ({ at }: StepPosition): boolean => at >= from && at <= until
   const within = run.all.filter(({ event }) => isWithin(event))
-  // The sending of a message is a step too.
+  // For each selected message arrival, the moment of sending becomes an injection point too.
   const news = rankDistinctiveEvents(within).flatMap(({ event }) =>
     event.peer === undefined ? [event] : [event, run.events[event.cause!]],
   )
@@ -92,7 +94,7 @@ function sampleEvenly(places: readonly StepPosition[], most: number): readonly S
   return Array.from({ length: most }, (_, i) => sorted[Math.floor((i * places.length) / most)])
 }
 
-/** Returns the number of all steps in a span of time, ms. */
+/** Counts the possible injection points (distinct pairs of node and time) between two times, given in ms. */
 export function countSteps(trace: Trace, from: number, until: number): number {
   const keys = new Set<string>()
   for (const event of trace)

@@ -1,4 +1,4 @@
-/** Reruns a passing story (scripted test) with additional faults injected at its steps. */
+/** Reruns a passing story (scripted test) with additional faults injected at the moments when nodes run code. */
 import type { ScenarioOptions } from '../../scenario/index.js'
 import { getHosting } from '../hosting.js'
 import { PROBE_PERIOD } from '../live-clients.js'
@@ -15,9 +15,10 @@ import { surveyRun } from './survey.js'
 const MAX_FAULT_PAIR_WORK = 2 * MAX_WORK
 
 /**
- * Reruns a story with additional faults, and returns the first run that does not pass. If all pass, returns `passed` with the fault counts.
+ * Reruns a scripted test with additional faults, and returns the first run that does not pass. If all pass, returns `passed` with the fault
+ * counts.
  *
- * @param passed - the result of the story alone
+ * @param passed - the result of the test without additional faults
  * @param options - the options for the returned run
  */
 export async function rerunWithExtraFaults(

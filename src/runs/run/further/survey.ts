@@ -15,10 +15,10 @@ interface SeededScenario {
   readonly seed: number
 }
 
-/** A change of a process field that holds a word or a boolean, such as a role, a phase or the known leader. The field's name does not matter. */
+/** A possible role change: a process field of any name has changed to another word or boolean, such as from `follower` to `leader`. */
 export interface RoleFieldChange {
   readonly node: string
-  /** ms */
+  /** The virtual time of the change, ms. */
   readonly at: number
   readonly field: string
 }
@@ -29,13 +29,19 @@ export interface RunSurvey {
   readonly roleChanges: readonly RoleFieldChange[]
   /** The durations of all timers, ms. The key is a client's name, or `server` for all servers together. */
   readonly timers: ReadonlyMap<string, ReadonlySet<number>>
-  /** The times at which each node has read its wall clock, ms. Programs have no entry, because they may read it unobserved. */
+  /**
+   * The times at which each node has read its wall clock, ms. Empty if the scenario runs real programs, whose clock reads cannot all be
+   * observed.
+   */
   readonly readings: ReadonlyMap<string, readonly number[]>
-  /** The setting values and rare code paths that the run did not choose. */
+  /** For each seed-chosen configuration value or rarely enabled code path, the alternatives that this run did not use. */
   readonly untried: ReadonlyMap<string, readonly SettingChoice[]>
 }
 
-/** Runs a plan for its verdict, and optionally its events. To save time, only hosted programs get stack traces, because they may read them. */
+/**
+ * Runs a plan quietly, and records its events if `events` is set. Stack traces are disabled for speed, unless the scenario runs real
+ * programs, whose code may read them.
+ */
 export function runPlanVariant(
   { subject, seed }: SeededScenario,
   plan: Plan,

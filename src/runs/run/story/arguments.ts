@@ -1,4 +1,4 @@
-/** Checks the arguments of a story's calls, because test runners do not check types. */
+/** Validates the arguments of `sim` methods in scripted tests at run time, because test runners do not check types. */
 import {
   InputError,
   invalidArgument,
@@ -10,7 +10,7 @@ import {
 import type { SimWaitOptions } from '../../scenario/sim.js'
 import { SimCall } from './sim-call.js'
 
-/** The default time limit of a wait, ms. */
+/** The default timeout of `sim.until`, `sim.ask` and the other methods that wait, ms. */
 const DEFAULT_TIMEOUT_MS = 30_000
 
 export function readTimeout(options: SimWaitOptions | undefined = {}, method: string): number {
@@ -33,7 +33,7 @@ export function checkString(field: string, text: unknown, expected: string): voi
   if (typeof text !== 'string') throw invalidValue(field, expected, text)
 }
 
-/** Validates the string that follows the node in a call. */
+/** Validates the string argument of a `sim` method, such as the timer name in `sim.expire(node, name)`. */
 export function checkSecondArgument(field: string, found: unknown, name: string): void {
   if (typeof found !== 'string') throw invalidArgument(field, `the ${name} after the node`, 'a string', found)
 }
@@ -47,7 +47,7 @@ const ONE_NODE_ADVICE =
   'it takes only one node. To end the fault later, await sim.advance(ms) and call end() on the fault'
 const CALL_END_ADVICE = 'it lasts until you call end() on the return value'
 
-/** The methods for which an extra argument is a likely mistake: the argument count, the name of the last argument, and advice. */
+/** The `sim` methods for which an extra argument is a likely mistake: the argument count, the name of the last argument, and advice. */
 const LAST_ARGUMENTS: Readonly<Record<string, readonly [count: number, last: string, advice: string]>> = {
   crash: [1, 'the node', ONE_NODE_ADVICE],
   pause: [1, 'the node', ONE_NODE_ADVICE],
@@ -75,7 +75,10 @@ export function isInputError(error: unknown): error is InputError {
   return name === 'InputError' && typeof field === 'string'
 }
 
-/** Wraps the methods of `sim` to report invalid arguments before they throw. A story could otherwise catch the error as if a request had failed. */
+/**
+ * Wraps the methods of `sim` to report invalid arguments before they throw. The test script could otherwise catch the error as if a request
+ * had failed.
+ */
 export function withInputErrorReporting<S extends object>(sim: S, report: (error: InputError) => void): S {
   const methods = Object.getOwnPropertyDescriptors(Object.getPrototypeOf(sim) as object)
   for (const [name, { value: method }] of Object.entries(methods)) {
@@ -86,10 +89,10 @@ export function withInputErrorReporting<S extends object>(sim: S, report: (error
         return Reflect.apply(method as () => unknown, sim, given)
       } catch (error) {
         if (!isInputError(error)) throw error
-        // The stack may be truncated before the story's frame if many seedbed frames precede it.
+        // If seedbed's own frames have filled the stack trace, capture a new one here, which includes the line of the user's test.
         if (findThrowLocation(error) === undefined)
           error.stack = new SimCall(name).error(error.message).stack!
-        // A story may use `sim.node` to find out whether a node exists.
+        // Errors of `sim.node` are not reported, because a test may catch them to find out whether a node exists.
         if (name !== 'node') report(error)
         throw error
       }

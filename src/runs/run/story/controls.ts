@@ -17,12 +17,15 @@ export interface StoryControls {
   readonly nodes: readonly NodeView[]
   /** For each `hold` or `loseAll` call that must match a message, whether it has matched one. */
   readonly rules: Map<SimCall, boolean>
-  /** The message filter functions, by source text. The value is the filter's first call, until the filter returns something other than undefined. */
+  /**
+   * Tracks message filters that may lack a `return`. Maps a filter's source text to the first `sim` call that used it; the value is cleared
+   * once the filter returns something other than undefined.
+   */
   readonly filters: Map<string, SimCall | undefined>
   called(method: string): SimCall
   /** Ends the run without a verdict. */
   discard(call: SimCall): never
-  /** Warns if the first return value of a condition or filter is a string that may be meant as false. */
+  /** Warns if a condition or filter returns a string that may be a failure message, because the string counts as true. */
   warnIfString(call: SimCall, answer: unknown): void
   consult<T>(call: () => SimCall, ask: () => T): { readonly value: T; readonly isTrue: boolean }
 }

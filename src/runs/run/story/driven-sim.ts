@@ -46,7 +46,7 @@ const EMPTY_ARRAY_WARNING =
 /** Matches the names of timers that a program has set itself, as opposed to those of its simulated machine. */
 const PROGRAM_TIMER_PATTERN = /of (?!0 ms)/
 
-/** Checks the arguments of a story's calls, and passes them to the run. */
+/** The `sim` object that a scripted test receives. Its methods validate their arguments, and then act on the simulation. */
 export class DrivenSim implements Sim {
   readonly servers: readonly NodeView[]
   readonly clients: readonly NodeView[]
@@ -110,7 +110,7 @@ export class DrivenSim implements Sim {
     let left = count
     let seen = -1
     const look = (): { value: boolean } | undefined => {
-      // The story's own faults and requests run before the first evaluation, and do not count as steps.
+      // Do not count progress before the first evaluation: it comes from the faults and requests that the test itself has just queued.
       if (seen !== -1 && seen !== turn.progress) left--
       seen = turn.progress
       return left === 0 ? { value: true } : undefined
@@ -149,7 +149,8 @@ export class DrivenSim implements Sim {
     let looks = 0
     const ask = (): unknown => {
       value = condition()
-      // `exports?.charges` may wait for an array to exist, and returns the same array each time. `filter` returns a new array.
+      // An empty array is ambiguous. If the condition returns the same array twice, as `() => state?.items` does, it probably waits for the
+      // array to exist: accept it with a warning. A new array each time, as from `filter`, gets no such exception.
       if (!Array.isArray(value) || value.length > 0 || condition() !== value) return value
       this.#controls.site.monitors.storyWarnings.doubts.add(
         withCode('until-empty-array', call.withLocation(EMPTY_ARRAY_WARNING)),
@@ -269,7 +270,7 @@ export class DrivenSim implements Sim {
   }
 
   messages(filter: MessageFilter = {}): SimMessage[] {
-    // Conditions call this after every event, so its line is recorded only on demand.
+    // Capture the caller's stack only if it is needed, because a `sim.until` condition may call this method after every event.
     return this.#controls.messages.list(
       createMatcher(this.#controls, filter, 'messages', () => new SimCall('messages')),
     )

@@ -17,13 +17,16 @@ import { CurrentNodeView } from '../node-view.js'
 import { ImpossibleCallError } from './sim-call.js'
 import { readFurtherFaults } from './plan-times.js'
 
-/** A node view that throws while a crash or restart is pending, because the story would otherwise see the old process. */
+/**
+ * A node as a scripted test sees it. Reading it throws between `sim.crash` or `sim.restart` and the next await, because the test would
+ * still see the old process.
+ */
 export class StoryNodeView extends CurrentNodeView {
   isOutdated = false
 
   constructor(node: SimNode, worldNow: () => Micros) {
     super(node, worldNow)
-    // A story keeps values across awaits, so it gets a copy of the records. A check gets the disk's own array.
+    // Copy the disk records, because a test script may keep them across awaits while the node writes more. Checks get the disk's own array.
     Object.assign(this, { readDisk: (file: string) => node.disk.peek(file).map(copyIfHasBytes) })
   }
 
@@ -52,12 +55,12 @@ interface ActiveStoryFault {
   readonly end: () => void
 }
 
-/** The faults of a story. */
+/** Starts and ends the faults of a scripted test. */
 export class StoryFaults {
   private readonly lasting = new Set<ActiveStoryFault>()
   /** All faults so far, as a plan would list them. */
   private readonly planned: Fault[] = []
-  /** Whether one of `plan.furtherFaults` has begun. */
+  /** Whether a fault has begun that seedbed added (`plan.furtherFaults`), and that the test script therefore does not expect. */
   isDisturbed = false
 
   constructor(
@@ -118,7 +121,7 @@ export class StoryFaults {
     }, fault)
   }
 
-  /** Remembers how to end a fault or a rule. Returns a function that ends it once. */
+  /** Registers an active fault or message rule (`hold`, `loseAll`). Returns an idempotent function that ends it. */
   keep(end: () => void, fault?: Fault): () => void {
     const one: ActiveStoryFault = { fault, end: () => void (this.lasting.delete(one) && end()) }
     this.lasting.add(one)

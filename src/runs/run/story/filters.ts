@@ -6,7 +6,7 @@ import type { StoryControls } from './controls.js'
 import type { MessagePredicate } from './messages.js'
 import { NodeResolver } from './node-resolver.js'
 
-/** Checks the filter of a story's call, and returns the function that applies it. */
+/** Validates the message filter passed to a `sim` method, and converts it to a predicate. */
 export function createMatcher(
   run: StoryControls,
   filter: MessageFilter,

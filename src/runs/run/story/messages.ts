@@ -1,4 +1,7 @@
-/** Gives a story control of in-flight messages. Messages are intercepted just before delivery, so no random numbers change. */
+/**
+ * Lets a scripted test hold, drop and deliver in-flight messages. They are intercepted just before delivery, so that the network's random
+ * draws stay the same.
+ */
 import type { World } from '../../../engine/kernel/index.js'
 import { getMessageLabel } from '../../../engine/kernel/label.js'
 import { QueuedKind, type QueuedEvent } from '../../../engine/kernel/scheduler.js'
@@ -19,7 +22,7 @@ interface InterceptRule {
 export class InFlightMessages {
   private rules: readonly InterceptRule[] = []
   private readonly held = new Set<QueuedEvent>()
-  /** The deliveries that are still in the queue, although the story has delivered or lost their messages. */
+  /** Queued delivery events to skip, because the test has already handled their messages with `sim.deliver` or `sim.lose`. */
   private readonly taken = new Set<QueuedEvent>()
   /** The send event ids of the messages that `loseAll` dropped before their arrival time. */
   private readonly lost = new Set<number>()
@@ -28,7 +31,7 @@ export class InFlightMessages {
   private readonly views = new WeakMap<QueuedEvent, SimMessage>()
   private readonly deliveries = new WeakMap<object, QueuedEvent>()
 
-  /** @param fail - receives the error of a rule */
+  /** @param fail - is called with the error if a user's message filter throws */
   constructor(
     private readonly world: World,
     private readonly network: Network,
@@ -82,7 +85,7 @@ export class InFlightMessages {
     }
   }
 
-  /** Applies `loseAll` to the messages that have not arrived yet, also to those in clogged links. */
+  /** Applies `loseAll` to the messages that have not arrived yet, including those that a `clog` fault is holding back. */
   private loseUnderWay(): void {
     for (const event of this.travelling()) this.isLost(event.cause, this.viewOf(event))
     for (const { from, to, message, sent } of this.network.heldMessages())
@@ -157,6 +160,9 @@ function toSimMessage(from: string, to: string, payload: unknown): SimMessage {
   return Object.assign(message, { type: getMessageLabel(message.body) })
 }
 
-/** Returns whether an event is an in-flight message. Excludes a node's messages to itself, and those that the story is delivering. */
+/**
+ * Returns whether an event is an in-flight message. Excludes a node's messages to itself, and those that `sim.deliver` has already
+ * scheduled.
+ */
 const isInFlight = ({ kind, node, peer, sequence }: QueuedEvent): boolean =>
   kind === QueuedKind.delivery && node !== peer && sequence >= 0

@@ -2,14 +2,17 @@ import type { NodeView } from '../../../checks/check/index.js'
 import { unknownWord } from '../../../engine/input/index.js'
 import { ImpossibleCallError } from './sim-call.js'
 
-/** A node argument of a `sim` method: a node view or a node name. */
+/** A node argument of a `sim` method: a node object or a node name. */
 export type NodeRef = NodeView | string
 
-/** Finds the nodes that the arguments of a story's calls name. */
+/** Resolves the node arguments of `sim` methods, which may be names or node objects. */
 export class NodeResolver {
   constructor(private readonly all: readonly NodeView[]) {}
 
-  /** Resolves a node argument. An unknown name is invalid input. Null or undefined fails the run, because a bug may make the story's search find no node. */
+  /**
+   * Resolves a node argument. An unknown name is a mistake in the test. Null or undefined fails the run instead, because a bug in the
+   * system can make a lookup such as `servers.find(isLeader)` return nothing.
+   */
   one(node: NodeRef, method: string, role: 'node' | 'client' | 'server' = 'node'): NodeView {
     if (node === undefined || node === null)
       throw new ImpossibleCallError(`sim.${method} got ${String(node)} instead of a ${role}`)

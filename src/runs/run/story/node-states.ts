@@ -5,7 +5,10 @@ import { ProcessLog } from '../../../engine/trace/process-log.js'
 const MAX_SERVERS = 10
 const MAX_LINE_WIDTH = 100
 
-/** Returns a line for each server. Fields that a condition names come first, then those in which the servers differ. */
+/**
+ * Describes each server's state on one line, for a timeout error. Fields that appear in the awaited condition's source text come first,
+ * then those in which the servers differ.
+ */
 export function describeServers(nodes: readonly SimNode[], condition: string): string[] {
   const servers = nodes.filter(({ role, incarnation }) => role === 'server' && incarnation > 0)
   const states = servers.slice(0, MAX_SERVERS).map(formatNodeFields)
@@ -28,7 +31,7 @@ export function describeServers(nodes: readonly SimNode[], condition: string): s
   return servers.length > lines.length ? [...lines, `and ${servers.length - lines.length} more`] : lines
 }
 
-/** Returns a process's fields, or a program's view or exports, as short strings. */
+/** Formats a node's state as short strings: its process's fields or, for a real program, the state that it exposes as `view` or `exports`. */
 function formatNodeFields({ id, role, timers, process, env }: SimNode): Map<string, string> {
   const log = new ProcessLog()
   const hasView = env?.host?.shownState !== undefined

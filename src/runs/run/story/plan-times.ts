@@ -1,4 +1,7 @@
-/** Converts plan times. A plan starts after its story, so the simulation uses times relative to the story's end, while users see absolute times. */
+/**
+ * Converts the times in a plan. Planned faults and requests start after the story (test script), so the simulation counts from the script's
+ * end, while users see absolute times.
+ */
 import { type Fault, validateFaults } from '../../../engine/faults/index.js'
 import { roundToThousandths } from '../../../engine/faults/kinds/kind.js'
 import { InputError, invalidValue } from '../../../engine/input/index.js'
@@ -11,7 +14,7 @@ import { getPlanFields, type Plan, createPlan } from '../plan.js'
 const shiftTime = (time: number, ms: number): number =>
   typeof time === 'number' ? roundToThousandths(time + ms) : time
 
-/** Returns a fault that comes `ms` later. A setting holds for the whole run. */
+/** Returns the fault delayed by `ms`. A `setting` entry is unchanged, because it is a configuration value for the whole run. */
 export function shiftFault(fault: Fault, ms: number): Fault {
   if (ms === 0 || (fault as Fault | null)?.at === undefined || fault.fault === 'setting') return fault
   return {
@@ -21,7 +24,7 @@ export function shiftFault(fault: Fault, ms: number): Fault {
   }
 }
 
-/** Returns a plan that comes `ms` later. */
+/** Returns the plan with all faults and operations, and its end, delayed by `ms`. */
 export function shiftPlan(plan: Plan, ms: number): Plan {
   if (ms === 0) return plan
   const { storyEnd = 0, ...fields } = getPlanFields(plan)
@@ -34,7 +37,7 @@ export function shiftPlan(plan: Plan, ms: number): Plan {
   })
 }
 
-/** Returns a plan whose times count from the end of the story. @throws InputError if it has an earlier time */
+/** Returns a plan whose times count from the end of the test script. @throws InputError if it has an earlier time */
 export function toStoryRelativeTimes(plan: Plan, parts: ScenarioOptions): Plan {
   const { story } = parts
   const { storyEnd } = plan
@@ -53,7 +56,7 @@ export function toStoryRelativeTimes(plan: Plan, parts: ScenarioOptions): Plan {
   return shiftPlan(plan, -storyEnd)
 }
 
-/** Validates and returns the faults that a plan injects during its story. @throws InputError */
+/** Validates and returns the faults that a plan injects while the test script is still running. @throws InputError */
 export function readFurtherFaults({ furtherFaults }: Plan, parts: ScenarioOptions): readonly Fault[] {
   const field = 'plan.furtherFaults'
   if (furtherFaults === undefined) return []
@@ -66,13 +69,13 @@ export function readFurtherFaults({ furtherFaults }: Plan, parts: ScenarioOption
   return faults
 }
 
-/** The time at which a story ended, in integer ms, and whether the run continued afterwards. */
+/** The time at which a test script ended, in integer ms, and whether the run continued afterwards. */
 export interface StoryEnd {
   readonly at: number
   readonly isComplete: boolean
 }
 
-/** Converts a plan to absolute times. If the run ended during the story, keeps only the plan entries that could have affected it. */
+/** Converts a plan to absolute times. If the run ended during the test script, keeps only the plan entries that could have affected it. */
 export function toAbsoluteTimes(
   plan: Plan,
   { at, isComplete }: StoryEnd,

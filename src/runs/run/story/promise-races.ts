@@ -1,7 +1,7 @@
 /**
- * Distinguishes `sim` promises that lost a race from those with a missing `await`. Both are pending when the story ends, and a promise cannot see
- * who awaits it, so they are counted. `Promise.race`, `any`, `all` and `allSettled` split the awaiting code into one branch per pending promise.
- * When a combinator settles, each of its pending branches accounts for one pending `sim` promise. Any additional one lacks an `await`.
+ * Avoids false "missing await" errors in scripted tests. A `sim` promise that is pending when the test ends usually lacks an `await`, but
+ * it may also have lost a `Promise.race`. A promise cannot see who awaits it, so this module counts the inputs of `race`, `any`, `all` and
+ * `allSettled` that are still pending after the combinator has settled. That many pending `sim` promises are allowed.
  */
 import type { BatchHooks } from '../../../engine/kernel/macrotask.js'
 import { SimCall, AwaitTrackingPromise } from './sim-call.js'
@@ -11,9 +11,9 @@ type PromiseCombinator = (promises: Iterable<unknown>) => Promise<unknown>
 const COMBINATOR_NAMES = ['race', 'any', 'all', 'allSettled'] as const
 const promiseStatics = Promise as unknown as Record<(typeof COMBINATOR_NAMES)[number], PromiseCombinator>
 
-/** Replaces `Promise.race`, `any`, `all` and `allSettled` while a story's code runs. */
+/** Wraps `Promise.race`, `any`, `all` and `allSettled` while a test script runs, to count the promises that they leave pending. */
 export class PromiseRaceTracker implements BatchHooks {
-  /** The races whose promises the story has not used. */
+  /** The `Promise.race` and `Promise.any` calls whose results the test script has not awaited. */
   readonly unawaited = new Set<SimCall>()
   /** The pending promises that were passed to the promise combinators. */
   private readonly branches = new Set<Promise<unknown>>()
@@ -54,7 +54,7 @@ export class PromiseRaceTracker implements BatchHooks {
       whenSettled(promise, () => this.branches.delete(promise))
     }
     this.splits++
-    // The story gets a promise of its own, whose rejection must not count as handled.
+    // Call the combinator twice. Watching the promise that the test receives would mark its rejection as handled.
     whenSettled(combine(promises), () => this.splits--)
     const result = combine(promises)
     if (name !== 'race' && name !== 'any') return result

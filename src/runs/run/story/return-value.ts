@@ -5,17 +5,17 @@ import { formatValue, withCode } from '../../../engine/input/index.js'
 const EXPECTED_RETURN_VALUE = 'nothing. A story fails by throwing, as assert and expect do'
 
 /**
- * Validates a story's return value. Most values are harmless, because an arrow function returns its last expression.
+ * Validates a test script's return value. Most values are harmless, because an arrow function returns its last expression.
  *
- * @param results - the values and errors of the story's `sim` promises. The story may return these, except for a bare `false`
+ * @param results - the values and errors of the script's `sim` promises. The script may return these, except for a bare `false`
  * @returns a warning for a single-word string, which may come from `ok || 'lost'` or from the system under test
- * @throws Error if the story returned `false`; InputError for another value that was meant as a verdict or as code to run
+ * @throws Error if the script returned `false`; InputError for another value that was meant as a verdict or as code to run
  */
 export function validateStoryResult(returned: unknown, results: ReadonlySet<unknown>): string | undefined {
   if (returned === false) throw new Error(DEFAULT_MESSAGES.story)
   if (returned === undefined || results.has(returned)) return undefined
   const given = new Set([...results].flatMap((result) => [result, ...getFieldValues(result)]))
-  // `Promise.all` returns an array.
+  // Check each element of an array, because the test script may return the result of `Promise.all`.
   const own = [returned].flat().filter((value) => !given.has(value))
   if (own.includes(false)) throw new Error(`${DEFAULT_MESSAGES.story} in the list ${formatValue(returned)}`)
   try {
@@ -33,7 +33,7 @@ export function validateStoryResult(returned: unknown, results: ReadonlySet<unkn
     : undefined
 }
 
-/** Recognises the result of `expect` in chai and vitest. It throws when an unknown field is read. */
+/** Recognises the object that `expect` returns in chai and vitest. It must not be inspected, because reading an unknown field throws. */
 const isAssertion = (value: unknown): boolean => '__flags' in Object(value)
 
 const getFieldValues = (value: unknown): unknown[] =>

@@ -1,14 +1,17 @@
 import { findThrowLocation, appendLocation } from '../../../engine/input/index.js'
 
-/** Thrown when the state of the run makes a `sim` call impossible. It does not count as a failed story assertion. */
+/**
+ * Thrown when the state of the run makes a `sim` call impossible, such as a command to a crashed node. It does not count as a failed
+ * assertion.
+ */
 export class ImpossibleCallError extends Error {}
 
-/** A story's call of a `sim` method, with its source location. */
+/** A call of a `sim` method in a scripted test, with its source location for error messages. */
 export class SimCall {
   /** Captures the call's stack, which is formatted only when it is read. */
   private readonly origin = new Error()
 
-  /** @param text - the call as a message shows it */
+  /** @param text - how error messages refer to the call, such as `sim.crash()` */
   constructor(
     readonly method: string,
     private readonly text = method === 'end' ? 'end()' : `sim.${method}()`,

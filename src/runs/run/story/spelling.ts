@@ -1,4 +1,7 @@
-/** Finds misspelt timer names and message types in a story. Such a name matches nothing, so the story could pass without causing its intended failure. */
+/**
+ * Finds misspelt timer names and message types in a scripted test. Such a name matches nothing, so the test could pass without injecting
+ * the fault that it intends.
+ */
 import { findSimilarWord } from '../../../engine/input/index.js'
 import type { World } from '../../../engine/kernel/index.js'
 import { getMessageLabel } from '../../../engine/kernel/label.js'
@@ -14,7 +17,7 @@ const UNMATCHED_NAME_MESSAGES: Record<NameCategory, string> = {
 
 export class NameSpellChecker {
   private readonly seen: Record<NameCategory, Set<string>> = { timer: new Set(), type: new Set() }
-  /** The first call with each name. */
+  /** For each timer name or message type that the test mentions, the first `sim` call that used it. */
   private readonly used: Record<NameCategory, Map<string, SimCall>> = { timer: new Map(), type: new Map() }
 
   constructor(world: World) {
@@ -30,7 +33,10 @@ export class NameSpellChecker {
     this.used[what].set(name, call())
   }
 
-  /** Returns a message for each name that the story used but that never occurred in this run. A campaign keeps the messages common to all runs. */
+  /**
+   * Returns a warning for each timer name or message type that the test mentions but that never occurred in this run. A warning is shown
+   * only if every seed produces it.
+   */
   describeUnmatched(isMeant: (method: string) => boolean): string[] {
     return this.unseen().flatMap(([what, name, call]) =>
       isMeant(call.method)
@@ -39,7 +45,10 @@ export class NameSpellChecker {
     )
   }
 
-  /** Returns a "Did you mean" hint for each unmatched name that resembles a name in this run. The hint may explain why a story fails. */
+  /**
+   * Returns a "Did you mean" hint for each unmatched timer name or message type that resembles one in this run. The typo may explain a
+   * failure.
+   */
   hints(): string[] {
     return this.unseen().flatMap(([what, name, call]) => {
       const near = findSimilarName(name, [...this.seen[what]])
@@ -58,6 +67,6 @@ export class NameSpellChecker {
   }
 }
 
-/** Returns a similar name. It also tries anagrams, because `nearest` misses two swapped letters in a short name. */
+/** Returns a similar name. It also tries anagrams, because `findSimilarWord` misses two swapped letters in a short name. */
 const findSimilarName = (name: string, seen: readonly string[]): string | undefined =>
   findSimilarWord(name, seen) ?? seen.find((one) => String([...one].sort()) === String([...name].sort()))

@@ -20,7 +20,7 @@ import { validateStoryResult } from './return-value.js'
 import { NameSpellChecker } from './spelling.js'
 import { StoryWaits } from './waits.js'
 
-/** The first phase of a run with a story. */
+/** Executes a story (scripted test). It is the first phase of a run, before the planned faults and requests. */
 export class StoryRun implements StoryControls {
   readonly waits: StoryWaits
   readonly messages: InFlightMessages
@@ -32,7 +32,7 @@ export class StoryRun implements StoryControls {
   readonly nodes: readonly StoryNodeView[]
   private readonly guard: StoryGuard
   private hasThrown = false
-  /** Whether a story assertion has failed after one of `plan.furtherFaults`. */
+  /** Whether an assertion of the test script has failed after seedbed injected an additional fault. */
   private hasFailedAssertion = false
   /** The reason why this seed is discarded. */
   private discarded: string | undefined
@@ -68,7 +68,10 @@ export class StoryRun implements StoryControls {
     }
   }
 
-  /** Runs the story, and ends its faults. Returns whether the run goes on. @throws InputError if the story uses the simulation wrongly */
+  /**
+   * Runs the test script, and ends its faults. Returns whether the run goes on.
+   * @throws InputError if the script uses the simulation wrongly
+   */
   async play(): Promise<boolean> {
     const { world, monitors } = this.site
     const hasFailed = (): boolean => monitors.violations.length > 0
@@ -94,7 +97,7 @@ export class StoryRun implements StoryControls {
     try {
       const result = script(withInputErrorReporting(new DrivenSim(this), (error) => this.fail(error)))
       const returned: unknown = await result
-      // `(sim) => sim.ask(…)` returns the system's response, not the story's verdict.
+      // Do not validate the result of a script such as `(sim) => sim.ask(…)`: it is the system's response, so even `false` is no failure.
       const doubt =
         result instanceof AwaitTrackingPromise ? undefined : validateStoryResult(returned, this.waits.results)
       if (doubt !== undefined) this.site.monitors.storyWarnings.doubts.add(doubt)
@@ -104,7 +107,10 @@ export class StoryRun implements StoryControls {
     this.isOver = true
   }
 
-  /** Calls a condition or filter, and evaluates its return value. An invalid return value ends the run even if the story catches the error. */
+  /**
+   * Calls a user's `sim.until` condition or message filter, and converts its result to a boolean. An invalid result ends the run even if
+   * the test script catches the error.
+   */
   consult<T>(call: () => SimCall, ask: () => T): { readonly value: T; readonly isTrue: boolean } {
     const value = this.guard.call(ask)
     try {
@@ -127,21 +133,22 @@ export class StoryRun implements StoryControls {
   }
 
   discard(call: SimCall): never {
-    // After an additional fault, the error only ends the story.
+    // If seedbed has injected an additional fault, a false assumption only ends the script. The seed is kept, and the checks still apply.
     if (!this.faults.isDisturbed && !this.hasThrown)
       this.discarded = `this seed is discarded, because the premise of ${call.withLocation()} does not hold`
     this.hasThrown = true
     throw call.error('the premise does not hold')
   }
 
-  /** Adds the story's warnings and hints to the run's result. Call it once, at the end. */
+  /** Adds the scripted test's warnings and hints to the run's result. Call it once, at the end. */
   conclude(): Pick<RunResult, 'idleRules' | 'discarded' | 'failedAssertion'> {
     const { monitors } = this.site
     if (this.discarded !== undefined && monitors.violations.length === 0) {
       monitors.undecided.unshift(this.discarded)
       return { discarded: true }
     }
-    // Spelling hints are uncertain: a bug or an additional fault may keep a process from using a name.
+    // A name that matched nothing need not be a typo: a bug or an additional fault may have kept it from occurring. So "Did you mean" is
+    // only appended as a hint, and only if the script failed without an additional fault.
     const [violation] = monitors.violations
     if (!this.faults.isDisturbed && violation?.check === 'story')
       monitors.violations[0] = {
@@ -207,7 +214,7 @@ export class StoryRun implements StoryControls {
   private fail(error: unknown): void {
     const isFirst = !this.hasThrown
     this.hasThrown = true
-    // The story was not written for the additional fault. Its error therefore only ends the story, and the checks decide the verdict.
+    // The test script does not expect a fault that seedbed has added. So its error only ends the script, and the checks decide the verdict.
     if (this.faults.isDisturbed && !(error instanceof NondeterminismError)) {
       this.hasFailedAssertion ||= isFirst && isAssertion(error)
       return
@@ -234,13 +241,16 @@ export class StoryRun implements StoryControls {
   }
 }
 
-/** Returns whether the story itself has rejected a result. A `TypeError` usually comes from reading a node that is down. */
+/**
+ * Returns whether an error is a failed assertion of the test script. A `TypeError` is not: it usually comes from reading a node that is
+ * down.
+ */
 const isAssertion = (error: unknown): boolean =>
   !(error instanceof ImpossibleCallError || error instanceof TypeError || isInputError(error))
 
 const MAX_VALUE_LENGTH = 1_000
 
-/** Returns the values of a failed `expect`, if its message has shortened them. */
+/** Formats the expected and actual values of a failed `expect`, if the test runner has abbreviated them in its message. */
 function formatComparedValues(error: unknown): string[] {
   const { message, expected, actual } = Object(error) as Record<string, unknown>
   if (!/…|Array\(|Object \(/.test(String(message)) || actual === undefined) return []

@@ -1,11 +1,11 @@
-/** Alternates between a story and the simulation. The simulation is paused while the story runs. */
+/** Alternates between a test script and the simulation: virtual time advances only while the script awaits a `sim` call. */
 import { InputError } from '../../../engine/input/index.js'
 import { outsideHandlers, type StoryGuard } from '../../../engine/kernel/guard/index.js'
 import { type Micros, toMicros, toMillis, type World } from '../../../engine/kernel/index.js'
 import { type SimCall, AwaitTrackingPromise } from './sim-call.js'
 import { PromiseRaceTracker } from './promise-races.js'
 
-/** The event for which a call waits. */
+/** What a call such as `sim.until` or `sim.advance` waits for. */
 interface WaitCondition<T> {
   /** The timeout, ms. */
   readonly within: number
@@ -26,10 +26,10 @@ interface PendingWait {
 }
 
 export class StoryWaits {
-  /** The calls whose promises the story has not used. */
+  /** The `sim` calls whose promises the test script has not awaited yet. */
   readonly unawaited = new Set<SimCall>()
   private open: PendingWait[] = []
-  /** The values and errors with which waits have ended. */
+  /** The values and errors with which the promises of `sim` calls have settled. */
   readonly results = new Set<unknown>()
   private readonly races = new PromiseRaceTracker()
   private isDue = false
@@ -52,17 +52,20 @@ export class StoryWaits {
     })
   }
 
-  /** Lets the story run until it waits again. Like a check, it may read the nodes, but not make them act. */
+  /**
+   * Resumes the test script until it awaits a `sim` call again. The script may read the nodes' state, but not cause side effects in them
+   * directly.
+   */
   async runStory(begin?: () => void): Promise<void> {
     const { turn } = this.world
     turn.beginLooking()
     await this.guard.batch(begin ?? this.resume, this.races)
     turn.endLooking(null)
-    // A story may keep a request's promise, and do other things before it awaits the response.
+    // Every `sim` promise must be awaited at once, except that of `sim.ask`: a test may do other things while its request is in progress.
     for (const call of this.unawaited) if (call.method !== 'ask') throw createMissingAwaitError(call)
   }
 
-  /** Lets the world run until a wait is over. */
+  /** Runs the simulation until one of the pending `sim` calls completes or times out. */
   async runWorld(): Promise<void> {
     if (this.open.length === 0)
       throw new InputError(
@@ -77,7 +80,7 @@ export class StoryWaits {
     for (const wait of this.open) if (wait.deadline === deadline) this.attempt(wait, true)
   }
 
-  /** @throws InputError if the story ended without awaiting one of its calls. Calls that lost a race may still be pending */
+  /** @throws InputError if the test script ended without awaiting one of its `sim` calls. Calls that lost a race may still be pending */
   assertNoneLeft(): void {
     for (const call of [...this.unawaited, ...this.races.unawaited]) throw createMissingAwaitError(call)
     const { losers } = this.races

@@ -11,8 +11,8 @@ import { canDelayMessages, drawSchedule, swarm } from './scheduled.js'
 import type { Lesson, Strategy, StrategySite } from './strategy.js'
 
 /**
- * Restores the guarantees of a nemesis for faults that were moved and mixed: times are whole ms within the run, a quorum survives for good,
- * and no more servers are down at once than the fault model allows.
+ * Makes a mutated list of faults valid again: times are whole ms within the run, a quorum survives for good, and no more servers are down
+ * at once than the fault model allows.
  */
 function repairFaults(faults: readonly Fault[], parts: ScenarioOptions): readonly Fault[] {
   const { duration, faultModel, faults: nemesis } = parts
@@ -61,7 +61,7 @@ function mutatePlan(parent: Lesson, by: MutationContext): Plan {
   return createPlan(plan)
 }
 
-/** Replaces or removes the schedule. */
+/** Replaces or removes the plan's message reordering schedule (PCT or POS). */
 function mutateSchedule({ schedule, ...plan }: PlanFields, { random, site }: MutationContext): PlanFields {
   if (schedule !== undefined && random.chance(0.3)) return plan
   return { ...plan, schedule: drawSchedule(random, site.parts, random.pick(['pct', 'pos'])) }
@@ -77,7 +77,7 @@ function clusterOperations(
   return withOperationsMoved(operations, (at) => Math.round(at + pull * (centre - at)))
 }
 
-/** Draws the distance by which a fault is moved, ms: from a step of the protocol to a large part of the run. */
+/** Draws the time by which a mutation moves a fault, forwards or backwards: from 2 ms to a quarter of the run. */
 function drawTimeShift(random: RandomStream, duration: number): number {
   const far = drawLogUniform(random, 2, duration / 4)
   return random.chance(0.5) ? far : -far
@@ -145,8 +145,8 @@ const FAULT_MUTATIONS: readonly FaultMutation[] = [
 ]
 
 /**
- * Learns within each block of seeds. Another strategy plans the first seeds of a block. The plans of the other seeds are mutations of those
- * that reached features which the rest of the block did not. As in fuzzing, rare coverage has priority (Böhme et al., Coverage-based
+ * Creates a coverage-guided strategy. Seeds are divided into blocks, each of which begins with plans from `base`. The remaining seeds
+ * mutate those plans, preferring the ones with unique coverage. As in fuzzing, rare coverage has priority (Böhme et al., Coverage-based
  * Greybox Fuzzing as Markov Chain, CCS 2016). The coverage consists of features of the trace and the states of processes.
  *
  * @param base - plans the first seeds of a block
@@ -166,13 +166,14 @@ export function createGuidedStrategy(base: Strategy, block: number, fresh: numbe
       const random = new RandomStreams(seed).get('plan/guided')
       const parent = drawParent(random, lessons)
       const plan = mutatePlan(parent, { random, seed, site })
-      // The strategies of earlier releases have no `usage`. They keep duplicate plans, so that their seeds give the same runs.
+      // If the mutation changed nothing, generate a fresh plan. Strategies of earlier releases, which have no `usage`, keep the duplicate,
+      // so that their seeds still give the same runs.
       return site.usage !== undefined && isSameAsParent(plan, parent) ? base.plan(seed, site) : plan
     },
   }
 }
 
-/** Returns whether a plan gives the run of its parent again, because no change has applied. */
+/** Returns whether a mutated plan would repeat the run of the plan that it came from. */
 function isSameAsParent(plan: Plan, parent: Lesson): boolean {
   const own = getPlanFields(plan)
   const other = getPlanFields(parent.plan)
@@ -187,7 +188,7 @@ function isSameAsParent(plan: Plan, parent: Lesson): boolean {
 /** The `swarm` strategy with coverage guidance, in blocks of twenty seeds. @public */
 export const guided = createGuidedStrategy(swarm, 20, 10)
 
-/** Draws one of the runs. Runs with rare coverage are more likely. */
+/** Chooses the earlier run whose plan is mutated. Runs with rare coverage are more likely. */
 function drawParent(random: RandomStream, lessons: readonly Lesson[]): Lesson {
   const runs = new Map<number, number>()
   for (const { coverage } of lessons)

@@ -8,10 +8,16 @@ import { drawTargetedPlan, getPlanFields, createPlan } from '../plan.js'
 import { swarm } from './scheduled.js'
 import type { Strategy } from './strategy.js'
 
-/** The fraction of runs that also keep the nemesis's pre-generated faults. Only those faults include every kind. */
+/**
+ * The fraction of runs that get faults planned in advance on top of those generated during the run. Some fault kinds are only ever planned
+ * in advance.
+ */
 const PLANNED_FAULTS_PROBABILITY = 0.2
 
-/** Returns whether a nemesis may allow few of the fault kinds that generators use. Its pre-generated faults are then always kept, so that no run lacks faults. */
+/**
+ * Returns whether the scenario may forbid crashes or partitions, on which the run-time fault generators rely. Faults are then always
+ * planned in advance too, so that no run lacks faults.
+ */
 function hasFewFaultKinds(
   { options }: DeferrableNemesis,
   { faultModel = defaultFaultModel }: ScenarioOptions,

@@ -10,15 +10,15 @@ import { unknownWord } from '../../../engine/input/index.js'
 import { getHosting } from '../hosting.js'
 
 /**
- * The portfolio's coverage-guided strategy, which learns from the first three of every ten seeds. Recording coverage slows a run, and three runs
- * give about as much information as nine.
+ * The coverage-guided part of the default strategy. It mutates the plans of the first three of every ten seeds. Recording coverage slows a
+ * run, and three runs give about as much information as nine.
  */
 export const guidedSwarm = createGuidedStrategy(swarm, 10, 3)
 
 /**
- * Uses the strategies of a table in turn.
+ * Creates a strategy that rotates through `table` by seed number.
  *
- * @param first - the strategies of the first seeds, if they differ
+ * @param first - overrides the table for the seeds from 0 to `first.length - 1`
  */
 export function createRoundRobin(name: string, table: readonly Strategy[], first = table): Strategy {
   const member = (seed: number): Strategy => first.at(seed) ?? table[seed % table.length]
@@ -31,7 +31,10 @@ export function createRoundRobin(name: string, table: readonly Strategy[], first
   }
 }
 
-/** Strategies that draw a few separate faults before the run, weighted by how soon they find the mutants (docs/explanations/strategies.md). */
+/**
+ * Strategies that plan a few separate faults before the run. Those that find deliberately planted bugs sooner are listed more often
+ * (docs/explanations/strategies.md).
+ */
 export const SPARSE_STRATEGIES: readonly Strategy[] = [
   swarm,
   swarm,
@@ -50,7 +53,10 @@ const outagesStrategy = createLiveStrategy('outages')
 export const stormStrategy = createLiveStrategy('storm')
 export const reactiveStrategy = createLiveStrategy('reactive')
 
-/** Strategies that draw many faults during the run, weighted by how soon they find published flaws (docs/explanations/strategies.md). */
+/**
+ * Strategies that generate many faults during the run. Those that find published protocol bugs sooner are listed more often
+ * (docs/explanations/strategies.md).
+ */
 export const DENSE_STRATEGIES: readonly Strategy[] = [
   stormStrategy,
   reactiveStrategy,
@@ -64,11 +70,14 @@ export const DENSE_STRATEGIES: readonly Strategy[] = [
   reactiveStrategy,
 ]
 
-/** The default strategies of earlier releases. Stored journals and studio links depend on the runs of their seeds. */
+/** The default strategies of earlier releases. They are kept because saved results and shared links rely on each seed giving the same run. */
 const firstPortfolio = createRoundRobin('portfolio-1', SPARSE_STRATEGIES)
 const secondPortfolio = createRoundRobin('portfolio-2', [...SPARSE_STRATEGIES, ...DENSE_STRATEGIES])
 
-/** Returns a portfolio that targets the links seen in a trial run. Its first seeds skip the trial run, so that single runs and small campaigns cost nothing extra. */
+/**
+ * Creates a rotation of strategies that aim their faults at the network links used in a profiling run. Seeds 0 to 19 use strategies that
+ * need no profiling, so that short tests do not pay for that extra run.
+ */
 const createTargetedPortfolio = (name: string, table: readonly Strategy[]): Strategy =>
   createRoundRobin(
     name,
@@ -89,7 +98,10 @@ const TARGETED_SPARSE_STRATEGIES = [
   guidedSwarm,
 ]
 
-/** The dense strategies for servers that send each other nothing. Such servers have no leader, so `reactive` has little to react to. */
+/**
+ * Replaces `DENSE_STRATEGIES` if the servers send each other nothing. Such servers elect no leader, so the `reactive` strategy, which
+ * injects faults at role changes, gets fewer seeds.
+ */
 const LEADERLESS_STRATEGIES = [
   stormStrategy,
   roundsStrategy,
@@ -103,7 +115,7 @@ const LEADERLESS_STRATEGIES = [
   roundsStrategy,
 ]
 
-/** The positions in each block of twenty seeds at which `probing` replaces the strategy of `portfolio-3`. */
+/** The values of `seed % 20` that use the `probing` strategy, which times client requests to expose bad states. */
 const PROBING_SEED_POSITIONS = [1, 2, 9, 16, 18, 19]
 
 const withProbing = (table: readonly Strategy[]): Strategy[] =>
@@ -114,19 +126,19 @@ const thirdPortfolio = createTargetedPortfolio('portfolio-3', [
   ...DENSE_STRATEGIES,
 ])
 
-/** Generates the same plans as `portfolio`, but `Runner` adds no client load after the faults. */
+/** An earlier default strategy. It generates the same plans as `portfolio`, but gets no extra client traffic after the faults. */
 const fourthPortfolio = createTargetedPortfolio(
   'portfolio-4',
   withProbing([...TARGETED_SPARSE_STRATEGIES, ...DENSE_STRATEGIES]),
 )
 
-/** Uses all strategies in turn, because none of them finds every bug first. @public */
+/** The default strategy. It rotates through the other search strategies by seed, because none of them finds every bug first. @public */
 export const portfolio: Strategy = createTargetedPortfolio(
   'portfolio',
   withProbing([...TARGETED_SPARSE_STRATEGIES, ...DENSE_STRATEGIES]),
 )
 
-/** The strategy that replaces a portfolio if the servers send each other nothing. */
+/** Maps each default strategy to its variant for systems whose servers send each other no messages. */
 export const leaderlessPortfolios: ReadonlyMap<Strategy, Strategy> = new Map([
   [
     portfolio,
@@ -148,14 +160,17 @@ export const leaderlessPortfolios: ReadonlyMap<Strategy, Strategy> = new Map([
   ],
 ])
 
-/** Returns the strategy for a scenario. If no generator can draw its faults, the portfolio uses all seeds for the other strategies. */
+/**
+ * Adapts a default strategy (portfolio) to a scenario; other strategies are unchanged. If the scenario's faults cannot be generated during
+ * the run, all seeds use strategies that plan faults in advance.
+ */
 export function adaptStrategy(strategy: Strategy, parts: ScenarioOptions): Strategy {
   if (![portfolio, secondPortfolio, thirdPortfolio, fourthPortfolio].includes(strategy)) return strategy
   if (getLiveNemeses(parts).length === 0) return firstPortfolio
   return strategy === secondPortfolio ? strategy : (getHosting(parts).portfolio?.(parts) ?? strategy)
 }
 
-/** Injects one typical production incident per seed. Incidents apply only to hosted programs. */
+/** Injects one typical production outage per seed. It applies only to real programs; other scenarios get the plans of `swarm`. */
 const incidentsStrategy: Strategy = {
   name: 'incidents',
   prepare: async (subject) => getHosting(subject.parts).incidents?.prepare?.(subject) ?? {},
@@ -189,7 +204,7 @@ export function strategyNamed(name: string, field = 'strategy'): Strategy {
   )
 }
 
-/** Resolves a strategy object or name. Default: the portfolio. @throws InputError for an unknown name @public */
+/** Resolves a strategy object or name. Default: `portfolio`. @throws InputError for an unknown name @public */
 export function chosen(strategy: Strategy | string | undefined): Strategy {
   return typeof strategy === 'string' ? strategyNamed(strategy) : (strategy ?? portfolio)
 }

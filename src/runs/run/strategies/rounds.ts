@@ -30,7 +30,10 @@ export const roundsStrategy: Strategy = {
   },
 }
 
-/** Divides the run into parts, and returns a function that moves the operations of each part to its end. No operation begins earlier. */
+/**
+ * Returns a function that maps request times into bursts. It divides the run into intervals, and delays each request towards the end of its
+ * interval.
+ */
 function drawBursts(
   random: RandomStream,
   { roundTrip }: LinkUsage,

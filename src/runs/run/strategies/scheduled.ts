@@ -23,7 +23,7 @@ export const swarm: Strategy = {
   plan: (seed, site) => site.draw(seed),
 }
 
-/** Adds a random schedule to the plans of another strategy, if the scenario allows schedules. @public */
+/** Wraps a strategy so that its runs also reorder messages, by PCT or partial-order sampling, if the scenario allows extra delays. @public */
 export function scheduled(base: Strategy, kind: Schedule['kind']): Strategy {
   return {
     ...base,
@@ -48,7 +48,10 @@ const MAX_WINDOW_IN_LATENCIES = 8
 
 const MAX_PCT_DEPTH = 6
 
-/** The maximum node count for PCT priority changes. With more nodes, the changed link would rarely carry a message, and choosing it takes longer than the run. */
+/**
+ * The largest system, in nodes, in which PCT (probabilistic concurrency testing) changes link priorities during a run. With more nodes, a
+ * randomly chosen link would rarely carry a message, and choosing it takes longer than the run.
+ */
 const MAX_NODES_FOR_PRIORITY_CHANGES = 64
 
 /** Returns whether strategies may delay messages beyond their latency. The default is no for scenarios with only hand-written faults. */
@@ -61,7 +64,10 @@ export function canDelayMessages(parts: ScenarioOptions): boolean {
 export const canMoveOperations = (parts: ScenarioOptions): boolean =>
   canDelayMessages(parts) && parts.clients?.workload.keepsTimes !== true
 
-/** Draws a schedule whose window has the order of magnitude of the usual latency, so that it can change the order of messages. */
+/**
+ * Draws the parameters for reordering messages. The maximum added delay (`window`) is 1 to 8 median latencies, enough for messages to
+ * overtake each other.
+ */
 export function drawSchedule(random: RandomStream, parts: ScenarioOptions, kind: Schedule['kind']): Schedule {
   const window =
     Math.round(

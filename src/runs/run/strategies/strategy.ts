@@ -3,7 +3,7 @@ import type { ScenarioOptions } from '../../scenario/index.js'
 import type { ScenarioInstance } from '../scenario-instance.js'
 import type { TrialRunProfile } from '../trial-profile.js'
 
-/** An earlier run that a strategy learns from. @public */
+/** The plan and coverage of an earlier run, as input for a coverage-guided strategy. @public */
 export interface Lesson {
   readonly seed: number
   readonly plan: Plan
@@ -11,7 +11,7 @@ export interface Lesson {
   readonly coverage: readonly number[]
 }
 
-/** The data that a strategy can use. @public */
+/** The context passed to `Strategy.plan`: the scenario's options, its default plan generator, and earlier runs. @public */
 export interface StrategySite {
   readonly parts: ScenarioOptions
   /**
@@ -20,40 +20,45 @@ export interface StrategySite {
    * @param evenly - whether all families of faults have equal weights, instead of a profile drawn for each run
    */
   draw(seed: number, evenly?: boolean): Plan
-  /** The runs that the strategy requested with `learnsFrom`, in the order of seeds. */
+  /** The plans and coverage of the earlier seeds that the strategy's `learnsFrom` named, in seed order. */
   readonly lessons: readonly Lesson[]
-  /** The observations that `prepare` has returned. @internal */
+  /** What the strategy's `prepare` method measured in its preliminary runs. @internal */
   readonly observed?: unknown
   /** Whether all operations must be sent, in order, because a fast-check property relies on the array that it generated. @internal */
   readonly sendsAll?: boolean
-  /** The measurements of the trial run, if the strategy sets `needsUsage`. @internal */
+  /** The network links and timing measured in a profiling run of the scenario. Present if the strategy sets `needsUsage`. @internal */
   readonly usage?: TrialRunProfile | undefined
 }
 
 /**
- * Makes the plan of a run from its seed. The same seed and strategy always give the same run; earlier runs have no effect. A strategy that
- * learns names the seeds from which it learns. These are run first if their results are not yet known.
+ * A search strategy: it turns a seed into a plan of faults and requests. The same seed and strategy always give the same run, whatever ran
+ * before. A coverage-guided strategy therefore names the seeds that it learns from, and these are run first if their results are not
+ * cached.
  * @public
  */
 export interface Strategy {
   readonly name: string
   /** Returns the strategy that plans this seed, if this strategy combines others. */
   member?(seed: number): Strategy
-  /** Returns the seeds, below this one, whose runs must be known. Those seeds must not learn from others. */
+  /** Returns the lower seeds whose plans and coverage are needed to plan this seed. They must not depend on other seeds themselves. */
   learnsFrom?(seed: number): readonly number[]
   /**
-   * Returns whether a later seed learns from this one. If so, the coverage of its run is recorded, which makes the run a tenth longer.
-   * Default: true for every seed that does not learn from others, if the strategy has `learnsFrom`.
+   * Returns whether a later seed needs this seed's coverage to make its plan. If so, the coverage of its run is recorded, which makes the
+   * run 10 % slower. Default: true for every seed that does not learn from others, if the strategy has `learnsFrom`.
    */
   teaches?(seed: number): boolean
-  /** Executes the trial runs on which the strategy's plans depend. If it finds no fault targets, it may return a replacement strategy. @internal */
+  /**
+   * Runs the scenario in advance, to measure what the strategy needs for planning. If it finds nothing to aim faults at, it may return a
+   * replacement strategy.
+   * @internal
+   */
   prepare?(subject: ScenarioInstance): Promise<{ readonly observed?: unknown; readonly instead?: Strategy }>
-  /** Whether the strategy's faults target the links that a trial run has used. @internal */
+  /** Whether the strategy needs a profiling run first, to aim its faults at the network links that are actually used. @internal */
   readonly needsUsage?: boolean
   plan(seed: number, site: StrategySite): Plan
 }
 
-/** Returns the strategy that plans this seed. @public */
+/** Returns the strategy that actually plans this seed, by resolving combined strategies such as `portfolio`. @public */
 export function memberOf(strategy: Strategy, seed: number): Strategy {
   const member = strategy.member?.(seed)
   return member === undefined ? strategy : memberOf(member, seed)

@@ -10,7 +10,7 @@ interface QuorumOptions<R> {
   readonly id?: string
 }
 
-/** A response that `counts` has rejected, or the error that a node has thrown. */
+/** A result that does not count towards the quorum: a response that the `counts` predicate rejected, or a node's error. */
 type RejectedResponse<R> = { readonly from: NodeId } & ({ readonly answer: R } | { readonly error: object })
 
 /**
@@ -43,7 +43,7 @@ export function callQuorum<R = any, M = any>(
   request: M,
   options: QuorumOptions<R>,
 ): Promise<R[]>
-/** With an `EnvOf`, the request and the responses have the types of `serve`. @public */
+/** The overload for a typed environment (`EnvOf`): request and response types are inferred from the targets' `serve` methods. @public */
 export function callQuorum<N, To extends string, const Q>(
   env: EnvOf<N>,
   nodes: readonly KnownName<To, NameOf<N>>[],
@@ -56,7 +56,7 @@ export function callQuorum<R>(
   request: unknown,
   options: QuorumOptions<R>,
 ): Promise<R[]> {
-  // These errors become violations, and stored failures are identified by their text. So they cannot use `invalidValue`.
+  // Do not reword these errors, for example by using `invalidValue`: they end up in saved failures, which are matched by their text.
   if (typeof options !== 'object' || options === null)
     throw new InputError('callQuorum', `${formatValue(options)} is not an object of options`)
   rejectUnknownFields('callQuorum', options, { timeout: true, need: true, counts: true, id: true })
@@ -74,7 +74,8 @@ export function callQuorum<R>(
     )
   if (typeof counts !== 'function')
     throw new InputError('callQuorum.counts', `${formatValue(counts)} is not a function that tests an answer`)
-  // A crash between two requests must be thrown to the caller, so they are not sent inside of a promise.
+  // Send outside the Promise constructor. A simulated crash between two sends is an exception that must reach the caller, and the
+  // constructor would turn it into a rejection.
   const calls = nodes.map((node) => env.call<R>(node, request, { timeout, ...(id !== undefined && { id }) }))
   return new Promise((resolve, reject) => {
     const answers: R[] = []

@@ -93,8 +93,8 @@ export class Durable<T> {
   }
 
   /**
-   * Does the same as `once` of `Sessions`, and keeps the result on the disk. The changes that `execute` makes to this value are written together
-   * with the result, when it has returned. If it throws, they are undone.
+   * Calls `execute` at most once per request id, like `Sessions.once`, but keeps the result on the disk. The changes that `execute` makes
+   * to this value are written together with the result, when it has returned. If it throws, they are undone.
    */
   once<R>(id: string, execute: () => R): R {
     assertSoleWriter(this, this.file)

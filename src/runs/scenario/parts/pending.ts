@@ -27,14 +27,17 @@ interface PendingResponse<R> {
 export class Pending<R = any> {
   private readonly waiting = new Map<string, PendingResponse<R>>()
 
-  /** Returns the promise for `serve` to return. Duplicates of a request get the same promise. Call it before any code that may respond at once. */
+  /**
+   * Registers a request, and returns a promise of its response for the `serve` handler to return. Duplicates of a request get the same
+   * promise. Call it before any code that may call `answer` synchronously.
+   */
   wait(id: string): Promise<R> {
     checkRequestId('Pending.wait', id)
     const known = this.waiting.get(id)
     if (known !== undefined) return known.answer
     let settlers!: Omit<PendingResponse<R>, 'answer'>
     const answer = new Promise<R>((resolve, reject) => void (settlers = { resolve, reject }))
-    // If `serve` throws after this call, nothing else handles a rejection.
+    // Avoid an unhandled rejection if the request handler throws before it returns this promise.
     answer.catch(() => undefined)
     this.waiting.set(id, { answer, ...settlers })
     return answer

@@ -53,7 +53,7 @@ export function executeOnce<R>(
       'once: its function has returned a promise; expected the answer. Wait before or after once, or use Pending',
     )
   const result = copyPlainData(answer) as Json
-  // A request that arrives out of order gets its own entry, like a user-defined id.
+  // A client's entry holds only its newest result. An older request that arrives late is stored under its own id, as user-defined ids are.
   if (operation?.isOfClient && operation.serial > (sessionsOf(operation.client).at(0)?.serial ?? -1)) {
     const { client, serial } = operation
     keep(client, { serial, result, executed: [serial, serial, 1] })

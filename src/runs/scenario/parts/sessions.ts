@@ -39,7 +39,10 @@ export class Sessions {
     return executeOnce(() => [this.latest], id, execute, keep)
   }
 
-  /** Returns a client's last request. Only the built-in replicated logs need this method, `record` and `expire`. */
+  /**
+   * Returns the serial number and result of a client's last request. Like `record` and `expire`, it is a low-level method for the built-in
+   * protocols; use `once` instead.
+   */
   of(client: string): Session | undefined {
     return this.latest[client]
   }

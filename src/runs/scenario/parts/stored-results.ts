@@ -12,11 +12,14 @@ import {
   copySession,
 } from './session-table.js'
 
-/** The number of recent sessions at which they move to the archive file. */
+/** The number of deduplication entries in a `Durable`'s main file at which they move to its archive file. */
 const MAX_RECENT_SESSIONS = 64
-/** The total length of the `executed` arrays at which recent sessions move to the archive file. */
+/** Deduplication entries also move to the archive file once their lists of executed serial numbers have this total length. */
 const MAX_RECENT_RANGE_LENGTH = 768
-/** The key of the `executed` arrays in a stored table. No session has this name, so version 1.1 can read the table. */
+/**
+ * The key under which a stored session table keeps its metadata. No client has the empty name, so seedbed 1.1, which knows no metadata, can
+ * still read the table.
+ */
 const METADATA_KEY = ''
 
 export interface StoredResults {
@@ -30,7 +33,7 @@ export interface StoredResults {
 
 const getArchiveFile = (file: string): string => `${file}.answers`
 
-/** Loads the stored results. @param record - the second record of the main file */
+/** Loads the request results that `Durable.once` has saved. @param record - the second record of the main file */
 export function readStoredResults(disk: Disk, file: string, record: unknown): StoredResults | undefined {
   if (record === undefined) return undefined
   const { [METADATA_KEY]: lists, ...sessions } = record as Record<string, unknown>
@@ -81,7 +84,10 @@ export function serializeRecent({ recent, written }: StoredResults): {
   }
 }
 
-/** Moves the recent sessions to the archive file if there are many. Call it only between changes, when all of them are on the disk. */
+/**
+ * Moves the deduplication entries from a `Durable`'s main file to its archive file if there are too many. Do not call it during an update,
+ * when some entries may not be on disk yet.
+ */
 export function archiveIfFull(answers: StoredResults, disk: Disk, file: string): StoredResults {
   const sessions = Object.values(answers.recent)
   const numbers = sessions.reduce((sum, { executed }) => sum + (executed?.length ?? 0), 0)
